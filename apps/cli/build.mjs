@@ -6,10 +6,10 @@ import { brokerSupport, bundleApp } from '../../packages/app-kit/bundle.mjs'
 
 // The worker threads share chunks with the commands, so that the connectors are bundled only once.
 const threads = {
-  'ottla/rest-beside': 'src/rest-beside-main.ts',
+  'ottla/rest-thread': 'src/rest-thread-main.ts',
   'ottla/connect-task': '../connect-worker/src/connect-task-main.ts',
-  'ottla/connect-beside': 'src/connect-beside-main.ts',
-  'ottla/console-beside': 'src/console-beside-main.ts',
+  'ottla/connect-thread': 'src/connect-thread-main.ts',
+  'ottla/console-thread': 'src/console-thread-main.ts',
 }
 
 await bundleApp(new URL('.', import.meta.url), [

@@ -42,7 +42,7 @@ export class NodeLink {
   }
 
   ready(facts: BrokerFacts): void {
-    this.#tell({ kind: 'ready', ...facts })
+    this.#send({ kind: 'ready', ...facts })
   }
 
   /** Responds to the supervisor's requests for metrics and health. */
@@ -51,8 +51,8 @@ export class NodeLink {
       subject === undefined ? monitored.metrics() : JSON.stringify(await monitored[subject](request))
     process.on('message', ({ question, ...asked }: ToBroker) => {
       read(asked).then(
-        (text) => this.#tell({ kind: 'metrics', question, text }),
-        () => this.#tell({ kind: 'metrics', question, text: '' }),
+        (text) => this.#send({ kind: 'metrics', question, text }),
+        () => this.#send({ kind: 'metrics', question, text: '' }),
       )
     })
   }
@@ -62,7 +62,7 @@ export class NodeLink {
     process.once('disconnect', callback)
   }
 
-  #tell(message: FromBroker): void {
+  #send(message: FromBroker): void {
     // Send errors are ignored: the supervisor may be exiting, which `onNodeEnded` reports.
     if (process.connected) process.send?.(message, undefined, undefined, () => {})
   }

@@ -102,7 +102,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
     const storage = await prepareStorage?.(config, platform)
     const onFatal = (error: Error) => exitOnFatal(logger, error)
     const stop = new AbortController()
-    const registryBeside = async () => companions?.findRegistry()
+    const findLocalRegistry = async () => companions?.findRegistry()
     const place = registryPlaceOf(config)
     const hasRegistry = place.urls !== undefined || companions?.hasRegistry
     const starting = Broker.start({
@@ -114,7 +114,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
       onFatal,
       telemetry: monitoring?.exporter,
       stopSignal: stop.signal,
-      ...(hasRegistry && { schemaIds: new BrokerSchemas(place, platform, registryBeside) }),
+      ...(hasRegistry && { schemaIds: new BrokerSchemas(place, platform, findLocalRegistry) }),
     }).catch((error: unknown) => {
       if (stop.signal.aborted && error === stop.signal.reason) return undefined
       throw error
@@ -143,7 +143,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
       node.ready({ clusterId: broker.clusterId, bootstrap: first && reachableAddressOf(first) })
     }
     growHeapByFixedStep()
-    setTimeout(() => loadRest(logger), LOAD_REST_AFTER_MS).unref()
+    setTimeout(() => loadRemainingCode(logger), LOAD_REMAINING_AFTER_MS).unref()
   } catch (error) {
     for (const lock of locks) lock.release()
     process.stderr.write(`${command ?? 'ottla'}: ${maskUrlPasswords(explain(error, command ?? startCommand()))}\n`)
@@ -152,13 +152,13 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
 }
 
 /** Late enough not to slow down startup or the first clients. */
-const LOAD_REST_AFTER_MS = 1_000
+const LOAD_REMAINING_AFTER_MS = 1_000
 
 /** Loads the remaining code, so that the broker no longer depends on files that an upgrade or a build may replace. */
-function loadRest(logger: Logger): void {
+function loadRemainingCode(logger: Logger): void {
   loadHandlers().then(
     () => logger.debug({}, 'the whole program is loaded'),
-    (error: unknown) => logger.warn({ error }, 'the files of the program have changed; start the broker again'),
+    (error: unknown) => logger.warn({ error }, 'the program files have changed; restart the broker'),
   )
 }
 
@@ -176,7 +176,7 @@ async function startMonitoring(
 }
 
 function exitOnFatal(logger: Logger, error: Error): never {
-  logger.error({ error }, 'the broker cannot go on')
+  logger.error({ error }, 'the broker cannot continue')
   process.stderr.write(`ottla: ${error.message}\n`)
   process.exit(exitCode.failed)
 }

@@ -7,7 +7,7 @@ command reads goes to standard output, what it did and what went wrong to standa
 
 /** Renders `docs/reference/cli.md`, which lists every command with its arguments and options. */
 export function cliPage(program: Command): string {
-  const sections = leavesOf(program, []).map(({ command, path }) => section(command, path))
+  const sections = findLeafCommands(program, []).map(({ command, path }) => section(command, path))
   const exitCodes = afterHelp(program).replace(/^[\s\S]*?(?=Exit codes:)/, '')
   return `${[
     GENERATED,
@@ -25,10 +25,10 @@ export function cliPage(program: Command): string {
 }
 
 /** Returns the commands that have no subcommands, each with its full name. */
-function leavesOf(command: Command, before: readonly string[]): { command: Command; path: string }[] {
+function findLeafCommands(command: Command, before: readonly string[]): { command: Command; path: string }[] {
   const path = [...before, command.name()]
   if (command.commands.length === 0) return [{ command, path: path.join(' ') }]
-  return command.commands.flatMap((child) => leavesOf(child, path))
+  return command.commands.flatMap((child) => findLeafCommands(child, path))
 }
 
 function section(command: Command, path: string): string {
@@ -38,7 +38,7 @@ function section(command: Command, path: string): string {
     ...given
       .filter(({ description }) => description !== '')
       .map((argument) => [`\`${argumentOf(argument)}\``, argument.description, '']),
-    ...command.options.map((option) => [`\`${option.flags}\``, textOf(option), defaultOf(option)]),
+    ...command.options.map((option) => [`\`${option.flags}\``, describeOption(option), defaultOf(option)]),
   ]
   const parts = [`## ${path}`, command.description(), fenced(synopsis)]
   if (rows.length > 0) parts.push(table(['argument or option', 'description', 'default'], rows))
@@ -52,7 +52,7 @@ function argumentOf(argument: Argument): string {
   return argument.required ? `<${name}>` : `[${name}]`
 }
 
-function textOf({ description, argChoices, envVar }: Option): string {
+function describeOption({ description, argChoices, envVar }: Option): string {
   const choices = argChoices === undefined ? '' : `one of ${argChoices.map((choice) => `\`${choice}\``).join(', ')}`
   const environment = envVar === undefined ? '' : `also from \`${envVar}\``
   return [description, choices, environment].filter((part) => part !== '').join('; ')

@@ -25,9 +25,9 @@ describe('readConnector', () => {
   })
 
   it('reports the file and what is wrong with it', () => {
-    expect(() => read('d.json', '{"file": "in.txt"}')).toThrow(/d\.json: name has to be set$/)
-    expect(() => read('e.json', 'null')).toThrow(/e\.json: name has to be set$/)
-    expect(() => read('f.json', '{"name": "x", "topics": ["a"]}')).toThrow(/f\.json: topics is not a text, a number/)
+    expect(() => read('d.json', '{"file": "in.txt"}')).toThrow(/d\.json: name must be set$/)
+    expect(() => read('e.json', 'null')).toThrow(/e\.json: name must be set$/)
+    expect(() => read('f.json', '{"name": "x", "topics": ["a"]}')).toThrow(/f\.json: topics is not a string, a number/)
     expect(() => read('g.json', '{"name"')).toThrow(/g\.json: .*JSON/)
   })
 

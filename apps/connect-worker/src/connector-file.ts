@@ -16,7 +16,7 @@ export function readConnector(path: string): ConnectorFile & { name: string; pat
   const { settings, initialState }: ConnectorFile = path.toLowerCase().endsWith('.json')
     ? readJson(path)
     : { settings: Object.fromEntries(readSettingsFile(path).entries) }
-  if (settings.name === undefined) throw new InputError(`${path}: name has to be set`)
+  if (settings.name === undefined) throw new InputError(`${path}: name must be set`)
   return { name: settings.name, settings, path, initialState }
 }
 
@@ -31,11 +31,11 @@ function readJson(path: string): ConnectorFile {
   const { name, config, initial_state: state } = (read ?? {}) as Readonly<Record<string, unknown>>
   const initialState = INITIAL_STATES.find((known) => known === String(state).toUpperCase())
   if (state && initialState === undefined)
-    throw new InputError(`${path}: initial_state has to be one of ${INITIAL_STATES.join(', ')}`)
+    throw new InputError(`${path}: initial_state must be one of ${INITIAL_STATES.join(', ')}`)
   const settings =
     typeof config === 'object' && config !== null ? { ...config, ...(name !== undefined && { name }) } : read
   const entries = Object.entries(settings ?? {}).filter(([, value]) => value !== null)
   const nested = entries.find(([, value]) => typeof value === 'object')
-  if (nested !== undefined) throw new InputError(`${path}: ${nested[0]} is not a text, a number, true or false`)
+  if (nested !== undefined) throw new InputError(`${path}: ${nested[0]} is not a string, a number, true or false`)
   return { settings: Object.fromEntries(entries.map(([key, value]) => [key, String(value)])), initialState }
 }

@@ -13,7 +13,7 @@ export async function runRest(options: RestOptions, file: string | undefined): P
   await untilStopped(async (stop) => {
     const proxy = await openRest(settings, options).catch((cause: unknown) => {
       if (!(cause instanceof NetworkError)) throw cause
-      throw new InputError(`${cause.message}; --listen names another address`, { cause })
+      throw new InputError(`${cause.message}; use --listen for another address`, { cause })
     })
     process.stdout.write(`REST proxy on ${proxy.url} for ${settings.server.client['bootstrap.servers']}\n`)
     if (!stop.aborted) await once(stop, 'abort')

@@ -75,7 +75,7 @@ export async function openRegistry(
 function startFailure(cause: unknown, { users }: SchemaRegistryPlace): unknown {
   const told = (message: string) => new InputError(message, { cause })
   if (cause instanceof UsersFileError) return told(`${users}: ${cause.message}`)
-  if (cause instanceof NetworkError) return told(`${cause.message}; --listen names another address`)
+  if (cause instanceof NetworkError) return told(`${cause.message}; use --listen for another address`)
   if (cause instanceof BrokerAclsError) {
     return told(`${cause.message}\n--broker-acls needs brokers with an authorizer, and Describe on the cluster`)
   }

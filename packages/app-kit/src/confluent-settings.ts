@@ -25,7 +25,7 @@ export function rejectRestrictions(
   for (const [name, harmless] of restrictions) {
     const value = settings.get(name)?.trim()
     if (value === undefined || value.toLowerCase() === harmless) continue
-    throw new UsageError(`${name}=${value} restricts callers in a way that ${advice}; remove the setting to go on`)
+    throw new UsageError(`${name}=${value} restricts callers in a way that ${advice}; remove the setting to continue`)
   }
 }
 

@@ -50,7 +50,7 @@ describe('readSettingsFile', () => {
     const dos = Buffer.from([...Buffer.from('log.dirs=/data/gr'), 0x94, 0xe1, ...Buffer.from('e\n')])
     expect(() => read(dos)).toThrow(/neither UTF-8 nor Latin-1, at log\.dirs: save it as UTF-8$/)
     expect(() => read(Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0]))).toThrow(/is not a text file/)
-    expect(() => read('log.dirs=\\u12')).toThrow(/four hex digits behind it, at log\.dirs$/)
+    expect(() => read('log.dirs=\\u12')).toThrow(/four hex digits after it, at log\.dirs$/)
     expect(() => readSettingsFile(folder)).toThrow(TextFileError)
   })
 })

@@ -47,7 +47,7 @@ async function* texts(input: AsyncIterable<Buffer>, encoding: string | undefined
     try {
       return decoder.decode(bytes, { stream })
     } catch (cause) {
-      const advice = '--encoding names another, such as windows-1252'
+      const advice = 'use --encoding for another, such as windows-1252'
       throw new InputError(`the input is not valid ${decoder.encoding.toUpperCase()}; ${advice}`, { cause })
     }
   }
@@ -121,7 +121,7 @@ function readerOf(header: readonly string[], options: CsvOptions): (cells: strin
   const ofRow = isExport(lowered, options) ? undefined : rowRecords(columns, options)
   return (cells) => {
     if (cells.length < columns.length || cells.slice(columns.length).some((cell) => cell !== '')) {
-      const advice = 'the first line has to be the header, and --delimiter names the separator'
+      const advice = 'the first line must be the header, and --delimiter sets the separator'
       throw new UsageError(`the row has ${cells.length} cells and the header ${columns.length}; ${advice}`)
     }
     return ofRow?.(cells.map((cell) => JSON.stringify(cell))) ?? exportedRecord((name) => cells[lowered.indexOf(name)])

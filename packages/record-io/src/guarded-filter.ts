@@ -36,7 +36,7 @@ export class GuardedFilter {
   readonly #names: readonly string[]
   readonly #thread: ReturnType<typeof startModuleThread>
   readonly #answers: AsyncIterator<unknown[]>
-  readonly #lane = new Lane()
+  readonly #mutex = new Lane()
   readonly #ended = new AbortController()
   #portionRecords = 16
 
@@ -70,7 +70,7 @@ export class GuardedFilter {
 
   /** Returns whether each record matches. Rejects if the filter exceeds a limit or uses an unknown variable. */
   test(records: readonly ShownRecord[], signal?: AbortSignal): Promise<boolean[]> {
-    return this.#lane.runExclusive(async () => {
+    return this.#mutex.runExclusive(async () => {
       const verdicts: boolean[] = []
       while (verdicts.length < records.length) {
         signal?.throwIfAborted()

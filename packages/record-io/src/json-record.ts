@@ -16,7 +16,7 @@ type Header = NonNullable<RecordToProduce['headers']>[number]
  * Fields in the output of `consume -o json` and `kcat -J` that describe a record's origin, and are ignored when
  * producing.
  */
-const ofItsFormerPlace: readonly string[] = ['topic', 'offset', 'timestampType', 'tstype', 'broker', 'deliveryCount']
+const originFields: readonly string[] = ['topic', 'offset', 'timestampType', 'tstype', 'broker', 'deliveryCount']
 /** The decoded forms that `consume -o ndjson` adds to the raw bytes. */
 const decodedFields: readonly string[] = ['keyJson', 'valueJson']
 
@@ -59,7 +59,7 @@ const headerFields = ['key', 'value', 'valueBase64'] as const
 function fieldsOf<Name extends string>(object: string, known: readonly Name[]): Partial<Record<Name, string>> {
   const fields: Partial<Record<Name, string>> = {}
   for (const { name: given, text } of membersOf(object)) {
-    if (ofItsFormerPlace.includes(given) || decodedFields.includes(given)) continue
+    if (originFields.includes(given) || decodedFields.includes(given)) continue
     const name = known.find((one) => one === (otherNames.get(given) ?? given))
     if (name === undefined) throw new UsageError(`unknown field ${given}; there are ${known.join(', ')}`)
     if (fields[name] !== undefined) throw new UsageError(`${name} is given twice`)
@@ -78,14 +78,14 @@ export function requireObject(text: string, line: Buffer): void {
     JSON.parse(text)
   } catch {
     throw new UsageError(
-      `this is not JSON: ${whyNot(line.toString())} (each line has to hold one whole object; jq -c makes such lines)`,
+      `this is not JSON: ${describeSyntaxError(line.toString())} (each line must be one complete object, as jq -c prints)`,
     )
   }
   if (text.trimStart()[0] !== '{') throw new UsageError('this is not a JSON object')
 }
 
 /** Returns the JSON parser's error message for the line decoded as UTF-8. */
-function whyNot(text: string): string {
+function describeSyntaxError(text: string): string {
   try {
     JSON.parse(text)
     return 'it has bytes that are not UTF-8 outside of a string'
@@ -104,7 +104,7 @@ function contentOf(name: string, text: string | undefined, base64: string | unde
   const bytes = base64[0] === '"' ? ofBase64(unquoted(name, base64).toString()) : undefined
   if (bytes === undefined) throw new UsageError(`${name}Base64 is not Base64`)
   if (plain !== null && plain.toString() !== bytes.toString()) {
-    throw new UsageError(`${name} and ${name}Base64 differ; leave out the one that is not meant`)
+    throw new UsageError(`${name} and ${name}Base64 differ; remove one of them`)
   }
   return bytes
 }

@@ -32,7 +32,7 @@ export class OtlpSender {
   /** Sends a string as JSON, or bytes as Protobuf. Never rejects. */
   async send(signal: 'metrics' | 'traces', body: string | Uint8Array): Promise<void> {
     if (this.#inFlight.size >= IN_FLIGHT_MAX || this.#inFlightBytes >= IN_FLIGHT_BYTES_MAX) {
-      this.#fail(signal, 'the collector has not answered earlier requests')
+      this.#fail(signal, 'the collector has not responded to earlier requests')
       return
     }
     const abort = new AbortController()
@@ -52,7 +52,7 @@ export class OtlpSender {
 
   async stop(): Promise<void> {
     const timer = this.#platform.clock.setTimer(STOP_WITHIN_MS, () => {
-      for (const abort of this.#inFlight.keys()) abort.abort(new Error('the broker stops'))
+      for (const abort of this.#inFlight.keys()) abort.abort(new Error('the broker is stopping'))
     })
     await Promise.all(this.#inFlight.values())
     timer.cancel()

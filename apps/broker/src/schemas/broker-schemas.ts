@@ -12,20 +12,20 @@ export interface LocalRegistry {
 const TIMEOUT_MS = 5_000
 
 /**
- * Looks up schema ids for topics with broker-side schema validation. `beside` returns the registry in the same process
- * once it has started. The registry client is not loaded until the first record needs it.
+ * Looks up schema ids for topics with broker-side schema validation. `findLocalRegistry` returns the registry in the
+ * same process once it has started. The registry client is not loaded until the first record needs it.
  */
 export class BrokerSchemas implements SchemaIds {
   readonly #place: RegistryPlace
   readonly #platform: Platform
-  readonly #beside: () => Promise<LocalRegistry | undefined>
+  readonly #findLocalRegistry: () => Promise<LocalRegistry | undefined>
   #ids: SchemaIds | undefined
   #opening: Promise<SchemaIds> | undefined
 
-  constructor(place: RegistryPlace, platform: Platform, beside: () => Promise<LocalRegistry | undefined>) {
+  constructor(place: RegistryPlace, platform: Platform, findLocalRegistry: () => Promise<LocalRegistry | undefined>) {
     this.#place = place
     this.#platform = platform
-    this.#beside = beside
+    this.#findLocalRegistry = findLocalRegistry
   }
 
   belongs(id: number | string, place: SchemaPlace): boolean | Promise<boolean> {
@@ -44,15 +44,15 @@ export class BrokerSchemas implements SchemaIds {
       import('@ottla/app-kit/registry-settings'),
       import('./registry-schema-ids.ts'),
     ])
-    const beside = this.#place.urls === undefined ? await this.#beside() : undefined
-    const urls = this.#place.urls ?? beside?.url
+    const local = this.#place.urls === undefined ? await this.#findLocalRegistry() : undefined
+    const urls = this.#place.urls ?? local?.url
     if (urls === undefined) throw new Error('confluent.schema.registry.url is not set')
     const settings = new Map([
       ['schema.registry.url', urls],
       ['http.read.timeout.ms', String(TIMEOUT_MS)],
       ['max.retries', '0'],
     ])
-    if (beside?.readToken !== undefined) settings.set('bearer.auth.token', beside.readToken)
+    if (local?.readToken !== undefined) settings.set('bearer.auth.token', local.readToken)
     else if (login !== undefined) settings.set('basic.auth.user.info', login)
     if (authorities !== undefined) settings.set('schema.registry.ssl.truststore.location', authorities)
     const { registry } = serdeOptions(withLoginSources(settings))

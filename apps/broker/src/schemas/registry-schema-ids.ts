@@ -97,9 +97,6 @@ export class RegistrySchemaIds implements SchemaIds {
     const { clock, logger } = this.#options
     if (clock.monotonicMs() < this.#warnedMs + WARN_EVERY_MS) return
     this.#warnedMs = clock.monotonicMs()
-    logger.warn(
-      { error },
-      'the schema registry does not answer: records with schemas that are not known yet have to wait',
-    )
+    logger.warn({ error }, 'the schema registry is unavailable; records with uncached schemas cannot be validated')
   }
 }

@@ -1,11 +1,11 @@
 import type { Client } from '@ottla/client'
 import { Option } from 'commander'
 import { UsageError } from '../errors/user-errors.ts'
-import { wholeNumber } from '../flags/value-parsers.ts'
+import { integerAtLeast } from '../flags/value-parsers.ts'
 
 export function brokerOption(): Option {
   return new Option('--broker <id>', 'only this broker; can be repeated').argParser(
-    (text: string, before: number[] = []) => [...before, ...text.split(',').map(wholeNumber('--broker'))],
+    (text: string, before: number[] = []) => [...before, ...text.split(',').map(integerAtLeast('--broker'))],
   )
 }
 

@@ -5,7 +5,7 @@ import { InputError } from '../errors/user-errors.ts'
 import { counted } from '../output/amounts.ts'
 import { type OutputFormat, printData, printRows, tableOf } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 import { type ConfirmOptions, isConfirmed } from '../prompts/confirm.ts'
 
 export interface ClusterOptions extends ClusterAccess {
@@ -58,7 +58,7 @@ export function unregisterBroker(id: number, options: ClusterOptions & ConfirmOp
     const unregistered = await isConfirmed(options, action, 'refuse')
     if (unregistered) {
       await client.admin.cluster.unregisterBroker(id)
-      tell(`unregistered broker ${id}`)
+      printNotice(`unregistered broker ${id}`)
     }
     printData({ broker: id, unregistered }, options.output)
   })

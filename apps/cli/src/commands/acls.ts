@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import { accessOptions, BY_CONTROLLER } from '../connection/cluster-access.ts'
-import { several } from '../flags/value-parsers.ts'
+import { collectValues } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import { confirmOptions } from '../prompts/confirm.ts'
 import type { AclsOptions } from '../security/run-acls.ts'
@@ -8,7 +8,11 @@ import type { AclsOptions } from '../security/run-acls.ts'
 type Actions = typeof import('../security/run-acls.ts')
 
 const PRINCIPAL = ['<principal>', 'for example User:ann; the type defaults to User, and * matches every user'] as const
-export const OPERATION = ['--operation <name>', 'read, write, describe, all, ...; can be repeated', several] as const
+export const OPERATION = [
+  '--operation <name>',
+  'read, write, describe, all, ...; can be repeated',
+  collectValues,
+] as const
 const PREFIXED = ['--prefixed', 'treat resource names as prefixes'] as const
 
 /** `ottla acls list|allow|deny|producer|consumer|streams|remove|why` */
@@ -19,7 +23,7 @@ export function aclsCommand(): Command {
   const writing = (name: keyof Actions, description: string) =>
     confirmOptions(add(name, description))
       .argument(...PRINCIPAL)
-      .option('--host <address>', 'apply only to clients at this IP address; can be repeated', several)
+      .option('--host <address>', 'apply only to clients at this IP address; can be repeated', collectValues)
       .option('--remove', 'remove these ACLs instead of adding them')
       .addOption(outputOption())
       .action(run(name))
@@ -33,18 +37,18 @@ export function aclsCommand(): Command {
       .option(...PREFIXED)
   }
   writing('producer', 'Add the ACLs that a producer needs.')
-    .requiredOption('--topic <name>', 'a topic that the producer writes to; can be repeated', several)
-    .option('--transactional-id <id>', "the producer's transactional id", several)
+    .requiredOption('--topic <name>', 'a topic that the producer writes to; can be repeated', collectValues)
+    .option('--transactional-id <id>', "the producer's transactional id", collectValues)
     .option('--create', 'also allow creating these topics')
     .option(...PREFIXED)
   writing('consumer', 'Add the ACLs that a consumer needs.')
-    .requiredOption('--topic <name>', 'a topic that the consumer reads; can be repeated', several)
-    .option('--group <id>', "the consumer's group", several)
+    .requiredOption('--topic <name>', 'a topic that the consumer reads; can be repeated', collectValues)
+    .option('--group <id>', "the consumer's group", collectValues)
     .option(...PREFIXED)
   writing('streams', 'Add the ACLs that a Streams application needs, including for internal topics and transactions.')
     .requiredOption('--application-id <id>', 'the application.id setting')
-    .requiredOption('--input-topic <name>', 'a topic that the application reads; can be repeated', several)
-    .option('--output-topic <name>', 'a topic that the application writes to; can be repeated', several)
+    .requiredOption('--input-topic <name>', 'a topic that the application reads; can be repeated', collectValues)
+    .option('--output-topic <name>', 'a topic that the application writes to; can be repeated', collectValues)
   filterOptions(confirmOptions(add('remove', 'Remove the ACLs of a principal or a resource.')))
     .option(...PREFIXED)
     .addOption(outputOption())
@@ -57,7 +61,7 @@ export function aclsCommand(): Command {
     .option(
       '--host <address>',
       "the client's address; defaults to each address named in an ACL, plus any other address",
-      several,
+      collectValues,
     )
     .option('--super-users <list>', "the brokers' super.users setting, which Apache Kafka brokers do not expose")
     .option('--allow-if-no-acl', 'assume allow.everyone.if.no.acl.found=true, which Apache Kafka brokers do not expose')
@@ -77,12 +81,12 @@ Examples:
 
 export function resourceOptions(command: Command): Command {
   return command
-    .option('--topic <name>', 'a topic, or * for all', several)
-    .option('--group <id>', 'a group, or * for all', several)
+    .option('--topic <name>', 'a topic, or * for all', collectValues)
+    .option('--group <id>', 'a group, or * for all', collectValues)
     .option('--cluster', 'the cluster')
-    .option('--transactional-id <id>', 'a transactional id, or * for all', several)
-    .option('--delegation-token <id>', 'a delegation token, or * for all', several)
-    .option('--user-principal <principal>', 'the owner of delegation tokens', several)
+    .option('--transactional-id <id>', 'a transactional id, or * for all', collectValues)
+    .option('--delegation-token <id>', 'a delegation token, or * for all', collectValues)
+    .option('--user-principal <principal>', 'the owner of delegation tokens', collectValues)
 }
 
 function filterOptions(command: Command): Command {

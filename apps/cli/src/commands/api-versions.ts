@@ -8,7 +8,7 @@ import { brokerOption, chosenBrokers } from '../cluster/broker-option.ts'
 import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { explain } from '../errors/report.ts'
 import { type OutputFormat, outputOption, printRows } from '../output/format.ts'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 
 interface ApiVersionsOptions extends ClusterAccess {
   readonly broker?: readonly number[]
@@ -51,7 +51,7 @@ async function versionsOf(client: Client, id: number) {
     })
     return apiKeys.map((served) => ({ ...served, id }))
   } catch (error) {
-    tell(`ottla: broker ${id}: ${explain(error).text}`)
+    printNotice(`ottla: broker ${id}: ${explain(error).text}`)
     process.exitCode = exitCode.failed
     return []
   }

@@ -1,6 +1,6 @@
 import { runScript } from '@ottla/app-kit/cached-script'
 import { Command } from 'commander'
-import { several } from '../flags/value-parsers.ts'
+import { collectValues } from '../flags/value-parsers.ts'
 
 /** `ottla broker start`. This definition provides the help; the launcher normally loads the broker bundle directly. */
 export function brokerCommand(): Command {
@@ -12,11 +12,11 @@ export function brokerCommand(): Command {
       '[server.properties]',
       "Kafka's configuration file; without one, the broker listens on 127.0.0.1:9092 and stores data in ./data",
     )
-    .option('--override <name=value>', 'a setting that takes precedence over the file; can be repeated', several)
+    .option('--override <name=value>', 'a setting that takes precedence over the file; can be repeated', collectValues)
     .option(
       '--with <program>',
       "also run console, rest, schema-registry or connect in the broker's process; append =host:port to set its address",
-      several,
+      collectValues,
     )
     .option(
       '--with-config <file>',
@@ -44,10 +44,10 @@ Examples:
         options: { override?: string[]; with?: string[]; withConfig?: string; withAuth?: boolean },
       ) => {
         const overrides = (options.override ?? []).flatMap((override) => ['--override', override])
-        const beside = (options.with ?? []).flatMap((program) => ['--with', program])
-        if (options.withConfig !== undefined) beside.push('--with-config', options.withConfig)
-        if (options.withAuth) beside.push('--with-auth')
-        const args = ['broker', 'start', ...(file === undefined ? [] : [file]), ...overrides, ...beside]
+        const companions = (options.with ?? []).flatMap((program) => ['--with', program])
+        if (options.withConfig !== undefined) companions.push('--with-config', options.withConfig)
+        if (options.withAuth) companions.push('--with-auth')
+        const args = ['broker', 'start', ...(file === undefined ? [] : [file]), ...overrides, ...companions]
         // The path is relative to `dist/ottla`, where this module is bundled.
         await runScript(new URL('../broker/script.js', import.meta.url), args)
       },

@@ -1,7 +1,7 @@
 import { Command } from 'commander'
 import { checkHealth, describeCluster, unregisterBroker } from '../cluster/run-cluster.ts'
 import { accessOptions } from '../connection/cluster-access.ts'
-import { wholeNumber } from '../flags/value-parsers.ts'
+import { integerAtLeast } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import { confirmOptions } from '../prompts/confirm.ts'
 
@@ -14,7 +14,7 @@ export function clusterCommand(): Command {
   add('describe', 'Show the cluster id and the brokers with their partition counts.', true).action(describeCluster)
   add('health', 'List offline and under-replicated partitions; exits with 1 if there are any.').action(checkHealth)
   confirmOptions(add('unregister', 'Permanently remove a stopped broker from the cluster.'))
-    .argument('<broker>', 'the broker id', wholeNumber('the broker'))
+    .argument('<broker>', 'the broker id', integerAtLeast('the broker'))
     .action(unregisterBroker)
   return cluster
 }

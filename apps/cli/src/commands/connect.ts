@@ -6,7 +6,7 @@ import * as manage from '../connect-worker/manage-connectors.ts'
 import { newConnector } from '../connect-worker/scaffold/new-connector.ts'
 import { accessOptions } from '../connection/cluster-access.ts'
 import { outputOption } from '../output/format.ts'
-import { askingFirst, confirmOptions } from '../prompts/confirm.ts'
+import { confirmOptions, withConfirmation } from '../prompts/confirm.ts'
 
 /** `ottla connect`: runs a worker, or manages the connectors of any worker. */
 export function connectCommand(): Command {
@@ -130,7 +130,7 @@ function addManagement(connect: Command): void {
     .action(manage.restartConnector)
   confirmOptions(named('delete', 'Delete a connector. Its offsets are kept.'))
     .addOption(outputOption())
-    .action(askingFirst((name: string) => `delete the connector ${name}`, manage.deleteConnector))
+    .action(withConfirmation((name: string) => `delete the connector ${name}`, manage.deleteConnector))
   confirmOptions(named('offsets', 'Print the offsets of a connector, or change the offsets of a stopped connector.'))
     .option('--set <file>', 'set the offsets from this file, in the format that this command prints')
     .addOption(new Option('--reset', 'remove all offsets, so that the connector starts over').conflicts('set'))
@@ -138,7 +138,7 @@ function addManagement(connect: Command): void {
     .action((name: string, options) => {
       if (!options.reset && options.set === undefined) return manage.manageOffsets(name, options)
       const describe = () => `${options.reset ? 'remove all' : 'replace'} offsets of the connector ${name}`
-      return askingFirst(describe, manage.manageOffsets)(name, options)
+      return withConfirmation(describe, manage.manageOffsets)(name, options)
     })
   add('plugins', 'List the connector classes of a worker.')
     .option('--all', 'include converters, transforms and predicates')

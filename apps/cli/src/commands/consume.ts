@@ -4,8 +4,8 @@ import { accessOptions } from '../connection/cluster-access.ts'
 import { readOptions } from '../consume/read-options.ts'
 import { recordFormats } from '../consume/record-text.ts'
 import { runConsume } from '../consume/run-consume.ts'
-import { ofTopics, TOPIC_OPTION } from '../flags/topic-argument.ts'
-import { wholeNumber } from '../flags/value-parsers.ts'
+import { TOPIC_OPTION, withTopicArguments } from '../flags/topic-argument.ts'
+import { integerAtLeast } from '../flags/value-parsers.ts'
 
 /** `ottla consume TOPIC...` */
 export function consumeCommand(): Command {
@@ -17,7 +17,7 @@ export function consumeCommand(): Command {
   return readOptions(accessOptions(consume), true)
     .addOption(new Option('--from-beginning', "Kafka's name for --from earliest").implies({ from: 'earliest' }))
     .option('-e, --exit-at-end', 'exit at the end offsets that the partitions had when reading began')
-    .option('-n, --max <count>', 'exit after printing this many records', wholeNumber('--max', 1))
+    .option('-n, --max <count>', 'exit after printing this many records', integerAtLeast('--max', 1))
     .addOption(
       new Option('-g, --group <group>', 'read as a member of this group, and commit the printed records').conflicts([
         'partition',
@@ -100,5 +100,5 @@ Examples:
   ottla consume orders --registry http://127.0.0.1:8081
   ottla consume orders --from :end -o ndjson | ottla produce copy --format ndjson`,
     )
-    .action(ofTopics('consume', runConsume))
+    .action(withTopicArguments('consume', runConsume))
 }

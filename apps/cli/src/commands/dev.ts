@@ -2,9 +2,9 @@ import { Command } from 'commander'
 import { BROKERS_MAX } from '../dev/dev-cluster.ts'
 import type { DevOptions, DownOptions, UpOptions } from '../dev/run-dev.ts'
 import { UsageError } from '../errors/report.ts'
-import { several, wholeNumber } from '../flags/value-parsers.ts'
+import { collectValues, integerAtLeast } from '../flags/value-parsers.ts'
 import { type OutputFormat, outputOption } from '../output/format.ts'
-import { askingFirst, type ConfirmOptions, confirmOptions } from '../prompts/confirm.ts'
+import { type ConfirmOptions, confirmOptions, withConfirmation } from '../prompts/confirm.ts'
 
 /** `ottla dev up|down|status`, which manages a local development cluster. The implementation is imported lazily. */
 export function devCommand(): Command {
@@ -20,12 +20,12 @@ export function devCommand(): Command {
     .option(
       '--port <port>',
       "the first broker's port, which the others follow; defaults to the previous port, or 9092",
-      wholeNumber('--port', 1),
+      integerAtLeast('--port', 1),
     )
     .option(
       '--with <program>',
       'also run console, rest, schema-registry or connect; append =host:port to set its address; defaults to the previous choice, or none',
-      several,
+      collectValues,
     )
     .addOption(outputOption())
     .action(async (options: UpOptions) => (await import('../dev/run-dev.ts')).up(options))
@@ -36,7 +36,7 @@ export function devCommand(): Command {
     .action((options: DownOptions & ConfirmOptions) => {
       const describe = () => (options.delete ? 'stop the cluster and delete all its data' : 'stop the cluster')
       const down = async () => (await import('../dev/run-dev.ts')).down(options)
-      return askingFirst(describe, down)(undefined, { ...options, yes: options.yes || !options.delete })
+      return withConfirmation(describe, down)(undefined, { ...options, yes: options.yes || !options.delete })
     })
 
   add('status', 'Show the state of each broker; exits with 1 if any is not running.')
@@ -46,13 +46,13 @@ export function devCommand(): Command {
     )
 
   add('run', 'Run the existing cluster in the foreground until Ctrl-C. `up` runs it in the background.').action(
-    async (options: DevOptions) => (await import('../dev/keep-cluster.ts')).keepCluster(options),
+    async (options: DevOptions) => (await import('../dev/supervise-cluster.ts')).superviseCluster(options),
   )
   return dev
 }
 
 function brokerCount(text: string): number {
-  const count = wholeNumber('--brokers', 1)(text)
+  const count = integerAtLeast('--brokers', 1)(text)
   if (count > BROKERS_MAX) throw new UsageError(`--brokers: ${count} is more than the maximum of ${BROKERS_MAX}`)
   return count
 }

@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander'
 import { type DumpFlags, MAX_BYTES_UNLIMITED, STRING_DECODER } from '../dump-log/dump-flags.ts'
 import { UsageError } from '../errors/report.ts'
-import { wholeNumber } from '../flags/value-parsers.ts'
+import { integerAtLeast } from '../flags/value-parsers.ts'
 
 /** `ottla dump-log`, which has the flags and the text output of kafka-dump-log. */
 export function dumpLogCommand(): Command {
@@ -23,13 +23,13 @@ export function dumpLogCommand(): Command {
     .option(
       '--max-bytes <size>',
       'read at most this many bytes of each log',
-      wholeNumber('--max-bytes'),
+      integerAtLeast('--max-bytes'),
       MAX_BYTES_UNLIMITED,
     )
     .option(
       '--max-message-size <size>',
       'accepted for compatibility and ignored',
-      wholeNumber('--max-message-size'),
+      integerAtLeast('--max-message-size'),
       5 * 1024 * 1024,
     )
     .addOption(

@@ -79,11 +79,11 @@ describe('ottla import', () => {
     ['a.csv', 'id,name\n1,a\n2,b,c\n', 'line 3: the row has 3 cells and the header 2'],
     ['a.csv', 'id,name\n1,"a\n', 'not valid CSV: Quote Not Closed'],
     ['a.csv', 'id,id\n1,2\n', 'the column id twice'],
-    ['a.csv', Buffer.from('id\n\xe9\n', 'latin1'), '--encoding names another'],
+    ['a.csv', Buffer.from('id\n\xe9\n', 'latin1'), 'use --encoding for another'],
     ['a.csv', 'topic,partition,offset,timestamp,value\nt,0,0,1/2/26,v\n', "line 2: timestamp '1/2/26'"],
     ['a.jsonl', '{"a":1}\n{"a":\n', 'line 2: this is not JSON'],
     ['a.parquet', 'id,name\n1,a\n', 'cannot be read as Parquet'],
-    ['a.xlsx', '', '--format says which it is'],
+    ['a.xlsx', '', 'use --format to choose the format'],
   ])('writes nothing from %s containing %j', async (name, content, text) => {
     expect(await imported(name, content)).toContain(text)
   })

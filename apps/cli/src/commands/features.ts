@@ -7,7 +7,7 @@ import type {
   FeatureActions,
   MappingOptions,
 } from '../features/run-features.ts'
-import { several, wholeNumber } from '../flags/value-parsers.ts'
+import { collectValues, integerAtLeast } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 
 const RELEASE = '-r, --release-version <version>'
@@ -20,19 +20,19 @@ export function featuresCommand(): Command {
     accessOptions(add(name, description)).option('--dry-run', 'validate the change without applying it')
 
   accessOptions(add('describe', 'Show the supported and finalized level of each feature.'))
-    .option('--node-id <id>', 'query this broker; defaults to any broker', wholeNumber('--node-id'))
+    .option('--node-id <id>', 'query this broker; defaults to any broker', integerAtLeast('--node-id'))
     .addOption(outputOption())
     .action((options: DescribeOptions) => run(({ describe }) => describe(options)))
 
   change('upgrade', 'Upgrade feature levels.')
-    .option('-f, --feature <name=level>', 'a feature and its new level; can be repeated', several)
+    .option('-f, --feature <name=level>', 'a feature and its new level; can be repeated', collectValues)
     .option(RELEASE, 'set every feature that the cluster supports to its level in this release')
     .option('--metadata <version>', 'deprecated: set only metadata.version to this release')
     .addOption(outputOption())
     .action((options: ChangeOptions) => run(({ upgrade }) => upgrade(options)))
 
   change('downgrade', 'Downgrade feature levels.')
-    .option('-f, --feature <name=level>', 'a feature and its new level; can be repeated', several)
+    .option('-f, --feature <name=level>', 'a feature and its new level; can be repeated', collectValues)
     .option(RELEASE, 'set every feature that the cluster supports to its level in this release')
     .option('--metadata <version>', 'deprecated: set only metadata.version to this release')
     .option('--unsafe', 'proceed even if metadata would be lost')
@@ -40,7 +40,7 @@ export function featuresCommand(): Command {
     .action((options: ChangeOptions) => run(({ downgrade }) => downgrade(options)))
 
   change('disable', 'Set features to level 0.')
-    .option('-f, --feature <name>', 'a feature to disable; can be repeated', several)
+    .option('-f, --feature <name>', 'a feature to disable; can be repeated', collectValues)
     .option('--unsafe', 'proceed even if metadata would be lost')
     .addOption(outputOption())
     .action((options: ChangeOptions) => run(({ disable }) => disable(options)))
@@ -51,7 +51,7 @@ export function featuresCommand(): Command {
     .action((options: MappingOptions) => run(({ versionMapping }) => versionMapping(options)))
 
   add('feature-dependencies', 'Show the dependencies of feature levels.')
-    .requiredOption('-f, --feature <name=level>', 'a feature and a level; can be repeated', several)
+    .requiredOption('-f, --feature <name=level>', 'a feature and a level; can be repeated', collectValues)
     .addOption(outputOption())
     .action((options: DependencyOptions) => run(({ dependencies }) => dependencies(options)))
   return features

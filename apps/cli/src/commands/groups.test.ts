@@ -98,10 +98,10 @@ describe('ottla groups reset-offsets', () => {
     writeFileSync(one, exported)
     expect(await reset('--group', 'file', '--from-file', one, '--execute')).toEqual({ 0: 0, 1: 0 })
     const both = ['--group', 'file', '--group', 'other']
-    const several = (await run('reset-offsets', ...both, '--topic', 'orders:0', '--to-offset', '3', '--export')).out
-    expect(several).toBe('file,orders,0,3\nother,orders,0,3\n')
+    const manyGroups = (await run('reset-offsets', ...both, '--topic', 'orders:0', '--to-offset', '3', '--export')).out
+    expect(manyGroups).toBe('file,orders,0,3\nother,orders,0,3\n')
     const two = join(folder, 'two.csv')
-    writeFileSync(two, several)
+    writeFileSync(two, manyGroups)
     expect(await json('reset-offsets', ...both, '--from-file', two)).toMatchObject([
       { group: 'file', newOffset: 3 },
       { group: 'other', newOffset: 3 },

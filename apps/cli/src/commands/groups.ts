@@ -3,7 +3,7 @@ import { Command } from 'commander'
 import { accessOptions, withClient } from '../connection/cluster-access.ts'
 import { UsageError } from '../errors/user-errors.ts'
 import { timeMs } from '../flags/parse-time.ts'
-import { integer, several, wholeNumber } from '../flags/value-parsers.ts'
+import { collectValues, integer, integerAtLeast } from '../flags/value-parsers.ts'
 import { type DeleteOffsetsOptions, deleteGroups, deleteOffsets } from '../groups/delete-groups.ts'
 import { describeGroups } from '../groups/describe-groups.ts'
 import { listGroups } from '../groups/list-groups.ts'
@@ -11,7 +11,7 @@ import { resetOffsets } from '../groups/reset-offsets.ts'
 import { type ChosenGroups, chosenGroups } from '../groups/select-groups.ts'
 import { liveOptions } from '../live/live-options.ts'
 import { outputOption } from '../output/format.ts'
-import { askingFirst, confirmOptions } from '../prompts/confirm.ts'
+import { confirmOptions, withConfirmation } from '../prompts/confirm.ts'
 
 const TOPIC = [
   '--topic <topic[:partitions]>',
@@ -37,7 +37,7 @@ export function groupsCommand(): Command {
   const many = (command: Command) =>
     command
       .argument('[groups...]', 'the groups; same as --group')
-      .option('--group <group>', 'a group; can be repeated', several)
+      .option('--group <group>', 'a group; can be repeated', collectValues)
       .option('--all-groups', 'all consumer and Streams groups, including empty ones')
       .option('--share', 'with --all-groups: select all share groups instead; with reset-offsets: create a share group')
 
@@ -60,12 +60,12 @@ export function groupsCommand(): Command {
     .action(async (named, options) => (await import('../live/run-live.ts')).watchGroups(named, options))
 
   many(add('reset-offsets', 'Reset the offsets of inactive groups. Without --execute, only show the new offsets.'))
-    .option(...TOPIC, several)
+    .option(...TOPIC, collectValues)
     .option('--all-topics', 'every partition that the group has an offset for')
     .option('--to-earliest', 'reset to the earliest offset')
     .option('--to-latest', 'reset to the latest offset')
     .option('--to-current', 'keep the committed offset, or use the latest offset if there is none')
-    .option('--to-offset <offset>', 'reset to this offset', wholeNumber('--to-offset'))
+    .option('--to-offset <offset>', 'reset to this offset', integerAtLeast('--to-offset'))
     .option(
       '--shift-by <number>',
       'shift the committed offset by this number; negative moves back',
@@ -87,14 +87,14 @@ export function groupsCommand(): Command {
     .action(byName(resetOffsets))
 
   confirmOptions(many(add('delete', 'Delete inactive groups and their offsets.'))).action(
-    byName((options: ChosenGroups) => askingFirst(describeDeletion, deleteGroups)(options, options)),
+    byName((options: ChosenGroups) => withConfirmation(describeDeletion, deleteGroups)(options, options)),
   )
 
   confirmOptions(add('delete-offsets', "Delete a group's offsets for partitions that none of its members reads."))
     .requiredOption('--group <group>', 'the group')
-    .requiredOption(...TOPIC, several)
+    .requiredOption(...TOPIC, collectValues)
     .action((options: DeleteOffsetsOptions) =>
-      askingFirst(() => `delete the offsets of ${options.group} for ${options.topic.join(', ')}`, deleteOffsets)(
+      withConfirmation(() => `delete the offsets of ${options.group} for ${options.topic.join(', ')}`, deleteOffsets)(
         options,
         options,
       ),

@@ -5,10 +5,10 @@ import { Command, Option } from 'commander'
 import { brokerOption, chosenBrokers } from '../cluster/broker-option.ts'
 import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { explain } from '../errors/report.ts'
-import { several } from '../flags/value-parsers.ts'
+import { collectValues } from '../flags/value-parsers.ts'
 import { bytesText } from '../output/amounts.ts'
 import { type OutputFormat, outputOption, printData, printRows } from '../output/format.ts'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 
 interface LogDirsOptions extends ClusterAccess {
   readonly broker?: readonly number[]
@@ -23,7 +23,7 @@ type Directory = LogDirectory & { readonly broker: number }
 export function logDirsCommand(): Command {
   return accessOptions(new Command('log-dirs').description('Show the disk usage of brokers, topics and partitions.'))
     .addOption(brokerOption())
-    .option('--topic <topic>', 'only this topic; can be repeated', several)
+    .option('--topic <topic>', 'only this topic; can be repeated', collectValues)
     .addOption(
       new Option(
         '--by <unit>',
@@ -47,7 +47,7 @@ export function logDirsCommand(): Command {
 async function directoriesOf(client: Client, { broker, topic }: LogDirsOptions): Promise<Directory[]> {
   const partitions = topic && topicPartitions(await client.admin.topics.metadata(topic))
   const fail = (where: string, error: unknown) => {
-    tell(`ottla: ${where}: ${explain(error).text}`)
+    printNotice(`ottla: ${where}: ${explain(error).text}`)
     process.exitCode = exitCode.failed
   }
   const directories: Directory[] = []
@@ -107,6 +107,6 @@ function printSized(rows: readonly object[], output: OutputFormat): void {
       ? [name.replace('Bytes', ''), typeof value === 'number' ? bytesText(value) : value]
       : [name, value]
   const shown: Record<string, unknown>[] = rows.map((row) => Object.fromEntries(Object.entries(row).map(withUnit)))
-  if (shown[0] === undefined) tell('these brokers store no partitions')
+  if (shown[0] === undefined) printNotice('these brokers store no partitions')
   else printRows(shown, Object.keys(shown[0]), output)
 }

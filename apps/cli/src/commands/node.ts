@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { several, wholeNumber } from '../flags/value-parsers.ts'
+import { collectValues, integerAtLeast } from '../flags/value-parsers.ts'
 import type { NodeOptions } from '../node/run-node.ts'
 
 /** `ottla node start`. The implementation is imported lazily. */
@@ -12,8 +12,8 @@ export function nodeCommand(): Command {
       '[server.properties]',
       'settings of the first broker, shared by the others; same format as for `ottla broker start`',
     )
-    .option('--override <name=value>', 'a setting that takes precedence over the file; can be repeated', several)
-    .option('--brokers <count>', 'the number of brokers; defaults to one per core', wholeNumber('--brokers', 1))
+    .option('--override <name=value>', 'a setting that takes precedence over the file; can be repeated', collectValues)
+    .option('--brokers <count>', 'the number of brokers; defaults to one per core', integerAtLeast('--brokers', 1))
     .addHelpText(
       'after',
       `

@@ -111,10 +111,10 @@ describe('ottla partitions', () => {
     expect(await reassign()).toEqual({ out: '', err: 'nothing has to move: the replicas are balanced\n', code: 0 })
 
     // The assignment that --execute printed first is the rollback plan.
-    const wayBack = fileWith(begun.out.split('\n')[2]!)
-    expect((await reassign('--execute', '--reassignment-json-file', wayBack)).code).toBe(0)
+    const rollbackPlan = fileWith(begun.out.split('\n')[2]!)
+    expect((await reassign('--execute', '--reassignment-json-file', rollbackPlan)).code).toBe(0)
     await vi.waitFor(async () => {
-      const { out } = await reassign('--verify', '--reassignment-json-file', wayBack)
+      const { out } = await reassign('--verify', '--reassignment-json-file', rollbackPlan)
       expect(out.match(/is completed\.\n/g)).toHaveLength(2)
     }, WAIT_MS)
   })
@@ -157,7 +157,7 @@ describe('ottla partitions', () => {
     expect(await tried(plan(entry, entry))).toBe('names partitions more than once: orders-0')
     expect(await tried(plan(entry.replace('[2]', '[2,2]')))).toBe('orders-0 has broker 2 twice among its replicas')
     expect(await tried(plan(entry.replace('[2]', '[9]')))).toBe(
-      'orders-0 is to go to broker 9, which is not there; the brokers are 1, 2',
+      'orders-0 is assigned to broker 9, which is not running; the brokers are 1, 2',
     )
     expect(await tried(plan(entry.replace('0', '7')))).toBe('there is no partition orders-7')
     expect((await reassign('--list')).out).toBe('No partition reassignments found.\n')

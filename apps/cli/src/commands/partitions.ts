@@ -1,7 +1,7 @@
 import { Command } from 'commander'
 import { accessOptions } from '../connection/cluster-access.ts'
 import { UsageError } from '../errors/report.ts'
-import { several, wholeNumber } from '../flags/value-parsers.ts'
+import { collectValues, integerAtLeast } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import type { ElectOptions } from '../partitions/run-elect.ts'
 import type { OwnReassignOptions } from '../partitions/run-reassign.ts'
@@ -19,7 +19,7 @@ export function partitionsCommand(): Command {
       'Balance replicas across racks, machines and brokers with as few moves as possible. Without --execute, only show ' +
         'the planned moves and their size.',
     )
-    .option('--topic <topic>', 'only this topic; can be repeated', several)
+    .option('--topic <topic>', 'only this topic; can be repeated', collectValues)
     .option('--dry-run', 'show the plan without executing it (the default)')
     .addOption(outputOption())
     .addHelpText(
@@ -66,12 +66,12 @@ export function reassignOptions(command: Command): Command {
     .option(
       '--throttle <bytes>',
       'limit replication between brokers to this many bytes per second',
-      wholeNumber('--throttle'),
+      integerAtLeast('--throttle'),
     )
     .option(
       '--replica-alter-log-dirs-throttle <bytes>',
       'limit copying between the log directories of a broker to this many bytes per second',
-      wholeNumber('--replica-alter-log-dirs-throttle'),
+      integerAtLeast('--replica-alter-log-dirs-throttle'),
     )
     .option('--preserve-throttles', 'with --verify or --cancel: keep the throttles')
     .option('--additional', 'start a reassignment while others are in progress, or change their throttle')
@@ -79,7 +79,7 @@ export function reassignOptions(command: Command): Command {
     .option(
       '--timeout <ms>',
       'how long to wait for moves between log directories to start',
-      wholeNumber('--timeout'),
+      integerAtLeast('--timeout'),
       TIMEOUT_MS,
     )
 }
@@ -92,7 +92,7 @@ export function electOptions(command: Command): Command {
       electionType,
     )
     .option('--topic <topic>', 'only this topic; requires --partition')
-    .option('--partition <number>', 'the partition', wholeNumber('--partition'))
+    .option('--partition <number>', 'the partition', integerAtLeast('--partition'))
     .option('--all-topic-partitions', 'every partition that needs an election')
     .option(
       '--path-to-json-file <file>',
@@ -109,5 +109,5 @@ function electionType(text: string): string {
 }
 
 function brokerIds(text: string): number[] {
-  return text.split(',').map((id) => wholeNumber('--broker-list')(id.trim()))
+  return text.split(',').map((id) => integerAtLeast('--broker-list')(id.trim()))
 }

@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander'
 import { accessOptions } from '../connection/cluster-access.ts'
 import { progressOption } from '../consume/read-options.ts'
-import { duration, wholeNumber } from '../flags/value-parsers.ts'
+import { duration, integerAtLeast } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import { perfConsume, perfEndToEnd, perfProduce } from '../perf/run-perf.ts'
 import { acksOption, compressionOption, rateOption } from '../produce/write-options.ts'
@@ -11,12 +11,12 @@ export function perfCommand(): Command {
   const perf = new Command('perf').description('Measure throughput and latency against a topic.')
   const add = (name: string, description: string, records: string) =>
     accessOptions(perf.command(name).description(description).argument('<topic>'))
-      .option('-n, --records <count>', `stop after this many records; ${records}`, wholeNumber('--records', 1))
+      .option('-n, --records <count>', `stop after this many records; ${records}`, integerAtLeast('--records', 1))
       .option('--duration <time>', 'stop after this time, such as 30s', duration('--duration'))
       .addOption(progressOption())
       .addOption(outputOption())
   const size = () =>
-    new Option('--size <bytes>', 'the size of each value').argParser(wholeNumber('--size')).default(100)
+    new Option('--size <bytes>', 'the size of each value').argParser(integerAtLeast('--size')).default(100)
 
   add('produce', 'Write random records, and measure throughput and latency.', 'defaults to 1000000 without --duration')
     .addOption(size())

@@ -1,8 +1,8 @@
 import { Command, Option } from 'commander'
 import { accessOptions } from '../connection/cluster-access.ts'
 import { UsageError } from '../errors/report.ts'
-import { ofTopic, TOPIC_OPTION } from '../flags/topic-argument.ts'
-import { bytes, several, wholeNumber } from '../flags/value-parsers.ts'
+import { TOPIC_OPTION, withTopicArgument } from '../flags/topic-argument.ts'
+import { bytes, collectValues, integerAtLeast } from '../flags/value-parsers.ts'
 import { runProduce } from '../produce/run-produce.ts'
 import { writeOptions } from '../produce/write-options.ts'
 import { registryOption } from '../schema/registry-option.ts'
@@ -35,7 +35,7 @@ export function produceCommand(): Command {
         .conflicts('keySeparator'),
     )
     .option('-Z, --tombstone', 'write an empty value as null, which deletes its key from a compacted topic')
-    .option('-p, --partition <number>', 'write only to this partition', wholeNumber('--partition'))
+    .option('-p, --partition <number>', 'write only to this partition', integerAtLeast('--partition'))
     .option('-H, --header <name=value>', 'a header to add to every record; can be repeated', headers)
     .option(
       '--value-schema <schema>',
@@ -49,7 +49,7 @@ export function produceCommand(): Command {
     .option('-f, --file <path>', 'read this file instead of standard input')
     .addOption(
       new Option('--value <text>', 'write this value instead of reading lines; can be repeated')
-        .argParser(several)
+        .argParser(collectValues)
         .conflicts(['file', 'format', 'keySeparator', 'valueFile']),
     )
     .addOption(
@@ -73,7 +73,7 @@ Examples:
   ottla produce images --value-file logo.png
   ottla produce load --file sample.txt --repeat forever --rate 500`,
     )
-    .action(ofTopic('produce', runProduce))
+    .action(withTopicArgument('produce', runProduce))
 }
 
 /** Parses a `name=value` header and appends it. Order and duplicate names are kept, because records allow both. */
@@ -84,5 +84,5 @@ function headers(text: string, before: readonly { key: string; value: string }[]
 }
 
 function times(text: string): number {
-  return text === 'forever' ? Number.POSITIVE_INFINITY : wholeNumber('--repeat', 1)(text)
+  return text === 'forever' ? Number.POSITIVE_INFINITY : integerAtLeast('--repeat', 1)(text)
 }

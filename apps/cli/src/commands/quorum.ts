@@ -1,8 +1,8 @@
 import { Command } from 'commander'
 import { accessOptions } from '../connection/cluster-access.ts'
-import { wholeNumber } from '../flags/value-parsers.ts'
+import { integerAtLeast } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
-import { askIfAttended, type ConfirmOptions, confirmOptions } from '../prompts/confirm.ts'
+import { type ConfirmOptions, confirmIfInteractive, confirmOptions } from '../prompts/confirm.ts'
 import type { AddOptions, DescribeOptions, QuorumActions, RemoveOptions } from '../quorum/run-quorum.ts'
 
 /**
@@ -36,7 +36,7 @@ export function quorumCommand(): Command {
     .action((_: unknown, command: Command) => run((actions) => actions.add(command.optsWithGlobals<AddOptions>())))
 
   confirmOptions(add('remove-controller', 'Remove a controller from the voters.'))
-    .requiredOption('-i, --controller-id <id>', "the controller's node.id", wholeNumber('--controller-id'))
+    .requiredOption('-i, --controller-id <id>', "the controller's node.id", integerAtLeast('--controller-id'))
     .requiredOption(
       '-d, --controller-directory-id <id>',
       "the id of the controller's metadata directory, as shown by describe",
@@ -44,7 +44,7 @@ export function quorumCommand(): Command {
     .addOption(outputOption())
     .action(async (_: unknown, command: Command) => {
       const options = command.optsWithGlobals<RemoveOptions & ConfirmOptions>()
-      await askIfAttended(options, `remove controller ${options.controllerId} from the voters`)
+      await confirmIfInteractive(options, `remove controller ${options.controllerId} from the voters`)
       await run((actions) => actions.remove(options))
     })
   return quorum

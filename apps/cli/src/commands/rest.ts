@@ -1,7 +1,7 @@
 import { Command } from 'commander'
 import type { RestOptions } from 'ottla-rest-proxy/rest-settings'
 import { accessOptions } from '../connection/cluster-access.ts'
-import { several } from '../flags/value-parsers.ts'
+import { collectValues } from '../flags/value-parsers.ts'
 
 /** `ottla rest`. The implementation is imported lazily, so that other commands start faster. */
 export function restCommand(): Command {
@@ -15,12 +15,12 @@ export function restCommand(): Command {
     .option(
       '--allow-origin <origin>',
       'an origin that browsers may call the proxy from, or *; can be repeated',
-      several,
+      collectValues,
     )
-    .option('--allow-host <name>', 'a host name to accept requests for; can be repeated', several)
+    .option('--allow-host <name>', 'a host name to accept requests for; can be repeated', collectValues)
     .option('--tls-certificate <file>', 'serve HTTPS with this PEM certificate; requires --tls-key')
     .option('--tls-key <file>', "the certificate's private key, in PEM format")
-    .option('--limit <name=number>', 'change a limit, such as streams=5000; can be repeated', several)
+    .option('--limit <name=number>', 'change a limit, such as streams=5000; can be repeated', collectValues)
     .addHelpText(
       'after',
       `

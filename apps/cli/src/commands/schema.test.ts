@@ -262,7 +262,7 @@ it('reports the line that does not match its schema, and prints values without a
   await client.produce('mixed', [{ value: Buffer.from([0, 0, 0, 0, 1, 255]) }, { value: Buffer.from('\0\0\0\x7f\0x') }])
   const { out, err } = await ottla('consume', ...topic, '--from', 'earliest', '-e')
   expect(out).toBe('{"id":1}\nplain\n\0\0\0\0\x01\ufffd\n\0\0\0\x7f\0x\n')
-  expect(err).toContain('mixed-0: the value at 2 is not what its schema says, and is printed as it is: ')
+  expect(err).toContain('mixed-0: the value at 2 does not match its schema and is printed undecoded: ')
 })
 
 it('deletes one version or all versions, permanently with --permanent', async () => {
@@ -270,8 +270,8 @@ it('deletes one version or all versions, permanently with --permanent', async ()
   await run('register', 'gone-value', save('gone.avsc', '"long"'))
   expect((await run('delete', 'gone-value:1')).err).toBe('deleted version 1 of gone-value\n')
   expect(await json('list', 'gone-value')).toMatchObject([{ version: 2 }])
-  expect((await run('delete', 'gone-value', '--permanent')).err).toBe('deleted gone-value for good\n')
-  expect((await run('delete', 'gone-value', '--if-exists')).err).toBe('gone-value is not there\n')
+  expect((await run('delete', 'gone-value', '--permanent')).err).toBe('deleted gone-value permanently\n')
+  expect((await run('delete', 'gone-value', '--if-exists')).err).toBe('gone-value does not exist\n')
   expect((await run('get', 'gone-value')).code).toBe(1)
 })
 
@@ -279,14 +279,14 @@ it('reports a bad file, bad credentials and a bad address', async () => {
   const { err } = await run('register', 'bad-value', save('bad.avsc', '{\n  "type": record\n}'))
   expect(err).toContain('bad.avsc: line 2, column 11: record is not JSON')
   const lost = await run('register', 'bad-value', save('lost/a.avsc', record('A', { name: 'b', type: 'Nowhere' })))
-  expect(lost.err).toContain('refers to shop.Nowhere, which is neither in a file beside it nor a subject')
+  expect(lost.err).toContain('refers to shop.Nowhere, which is neither in a neighbouring file nor a subject')
   expect((await run('get', 'bad-value')).err).toBe(
-    "Subject 'bad-value' not found. (40401); ottla schema list shows the subjects that there are",
+    "Subject 'bad-value' not found. (40401); ottla schema list shows the existing subjects",
   )
   const int = save('int.avsc', '"int"')
   expect((await run('register', int)).err).toContain(`such as orders-value ${int}, for the values of the topic orders`)
   const odd = await run('register', 'odd', int)
-  expect(odd.err).toBe('the values of a topic odd do not have the subject odd, but odd-value\n')
+  expect(odd.err).toBe('the values of a topic named odd use the subject odd-value, not odd\n')
   const stranger = await run('list', '--registry', url)
   expect(stranger).toMatchObject({ code: 1, err: expect.stringContaining('basic.auth.user.info=name:password') })
   const silent = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')

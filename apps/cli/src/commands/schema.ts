@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander'
-import { assignments, wholeNumber } from '../flags/value-parsers.ts'
+import { assignments, integerAtLeast } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
-import { askingFirst, confirmOptions } from '../prompts/confirm.ts'
+import { confirmOptions, withConfirmation } from '../prompts/confirm.ts'
 import { registryOptions } from '../schema/registry-option.ts'
 
 const levels = 'BACKWARD BACKWARD_TRANSITIVE FORWARD FORWARD_TRANSITIVE FULL FULL_TRANSITIVE NONE'.split(' ')
@@ -98,7 +98,7 @@ Examples:
 
   add('get', 'Print a schema in the format of a schema file.')
     .argument('[subject[:version]]', 'orders-value for the latest version, or orders-value:3')
-    .option('--id <id>', 'get the schema with this id, regardless of subject', wholeNumber('--id', 1))
+    .option('--id <id>', 'get the schema with this id, regardless of subject', integerAtLeast('--id', 1))
     .addOption(
       new Option('-o, --output <format>', 'schema: only the schema; json, yaml: all fields')
         .choices(['schema', 'table', 'json', 'yaml', 'ndjson'])
@@ -125,7 +125,7 @@ Examples:
     .action(async (subjects: string[], options) => {
       const { deleteSchemas } = await import('../schema/delete-schemas.ts')
       const describe = () => `delete ${subjects.join(', ')}${options.permanent ? ' permanently' : ''}`
-      await askingFirst(describe, deleteSchemas)(subjects, options)
+      await withConfirmation(describe, deleteSchemas)(subjects, options)
     })
   return schema
 }

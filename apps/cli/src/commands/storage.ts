@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { several } from '../flags/value-parsers.ts'
+import { collectValues } from '../flags/value-parsers.ts'
 import { type OutputFormat, outputOption } from '../output/format.ts'
 import type { FormatOptions, StorageActions } from '../storage/storage-actions.ts'
 
@@ -17,8 +17,8 @@ export function storageCommand(): Command {
     .requiredOption('-t, --cluster-id <id>', 'the cluster id, which must be the same on all nodes')
     .option('-g, --ignore-formatted', 'skip directories that are already formatted')
     .option('-r, --release-version <version>', 'start with the feature levels of this release; defaults to the latest')
-    .option('-f, --feature <name=level>', 'the initial level of a feature; can be repeated', several)
-    .option('-S, --add-scram <credential>', 'an initial SCRAM credential; can be repeated', several)
+    .option('-f, --feature <name=level>', 'the initial level of a feature; can be repeated', collectValues)
+    .option('-S, --add-scram <credential>', 'an initial SCRAM credential; can be repeated', collectValues)
     .option('-s, --standalone', 'create a dynamic quorum with this node as the only voter')
     .option(
       '-I, --initial-controllers <voters>',
@@ -47,7 +47,7 @@ Examples:
   storage
     .command('feature-dependencies')
     .description('Show the dependencies of feature levels.')
-    .requiredOption('-f, --feature <name=level>', 'a feature and a level; can be repeated', several)
+    .requiredOption('-f, --feature <name=level>', 'a feature and a level; can be repeated', collectValues)
     .action((options: Printing & { feature: string[] }) => run(({ dependencies }) => dependencies(options)))
   storage
     .command('random-uuid')

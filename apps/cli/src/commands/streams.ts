@@ -3,7 +3,7 @@ import { Command } from 'commander'
 import { accessOptions, withClient } from '../connection/cluster-access.ts'
 import { InputError, UsageError } from '../errors/user-errors.ts'
 import { timeMs } from '../flags/parse-time.ts'
-import { several } from '../flags/value-parsers.ts'
+import { collectValues } from '../flags/value-parsers.ts'
 import { type OutputFormat, outputOption, printOutcome } from '../output/format.ts'
 import { type ConfirmOptions, confirmOptions, isConfirmed } from '../prompts/confirm.ts'
 
@@ -23,7 +23,7 @@ export function streamsCommand(): Command {
     .description('Reset a stopped application: delete its internal topics and reset its input offsets.')
     .argument('<application-id>')
     .option('--to <position>', 'earliest, latest, a time such as -2h, or none to commit no offsets', 'earliest')
-    .option('--input-topic <topic>', 'an input topic without committed offsets; can be repeated', several)
+    .option('--input-topic <topic>', 'an input topic without committed offsets; can be repeated', collectValues)
     .option('--force', 'remove crashed instances that are still in the group')
   confirmOptions(accessOptions(reset).addOption(outputOption())).action(resetStreams)
   return streams

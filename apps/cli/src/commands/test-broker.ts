@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander'
-import { assignments, several, wholeNumber } from '../flags/value-parsers.ts'
+import { assignments, collectValues, integerAtLeast } from '../flags/value-parsers.ts'
 import type { TestBrokerOptions } from '../test-broker/run-test-broker.ts'
 
 /** `ottla test-broker`, which offers the test broker of `@ottla/testing` to tests in other languages. */
@@ -11,9 +11,9 @@ export function testBrokerCommand(): Command {
     )
     .option('--json', 'print the addresses as one line of JSON')
     .option('--stdin', 'read fault-injection commands from standard input, and exit when it closes')
-    .option('--topic <name[:partitions]>', 'create this topic; can be repeated', several)
+    .option('--topic <name[:partitions]>', 'create this topic; can be repeated', collectValues)
     .option('--set <name=value>', 'a broker setting; can be repeated', assignments('--set'))
-    .option('--brokers <count>', 'run a cluster of this many brokers', wholeNumber('--brokers', 1))
+    .option('--brokers <count>', 'run a cluster of this many brokers', integerAtLeast('--brokers', 1))
     .option('--registry', 'also run a schema registry')
     .option('--connect', 'also run a Connect worker with the file connectors')
     .addOption(
@@ -24,7 +24,7 @@ export function testBrokerCommand(): Command {
       'add a user and require PLAIN or SCRAM authentication; can be repeated',
       assignments('--user'),
     )
-    .option('--port <port>', 'the port of the first broker; defaults to a free port', wholeNumber('--port'))
+    .option('--port <port>', 'the port of the first broker; defaults to a free port', integerAtLeast('--port'))
     .option('--host <address>', 'the address to listen on; defaults to 127.0.0.1')
     .option('--advertised-host <name>', 'the host to advertise to clients, for example to clients in containers')
     .option('--directory <path>', 'store the data in this directory')

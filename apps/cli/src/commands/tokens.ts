@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import { accessOptions } from '../connection/cluster-access.ts'
-import { several, wholeNumber } from '../flags/value-parsers.ts'
+import { collectValues, integerAtLeast } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import { confirmOptions } from '../prompts/confirm.ts'
 
@@ -15,16 +15,20 @@ export function tokensCommand(): Command {
 
   add('create', 'Create a token and print it with its HMAC, which serves as the password.')
     .option('--owner <principal>', 'the user that the token acts as; defaults to the caller')
-    .option('--renewer <principal>', 'another principal that may renew and expire the token; can be repeated', several)
+    .option(
+      '--renewer <principal>',
+      'another principal that may renew and expire the token; can be repeated',
+      collectValues,
+    )
     .option(
       '--max-lifetime-ms <ms>',
       'the lifetime beyond which the token cannot be renewed',
-      wholeNumber('--max-lifetime-ms', 1),
+      integerAtLeast('--max-lifetime-ms', 1),
     )
     .addOption(outputOption())
     .action(async (options) => (await load()).createToken(options))
   add('list', 'List the tokens that the caller may see, without their HMACs.')
-    .option('--owner <principal>', 'only tokens of this owner; can be repeated', several)
+    .option('--owner <principal>', 'only tokens of this owner; can be repeated', collectValues)
     .addOption(outputOption())
     .action(async (options) => (await load()).listTokens(options))
   add('renew', 'Extend the expiry time of a token.')
@@ -32,7 +36,7 @@ export function tokensCommand(): Command {
     .option(
       '--period-ms <ms>',
       "the new validity period, counted from now; defaults to the broker's setting",
-      wholeNumber('--period-ms', 1),
+      integerAtLeast('--period-ms', 1),
     )
     .addOption(outputOption())
     .action(async (id, options) => (await load()).renewToken(id, options))
@@ -41,7 +45,7 @@ export function tokensCommand(): Command {
     .option(
       '--period-ms <ms>',
       'expire the token after this period; defaults to immediately',
-      wholeNumber('--period-ms'),
+      integerAtLeast('--period-ms'),
     )
     .addOption(outputOption())
     .action(async (id, options) => (await load()).expireToken(id, options))

@@ -4,11 +4,11 @@ import { KafkaError } from '@ottla/protocol'
 import { Command } from 'commander'
 import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { UsageError } from '../errors/report.ts'
-import { ofTopic, ofTopics, TOPIC_OPTION } from '../flags/topic-argument.ts'
-import { assignments, several, wholeNumber } from '../flags/value-parsers.ts'
+import { TOPIC_OPTION, withTopicArgument, withTopicArguments } from '../flags/topic-argument.ts'
+import { assignments, collectValues, integerAtLeast } from '../flags/value-parsers.ts'
 import { counted } from '../output/amounts.ts'
 import { type OutputFormat, outputOption, printData, printRows, tableOf } from '../output/format.ts'
-import { askingFirst, confirmOptions } from '../prompts/confirm.ts'
+import { confirmOptions, withConfirmation } from '../prompts/confirm.ts'
 
 interface Common extends ClusterAccess {
   output: OutputFormat
@@ -25,18 +25,18 @@ export function topicsCommand(): Command {
     .option(
       '-p, --partitions <count>',
       "the number of partitions; defaults to the broker's num.partitions",
-      wholeNumber('--partitions', 1),
+      integerAtLeast('--partitions', 1),
     )
     .option(
       '-r, --replication-factor <count>',
       'the number of replicas of each partition',
-      wholeNumber('--replication-factor', 1),
+      integerAtLeast('--replication-factor', 1),
     )
     .option('-c, --config <name=value>', 'a topic setting; can be repeated', assignments('--config'))
     .option('--if-not-exists', 'succeed if the topic already exists')
     .option('--validate-only', 'validate the request without creating the topic')
     .addOption(outputOption())
-    .action(ofTopic('topics create', create))
+    .action(withTopicArgument('topics create', create))
 
   add('list', 'List the names of all topics.')
     .option('--exclude-internal', 'omit internal topics')
@@ -52,18 +52,18 @@ export function topicsCommand(): Command {
   add('alter', 'Add partitions to a topic, or change its settings.')
     .argument('[topic]')
     .option(...TOPIC_OPTION)
-    .option('-p, --partitions <count>', 'the new total number of partitions', wholeNumber('--partitions', 1))
+    .option('-p, --partitions <count>', 'the new total number of partitions', integerAtLeast('--partitions', 1))
     .option('-c, --config <name=value>', 'set a topic setting; can be repeated', assignments('--config'))
-    .option('--delete-config <name>', 'reset a setting to its default; can be repeated', several)
+    .option('--delete-config <name>', 'reset a setting to its default; can be repeated', collectValues)
     .addOption(outputOption())
-    .action(ofTopic('topics alter', alter))
+    .action(withTopicArgument('topics alter', alter))
 
   confirmOptions(add('delete', 'Delete topics with all their records.'))
     .argument('[topics...]')
     .option(...TOPIC_OPTION)
     .option('--if-exists', 'succeed if a topic does not exist')
     .addOption(outputOption())
-    .action(ofTopics('topics delete', askingFirst(describeRemoval, remove)))
+    .action(withTopicArguments('topics delete', withConfirmation(describeRemoval, remove)))
   return topics
 }
 

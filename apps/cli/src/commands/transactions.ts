@@ -3,7 +3,7 @@ import { findHangingTransactions, transactionProducerAt } from '@ottla/operation
 import { Command } from 'commander'
 import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { UsageError } from '../errors/report.ts'
-import { wholeNumber } from '../flags/value-parsers.ts'
+import { integerAtLeast } from '../flags/value-parsers.ts'
 import { type OutputFormat, outputOption, printData, printRows } from '../output/format.ts'
 import { type ConfirmOptions, confirmOptions, isConfirmed } from '../prompts/confirm.ts'
 
@@ -24,7 +24,7 @@ export function transactionsCommand(): Command {
   const partition = (command: Command) =>
     command
       .requiredOption('--topic <topic>', 'the topic')
-      .requiredOption('--partition <number>', 'the partition', wholeNumber('--partition'))
+      .requiredOption('--partition <number>', 'the partition', integerAtLeast('--partition'))
 
   add('list', 'List the transactional ids of all coordinators.')
     .option(
@@ -42,32 +42,32 @@ export function transactionsCommand(): Command {
     .action(describe)
 
   partition(add('describe-producers', 'Show the producer state of a partition.'))
-    .option('--broker-id <id>', 'query this replica instead of the leader', wholeNumber('--broker-id'))
+    .option('--broker-id <id>', 'query this replica instead of the leader', integerAtLeast('--broker-id'))
     .addOption(outputOption())
     .action(describeProducers)
 
   confirmOptions(partition(add('abort', 'Abort a hanging transaction in one partition, bypassing its coordinator.')))
-    .option('--start-offset <offset>', 'the first offset of the transaction', wholeNumber('--start-offset'))
+    .option('--start-offset <offset>', 'the first offset of the transaction', integerAtLeast('--start-offset'))
     .option(
       '--producer-id <id>',
       'the producer id; use with both epochs instead of --start-offset',
-      wholeNumber('--producer-id'),
+      integerAtLeast('--producer-id'),
     )
-    .option('--producer-epoch <epoch>', 'the producer epoch', wholeNumber('--producer-epoch'))
-    .option('--coordinator-epoch <epoch>', 'the coordinator epoch', wholeNumber('--coordinator-epoch'))
+    .option('--producer-epoch <epoch>', 'the producer epoch', integerAtLeast('--producer-epoch'))
+    .option('--coordinator-epoch <epoch>', 'the coordinator epoch', integerAtLeast('--coordinator-epoch'))
     .addOption(outputOption())
     .action(abort)
 
   add('find-hanging', 'Find transactions that are open in a partition but unknown to their coordinator.')
-    .option('--broker-id <id>', 'only in partitions of this broker', wholeNumber('--broker-id'))
+    .option('--broker-id <id>', 'only in partitions of this broker', integerAtLeast('--broker-id'))
     .option(
       '--max-transaction-timeout <minutes>',
       'skip producers that have written within this time',
-      wholeNumber('--max-transaction-timeout'),
+      integerAtLeast('--max-transaction-timeout'),
       TIMEOUT_MAX_MINUTES,
     )
     .option('--topic <topic>', 'only in this topic')
-    .option('--partition <number>', 'only in this partition of the topic', wholeNumber('--partition'))
+    .option('--partition <number>', 'only in this partition of the topic', integerAtLeast('--partition'))
     .addOption(outputOption())
     .action(findHanging)
   return transactions
@@ -218,5 +218,5 @@ async function findHanging(
 
 /** Returns a parser for a duration in milliseconds. Negative values are allowed and mean no filter. */
 function milliseconds(name: string): (text: string) => number {
-  return (text) => (text.startsWith('-') ? -wholeNumber(name)(text.slice(1)) : wholeNumber(name)(text))
+  return (text) => (text.startsWith('-') ? -integerAtLeast(name)(text.slice(1)) : integerAtLeast(name)(text))
 }

@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander'
 import { accessOptions } from '../connection/cluster-access.ts'
-import { wholeNumber } from '../flags/value-parsers.ts'
+import { integerAtLeast } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import { confirmOptions } from '../prompts/confirm.ts'
 
@@ -25,7 +25,7 @@ export function usersCommand(): Command {
     .option('--password-file <file>', 'read the password from a file')
     .addOption(new Option('--generate', 'generate a random password and print it').conflicts('passwordFile'))
     .addOption(mechanism('only for this mechanism; defaults to both'))
-    .option('--iterations <count>', 'from 4096 to 16384', wholeNumber('--iterations'), 4096)
+    .option('--iterations <count>', 'from 4096 to 16384', integerAtLeast('--iterations'), 4096)
     .addOption(outputOption())
     .action(async (name, options) => (await load()).setUser(name, options))
   confirmOptions(add('delete', 'Delete users. Their open connections, delegation tokens and ACLs are not affected.'))

@@ -26,7 +26,7 @@ it('suggests the nearest setting for a misspelt override, with or without a file
   for (const file of [[], ['server.properties']]) {
     const { parsed } = load(...file, '--override', 'num.partition=3')
     expect(parsed.warnings).toEqual([
-      { message: 'unknown settings are left alone', settings: ['num.partition (nearest known: num.partitions)'] },
+      { message: 'unknown settings are ignored', settings: ['num.partition (nearest known: num.partitions)'] },
     ])
   }
   expect(load().parsed.warnings).toEqual([])

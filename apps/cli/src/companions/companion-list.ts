@@ -8,7 +8,7 @@ export const companionKinds: ReadonlyMap<string, CompanionKind> = new Map<string
       defaultAddress: '127.0.0.1:8081',
       label: 'schemas on',
       hasOwnLogin: true,
-      start: async (context) => (await import('./registry-beside.ts')).startRegistryBeside(context),
+      start: async (context) => (await import('./registry-companion.ts')).startRegistryCompanion(context),
     },
   ],
   [
@@ -17,7 +17,7 @@ export const companionKinds: ReadonlyMap<string, CompanionKind> = new Map<string
       defaultAddress: '127.0.0.1:8082',
       label: 'rest on',
       hasOwnLogin: false,
-      start: async (context) => (await import('./rest-beside.ts')).startRestBeside(context),
+      start: async (context) => (await import('./rest-companion.ts')).startRestCompanion(context),
     },
   ],
   [
@@ -26,7 +26,7 @@ export const companionKinds: ReadonlyMap<string, CompanionKind> = new Map<string
       defaultAddress: '127.0.0.1:8083',
       label: 'connect on',
       hasOwnLogin: true,
-      start: async (context) => (await import('./connect-beside.ts')).startConnectBeside(context),
+      start: async (context) => (await import('./connect-companion.ts')).startConnectCompanion(context),
     },
   ],
   [
@@ -35,7 +35,7 @@ export const companionKinds: ReadonlyMap<string, CompanionKind> = new Map<string
       defaultAddress: '127.0.0.1:8080',
       label: 'console on',
       hasOwnLogin: false,
-      start: async (context) => (await import('./console-beside.ts')).startConsoleBeside(context),
+      start: async (context) => (await import('./console-companion.ts')).startConsoleCompanion(context),
     },
   ],
 ])

@@ -12,8 +12,8 @@ const namesOf: Record<LiveKind, (client: Client) => Promise<string[]>> = {
 }
 
 /** Short timeouts and no retries, because the user is waiting at the prompt. */
-const hasty = { connectTimeoutMs: 2_000, requestTimeoutMs: 2_000, retryTimeoutMs: 0 }
+const shortTimeouts = { connectTimeoutMs: 2_000, requestTimeoutMs: 2_000, retryTimeoutMs: 0 }
 
 export function liveNames(kind: LiveKind, access: ClusterAccess): Promise<string[]> {
-  return withClient(access, namesOf[kind], hasty)
+  return withClient(access, namesOf[kind], shortTimeouts)
 }

@@ -13,7 +13,7 @@ import {
 import { InputError, UsageError } from '../errors/report.ts'
 import { assignments } from '../flags/value-parsers.ts'
 import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
-import { askIfAttended, type ConfirmOptions } from '../prompts/confirm.ts'
+import { type ConfirmOptions, confirmIfInteractive } from '../prompts/confirm.ts'
 import {
   type ConfigsOptions,
   changeSettings,
@@ -73,7 +73,7 @@ export function setConfigs(pairs: readonly string[], options: ConfigsOptions): P
 }
 
 export async function deleteConfigs(names: readonly string[], options: ConfigsOptions & ConfirmOptions): Promise<void> {
-  await askIfAttended(options, `remove the value of ${names.join(', ')}`)
+  await confirmIfInteractive(options, `remove the value of ${names.join(', ')}`)
   return changeConfigs(removalsOf(names), options)
 }
 
@@ -103,7 +103,7 @@ export function deleteQuotas(names: readonly string[], options: ConfigsOptions &
   return withAdmin(options, async (admin) => {
     const changes = removalsOf(names.length > 0 ? names : Object.keys(await findQuotas(admin, entity)))
     if (changes.size === 0) throw new InputError(`${quotaEntityText(entity)} has no quota`)
-    await askIfAttended(options, `remove ${[...changes.keys()].join(', ')} of ${quotaEntityText(entity)}`)
+    await confirmIfInteractive(options, `remove ${[...changes.keys()].join(', ')} of ${quotaEntityText(entity)}`)
     await alterQuotas(admin, entity, changes, options.dryRun === true)
     printChange(changes, quotaEntityText(entity), options)
   })

@@ -11,7 +11,7 @@ export interface ConnectAccess {
 const TIMEOUT_MS = 100_000
 
 /** Sends one request to the REST API of an Ottla or Kafka Connect worker, and returns the response body. */
-export async function askConnect(
+export async function requestConnect(
   { url, user }: ConnectAccess,
   request: `${string} /${string}`,
   body?: string,
@@ -45,6 +45,6 @@ export async function askConnect(
   )
 }
 
-export async function readConnect<T>(...request: Parameters<typeof askConnect>): Promise<T> {
-  return JSON.parse(await askConnect(...request)) as T
+export async function readConnect<T>(...request: Parameters<typeof requestConnect>): Promise<T> {
+  return JSON.parse(await requestConnect(...request)) as T
 }

@@ -4,7 +4,7 @@ import { readConnector } from 'ottla-connect/connector-file'
 import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printOutcome, printRows, render } from '../output/format.ts'
 import { yaml } from '../output/lazy-yaml.ts'
-import { askConnect, type ConnectAccess, readConnect } from './connect-api.ts'
+import { type ConnectAccess, readConnect, requestConnect } from './connect-api.ts'
 
 type Printing = ConnectAccess & { readonly output: OutputFormat }
 
@@ -60,9 +60,9 @@ export async function createConnector(
 ): Promise<void> {
   const { name, settings, initialState } = readConnector(file)
   const exists = options.replace === true && (await readConnect<string[]>(options, 'GET /connectors')).includes(name)
-  if (exists) await askConnect(options, `PUT ${pathOf(name)}/config`, JSON.stringify(settings))
+  if (exists) await requestConnect(options, `PUT ${pathOf(name)}/config`, JSON.stringify(settings))
   else
-    await askConnect(
+    await requestConnect(
       options,
       'POST /connectors',
       JSON.stringify({ name, config: settings, initial_state: initialState }),
@@ -74,7 +74,7 @@ export async function createConnector(
 export async function validateConnector(file: string, access: Reporting): Promise<void> {
   const { settings } = readConnector(file)
   const className = settings['connector.class']
-  if (!className) throw new InputError(`${file}: connector.class has to be set`)
+  if (!className) throw new InputError(`${file}: connector.class must be set`)
   const request = `PUT /connector-plugins/${encodeURIComponent(className)}/config/validate` as const
   const { configs } = await readConnect<ValidationAnswer>(access, request, JSON.stringify(settings))
   const problems = configs.flatMap(({ value }) => value?.errors.map((error) => `  ${value.name}: ${error}`) ?? [])
@@ -83,7 +83,7 @@ export async function validateConnector(file: string, access: Reporting): Promis
 }
 
 export async function setState(action: string, name: string, access: Reporting): Promise<void> {
-  await askConnect(access, `PUT ${pathOf(name)}/${action}`)
+  await requestConnect(access, `PUT ${pathOf(name)}/${action}`)
   printOutcome(`asked ${name} to ${action}`, { connector: name, action }, access.output)
 }
 
@@ -96,13 +96,13 @@ export async function restartConnector(
     task === undefined
       ? `restart?includeTasks=true&onlyFailed=${onlyFailed}`
       : `tasks/${encodeURIComponent(task)}/restart`
-  await askConnect(options, `POST ${pathOf(name)}/${path}`)
+  await requestConnect(options, `POST ${pathOf(name)}/${path}`)
   const what = task === undefined ? name : `task ${task} of ${name}`
   printOutcome(`asked ${what} to restart`, { connector: name, action: 'restart' }, options.output)
 }
 
 export async function deleteConnector(name: string, access: Reporting): Promise<void> {
-  await askConnect(access, `DELETE ${pathOf(name)}`)
+  await requestConnect(access, `DELETE ${pathOf(name)}`)
   printOutcome(`deleted ${name}`, { connector: name, action: 'delete' }, access.output)
 }
 
@@ -116,7 +116,7 @@ export async function manageOffsets(
 ): Promise<void> {
   const path = `${pathOf(name)}/offsets` as const
   if (options.set === undefined && !options.reset)
-    return printOffsets(await askConnect(options, `GET ${path}`), options.output)
+    return printOffsets(await requestConnect(options, `GET ${path}`), options.output)
   const body = options.set === undefined ? undefined : readTextFile(options.set).text
   const method = body === undefined ? 'DELETE' : 'PATCH'
   const { message } = await readConnect<{ message: string }>(options, `${method} ${path}`, body)

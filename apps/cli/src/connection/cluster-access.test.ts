@@ -52,7 +52,9 @@ it('warns about unknown settings and continues', async () => {
 it('reports which setting prevents the connection', async () => {
   const login = 'sasl.mechanism=PLAIN\nsasl.jaas.config=a.B required username="a" password="b";\n'
   const said = await listWith(`security.protocol=SASL_PLAINTEXT\n${login}`, '-b', disk.bootstrap)
-  expect(said).toMatch(/^1: ILLEGAL_SASL_STATE: .* has no logins: set security.protocol=PLAINTEXT.*--command-config/)
+  expect(said).toMatch(
+    /^1: ILLEGAL_SASL_STATE: .* does not use SASL: set security.protocol=PLAINTEXT.*--command-config/,
+  )
   expect(await listWith('security.protocol=TLS\n')).toMatch(/^1: security.protocol="TLS": expected one of PLAINTEXT/)
   expect(await listWith('', '--command-config', join(folder, 'none'))).toMatch(/^2: .*none cannot be read/)
 })

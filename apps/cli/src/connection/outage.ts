@@ -1,16 +1,16 @@
 import { setTimeout } from 'node:timers/promises'
 import { isRetriableError } from '@ottla/client'
 import { explain } from '../errors/report.ts'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 
 /**
  * Client options for commands that retry through outages. The client retries silently for this long before the outage
  * is reported.
  */
-export const outlasting = { retryTimeoutMs: 5_000 }
+export const outageClientOptions = { retryTimeoutMs: 5_000 }
 
 /** The backoff between attempts, so that immediate failures do not cause a busy loop. */
-const PAUSE_MS = 50
+const BACKOFF_MS = 50
 
 export interface OutageOptions {
   /** How long to keep retrying an operation that fails with this error. */
@@ -33,7 +33,7 @@ export class Outage {
   }
 
   /** Repeats `attempt` while it fails with retriable errors. Rejects with the last error at the time limit. */
-  async outlast<T>(attempt: () => Promise<T>): Promise<T> {
+  async retry<T>(attempt: () => Promise<T>): Promise<T> {
     const { limitMs, stop } = this.#options
     const startMs = performance.now()
     for (let isFirst = true; ; isFirst = false) {
@@ -44,7 +44,7 @@ export class Outage {
       } catch (error) {
         if (!isRetriableError(error) || stop?.aborted || performance.now() - startMs > limitMs(error)) throw error
         if (isFirst) this.begin(error)
-        await setTimeout(PAUSE_MS)
+        await setTimeout(BACKOFF_MS)
       }
     }
   }
@@ -52,11 +52,11 @@ export class Outage {
   /** Records a failure of an operation that the caller retries itself. Call `end` when it succeeds. */
   begin(error: unknown): void {
     this.#failing += 1
-    if (this.#failing === 1) tell(`ottla: ${explain(error).text}\nottla: trying again ...`)
+    if (this.#failing === 1) printNotice(`ottla: ${explain(error).text}\nottla: trying again ...`)
   }
 
   end(): void {
     this.#failing -= 1
-    if (this.#failing === 0) tell('ottla: it works again')
+    if (this.#failing === 0) printNotice('ottla: recovered')
   }
 }

@@ -1,7 +1,7 @@
 import type { Client, Consumer, TopicPartition } from '@ottla/client'
 import { UsageError } from '../errors/report.ts'
 import { countText } from '../output/amounts.ts'
-import { outlivingReader, printFlushed } from '../output/print-text.ts'
+import { printFlushed, survivingClosedPipe } from '../output/print-text.ts'
 import { Progress } from '../output/progress.ts'
 import { canShowStatus, withStatus } from '../output/status-line.ts'
 import { countRecords } from './planned-reader.ts'
@@ -63,7 +63,7 @@ export async function consumeInGroup(client: Client, options: GroupOptions, read
   }
   // The consumer must close cleanly: a member that exits without leaving keeps its partitions until its session
   // expires.
-  await outlivingReader(() =>
+  await survivingClosedPipe(() =>
     withStatus(options.progress ? status : undefined, read).finally(() => consumer.close({ timeoutMs: 0 })),
   )
 }

@@ -1,7 +1,7 @@
 import type { Client, ShareConsumer } from '@ottla/client'
 import { shareOffsets } from '@ottla/operations'
 import { UsageError } from '../errors/report.ts'
-import { outlivingReader, printFlushed } from '../output/print-text.ts'
+import { printFlushed, survivingClosedPipe } from '../output/print-text.ts'
 import { Progress } from '../output/progress.ts'
 import { withStatus } from '../output/status-line.ts'
 import type { GroupReading } from './consume-in-group.ts'
@@ -57,7 +57,9 @@ export async function consumeShared(
     }
     await consumer.commit()
   }
-  await outlivingReader(() => withStatus(options.progress ? status : undefined, read).finally(() => consumer.close()))
+  await survivingClosedPipe(() =>
+    withStatus(options.progress ? status : undefined, read).finally(() => consumer.close()),
+  )
 }
 
 /** Whether the share group has no lag on any of this member's partitions. */

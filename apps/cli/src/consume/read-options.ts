@@ -1,9 +1,9 @@
 import { type Command, Option } from 'commander'
-import { bytes, wholeNumber } from '../flags/value-parsers.ts'
+import { bytes, integerAtLeast } from '../flags/value-parsers.ts'
 
 /** Adds the options that select records, shared by `consume`, `copy` and `export`. */
 export function readOptions(command: Command, isFromLatest = false): Command {
-  const partition = wholeNumber('--partition')
+  const partition = integerAtLeast('--partition')
   const from = new Option(
     '--offset, --from <position>',
     'where to start: earliest, latest, an offset, +10 to skip ten or -10 for the last ten of each partition, -1h (s, m, h, d) for the ' +

@@ -26,7 +26,7 @@ function clientWith(failures: Map<number, Error[]>, range = { earliest: 0, lates
   }
   return {
     read: ({ from }: { from: number }) => ({ batches: () => batches(from) }),
-    admin: { offsets: async () => range },
+    admin: { partitions: { bounds: async () => range } },
   } as unknown as Client
 }
 
@@ -42,7 +42,7 @@ async function offsetsOf(client: Client, limitMs = Number.POSITIVE_INFINITY): Pr
 it('resumes after the last record following an outage, and reports the outage once', async () => {
   const gone = () => new ConnectionError('unreachable', 'cannot connect to b:1')
   expect(await offsetsOf(clientWith(new Map([[2, [gone(), gone(), gone()]]])))).toEqual([0, 1, 2, 3])
-  expect(told).toBe('ottla: cannot connect to b:1\nottla: trying again ...\nottla: it works again\n')
+  expect(told).toBe('ottla: cannot connect to b:1\nottla: trying again ...\nottla: recovered\n')
 })
 
 it('throws the last error at the time limit, and a non-retriable error immediately', async () => {
@@ -61,5 +61,5 @@ it('skips deleted records and reports their offsets', async () => {
 it('fails if the partition was truncated below the next offset', async () => {
   const outOfRange = new KafkaError('OFFSET_OUT_OF_RANGE')
   const shorter = clientWith(new Map([[3, [outOfRange]]]), { earliest: 0, latest: 1 })
-  await expect(offsetsOf(shorter)).rejects.toThrow('t-0 ends at 1, where 3 comes next')
+  await expect(offsetsOf(shorter)).rejects.toThrow('t-0 ends at 1, before the next offset 3')
 })

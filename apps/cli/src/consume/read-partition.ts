@@ -1,7 +1,7 @@
 import type { Client, ConsumedRecord, ReadOptions } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import type { Outage } from '../connection/outage.ts'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 
 export interface ReadPartitionOptions extends Omit<ReadOptions, 'from' | 'until'> {
   readonly from: number
@@ -20,7 +20,7 @@ export async function* readPartition(client: Client, options: ReadPartitionOptio
   const open = () => client.read({ ...rest, from: next }).batches()
   let batches = open()
   for (;;) {
-    const { done, value: records } = await outage.outlast(async () => {
+    const { done, value: records } = await outage.retry(async () => {
       try {
         return await batches.next()
       } catch (error) {
@@ -57,6 +57,6 @@ async function offsetAfterGap(
     const text = `${topic}-${partition} ends at ${latest}, before the next offset ${next}: it was truncated or recreated`
     throw new KafkaError('OFFSET_OUT_OF_RANGE', text, { cause })
   }
-  tell(`${topic}-${partition}: records ${next} to ${earliest - 1} were deleted before they were read`)
+  printNotice(`${topic}-${partition}: records ${next} to ${earliest - 1} were deleted before they were read`)
   return earliest
 }

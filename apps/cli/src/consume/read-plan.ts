@@ -94,7 +94,7 @@ export async function planReads(
 ): Promise<PlannedRead[]> {
   const outage = new Outage({ limitMs: () => ELECTION_MS_MAX })
   const at = (place: 'earliest' | 'latest' | number) =>
-    outage.outlast(() => client.admin.partitions.offsetsAt(partitions, place, isolation))
+    outage.retry(() => client.admin.partitions.offsetsAt(partitions, place, isolation))
   const [earliest, latest] = await Promise.all([at('earliest'), at('latest')])
   const ranges = partitions.map((one, index) => ({ ...one, earliest: earliest[index]!, latest: latest[index]! }))
   const resolve = async (position: Position): Promise<number[]> => {
@@ -128,7 +128,7 @@ function requireOffsetInEach(ranges: readonly (PartitionRange & TopicPartition)[
 /** Returns the error for a bounded read whose pattern matches no topic. */
 export function noTopicMatches(patterns: readonly string[]): InputError {
   return new InputError(
-    `no topic matches ${patterns.join(' or ')}; a pattern has to match the whole name, as orders.* does`,
+    `no topic matches ${patterns.join(' or ')}; a pattern must match the whole name, as orders.* does`,
   )
 }
 

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { eraseStatus, tell } from '../output/status-line.ts'
+import { eraseStatus, printNotice } from '../output/status-line.ts'
 import { compileFormat } from './format-string.ts'
 import { printedRecords, type RecordFormat, type ShownRecord } from './record-text.ts'
 
@@ -61,7 +61,7 @@ export class RecordPrinter {
     const { value } = binary
     // Confluent's wire format: a zero byte, followed by a non-zero schema id.
     const hasSchema = value.length > 5 && value[0] === 0 && value.subarray(1, 5).some((byte) => byte !== 0)
-    tell(
+    printNotice(
       hasSchema
         ? 'these values seem to have schemas: --registry http://HOST:8081 prints them as JSON'
         : 'these values are binary: -o hex shows their bytes, and --value-type long reads numbers',

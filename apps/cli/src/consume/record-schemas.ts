@@ -1,7 +1,7 @@
 import type { ConsumedRecord } from '@ottla/client'
 import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
 import { JsonRecords, type JsonStyle } from '@ottla/serdes/schemas'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 import type { ShownRecord } from './record-text.ts'
 
 /** Decodes record keys and values to JSON if they have a schema in the registry. */
@@ -18,8 +18,8 @@ export class RecordSchemas {
     for (const record of records) {
       // Awaits only when necessary: most schemas are already cached.
       let [keyJson, valueJson] = [
-        record.keyJson ?? this.#textOf(record, 'key', avroStyle),
-        record.valueJson ?? this.#textOf(record, 'value', avroStyle),
+        record.keyJson ?? this.#decodePart(record, 'key', avroStyle),
+        record.valueJson ?? this.#decodePart(record, 'value', avroStyle),
       ]
       if (keyJson instanceof Promise) keyJson = await keyJson
       if (valueJson instanceof Promise) valueJson = await valueJson
@@ -29,7 +29,7 @@ export class RecordSchemas {
     return read
   }
 
-  #textOf(
+  #decodePart(
     record: ConsumedRecord,
     part: 'key' | 'value',
     avroStyle: JsonStyle,
@@ -53,7 +53,7 @@ export class RecordSchemas {
     if (this.#hasWarned) return
     this.#hasWarned = true
     const problem = (error as Error).message
-    tell(
+    printNotice(
       `${topic}-${partition}: the ${part} at ${offset} does not match its schema and is printed undecoded: ${problem}`,
     )
   }

@@ -3,7 +3,7 @@ import { createBuiltInDecoder, matchPrimitive, type PrimitiveType, someJson } fr
 import type { ClusterAccess } from '../connection/cluster-access.ts'
 import { counted } from '../output/amounts.ts'
 import { printable } from '../output/printable.ts'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 import { bufferOf } from '../output/terminal-text.ts'
 import type { ShownRecord } from './record-text.ts'
 
@@ -32,7 +32,7 @@ export async function withSelection<T>(options: SelectionOptions, work: (select:
   const decode = await createBuiltInDecoder({ keyType, valueType, internalTopics: readable })
   const isTypedKey = key && keyType && matchPrimitive(String(key), keyType)
   const filter = expression === undefined ? undefined : await compiled(expression)
-  if (expression !== undefined && seemsToAssign(expression)) tell('--filter: a single = assigns; == compares')
+  if (expression !== undefined && seemsToAssign(expression)) printNotice('--filter: a single = assigns; == compares')
   const matches = (record: ShownRecord) =>
     (key === undefined || (isTypedKey ? isTypedKey(record.key) : hasKey(record, key))) &&
     (grep === undefined || contains(record, grep)) &&
@@ -61,7 +61,7 @@ export async function withSelection<T>(options: SelectionOptions, work: (select:
     })
   } finally {
     if (filter?.firstFailure !== undefined) {
-      tell(
+      printNotice(
         `--filter threw for ${counted(filter.failedCount, 'record')}, left out; first ${printable(filter.firstFailure)}`,
       )
     }

@@ -1,11 +1,11 @@
 import { untilStopped } from '@ottla/app-kit/stop-signal'
 import type { Client } from '@ottla/client'
 import { withClient } from '../connection/cluster-access.ts'
-import { outlasting } from '../connection/outage.ts'
+import { outageClientOptions } from '../connection/outage.ts'
 import { UsageError } from '../errors/report.ts'
 import { counted } from '../output/amounts.ts'
 import { printText } from '../output/print-text.ts'
-import { tell, withStatus } from '../output/status-line.ts'
+import { printNotice, withStatus } from '../output/status-line.ts'
 import { consumeInGroup, type GroupReading } from './consume-in-group.ts'
 import { checkShareOptions, consumeShared, type ShareOptions } from './consume-shared.ts'
 import { needsOrigin } from './format-string.ts'
@@ -53,7 +53,7 @@ export async function runConsume(names: readonly string[], given: ConsumeOptions
   const consume = async (client: Client, reading: GroupReading) => {
     const found = await chosenTopics(client, topics)
     if (found.length === 0 && range.until !== undefined) throw noTopicMatches(names)
-    if (found.length === 0) tell(`no topic matches ${names.join(' or ')} yet`)
+    if (found.length === 0) printNotice(`no topic matches ${names.join(' or ')} yet`)
     const { group, shareGroup } = options
     if (shareGroup !== undefined) return consumeShared(client, shareGroup, options, reading)
     if (group !== undefined) return consumeInGroup(client, { ...options, group }, reading)
@@ -69,14 +69,14 @@ export async function runConsume(names: readonly string[], given: ConsumeOptions
     await printAll(reader, options, reading)
     // An empty result may be a mistake in the arguments, so the message describes what was searched.
     if (printer.count === 0 && range.until !== undefined) {
-      tell(`no records: ${whyNone(names, options, range, reader.progress.records)}`)
+      printNotice(`no records: ${whyNone(names, options, range, reader.progress.records)}`)
     }
   }
   await withSelection(options, (select) =>
     withClient(
       options,
       (client) => untilStopped((stop) => consume(client, { topics, select, printer, stop })),
-      outlasting,
+      outageClientOptions,
     ),
   )
 }

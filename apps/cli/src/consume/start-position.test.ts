@@ -68,7 +68,7 @@ describe('requireOffset', () => {
 
   it('lists the partitions that lack the offset, with their ranges', () => {
     expect(() => requireOffset('t', ranges, 4)).toThrow(
-      'there is no offset 4: t-0 has 5 to 8, t-1 is empty and goes on at 3',
+      'there is no offset 4: t-0 has 5 to 8, t-1 is empty and its next offset is 3',
     )
     expect(() => requireOffset('t', ranges.slice(0, 1), 10)).toThrow('there is no offset 10: t-0 has 5 to 8')
   })

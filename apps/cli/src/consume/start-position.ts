@@ -94,10 +94,10 @@ export function offsetIn(
 export function requireOffset(topic: string, ranges: readonly PartitionRange[], offset: number): void {
   const outside = ranges.filter(({ earliest, latest }) => offset < earliest || offset > latest)
   if (outside.length === 0) return
-  const said = outside.map(({ partition, earliest, latest }) =>
+  const descriptions = outside.map(({ partition, earliest, latest }) =>
     earliest === latest
       ? `${topic}-${partition} is empty and its next offset is ${latest}`
       : `${topic}-${partition} has ${earliest} to ${latest - 1}`,
   )
-  throw new KafkaError('OFFSET_OUT_OF_RANGE', `there is no offset ${offset}: ${said.join(', ')}`)
+  throw new KafkaError('OFFSET_OUT_OF_RANGE', `there is no offset ${offset}: ${descriptions.join(', ')}`)
 }

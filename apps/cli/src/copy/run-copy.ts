@@ -4,14 +4,14 @@ import { untilStopped } from '@ottla/app-kit/stop-signal'
 import type { Client, TopicMetadata } from '@ottla/client'
 import { findTopic } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
-import { outlasting } from '../connection/outage.ts'
+import { outageClientOptions } from '../connection/outage.ts'
 import { PlannedReader } from '../consume/planned-reader.ts'
 import { chosenPartitions, type PlannedRead, planReads, type RangeOptions, wantedRange } from '../consume/read-plan.ts'
 import { type Select, type SelectionOptions, withSelection } from '../consume/record-selection.ts'
 import { InputError, UsageError } from '../errors/user-errors.ts'
 import { counted } from '../output/amounts.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
-import { tell, withStatus } from '../output/status-line.ts'
+import { printNotice, withStatus } from '../output/status-line.ts'
 import { existingProfile } from '../profile/profile-files.ts'
 import { type Checkpoint, Checkpoints } from './checkpoints.ts'
 import { createLike, inspectTarget } from './target-topic.ts'
@@ -47,7 +47,7 @@ export async function runCopy(name: string, to: string | undefined, options: Cop
     withClient(
       options,
       (source) => withClient(targetAccess(options), (target) => copy(source, target, select)),
-      outlasting,
+      outageClientOptions,
     ),
   )
 }
@@ -58,7 +58,9 @@ function targetAccess(options: CopyOptions): ClusterAccess {
   const commandConfig = toProfile === undefined ? options.toCommandConfig : existingProfile(toProfile)
   if (toBootstrapServer === undefined && commandConfig === undefined) return options
   if (toBootstrapServer === undefined && !readSettingsFile(commandConfig!).entries.has('bootstrap.servers')) {
-    throw new UsageError(`${commandConfig} has no bootstrap.servers; --to-bootstrap-server names the target cluster`)
+    throw new UsageError(
+      `${commandConfig} has no bootstrap.servers; give the target cluster with --to-bootstrap-server`,
+    )
   }
   return { bootstrapServer: toBootstrapServer ?? null, ...(commandConfig !== undefined && { commandConfig }) }
 }
@@ -72,8 +74,8 @@ async function copyTopic(job: Job, select: Select): Promise<void> {
   const saved = existing === undefined || options.restart ? new Map<number, Checkpoint>() : await checkpoints.load()
   const plan = wanted.map((read) => resumed(read, saved.get(read.partition)))
   const ends = existing === undefined ? from.partitions.map(() => 0) : await targetEnds(job, existing, saved.size > 0)
-  if (saved.size > 0) tell(`resuming an earlier copy of ${from.name} to ${to}; use --restart to start over`)
-  if (options.dryRun) return tellPlan(job, plan, existing === undefined)
+  if (saved.size > 0) printNotice(`resuming an earlier copy of ${from.name} to ${to}; use --restart to start over`)
+  if (options.dryRun) return printPlan(job, plan, existing === undefined)
   if (existing === undefined) await createLike(source, from, target, to)
   const limits = await inspectTarget(target, to)
 
@@ -87,8 +89,8 @@ async function copyTopic(job: Job, select: Select): Promise<void> {
     await copier.settle(plan)
     isComplete = await copyPlan(job, plan, copier, range.until !== undefined)
   } finally {
-    tell(
-      `${counted(copier.copiedCount, 'record')} copied to ${to}${isComplete ? '' : '; the same command goes on from here'}`,
+    printNotice(
+      `${counted(copier.copiedCount, 'record')} copied to ${to}${isComplete ? '' : '; run the same command to resume'}`,
     )
   }
   if (!isComplete && !options.follow) process.exitCode = exitCode.failed
@@ -132,7 +134,7 @@ async function checkedTarget({ source, target, from, to }: Job, plan: readonly P
     throw new InputError(`${to} has ${counted(count, 'partition')}, and the copy needs ${needed}; ${advice}`)
   }
   if (count !== from.partitions.length)
-    tell(
+    printNotice(
       `${to} has ${counted(count, 'partition')}: new records of a key may go to a different partition than the copied ones`,
     )
   return existing
@@ -152,9 +154,9 @@ async function targetEnds({ target, to, options }: Job, topic: TopicMetadata, is
   throw new InputError(`${to} has records, and no earlier copy into it is known; --append adds to them`)
 }
 
-function tellPlan({ from, to, options }: Job, plan: readonly PlannedRead[], isNew: boolean): void {
+function printPlan({ from, to, options }: Job, plan: readonly PlannedRead[], isNew: boolean): void {
   const records = plan.reduce((sum, { next, until, latest }) => sum + Math.max((until ?? latest) - next, 0), 0)
-  if (isNew) tell(`would create ${to} with ${counted(from.partitions.length, 'partition')}`)
-  tell(`would copy up to ${counted(records, 'record')} from ${from.name} to ${to}`)
+  if (isNew) printNotice(`would create ${to} with ${counted(from.partitions.length, 'partition')}`)
+  printNotice(`would copy up to ${counted(records, 'record')} from ${from.name} to ${to}`)
   printData({ source: from.name, target: to, records, isComplete: false }, options.output)
 }

@@ -1,7 +1,7 @@
 import { type Client, succeeded, type TopicMetadata } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { counted } from '../output/amounts.ts'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 
 /** The topic settings that are copied to a new target. Others, such as `min.insync.replicas`, depend on the cluster. */
 const CARRIED =
@@ -15,7 +15,7 @@ export async function createLike(source: Client, like: TopicMetadata, target: Cl
   const configs = { ...Object.fromEntries(carried), 'message.timestamp.type': 'CreateTime' }
   succeeded(await target.admin.topics.create([{ name, partitions: like.partitions.length, configs }]))
   await target.retrying(() => target.topic(name, { fresh: true }))
-  tell(`created ${name} with ${counted(like.partitions.length, 'partition')}`)
+  printNotice(`created ${name} with ${counted(like.partitions.length, 'partition')}`)
 }
 
 /**
@@ -24,7 +24,7 @@ export async function createLike(source: Client, like: TopicMetadata, target: Cl
 export async function inspectTarget(target: Client, name: string): Promise<{ readonly batchBytesMax: number }> {
   const settings = new Map((await settingsOf(target, name)).map(({ name, value }) => [name, value]))
   if (settings.get('message.timestamp.type') === 'LogAppendTime') {
-    tell(`${name} has message.timestamp.type=LogAppendTime: the copies get new timestamps`)
+    printNotice(`${name} has message.timestamp.type=LogAppendTime: the copies get new timestamps`)
   }
   return { batchBytesMax: Number(settings.get('max.message.bytes') ?? 1024 * 1024) }
 }
@@ -35,7 +35,7 @@ async function settingsOf(client: Client, name: string) {
     return succeeded(await client.admin.configs.describe([{ type: 'topic', name }]))[0]!.settings
   } catch (error) {
     if (!(error instanceof KafkaError) || error.errorName !== 'TOPIC_AUTHORIZATION_FAILED') throw error
-    tell(`not authorized to describe the settings of ${name}; continuing without them`)
+    printNotice(`not authorized to describe the settings of ${name}; continuing without them`)
     return []
   }
 }

@@ -39,7 +39,7 @@ export class DevFolder {
     const path = join(this.path, CLUSTER)
     if (existsSync(path)) return readJson<DevCluster>(path)
     if (existsSync(this.path) && readdirSync(this.path).some((name) => !OURS.test(name))) {
-      throw new InputError(`${this.path} holds other files: name an empty folder, or one that is not there yet`)
+      throw new InputError(`${this.path} holds other files: use an empty or new directory`)
     }
     return undefined
   }

@@ -10,7 +10,7 @@ import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
 import { bootstrapOf, controllersFor, type DevCluster, portsOf } from './dev-cluster.ts'
 import { companionsOf } from './dev-companions.ts'
 import { DevFolder } from './dev-folder.ts'
-import type { FromCluster } from './keep-cluster.ts'
+import type { FromCluster } from './supervise-cluster.ts'
 
 export interface DevOptions {
   readonly folder?: string
@@ -33,7 +33,7 @@ export async function up(options: UpOptions): Promise<void> {
   const folder = new DevFolder(options.folder)
   const known = folder.readCluster()
   if (FolderLock.holder(folder.path) !== undefined && known !== undefined) {
-    refuseChange(known, options)
+    rejectChange(known, options)
     const urlsOf = (companions: readonly string[] = []) =>
       companionsOf({ companions })
         .map(({ name, url }) => name + url)
@@ -47,8 +47,8 @@ export async function up(options: UpOptions): Promise<void> {
     return
   }
   const cluster = { ...nextCluster(known, options), companions: chooseCompanions(known, options) }
-  await untilGone(folder)
-  await refuseTakenPorts(cluster, folder)
+  await waitForBrokersToExit(folder)
+  await rejectTakenPorts(cluster, folder)
   folder.saveCluster(cluster)
   await launch(folder)
   const { brokerCount } = cluster
@@ -64,11 +64,11 @@ export async function down({ delete: isDeleting = false, ...options }: DownOptio
   if (pid === 0) throw new InputError(`${folder.path} is in use by a process of another container: stop it there`)
   if (pid !== undefined && cluster !== undefined) {
     process.kill(pid, 'SIGTERM')
-    if (!(await holds(() => FolderLock.holder(folder.path) === undefined, STOP_MS))) {
+    if (!(await waitFor(() => FolderLock.holder(folder.path) === undefined, STOP_MS))) {
       throw new InputError(`the cluster has not stopped within ${STOP_MS / 1000} s: ${folder.log} says why`)
     }
   }
-  await untilGone(folder)
+  await waitForBrokersToExit(folder)
   const isDeleted = isDeleting && cluster !== undefined
   if (isDeleted) folder.delete(cluster)
   const ofData = isDeleted
@@ -86,24 +86,24 @@ export async function down({ delete: isDeleting = false, ...options }: DownOptio
 export function status({ output, ...options }: DevOptions & { readonly output: OutputFormat }): void {
   const folder = new DevFolder(options.folder)
   const cluster = folder.readCluster()
-  const isKept = FolderLock.holder(folder.path) !== undefined
+  const isSupervised = FolderLock.holder(folder.path) !== undefined
   const rows = folder.readStates().map(({ id, bootstrap, pid, state, restartCount }) => ({
     broker: id,
     address: bootstrap ?? null,
     // Without a supervisor the saved state is stale: it may have been killed before it could record the shutdown.
-    state: isKept ? state : 'stopped',
-    pid: isKept ? (pid ?? null) : null,
+    state: isSupervised ? state : 'stopped',
+    pid: isSupervised ? (pid ?? null) : null,
     restarts: restartCount,
   }))
   if (rows.length > 0 || output !== 'table') printRows(rows, ['broker', 'address', 'state', 'pid', 'restarts'], output)
-  if (cluster === undefined) process.stderr.write('there is no cluster yet: ottla dev up makes one\n')
-  else if (!isKept) process.stderr.write('the cluster does not run: ottla dev up starts it with its data\n')
+  if (cluster === undefined) process.stderr.write('there is no cluster yet: ottla dev up creates one\n')
+  else if (!isSupervised) process.stderr.write('the cluster does not run: ottla dev up starts it with its data\n')
   else if (rows.some(({ state }) => state === 'failed')) {
     process.stderr.write(
       `a broker has exited too often: see ${folder.log}; restart with ottla dev down and ottla dev up\n`,
     )
   }
-  if (!isKept || rows.some(({ state }) => state !== 'running')) process.exitCode = 1
+  if (!isSupervised || rows.some(({ state }) => state !== 'running')) process.exitCode = 1
 }
 
 const STOP_MS = 300_000
@@ -131,7 +131,7 @@ function printConnection(headline: string, cluster: DevCluster, folder: DevFolde
   printOutcome(lines.join('\n'), data, output)
 }
 
-function refuseChange(
+function rejectChange(
   { brokerCount, port }: DevCluster,
   { brokers = brokerCount, port: wanted = port }: UpOptions,
 ): void {
@@ -170,14 +170,14 @@ function nextCluster(known: DevCluster | undefined, { brokers, port }: UpOptions
  * Waits for the brokers of an earlier run to exit. If their supervisor was killed they stop by themselves, but hold
  * their ports and directories until then.
  */
-async function untilGone(folder: DevFolder): Promise<void> {
+async function waitForBrokersToExit(folder: DevFolder): Promise<void> {
   const ids = folder.readStates().map(({ id }) => id)
   const isGone = () => ids.every((id) => FolderLock.holder(folder.dataOf(id)) === undefined)
-  if (await holds(isGone, STOP_MS)) return
+  if (await waitFor(isGone, STOP_MS)) return
   throw new InputError(`brokers of the last cluster still run: ${folder.log} says why they do not stop`)
 }
 
-async function holds(condition: () => boolean, timeoutMs: number): Promise<boolean> {
+async function waitFor(condition: () => boolean, timeoutMs: number): Promise<boolean> {
   const deadlineMs = performance.now() + timeoutMs
   while (!condition()) {
     if (performance.now() > deadlineMs) return false
@@ -186,7 +186,7 @@ async function holds(condition: () => boolean, timeoutMs: number): Promise<boole
   return true
 }
 
-async function refuseTakenPorts(cluster: DevCluster, folder: DevFolder): Promise<void> {
+async function rejectTakenPorts(cluster: DevCluster, folder: DevFolder): Promise<void> {
   for (const { name, listener } of companionsOf(cluster)) {
     if (await isFree(listener.port)) continue
     throw new InputError(
@@ -214,19 +214,19 @@ function isFree(port: number): Promise<boolean> {
 async function launch(folder: DevFolder): Promise<void> {
   mkdirSync(folder.path, { recursive: true })
   const log = openSync(folder.log, 'w')
-  const keeper = spawn(process.execPath, [process.argv[1]!, 'dev', 'run', '--folder', folder.path], {
+  const supervisor = spawn(process.execPath, [process.argv[1]!, 'dev', 'run', '--folder', folder.path], {
     detached: true,
     stdio: ['ignore', log, log, 'ipc'],
   })
   closeSync(log)
   const outcome = await new Promise<FromCluster>((resolve) => {
-    keeper.once('message', (message: FromCluster) => resolve(message))
-    keeper.once('error', (error) => resolve({ failure: error.message }))
-    keeper.once('exit', (code, signal) => resolve({ failure: `it ended with ${code ?? signal}` }))
+    supervisor.once('message', (message: FromCluster) => resolve(message))
+    supervisor.once('error', (error) => resolve({ failure: error.message }))
+    supervisor.once('exit', (code, signal) => resolve({ failure: `it ended with ${code ?? signal}` }))
   })
   if (outcome.failure !== undefined) {
     throw new InputError(`the cluster did not start: ${outcome.failure}\n${folder.log} says more`)
   }
-  keeper.disconnect()
-  keeper.unref()
+  supervisor.disconnect()
+  supervisor.unref()
 }

@@ -22,11 +22,11 @@ describe('explain', () => {
   it('adds a description and advice when an error names only a partition or an address', () => {
     expect(explain(new KafkaError('KAFKA_STORAGE_ERROR', 'orders-0')).text).toBe(
       'KAFKA_STORAGE_ERROR: orders-0: The disk failed while the log was read or written ' +
-        '(the log of the broker names the folder; a full disk needs space)',
+        '(see the broker log for the directory; the disk may be full)',
     )
     const unresolved = new NetworkError('unresolved', { operation: 'connect', host: 'h', port: 1 })
     expect(explain(new ConnectionError('unreachable', 'cannot connect to h:1', { cause: unresolved })).text).toBe(
-      'cannot connect to h:1: unresolved; no host of that name is known here (-b names another)',
+      'cannot connect to h:1: unresolved; the host name is unknown (use -b for another address)',
     )
   })
 })

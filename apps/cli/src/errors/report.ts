@@ -22,18 +22,18 @@ export function explain(error: unknown): { code: number; text?: string } {
 }
 
 /** Advice for client errors that mention security settings. */
-const ACCESS_FILE = '--command-config names a file with such settings'
+const ACCESS_FILE = 'give these settings in a --command-config file'
 
 const advice: Advice = {
-  refused: 'no broker listens there (-b names another, ottla broker start starts one)',
-  unresolved: 'no host of that name is known here (-b names another)',
-  timeout: 'nothing answers there (-b names another)',
+  refused: 'no broker listens there (use -b for another address, or start one with ottla broker start)',
+  unresolved: 'the host name is unknown (use -b for another address)',
+  timeout: 'there is no response (use -b for another address)',
   tls: ACCESS_FILE,
   login: ACCESS_FILE,
-  UNKNOWN_TOPIC_OR_PARTITION: 'ottla topics list shows the topics that there are',
-  KAFKA_STORAGE_ERROR: 'the log of the broker names the folder; a full disk needs space',
+  UNKNOWN_TOPIC_OR_PARTITION: 'ottla topics list shows the existing topics',
+  KAFKA_STORAGE_ERROR: 'see the broker log for the directory; the disk may be full',
   SASL_AUTHENTICATION_FAILED: ACCESS_FILE,
   UNSUPPORTED_SASL_MECHANISM: ACCESS_FILE,
   ILLEGAL_SASL_STATE: ACCESS_FILE,
-  GROUP_ID_NOT_FOUND: 'ottla groups list shows the groups that there are',
+  GROUP_ID_NOT_FOUND: 'ottla groups list shows the existing groups',
 }

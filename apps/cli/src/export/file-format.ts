@@ -25,5 +25,5 @@ export function fileFormatOption(): Option {
 export function fileFormatOf(path: string, named: string | undefined): FileFormat {
   const format = byExtension.get(named ?? (path === '-' ? 'ndjson' : path.split('.').at(-1)!.toLowerCase()))
   if (format !== undefined) return format
-  throw new UsageError(`${path} does not end with .jsonl, .csv or .parquet; --format says which it is`)
+  throw new UsageError(`${path} does not end with .jsonl, .csv or .parquet; use --format to choose the format`)
 }

@@ -2,7 +2,7 @@ import { closeSync, fsyncSync, openSync, renameSync, rmSync, statSync, writeFile
 import { untilStopped } from '@ottla/app-kit/stop-signal'
 import type { Client } from '@ottla/client'
 import { withClient } from '../connection/cluster-access.ts'
-import { outlasting } from '../connection/outage.ts'
+import { outageClientOptions } from '../connection/outage.ts'
 import { PlannedReader } from '../consume/planned-reader.ts'
 import { chosenPartitions, planReads, type RangeOptions, wantedRange } from '../consume/read-plan.ts'
 import { type Select, type SelectionOptions, withSelection } from '../consume/record-selection.ts'
@@ -10,7 +10,7 @@ import { InputError, UsageError } from '../errors/user-errors.ts'
 import { counted } from '../output/amounts.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
 import { printText } from '../output/print-text.ts'
-import { tell, withStatus } from '../output/status-line.ts'
+import { printNotice, withStatus } from '../output/status-line.ts'
 import { type ConfirmOptions, isConfirmed } from '../prompts/confirm.ts'
 import { fileFormatOf } from './file-format.ts'
 import { recordEncoder } from './record-encoder.ts'
@@ -50,11 +50,11 @@ export async function runExport(topic: string, path: string, options: ExportOpti
   }
   const fill = (write: Write, stop: AbortSignal) =>
     withSelection(options, (select) =>
-      withClient(options, (client) => readInto(client, select, write, stop), outlasting),
+      withClient(options, (client) => readInto(client, select, write, stop), outageClientOptions),
     )
   if (path !== '-') await confirmReplacing(path, options)
   await untilStopped((stop) => (path === '-' ? fill(printText, stop) : writeWhole(path, (write) => fill(write, stop))))
-  tell(`${counted(records, 'record')} exported${path === '-' ? '' : ` to ${path}`}`)
+  printNotice(`${counted(records, 'record')} exported${path === '-' ? '' : ` to ${path}`}`)
   printData({ topic, file: path, format, records }, options.output)
 }
 

@@ -1,5 +1,5 @@
 import { UsageError } from '../errors/user-errors.ts'
-import { several } from './value-parsers.ts'
+import { collectValues } from './value-parsers.ts'
 
 interface Named {
   readonly topic?: readonly string[]
@@ -9,22 +9,22 @@ interface Named {
 export const TOPIC_OPTION = [
   '--topic <topic>',
   "an alternative to the topic argument, as in Kafka's tools",
-  several,
+  collectValues,
 ] as const
 
 /** Wraps an action that needs exactly one topic, given as an argument or with `--topic`. */
-export function ofTopic<Options>(
+export function withTopicArgument<Options>(
   command: string,
   run: (topic: string, options: Options) => Promise<void>,
 ): (named: string | undefined, options: Options & Named) => Promise<void> {
-  return ofTopics(command, ([topic, ...more], options) => {
+  return withTopicArguments(command, ([topic, ...more], options) => {
     if (more.length > 0) throw new UsageError(`${command} takes one topic, not ${more.length + 1}`)
     return run(topic!, options)
   })
 }
 
 /** Wraps an action that needs at least one topic, given as arguments or with `--topic`. */
-export function ofTopics<Options>(
+export function withTopicArguments<Options>(
   command: string,
   run: (topics: string[], options: Options) => Promise<void>,
 ): (named: readonly string[] | string | undefined, options: Options & Named) => Promise<void> {

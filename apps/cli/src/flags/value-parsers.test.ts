@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../errors/report.ts'
-import { assignments, several, wholeNumber } from './value-parsers.ts'
+import { assignments, collectValues, integerAtLeast } from './value-parsers.ts'
 
-describe('wholeNumber', () => {
+describe('integerAtLeast', () => {
   it('accepts only digits, and names the option in errors', () => {
-    const parse = wholeNumber('--partitions', 1)
+    const parse = integerAtLeast('--partitions', 1)
     expect(parse('12')).toBe(12)
     for (const text of ['0', '-1', '1.5', '1e3', '', 'x', '99999999999999999999']) {
       expect(() => parse(text)).toThrow(UsageError)
@@ -23,8 +23,8 @@ describe('assignments', () => {
   })
 })
 
-describe('several', () => {
+describe('collectValues', () => {
   it('collects values in order', () => {
-    expect(several('b', several('a'))).toEqual(['a', 'b'])
+    expect(collectValues('b', collectValues('a'))).toEqual(['a', 'b'])
   })
 })

@@ -2,7 +2,7 @@ import { UsageError } from '../errors/user-errors.ts'
 import { shortDurationMs } from './parse-time.ts'
 
 /** Returns an option parser for an integer of at least `minimum`. */
-export function wholeNumber(name: string, minimum = 0): (text: string) => number {
+export function integerAtLeast(name: string, minimum = 0): (text: string) => number {
   return (text) => {
     const value = Number(text)
     if (!/^\d+$/.test(text) || !Number.isSafeInteger(value) || value < minimum) {
@@ -59,7 +59,7 @@ export function assignments(name: string): (text: string, before?: Record<string
 }
 
 /** Collects the values of a repeatable option. */
-export function several(text: string, before: readonly string[] = []): string[] {
+export function collectValues(text: string, before: readonly string[] = []): string[] {
   return [...before, text]
 }
 

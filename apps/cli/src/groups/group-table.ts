@@ -25,7 +25,10 @@ export function kafkaTable<Row>(
   rows: readonly Row[],
   { isPadded = false } = {},
 ): string {
-  const lines = [columns.map(({ title }) => title), ...rows.map((row) => columns.map(({ cell }) => textOf(cell(row))))]
+  const lines = [
+    columns.map(({ title }) => title),
+    ...rows.map((row) => columns.map(({ cell }) => formatCell(cell(row)))),
+  ]
   const widths = columns.map(({ width }, index) => Math.max(width, ...lines.map((line) => line[index]!.length)))
   const padded = lines
     .map((line) => line.map((cell, index) => cell.padEnd(widths[index]!)).join(' '))
@@ -33,7 +36,7 @@ export function kafkaTable<Row>(
   return `${padded.join('\n')}\n`
 }
 
-function textOf(value: string | number | null | undefined): string {
+function formatCell(value: string | number | null | undefined): string {
   return value === null || value === undefined || value === '' ? '-' : String(value)
 }
 

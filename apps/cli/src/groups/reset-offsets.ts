@@ -12,7 +12,7 @@ import {
 import { withClient } from '../connection/cluster-access.ts'
 import { InputError, UsageError } from '../errors/report.ts'
 import { printData } from '../output/format.ts'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 import { kafkaTable } from './group-table.ts'
 import { datetimeMs, durationMs, type OffsetLine, offsetLines, topicScope } from './reset-arguments.ts'
 import { type ChosenGroups, chosenGroups } from './select-groups.ts'
@@ -49,7 +49,7 @@ export async function resetOffsets(options: ResetOptions): Promise<void> {
     for (const groupId of groupIds) {
       const kind = { share: options.share === true || (await findShareGroup(client, groupId)) !== undefined }
       kinds.set(groupId, kind)
-      await refuseActive(client, groupId, kind)
+      await rejectActiveGroup(client, groupId, kind)
       plans.push(
         ...(await planFor(client, groupId, {
           options: { ...options, ...kind },
@@ -73,7 +73,7 @@ export function planFor(
   groupId: string,
   { options, goal, isOnlyGroup }: { options: PlanOptions; goal: Goal; isOnlyGroup: boolean },
 ): Promise<NewOffset[]> {
-  const common = { share: options.share === true, onAdjusted: tell }
+  const common = { share: options.share === true, onAdjusted: printNotice }
   if (goal.kind === 'file') {
     const offsets = goal.lines.filter(({ group }) => group === groupId || (group === undefined && isOnlyGroup))
     return planOffsetReset(client, groupId, { ...common, offsets })
@@ -90,7 +90,7 @@ export function goalOf(options: PlanOptions): Goal {
   if (toCurrent) goals.push({ kind: 'current' })
   if (toOffset !== undefined) goals.push({ kind: 'offset', by: toOffset })
   if (shiftBy !== undefined) goals.push({ kind: 'shift', by: shiftBy })
-  if (fromFile !== undefined) goals.push({ kind: 'file', lines: offsetLines(textOf(fromFile), fromFile) })
+  if (fromFile !== undefined) goals.push({ kind: 'file', lines: offsetLines(readText(fromFile), fromFile) })
   if (toDatetime !== undefined) goals.push({ kind: 'time', ms: datetimeMs(toDatetime) })
   if (byDuration !== undefined) goals.push({ kind: 'age', ms: durationMs(byDuration) })
   if (goals.length === 1) return goals[0]!
@@ -107,7 +107,7 @@ function checkScope({ topic = [], allTopics = false }: ResetOptions, { kind }: G
   }
 }
 
-function textOf(path: string): string {
+function readText(path: string): string {
   try {
     return readTextFile(path).text
   } catch (error) {
@@ -116,7 +116,7 @@ function textOf(path: string): string {
 }
 
 /** Throws if the group has members, because they would keep their positions and overwrite the new offsets. */
-async function refuseActive(client: Client, groupId: string, kind: GroupKind): Promise<void> {
+async function rejectActiveGroup(client: Client, groupId: string, kind: GroupKind): Promise<void> {
   const state = await activeState(client, groupId, kind)
   if (state === undefined) return
   throw new InputError(

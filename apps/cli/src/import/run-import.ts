@@ -11,7 +11,7 @@ import { type FileFormat, fileFormatOf } from '../export/file-format.ts'
 import { counted } from '../output/amounts.ts'
 import { printData } from '../output/format.ts'
 import { Progress } from '../output/progress.ts'
-import { tell, withStatus } from '../output/status-line.ts'
+import { printNotice, withStatus } from '../output/status-line.ts'
 import type { Entries } from '../produce/entry-flow.ts'
 import { chunksOf, inputEntries } from '../produce/input-entries.ts'
 import { openFile } from '../produce/run-produce.ts'
@@ -32,7 +32,7 @@ export async function runImport(topic: string, path: string, options: ImportOpti
   const file = new ImportedFile(path, fileFormatOf(path, options.format), options)
   const checked = options.dryRun || file.canBeReadTwice ? await check(file, options) : undefined
   if (options.dryRun) {
-    tell(`would write ${counted(checked!.records, 'record')} to ${topic}`)
+    printNotice(`would write ${counted(checked!.records, 'record')} to ${topic}`)
     return printData({ topic, records: checked!.records }, options.output)
   }
   async function* entries(signals: Signals, client: Client): Entries {
@@ -131,5 +131,5 @@ async function prepareTopic(client: Client, name: string, partitions: number): P
   if (count !== undefined) return
   succeeded(await client.admin.topics.create([{ name, partitions }]))
   await client.retrying(() => client.topic(name, { fresh: true }))
-  tell(`created ${name} with ${counted(partitions, 'partition')}`)
+  printNotice(`created ${name} with ${counted(partitions, 'partition')}`)
 }

@@ -3,7 +3,7 @@ import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { type AnyPlugin, BUILT_IN_VERSION, searchPlugins, shortNames } from '@ottla/connect/worker'
 import { Command } from 'commander'
 import { UsageError } from '../errors/report.ts'
-import { several } from '../flags/value-parsers.ts'
+import { collectValues } from '../flags/value-parsers.ts'
 import { print } from '../output/print-text.ts'
 import { commandTool } from './runner/command-tool.ts'
 import { warn } from './runner/flag-tool.ts'
@@ -27,9 +27,13 @@ export const main = commandTool(() => {
     tool
       .command(name)
       .description(description)
-      .option('--plugin-location <path>', 'one package or JavaScript file', several)
-      .option('--plugin-path <paths>', 'directories of packages or JavaScript files, separated by commas', several)
-      .option('--worker-config <file>', 'a worker properties file, whose plugin.path is used', several)
+      .option('--plugin-location <path>', 'one package or JavaScript file', collectValues)
+      .option(
+        '--plugin-path <paths>',
+        'directories of packages or JavaScript files, separated by commas',
+        collectValues,
+      )
+      .option('--worker-config <file>', 'a worker properties file, whose plugin.path is used', collectValues)
   add('list', 'Load the plug-ins and list them.').action(list)
   add('sync-manifests', 'Load the plug-ins. JavaScript modules need no manifests, so nothing is written.')
     .option('--dry-run', 'has no effect')

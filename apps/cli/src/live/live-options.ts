@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { duration, wholeNumber } from '../flags/value-parsers.ts'
+import { duration, integerAtLeast } from '../flags/value-parsers.ts'
 
 /** Adds the options shared by the live views. */
 export function liveOptions(command: Command): Command {
@@ -9,5 +9,5 @@ export function liveOptions(command: Command): Command {
         .argParser(duration('--interval'))
         .default(2_000, '2s'),
     )
-    .option('-n, --count <count>', 'print this many updates in sequence, then exit', wholeNumber('--count', 1))
+    .option('-n, --count <count>', 'print this many updates in sequence, then exit', integerAtLeast('--count', 1))
 }

@@ -2,13 +2,13 @@ import { exitCode } from '@ottla/app-kit/exit-code'
 import { sleepUnlessStopped, untilStopped } from '@ottla/app-kit/stop-signal'
 import { type Client, isRetriableError } from '@ottla/client'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
-import { outlasting } from '../connection/outage.ts'
+import { outageClientOptions } from '../connection/outage.ts'
 import { explain } from '../errors/report.ts'
 import { counted } from '../output/amounts.ts'
 import { type OutputFormat, render } from '../output/format.ts'
 import { printText } from '../output/print-text.ts'
 import { printable } from '../output/printable.ts'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 import { groupActivity, topicActivity } from './activity.ts'
 import { groupLines, partitionLines, Trends, topicLines } from './activity-text.ts'
 import { type ClusterSample, sampleCluster } from './cluster-sample.ts'
@@ -101,7 +101,7 @@ function runLive(options: LiveOptions, sample: (client: Client) => Promise<Clust
         screen?.close()
       }
     })
-  return withClient(options, run, outlasting)
+  return withClient(options, run, outageClientOptions)
 }
 
 async function showFrames(
@@ -117,7 +117,7 @@ async function showFrames(
     const clock = time.toTimeString().slice(0, 8)
     if (sample instanceof Error) {
       const problem = printable(explain(sample).text ?? '')
-      if (screen === undefined) tell(`ottla: ${problem}`)
+      if (screen === undefined) printNotice(`ottla: ${problem}`)
       else screen.show(`${clock}  NO ANSWER, figures are old: ${problem}`)
       if (options.count !== undefined) process.exitCode = exitCode.failed
     } else {

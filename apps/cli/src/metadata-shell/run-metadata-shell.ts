@@ -24,7 +24,7 @@ export async function runMetadataShell(
     if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`)
     return
   }
-  await converse(shell, read)
+  await runInteractive(shell, read)
 }
 
 const terminal: ShellOutput = {
@@ -35,7 +35,7 @@ const terminal: ShellOutput = {
   },
 }
 
-async function converse(shell: MetadataShell, read: ReturnType<typeof metadataReader>): Promise<void> {
+async function runInteractive(shell: MetadataShell, read: ReturnType<typeof metadataReader>): Promise<void> {
   const isTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true
   const lines = createInterface({
     input: process.stdin,

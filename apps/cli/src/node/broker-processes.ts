@@ -29,10 +29,10 @@ export class MemberStartError extends Error {
   }
 }
 
-/** A process that exits this many times within `ENDS_WITHIN_MS` is not restarted. */
-const ENDS_MAX = 5
-export const ENDS_WITHIN_MS = 600_000
-const FIRST_PAUSE_MS = 1_000
+/** A process that exits this many times within `EXIT_WINDOW_MS` is not restarted. */
+const EXITS_MAX = 5
+export const EXIT_WINDOW_MS = 600_000
+const FIRST_BACKOFF_MS = 1_000
 
 /**
  * Supervises the broker processes of a node. A process that dies is restarted with exponential backoff, up to a limit.
@@ -159,14 +159,14 @@ export class BrokerProcesses {
     }
     const fields = { brokerId: entry.member.id, ...ending }
     const nowMs = clock.monotonicMs()
-    entry.endedMs = [...entry.endedMs.filter((ms) => ms > nowMs - ENDS_WITHIN_MS), nowMs]
+    entry.endedMs = [...entry.endedMs.filter((ms) => ms > nowMs - EXIT_WINDOW_MS), nowMs]
     // A failed first start is not retried; the caller of `start` handles it.
-    if (!wasReady || entry.endedMs.length >= ENDS_MAX) {
+    if (!wasReady || entry.endedMs.length >= EXITS_MAX) {
       this.#change(entry, 'failed')
       logger.error(fields, wasReady ? 'a broker exited too often and will not be restarted' : 'a broker did not start')
       return
     }
-    const pauseMs = backoffAfter(entry.endedMs.length, { backoffMs: FIRST_PAUSE_MS, backoffMaxMs: ENDS_WITHIN_MS })
+    const pauseMs = backoffAfter(entry.endedMs.length, { backoffMs: FIRST_BACKOFF_MS, backoffMaxMs: EXIT_WINDOW_MS })
     logger.error({ ...fields, pauseMs }, 'a broker exited and will be restarted')
     this.#change(entry, 'starting')
     const again = () => {

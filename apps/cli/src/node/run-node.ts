@@ -15,9 +15,9 @@ import { parseBrokerArguments } from '../companions/broker-arguments.ts'
 import { InputError } from '../errors/report.ts'
 import { launchBroker, type Member } from './broker-process.ts'
 import { BrokerProcesses, MemberStartError } from './broker-processes.ts'
+import { divideNode, folderOf, type Share, ShareError } from './divide-node.ts'
 import { untilInSync } from './in-sync.ts'
 import { monitoredNode } from './monitored-node.ts'
-import { folderOf, type Share, ShareError, shareOut } from './share-out.ts'
 
 export interface NodeOptions {
   readonly override?: readonly string[]
@@ -102,8 +102,8 @@ function sharesOf(config: BrokerConfig, count: number): Share[] {
   const limit = process.constrainedMemory()
   const memoryBytes = limit > 0 ? Math.min(limit, totalmem()) : totalmem()
   try {
-    const shares = shareOut({ config, count, memoryBytes })
-    if (count > 1) for (const folder of config.logDirs) refuseMountPoint(folder)
+    const shares = divideNode({ config, count, memoryBytes })
+    if (count > 1) for (const folder of config.logDirs) rejectMountPoint(folder)
     return shares
   } catch (error) {
     if (error instanceof ShareError) throw new InputError(error.message, { cause: error })
@@ -112,7 +112,7 @@ function sharesOf(config: BrokerConfig, count: number): Share[] {
 }
 
 /** Rejects a log directory that is a mount point, because its sibling directories would be on a different disk. */
-function refuseMountPoint(folder: string): void {
+function rejectMountPoint(folder: string): void {
   if (!existsSync(folder) || statSync(folder).dev === statSync(dirname(folder)).dev) return
   throw new ShareError(
     `log.dirs=${folder} is a mount point, and the other brokers need directories next to it: use a directory on that disk, such as ${folder}/ottla`,

@@ -25,23 +25,23 @@ export function printFlushed(text: string | Uint8Array): Promise<void> {
  * Handles an error on standard output. EPIPE exits normally, since a reader such as `head` closes the pipe when it has
  * enough.
  */
-export function endWithReader(error: NodeJS.ErrnoException): void {
+export function onStdoutError(error: NodeJS.ErrnoException): void {
   if (error.code === 'EPIPE') process.exit()
   process.stderr.write(`ottla: standard output cannot be written: ${error.message}\n`)
   process.exit(1)
 }
 
 /** Runs work that must clean up if the pipe closes. On EPIPE, `printFlushed` rejects instead of the process exiting. */
-export async function outlivingReader(work: () => Promise<void>): Promise<void> {
+export async function survivingClosedPipe(work: () => Promise<void>): Promise<void> {
   const ignore = () => undefined
-  const wasWatched = process.stdout.listeners('error').includes(endWithReader)
-  process.stdout.on('error', ignore).off('error', endWithReader)
+  const wasWatched = process.stdout.listeners('error').includes(onStdoutError)
+  process.stdout.on('error', ignore).off('error', onStdoutError)
   try {
     await work()
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error
   } finally {
-    if (wasWatched) process.stdout.on('error', endWithReader)
+    if (wasWatched) process.stdout.on('error', onStdoutError)
     process.stdout.off('error', ignore)
   }
 }

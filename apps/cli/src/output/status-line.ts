@@ -12,7 +12,7 @@ export function eraseStatus(): void {
 }
 
 /** Writes a line to standard error, above the status line if there is one. */
-export function tell(text: string): void {
+export function printNotice(text: string): void {
   eraseStatus()
   process.stderr.write(`${text}\n`)
 }

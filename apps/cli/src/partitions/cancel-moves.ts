@@ -28,11 +28,11 @@ export async function cancelMoves(
   { preserveThrottles = false, timeout, lineEnd }: CancelOptions,
 ): Promise<void> {
   const wanted = plan && new Set(plan.map(partitionName))
-  const underWay = sortPartitions(await client.admin.partitions.moves()).filter(
+  const inFlight = sortPartitions(await client.admin.partitions.moves()).filter(
     (move) => wanted?.has(partitionName(move)) ?? true,
   )
   const ended = await client.admin.partitions.move(
-    underWay.map(({ topic, partition }) => ({ topic, partition, replicas: undefined })),
+    inFlight.map(({ topic, partition }) => ({ topic, partition, replicas: undefined })),
   )
   // A reassignment that has completed in the meantime is not an error.
   const refused = ended.filter(({ error }) => error !== undefined && error.errorName !== 'NO_REASSIGNMENT_IN_PROGRESS')

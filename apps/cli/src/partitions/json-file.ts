@@ -46,7 +46,7 @@ export function isWholeNumber(value: unknown): value is number {
 }
 
 /** Throws if a file lists a partition more than once. */
-export function refuseRepeated(path: string, partitions: readonly { topic: string; partition: number }[]): void {
+export function rejectDuplicates(path: string, partitions: readonly { topic: string; partition: number }[]): void {
   const names = partitions.map(({ topic, partition }) => `${topic}-${partition}`)
   const repeated = new Set(names.filter((name, index) => names.indexOf(name) !== index))
   if (repeated.size > 0) throw new InputError(`${path} names partitions more than once: ${[...repeated].join(', ')}`)

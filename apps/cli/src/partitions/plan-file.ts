@@ -1,6 +1,6 @@
 import { ANY_DIRECTORY, type PlannedPartition } from '@ottla/operations'
 import { InputError } from '../errors/report.ts'
-import { isWholeNumber, listIn, partitionIn, readJsonFile, refuseRepeated } from './json-file.ts'
+import { isWholeNumber, listIn, partitionIn, readJsonFile, rejectDuplicates } from './json-file.ts'
 
 /** Formats a plan as one line of JSON, in the format of Kafka's tool. */
 export function planText(partitions: readonly PlannedPartition[]): string {
@@ -17,7 +17,7 @@ export function readPlan(path: string): PlannedPartition[] {
   const value = versioned(path)
   const plan = listIn(path, value, 'partitions').map((item) => plannedIn(path, item))
   if (plan.length === 0) throw new InputError(`${path} lists no partitions`)
-  refuseRepeated(path, plan)
+  rejectDuplicates(path, plan)
   return plan
 }
 
@@ -51,7 +51,7 @@ function plannedIn(path: string, item: Record<string, unknown>): PlannedPartitio
     throw refuse('has "log_dirs" that are not a list of folders')
   }
   if (logDirs.length !== replicas.length) {
-    throw refuse(`has ${replicas.length} replicas and ${logDirs.length} log_dirs: there has to be one for each`)
+    throw refuse(`has ${replicas.length} replicas and ${logDirs.length} log_dirs: each replica needs one`)
   }
   return { ...name, replicas, logDirs }
 }

@@ -29,7 +29,7 @@ export async function planMoves(client: Client, options: PlanOptions): Promise<P
   }
   const topics = options.topics ?? (await client.admin.topics.list()).map(({ name }) => name)
   const before = await topicAssignment(client, topics)
-  if (options.brokerIds === undefined) refuseMissing(before, live)
+  if (options.brokerIds === undefined) rejectOfflineBrokers(before, live)
   const after = await balanceAssignment(client, before, options)
   return after.filter(({ replicas }, index) => replicas.join() !== before[index]!.replicas.join())
 }
@@ -38,7 +38,7 @@ export async function planMoves(client: Client, options: PlanOptions): Promise<P
  * Throws if a broker with replicas is down. If it is merely restarting, balancing would move all its data away and
  * later back.
  */
-function refuseMissing(partitions: readonly PlannedPartition[], live: readonly number[]): void {
+function rejectOfflineBrokers(partitions: readonly PlannedPartition[], live: readonly number[]): void {
   const missing = new Set(partitions.flatMap(({ replicas }) => replicas.filter((id) => !live.includes(id))))
   if (missing.size === 0) return
   throw new InputError(

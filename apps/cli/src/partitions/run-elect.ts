@@ -3,7 +3,7 @@ import { partitionName } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { InputError, UsageError } from '../errors/report.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
-import { listIn, partitionIn, readJsonFile, refuseRepeated } from './json-file.ts'
+import { listIn, partitionIn, readJsonFile, rejectDuplicates } from './json-file.ts'
 
 /** The flags of kafka-leader-election. */
 export interface ElectOptions extends ClusterAccess {
@@ -21,7 +21,8 @@ export async function elect(options: ElectOptions): Promise<void> {
   if ([topic, allTopicPartitions, pathToJsonFile].filter((scope) => scope !== undefined).length > 1) {
     throw new UsageError('give only one of --topic, --all-topic-partitions and --path-to-json-file')
   }
-  if ((topic === undefined) !== (partition === undefined)) throw new UsageError('--topic and --partition go together')
+  if ((topic === undefined) !== (partition === undefined))
+    throw new UsageError('--topic and --partition must be used together')
   const named = topic === undefined ? undefined : [{ topic, partition: partition! }]
   const partitions = pathToJsonFile === undefined ? named : partitionsIn(pathToJsonFile)
   await withClient(options, (client) => electLeaders(client, electionType, partitions, options.output))
@@ -59,6 +60,6 @@ async function electLeaders(
 function partitionsIn(path: string): TopicPartition[] {
   const partitions = listIn(path, readJsonFile(path), 'partitions').map((item) => partitionIn(path, item))
   if (partitions.length === 0) throw new InputError(`${path} lists no partitions`)
-  refuseRepeated(path, partitions)
+  rejectDuplicates(path, partitions)
   return partitions
 }

@@ -63,7 +63,7 @@ export async function reassignAsKafka(options: ReassignOptions): Promise<void> {
   const { needs, takes } = flags[action]
   const missing = needs.find((flag) => options[flag] === undefined)
   if (missing !== undefined) throw new UsageError(`${flagOf(action)} needs ${flagOf(missing)}`)
-  refuseOthers(options, action, [...needs, ...takes])
+  rejectOtherFlags(options, action, [...needs, ...takes])
   if ((options.bootstrapServer === null) === (options.bootstrapController === undefined)) {
     throw new UsageError('give either --bootstrap-server or --bootstrap-controller')
   }
@@ -96,11 +96,12 @@ export async function reassign(options: OwnReassignOptions): Promise<void> {
   const { reassignmentJsonFile: file, topic: topics, brokerList: brokerIds, disableRackAware } = options
   if (file !== undefined && (topics ?? brokerIds ?? disableRackAware) !== undefined) {
     throw new UsageError(
-      '--reassignment-json-file is a plan already: it goes without --topic, --broker-list and --disable-rack-aware',
+      '--reassignment-json-file cannot be combined with --topic, --broker-list and --disable-rack-aware',
     )
   }
   if (action === 'list') return list(options)
-  if (options.bootstrapController !== undefined) throw new UsageError('--bootstrap-controller goes with --list alone')
+  if (options.bootstrapController !== undefined)
+    throw new UsageError('--bootstrap-controller can be used only with --list')
   const given = file === undefined ? undefined : readPlan(file)
   await withClient(options, async (client) => {
     if (action === 'verify') return verifyMoves(client, given, options.preserveThrottles ?? false)
@@ -112,7 +113,7 @@ export async function reassign(options: OwnReassignOptions): Promise<void> {
   })
 }
 
-function refuseOthers(options: ReassignOptions, action: keyof typeof flags, allowed: readonly Flag[]): void {
+function rejectOtherFlags(options: ReassignOptions, action: keyof typeof flags, allowed: readonly Flag[]): void {
   const known = Object.values(flags).flatMap(({ needs, takes }) => [...needs, ...takes])
   const odd = known.find((flag) => options[flag] !== undefined && !allowed.includes(flag))
   if (odd !== undefined) throw new UsageError(`${flagOf(odd)} does not go with ${flagOf(action)}`)

@@ -28,8 +28,8 @@ export interface StartOptions {
 /** Prints the rollback plan, then starts the reassignments. */
 export async function startMoves(client: Client, given: readonly PlannedPartition[], options: StartOptions) {
   const plan = sortPartitions(given)
-  const underWay = await client.admin.partitions.moves()
-  if (underWay.length > 0 && options.additional !== true) {
+  const inFlight = await client.admin.partitions.moves()
+  if (inFlight.length > 0 && options.additional !== true) {
     throw new InputError(
       'partitions are being moved already, as --list shows: wait for them, or give --additional to begin more and to ' +
         'change the throttle',
@@ -37,10 +37,10 @@ export async function startMoves(client: Client, given: readonly PlannedPartitio
   }
   await requireLiveBrokers(client, plan)
   const before = await currentAssignment(client, plan)
-  const wayBack = planText(await withLogDirs(client, before))
-  process.stdout.write(`Current partition replica assignment\n\n${wayBack}\n\n`)
+  const rollbackPlan = planText(await withLogDirs(client, before))
+  process.stdout.write(`Current partition replica assignment\n\n${rollbackPlan}\n\n`)
   process.stdout.write('Keep that line: as a --reassignment-json-file it takes everything back.\n')
-  await setThrottles(client, copiedPartitions(plan, before, underWay), plannedLogDirs(plan), options)
+  await setThrottles(client, copiedPartitions(plan, before, inFlight), plannedLogDirs(plan), options)
   const { disallowReplicationFactorChange = false } = options
   const begun = await client.admin.partitions.move(plan, {
     allowReplicationFactorChange: !disallowReplicationFactorChange,

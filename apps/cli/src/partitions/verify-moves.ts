@@ -19,12 +19,12 @@ export async function verifyMoves(
   plan: readonly PlannedPartition[] | undefined,
   preserveThrottles: boolean,
 ): Promise<void> {
-  const underWay = await client.admin.partitions.moves()
-  const states = plan === undefined ? sortPartitions(underWay).map(inProgress) : await statesOf(client, plan, underWay)
+  const inFlight = await client.admin.partitions.moves()
+  const states = plan === undefined ? sortPartitions(inFlight).map(inProgress) : await statesOf(client, plan, inFlight)
   process.stdout.write(['Status of partition reassignment:', ...states, ''].join('\n'))
   const folders = await folderStates(client, plannedLogDirs(plan ?? []))
   process.stdout.write(`${folders.lines.join('\n')}\n`)
-  if (underWay.length > 0 || folders.isMoving || preserveThrottles) return
+  if (inFlight.length > 0 || folders.isMoving || preserveThrottles) return
   await clearThrottles(
     client,
     plan?.map(({ topic }) => topic),
@@ -48,8 +48,8 @@ function inProgress(move: OngoingMove): string {
   return `Reassignment of partition ${partitionName(move)} is still in progress.`
 }
 
-async function statesOf(client: Client, plan: readonly PlannedPartition[], underWay: readonly OngoingMove[]) {
-  const moving = new Map(underWay.map((move) => [partitionName(move), move]))
+async function statesOf(client: Client, plan: readonly PlannedPartition[], inFlight: readonly OngoingMove[]) {
+  const moving = new Map(inFlight.map((move) => [partitionName(move), move]))
   const topics = [...new Set(plan.map(({ topic }) => topic))]
   const known = (await client.admin.topics.list()).map(({ name }) => name)
   const now = await topicAssignment(

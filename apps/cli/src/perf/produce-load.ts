@@ -6,7 +6,7 @@ import type { Payloads } from './payloads.ts'
 const SLICE_BYTES = 64 * 1024
 const SLICE_RECORDS = 1_000
 /** Enough slices in flight to keep a broker busy. More would only queue in the producer and inflate the latency. */
-const SLICES_UNDER_WAY = 32
+const SLICES_IN_FLIGHT = 32
 
 export interface ProduceLoad {
   readonly topic: string
@@ -35,7 +35,7 @@ export async function produceLoad(producer: Producer, load: ProduceLoad): Promis
   const pacer = rate === undefined ? undefined : new Pacer(rate)
   let sent = 0
   const sendUntil = async (deadlineMs: number) => {
-    const underWay: Promise<void>[] = []
+    const inFlight: Promise<void>[] = []
     const failures: unknown[] = []
     do {
       const values = nextValues(
@@ -46,9 +46,9 @@ export async function produceLoad(producer: Producer, load: ProduceLoad): Promis
       if (stop.aborted) break
       const sending = send(producer, load, values, sent).catch((error: unknown) => void failures.push(error))
       sent += values.length
-      if (underWay.push(sending) >= SLICES_UNDER_WAY) await underWay.shift()
+      if (inFlight.push(sending) >= SLICES_IN_FLIGHT) await inFlight.shift()
     } while (sent < records && failures.length === 0 && performance.now() < deadlineMs)
-    await Promise.all(underWay)
+    await Promise.all(inFlight)
     if (failures.length > 0) throw failures[0]
   }
   while (sent < records && !stop.aborted) {

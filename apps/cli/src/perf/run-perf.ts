@@ -7,7 +7,7 @@ import { InputError } from '../errors/user-errors.ts'
 import { bytesText, countText } from '../output/amounts.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
 import { Progress } from '../output/progress.ts'
-import { tell, withStatus } from '../output/status-line.ts'
+import { printNotice, withStatus } from '../output/status-line.ts'
 import { RECORD_BYTES_MAX, type WriterOptions } from '../produce/record-writer.ts'
 import { WrittenTopic } from '../produce/written-topic.ts'
 import { consumeLoad } from './consume-load.ts'
@@ -71,7 +71,9 @@ export function perfConsume(topic: string, options: PerfOptions): Promise<void> 
       if (progress.records < records && !stop.aborted) {
         // Compaction and transactions leave fewer records than offsets, and an unavailable broker also ends the read
         // early.
-        tell(`no more records came for ${IDLE_MS / 1_000} seconds, after ${progress.records} of at most ${records}`)
+        printNotice(
+          `no more records came for ${IDLE_MS / 1_000} seconds, after ${progress.records} of at most ${records}`,
+        )
         if (progress.records === 0) process.exitCode = exitCode.failed
       }
       return { endMs }

@@ -2,7 +2,7 @@ import type { Readable } from 'node:stream'
 import type { RecordToProduce } from '@ottla/client'
 import { ByteOrderMark, InputLines } from '@ottla/record-io'
 import { UsageError } from '../errors/report.ts'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 import type { Entry } from './record-writer.ts'
 
 /** How long to keep reading after a stop signal, so that data already written to the pipe is not lost. */
@@ -37,7 +37,7 @@ export async function* inputEntries(
   if (!end.aborted || input.readableEnded) {
     yield* entriesOf([...lines.push(mark.end()), ...lines.end()])
   } else if (lines.hasRest && !failed.aborted) {
-    tell(`line ${number + 1} is incomplete and was skipped`)
+    printNotice(`line ${number + 1} is incomplete and was skipped`)
   }
 }
 

@@ -5,7 +5,7 @@ import { InvalidJsonError, JsonRecords, JsonValueError, MessageTypeError } from 
 import { InputError, UsageError } from '../errors/report.ts'
 import { Registration } from '../schema/register-schema.ts'
 import { findVersion, placeOf, type SchemaVersion } from '../schema/registered-schema.ts'
-import { isRefusedWith } from '../schema/registry-access.ts'
+import { isRegistryError } from '../schema/registry-access.ts'
 import { SchemaFiles } from '../schema/schema-file.ts'
 
 /** The key and value schemas as the user gave them: a file, a subject with an optional version, or the schema text. */
@@ -74,7 +74,7 @@ async function schemaNamed(
     const place = placeOf(named)
     return await findVersion(registry, place.subject, place.version)
   } catch (error) {
-    if (!isRefusedWith(error, 404, 40401, 40402)) throw error
+    if (!isRegistryError(error, 404, 40401, 40402)) throw error
     throw new InputError(`${option}: ${named} is neither a file nor a subject of the registry`, { cause: error })
   }
 }

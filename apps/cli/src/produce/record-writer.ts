@@ -20,7 +20,7 @@ export interface WriterOptions {
 }
 
 /** The maximum size of the records in flight. */
-const UNDERWAY_BYTES_MAX = 16 * 1024 * 1024
+const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024
 /** Added to each record's size, so that empty records cannot accumulate without bound. */
 const RECORD_OVERHEAD_BYTES = 100
 /** Larger than any broker accepts, so that an oversized record is rejected by the broker, with the broker's error. */
@@ -41,7 +41,7 @@ export class RecordWriter {
   readonly #failed = new AbortController()
   /** The sends in flight. */
   readonly #sends = new Map<readonly Entry[], Promise<void>>()
-  #underwayBytes = 0
+  #inFlightBytes = 0
   /** Entries that failed or were never sent. */
   readonly #left: Entry[] = []
   #silence: NodeJS.Timeout | undefined
@@ -80,7 +80,7 @@ export class RecordWriter {
       const batch = entries.slice(next, Math.min(next + this.#options.batchSize, count))
       this.#send(batch)
       next += batch.length
-      while (this.#underwayBytes > UNDERWAY_BYTES_MAX) await this.#sends.values().next().value
+      while (this.#inFlightBytes > IN_FLIGHT_BYTES_MAX) await this.#sends.values().next().value
     }
     this.#left.push(...entries.slice(next))
     if (problem !== undefined) this.#failed.abort(problem)
@@ -115,13 +115,13 @@ export class RecordWriter {
 
   async #partitionCount(): Promise<number> {
     const find = () => this.#client.retrying(() => this.#topic.metadata())
-    return (await this.#options.outage.outlast(find)).partitions.length
+    return (await this.#options.outage.retry(find)).partitions.length
   }
 
   #send(batch: readonly Entry[]): void {
     const records = batch.map(({ record }) => record)
     const bytes = records.reduce((sum, record) => sum + sizeOf(record) + RECORD_OVERHEAD_BYTES, 0)
-    this.#underwayBytes += bytes
+    this.#inFlightBytes += bytes
     const sending = this.#producer
       .send(this.#name, records)
       .then(
@@ -129,7 +129,7 @@ export class RecordWriter {
         (error: unknown) => this.#onFailed(batch, error),
       )
       .finally(() => {
-        this.#underwayBytes -= bytes
+        this.#inFlightBytes -= bytes
         this.#sends.delete(batch)
         if (this.#sends.size === 0) clearTimeout(this.#silence)
       })

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createReadStream, type ReadStream, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { InputError, UsageError } from '../errors/report.ts'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 import type { Entries } from './entry-flow.ts'
 import { inputEntries } from './input-entries.ts'
 import type { NamedSchemas } from './record-encoders.ts'
@@ -23,7 +23,7 @@ export async function runProduce(topic: string, given: RunOptions): Promise<void
   const options = await withEncoders(topic, given)
   const hasValues = options.value !== undefined || options.valueFile !== undefined
   const isTyped = !hasValues && options.file === undefined && process.stdin.isTTY
-  if (isTyped) tell(`each line is a record for ${topic}; Ctrl-D ends`)
+  if (isTyped) printNotice(`each line is a record for ${topic}; Ctrl-D ends`)
   const source = hasValues ? { entries: (signals: Signals) => givenValues(options, signals) } : await linesOf(options)
   await writeEntries(topic, { ...options, progress: options.progress && !isTyped }, source)
 }
@@ -34,7 +34,7 @@ async function linesOf(options: RunOptions): Promise<EntrySource> {
     // Plain lines may hold any bytes, but JSON that is not UTF-8 is usually a mistake.
     if (options.format !== 'lines' && isUtf8SoFar && !isUtf8(line)) {
       isUtf8SoFar = false
-      tell(`line ${number} is not UTF-8: its bytes are written as they are`)
+      printNotice(`line ${number} is not UTF-8: its bytes are written as they are`)
     }
     return recordOfLine(line, options)
   }

@@ -3,11 +3,11 @@ import type { Client } from '@ottla/client'
 import { isUnknownTopic } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { LastWarning } from '../connection/last-warning.ts'
-import { Outage, outlasting } from '../connection/outage.ts'
+import { Outage, outageClientOptions } from '../connection/outage.ts'
 import { counted } from '../output/amounts.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
 import { Progress } from '../output/progress.ts'
-import { tell, withStatus } from '../output/status-line.ts'
+import { printNotice, withStatus } from '../output/status-line.ts'
 import { type Entries, paced, repartitioned, repeated } from './entry-flow.ts'
 import { RecordWriter, sizeOf, type WriterOptions } from './record-writer.ts'
 
@@ -55,18 +55,18 @@ export function writeEntries(topic: string, options: WriteOptions, source: Entry
       })
     } finally {
       // The count is also printed on failure, since the user needs it to resume.
-      tell(`${counted(writer.writtenCount, 'record')} written to ${topic}${notWritten(writer)}`)
+      printNotice(`${counted(writer.writtenCount, 'record')} written to ${topic}${notWritten(writer)}`)
       printData({ topic, records: writer.writtenCount }, options.output)
     }
   }
-  return withClient(options, write, { ...outlasting, logger: warnings })
+  return withClient(options, write, { ...outageClientOptions, logger: warnings })
 }
 
 function shaped(source: Entries, { repartition, repeat, rate }: WriteOptions, { stop, failed }: Signals): Entries {
   const end = AbortSignal.any([stop, failed])
   const placed = repartition ? repartitioned(source) : source
   const all = repeat === undefined ? placed : repeated(placed, repeat, end)
-  return rate === undefined ? all : paced(all, rate, end, ({ line }) => tell(`stopped before line ${line}`))
+  return rate === undefined ? all : paced(all, rate, end, ({ line }) => printNotice(`stopped before line ${line}`))
 }
 
 async function writeAll(writer: RecordWriter, source: Entries, progress: Progress, stop: AbortSignal): Promise<void> {
@@ -93,7 +93,9 @@ function noticeWhenStopped(writer: RecordWriter, stop: AbortSignal): () => void 
     const { writtenCount, waitingLines } = writer
     const waiting = waitingLines.length
     if (waiting === 0) return
-    tell(`${counted(writtenCount, 'record')} written, ${waiting} not yet; press Ctrl-C again to exit without them`)
+    printNotice(
+      `${counted(writtenCount, 'record')} written, ${waiting} not yet; press Ctrl-C again to exit without them`,
+    )
   }
   const onStop = () => {
     timer = setTimeout(notify, STOP_NOTICE_MS)

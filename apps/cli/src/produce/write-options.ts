@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
 import { progressOption } from '../consume/read-options.ts'
-import { positiveNumber, wholeNumber } from '../flags/value-parsers.ts'
+import { integerAtLeast, positiveNumber } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 
 /** Adds the producer options shared by `produce` and `import`. */
@@ -17,7 +17,7 @@ export function writeOptions(command: Command): Command {
     .option(
       '--batch-size <count>',
       'the number of records passed to the producer at once',
-      wholeNumber('--batch-size', 1),
+      integerAtLeast('--batch-size', 1),
       1000,
     )
     .addOption(progressOption())

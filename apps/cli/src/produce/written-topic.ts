@@ -1,7 +1,7 @@
 import type { Client, TopicMetadata } from '@ottla/client'
 import { isUnknownTopic } from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 
 /**
  * The topic to produce to. If it does not exist, the broker creates it when its settings allow. The creation is
@@ -45,7 +45,7 @@ export class WrittenTopic {
     const count = topic.partitions.length
     if (this.#id === undefined || this.#id !== topic.id) {
       const partitions = count === 1 ? 'one partition' : `${count} partitions`
-      tell(`there was no topic ${name}: it was created with ${partitions}`)
+      printNotice(`there was no topic ${name}: it was created with ${partitions}`)
     }
     return topic
   }

@@ -22,7 +22,7 @@ export function existingProfile(name: string): string {
   const path = profilePath(name)
   if (existsSync(path)) return path
   const names = profileNames()
-  const advice = names.length === 0 ? 'ottla profile create makes one' : `there are ${names.join(', ')}`
+  const advice = names.length === 0 ? 'ottla profile create creates one' : `there are ${names.join(', ')}`
   throw new UsageError(`there is no profile ${name}; ${advice}`)
 }
 

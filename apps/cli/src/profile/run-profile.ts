@@ -4,7 +4,7 @@ import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { parseBootstrapServers, settingsByOwner } from '@ottla/client'
 import { UsageError } from '../errors/user-errors.ts'
 import { type OutputFormat, printData, printRows } from '../output/format.ts'
-import { tell } from '../output/status-line.ts'
+import { printNotice } from '../output/status-line.ts'
 import { askTerminal } from '../prompts/ask-terminal.ts'
 import { type ConfirmOptions, isConfirmed } from '../prompts/confirm.ts'
 import { foreignSettings, inJavaNames, type Settings } from './foreign-settings.ts'
@@ -36,14 +36,14 @@ export async function createProfile(name: string, options: CreateOptions): Promi
   const path = profilePath(name)
   const settings = await settingsOf(options)
   const servers = settings.get('bootstrap.servers')
-  if (servers === undefined) throw new UsageError('profile create: the address of a broker is missing; -b names it')
+  if (servers === undefined) throw new UsageError('profile create: the address of a broker is missing; give it with -b')
   parseBootstrapServers(servers)
   if (existsSync(path) && !(await isConfirmed(options, `replace the profile ${name}`, 'refuse'))) return
   writePrivately(path, [...settings].map(([key, value]) => `${key}=${escapedValue(value)}\n`).join(''))
   if (options.use) setCurrentProfile(name)
   const advice =
     currentProfile() === name ? 'it is the current one' : `--profile ${name} or ottla profile use ${name} uses it`
-  tell(`saved ${name} in ${path}; ${advice}`)
+  printNotice(`saved ${name} in ${path}; ${advice}`)
   printData(rowOf(name), options.output)
 }
 
@@ -62,7 +62,7 @@ async function settingsOf({ from, rpkProfile, bootstrapServer, registry, set = {
   for (const { name, nearest } of settingsByOwner([...settings].filter(([one]) => !isRegistrySetting(one))).unknown) {
     const problem = `${name} is not a setting of this client${nearest === undefined ? '' : ` (${nearest} is)`}`
     if (Object.hasOwn(set, name)) throw new UsageError(`--set: ${problem}`)
-    tell(`${problem}, and is left out`)
+    printNotice(`${problem}, and is left out`)
     settings.delete(name)
   }
   return settings
@@ -108,9 +108,9 @@ export function useProfile(name: string | undefined, { none, output }: Common & 
   if ((name === undefined) === (none === undefined)) throw new UsageError('profile use takes a name, or --none')
   if (name !== undefined) existingProfile(name)
   setCurrentProfile(name)
-  tell(`commands without an address now use ${name ?? 'no profile'}`)
+  printNotice(`commands without an address now use ${name ?? 'no profile'}`)
   const overriding = ['OTTLA_PROFILE', 'OTTLA_BOOTSTRAP_SERVER', 'OTTLA_COMMAND_CONFIG'].find((one) => process.env[one])
-  if (overriding !== undefined) tell(`${overriding} is set in this shell, and wins over the current profile`)
+  if (overriding !== undefined) printNotice(`${overriding} is set in this shell, and wins over the current profile`)
   printData({ current: name ?? null }, output)
 }
 
@@ -120,7 +120,7 @@ export async function deleteProfile(name: string, options: Common & ConfirmOptio
   if (deleted) {
     if (currentProfile() === name) setCurrentProfile(undefined)
     rmSync(path)
-    tell(`deleted ${name}`)
+    printNotice(`deleted ${name}`)
   }
   printData({ name, deleted }, options.output)
 }

@@ -1,11 +1,11 @@
 import { CommanderError } from 'commander'
 import { loadYaml } from '../output/lazy-yaml.ts'
-import { endWithReader } from '../output/print-text.ts'
+import { onStdoutError } from '../output/print-text.ts'
 
 /** Runs a command line with `run`, and converts a failure to a message and an exit code. */
 export async function runProgram(args: readonly string[], run: () => Promise<unknown>): Promise<void> {
   // Removes the listener first, so that repeated calls in tests register it only once.
-  process.stdout.off('error', endWithReader).on('error', endWithReader)
+  process.stdout.off('error', onStdoutError).on('error', onStdoutError)
   try {
     if (args.some((word) => word.endsWith('yaml'))) await loadYaml()
     await run()

@@ -27,18 +27,18 @@ export async function isConfirmed(
 ): Promise<boolean> {
   if (dryRun) process.stderr.write(`would ${printable(action)}\n`)
   if (dryRun || yes) return !dryRun
-  if (!isAttended()) {
+  if (!isInteractive()) {
     if (unattended === 'proceed') return true
     throw new UsageError(`this would ${printable(action)}; add --yes to do it`)
   }
   const { askTerminal } = await import('./ask-terminal.ts')
-  const answer = await askTerminal(`This will ${printable(action)}.\nGo on? [y/N] `, 'shown')
+  const answer = await askTerminal(`This will ${printable(action)}.\nContinue? [y/N] `, 'shown')
   if (!/^\s*y(es)?\s*$/i.test(answer)) throw new InputError('cancelled; nothing was changed')
   return true
 }
 
 /** Wraps `run` in a confirmation. `describe` is called only for a dry run or a prompt. */
-export function askingFirst<Target, Options>(
+export function withConfirmation<Target, Options>(
   describe: (target: Target, options: Options) => string | Promise<string>,
   run: (target: Target, options: Options) => Promise<void>,
 ): (target: Target, options: Options & ConfirmOptions & { readonly output?: OutputFormat }) => Promise<void> {
@@ -52,15 +52,15 @@ export function askingFirst<Target, Options>(
 }
 
 /** Asks for confirmation, for a command that implements its own dry run. Throws if the user declines. */
-export async function askIfAttended(options: ConfirmOptions, action: string): Promise<void> {
+export async function confirmIfInteractive(options: ConfirmOptions, action: string): Promise<void> {
   if (willAsk(options)) await isConfirmed(options, action)
 }
 
 /** Whether `isConfirmed` would prompt the user. */
 export function willAsk({ yes, dryRun }: ConfirmOptions): boolean {
-  return !yes && !dryRun && isAttended()
+  return !yes && !dryRun && isInteractive()
 }
 
-function isAttended(): boolean {
+function isInteractive(): boolean {
   return process.stdin.isTTY === true && process.stderr.isTTY === true
 }

@@ -6,7 +6,7 @@ import { type OutputFormat, render } from '../output/format.ts'
 import { type Breakage, breakages, breakagesText } from './breakages.ts'
 import { lookUp } from './register-schema.ts'
 import { findVersion, parseRegistered, pathOf, referencedBy, type SchemaVersion, typeOf } from './registered-schema.ts'
-import { isRefusedWith, withRegistry } from './registry-access.ts'
+import { isRegistryError, withRegistry } from './registry-access.ts'
 import type { RegistryAccess } from './registry-option.ts'
 import { inFile, type SchemaFile } from './schema-file.ts'
 import {
@@ -48,17 +48,17 @@ export async function checkSchemas(
   const wanted = subjectFiles(subject, path, options)
   const verdicts = await withRegistry(options, async (registry) => {
     const check = new Check(registry, options)
-    for (const one of wanted) await check.judge(one)
+    for (const one of wanted) await check.check(one)
     return check.verdicts
   })
   process.stdout.write(
-    options.output === 'table' ? verdicts.map(textOf).join('') : `${render(verdicts, options.output)}\n`,
+    options.output === 'table' ? verdicts.map(formatVerdict).join('') : `${render(verdicts, options.output)}\n`,
   )
   if (verdicts.some(({ isCompatible }) => !isCompatible)) process.exitCode = exitCode.failed
 }
 
 /** The result of checking a schema, as needed by the schemas that reference it. */
-interface Judged {
+interface Checked {
   readonly referenced: readonly ReferencedSchema[]
   readonly parsed: Schema
   /** The schema's version in the registry, or `undefined` if it would be new. */
@@ -69,7 +69,7 @@ class Check {
   readonly verdicts: Verdict[] = []
   readonly #registry: RegistryClient
   readonly #options: CheckOptions
-  readonly #judged = new Map<string, Judged>()
+  readonly #checked = new Map<string, Checked>()
 
   constructor(registry: RegistryClient, options: CheckOptions) {
     this.#registry = registry
@@ -80,15 +80,15 @@ class Check {
    * Checks a schema and, first, the schemas that it references, since a change in one of them can break its consumers
    * too.
    */
-  async judge({ subject, file }: SubjectFile): Promise<Judged> {
+  async check({ subject, file }: SubjectFile): Promise<Checked> {
     const key = `${subject} ${file.path}`
-    const known = this.#judged.get(key)
+    const known = this.#checked.get(key)
     if (known !== undefined) return known
     const references: SchemaReference[] = []
     const referenced = new Map<string, ReferencedSchema>()
     let isKnown = true
     for (const { name, file: other } of file.references) {
-      const inner = await this.judge({ subject: subjectOfReference(name, subject), file: other })
+      const inner = await this.check({ subject: subjectOfReference(name, subject), file: other })
       const reference = { name, subject: name, version: inner.version ?? 0 }
       isKnown &&= inner.version !== undefined
       references.push(reference)
@@ -102,9 +102,9 @@ class Check {
     inFile(file.path, () => parsed.check?.())
     const verdict = await this.#compare({ subject, file }, parsed, isKnown ? references : undefined)
     this.verdicts.push(verdict)
-    const judged = { referenced: texts, parsed, version: verdict.sameAs ?? undefined }
-    this.#judged.set(key, judged)
-    return judged
+    const checked = { referenced: texts, parsed, version: verdict.sameAs ?? undefined }
+    this.#checked.set(key, checked)
+    return checked
   }
 
   /**
@@ -132,7 +132,9 @@ class Check {
     const problems = found.filter(isRefused)
     // The registry may reject the schema for other reasons.
     const others =
-      problems.length === 0 && references ? await refusals(registry, subject, { body, options: this.#options }) : []
+      problems.length === 0 && references
+        ? await fetchRejections(registry, subject, { body, options: this.#options })
+        : []
     const allowed = found.filter((one): one is Breakage => !isRefused(one) && 'breaks' in one)
     const all = [...problems, ...others]
     return { ...result, sameAs: null, isCompatible: all.length === 0, problems: all, allowed }
@@ -176,7 +178,7 @@ async function configOf(registry: RegistryClient, subject: string, given: string
   const ask = (path: string) => registry.request<SubjectConfig>('GET', path)
   const config = await ask(path).catch((error: unknown) => {
     // Older registries do not support `defaultToGlobal`.
-    if (isRefusedWith(error, 404, 40401, 40408)) return ask('/config')
+    if (isRegistryError(error, 404, 40401, 40408)) return ask('/config')
     throw error
   })
   const level = given ?? config.compatibilityLevel ?? 'BACKWARD'
@@ -190,7 +192,7 @@ async function versionsToCompare(
   { level, group }: { readonly level: string; readonly group: string | undefined },
 ): Promise<SchemaVersion[]> {
   const none = (error: unknown) => {
-    if (isRefusedWith(error, 404, 40401)) return []
+    if (isRegistryError(error, 404, 40401)) return []
     throw error
   }
   const numbers = await registry.request<number[]>('GET', `${pathOf(subject)}/versions`).catch(none)
@@ -203,7 +205,7 @@ async function versionsToCompare(
 }
 
 /** Returns the registry's own reasons for rejecting the schema. */
-async function refusals(
+async function fetchRejections(
   registry: RegistryClient,
   subject: string,
   { body, options }: { readonly body: object; readonly options: CheckOptions },
@@ -214,16 +216,16 @@ async function refusals(
   try {
     const answer = await registry.request<{ is_compatible: boolean; messages?: string[] }>('POST', path, body)
     if (answer.is_compatible) return []
-    return [{ text: `the registry refuses it: ${(answer.messages ?? ['it does not say why']).join(' ')}` }]
+    return [{ text: `the registry rejects it: ${(answer.messages ?? ['no reason given']).join(' ')}` }]
   } catch (error) {
     // Some registries compare with only one version at a time, or return 404 for a subject that does not exist yet.
-    if (isRefusedWith(error, 404, 405, 40401, 40402)) return []
-    if (isRefusedWith(error, 422, 42201)) throw new InputError((error as Error).message, { cause: error })
+    if (isRegistryError(error, 404, 405, 40401, 40402)) return []
+    if (isRegistryError(error, 422, 42201)) throw new InputError((error as Error).message, { cause: error })
     throw error
   }
 }
 
-function textOf({ subject, file, level, versions, sameAs, problems, allowed }: Verdict): string {
+function formatVerdict({ subject, file, level, versions, sameAs, problems, allowed }: Verdict): string {
   const broken = problems.filter((one): one is Breakage => 'breaks' in one)
   const others = problems.filter((one) => !('breaks' in one)).map(({ text }) => `  ${text}\n`)
   if (sameAs !== null) return `${subject}: ${file} is version ${sameAs}\n`

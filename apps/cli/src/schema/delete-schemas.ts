@@ -1,6 +1,6 @@
 import { type OutputFormat, printData } from '../output/format.ts'
 import { pathOf, placeOf } from './registered-schema.ts'
-import { isRefusedWith, withRegistry } from './registry-access.ts'
+import { isRegistryError, withRegistry } from './registry-access.ts'
 import type { RegistryAccess } from './registry-option.ts'
 
 interface DeleteOptions extends RegistryAccess {
@@ -23,7 +23,7 @@ export async function deleteSchemas(places: readonly string[], options: DeleteOp
       try {
         const deleted = await remove().catch((error: unknown) => {
           // A schema that is deleted permanently may already be soft-deleted.
-          if (permanent && isRefusedWith(error, 40404, 40406)) return []
+          if (permanent && isRegistryError(error, 40404, 40406)) return []
           throw error
         })
         if (permanent) await remove('?permanent=true')
@@ -31,7 +31,7 @@ export async function deleteSchemas(places: readonly string[], options: DeleteOp
         process.stderr.write(`deleted ${what}${count}${permanent ? ' permanently' : ''}\n`)
         rows.push({ schema: place, deleted: true })
       } catch (error) {
-        if (!ifExists || !isRefusedWith(error, 404, 40401, 40402, 40404, 40406)) throw error
+        if (!ifExists || !isRegistryError(error, 404, 40401, 40402, 40404, 40406)) throw error
         process.stderr.write(`${what} does not exist\n`)
         rows.push({ schema: place, deleted: false })
       }

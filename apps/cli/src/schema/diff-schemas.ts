@@ -6,7 +6,7 @@ import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
 import { breakages, breakagesText } from './breakages.ts'
 import { findVersion, parseRegistered, placeOf, typeOf } from './registered-schema.ts'
-import { isRefusedWith, withRegistry } from './registry-access.ts'
+import { isRegistryError, withRegistry } from './registry-access.ts'
 import type { RegistryAccess } from './registry-option.ts'
 import { inFile, type SchemaFile, SchemaFiles } from './schema-file.ts'
 import { readableSchema } from './schema-text.ts'
@@ -68,7 +68,7 @@ function sideOfFile(file: SchemaFile): Side {
 /** Returns all schemas that a file references through neighbouring files, in dependency order. */
 export function referencesOf({ references, missing, path }: SchemaFile): readonly ReferencedSchema[] {
   if (missing.length > 0) {
-    throw new InputError(`${path} refers to ${missing.join(', ')}, which is not in a file beside it`)
+    throw new InputError(`${path} refers to ${missing.join(', ')}, which no neighbouring file defines`)
   }
   const all = references.flatMap(({ name, file }) => [
     ...referencesOf(file),
@@ -85,7 +85,7 @@ async function sideOfSubject(registry: RegistryClient, name: string): Promise<Si
     const [schemaType, { version }] = [typeOf(found), found]
     return { name: `${subject}:${version}`, version, schemaType, text: readableSchema(parsed.text, schemaType), parsed }
   } catch (error) {
-    if (!isRefusedWith(error, 404, 40401, 40402)) throw error
+    if (!isRegistryError(error, 404, 40401, 40402)) throw error
     throw new InputError(`${name} is neither a file nor a schema of the registry`, { cause: error })
   }
 }

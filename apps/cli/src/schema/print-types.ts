@@ -6,7 +6,7 @@ import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
 import { referencesOf } from './diff-schemas.ts'
 import { findVersion, placeOf, referencedBy, typeOf } from './registered-schema.ts'
-import { isRefusedWith, withRegistry } from './registry-access.ts'
+import { isRegistryError, withRegistry } from './registry-access.ts'
 import type { RegistryAccess } from './registry-option.ts'
 import { inFile, SchemaFiles, schemaFilesIn } from './schema-file.ts'
 
@@ -61,7 +61,7 @@ async function sourceOfSubject(registry: RegistryClient, place: string): Promise
     const references = await referencedBy(registry, found.references ?? [])
     return { schemaType, text: found.schema, references, name: subject.replace(/^:[^:]*:/, '') }
   } catch (error) {
-    if (!isRefusedWith(error, 404, 40401, 40402)) throw error
+    if (!isRegistryError(error, 404, 40401, 40402)) throw error
     throw new InputError(`${place} is neither a file nor a schema of the registry`, { cause: error })
   }
 }

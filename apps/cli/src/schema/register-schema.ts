@@ -3,7 +3,7 @@ import { recordNames } from '@ottla/serdes/schemas'
 import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printRows } from '../output/format.ts'
 import { pathOf, type SchemaVersion } from './registered-schema.ts'
-import { isRefusedWith, withRegistry } from './registry-access.ts'
+import { isRegistryError, withRegistry } from './registry-access.ts'
 import type { RegistryAccess } from './registry-option.ts'
 import type { SchemaFile } from './schema-file.ts'
 import { type FileOptions, registeredReferences, subjectFiles, subjectOfReference } from './subject-files.ts'
@@ -35,7 +35,7 @@ export async function registerSchemas(
     try {
       for (const { subject, file } of wanted) {
         await registration.register(subject, file)
-        tellOfOddName(subject, file)
+        warnAboutBareTopicName(subject, file)
       }
     } finally {
       // Prints the rows even after a rejection, since the earlier schemas are registered.
@@ -49,7 +49,7 @@ export async function registerSchemas(
  * Warns if a subject looks like a bare topic name. Clients look for `orders-value`, and would not find a schema under
  * `orders`.
  */
-function tellOfOddName(subject: string, { schemaType, text }: SchemaFile): void {
+function warnAboutBareTopicName(subject: string, { schemaType, text }: SchemaFile): void {
   const isOfTopic = /-(?:key|value)$/.test(subject)
   if (isOfTopic || /[.:/]/.test(subject) || recordNames(schemaType, text).includes(subject)) return
   process.stderr.write(`the values of a topic named ${subject} use the subject ${subject}-value, not ${subject}\n`)
@@ -101,14 +101,14 @@ export async function lookUp(
   try {
     return await registry.request('POST', `${pathOf(subject)}${normalize}`, body)
   } catch (error) {
-    if (isRefusedWith(error, 404, 40401, 40403)) return undefined
+    if (isRegistryError(error, 404, 40401, 40403)) return undefined
     throw error
   }
 }
 
 function throwRefusal(error: unknown, { subject, path }: { readonly subject: string; readonly path: string }): never {
-  if (isRefusedWith(error, 422, 42201)) throw new InputError(`${path}: ${(error as Error).message}`, { cause: error })
-  if (!isRefusedWith(error, 409, 40901)) throw error
+  if (isRegistryError(error, 422, 42201)) throw new InputError(`${path}: ${(error as Error).message}`, { cause: error })
+  if (!isRegistryError(error, 409, 40901)) throw error
   const problem = `${path} was rejected for ${subject}, because it is incompatible`
   throw new InputError(`${problem}; for details, run: ottla schema check ${subject} ${path}`, { cause: error })
 }

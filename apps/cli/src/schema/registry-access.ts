@@ -16,7 +16,7 @@ export async function withRegistry<T>(
   try {
     return await work(registry)
   } catch (error) {
-    throw inWordsOfOurs(error)
+    throw translateRegistryError(error)
   } finally {
     registry.close()
   }
@@ -38,27 +38,27 @@ export function openRegistry({ registry, commandConfig }: RegistryAccess, retrie
 }
 
 /** Converts a registry or TLS error to one that `report.ts` can print with advice. */
-export function inWordsOfOurs(error: unknown): unknown {
+export function translateRegistryError(error: unknown): unknown {
   // A problem with the certificates or keys in the settings.
   if (error instanceof Error && error.name === 'SecurityConfigError')
     return new UsageError(error.message, { cause: error })
   if (!(error instanceof RegistryClientError)) return error
   const { code, message } = error
   if (code === undefined) {
-    const advice = '--registry names another, ottla schema-registry start starts one'
+    const advice = 'use --registry for another URL, or start one with ottla schema-registry start'
     return new ConnectionError('unreachable', `${message} (${advice})`)
   }
   // The method and URL help to diagnose a server error, but only clutter a client error.
   const said = code >= 500 && code < 600 ? message : message.replace(/^[A-Z]+ https?:\/\/\S+: /, '')
   const isAboutLogin = code === 401 || code === 403 || /^40[13]\d\d$/.test(String(code))
   const advice = isAboutLogin
-    ? '; --command-config names a file with basic.auth.user.info=name:password'
+    ? '; use --command-config with a file that has basic.auth.user.info=name:password'
     : code === 40401
-      ? '; ottla schema list shows the subjects that there are'
+      ? '; ottla schema list shows the existing subjects'
       : ''
   return new InputError(`${said}${advice}`, { cause: error })
 }
 
-export function isRefusedWith(error: unknown, ...codes: readonly number[]): boolean {
+export function isRegistryError(error: unknown, ...codes: readonly number[]): boolean {
   return error instanceof RegistryClientError && error.code !== undefined && codes.includes(error.code)
 }

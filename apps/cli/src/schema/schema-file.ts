@@ -34,7 +34,7 @@ const ofAvro = ['.avsc', '.json']
 export class SchemaFiles {
   readonly #files = new Map<string, SchemaFile>()
   /** Files whose references are being resolved, for detecting cycles. */
-  readonly #underway = new Set<string>()
+  readonly #resolving = new Set<string>()
   readonly #elsewhere: ReadonlySet<string>
 
   /** Names in `elsewhere` are resolved by the registry, so no file is searched for them. */
@@ -52,23 +52,23 @@ export class SchemaFiles {
     const place = resolve(path)
     const known = this.#files.get(place)
     if (known !== undefined) return known
-    if (this.#underway.has(place)) {
-      throw new InputError(`${path} refers to itself by way of other files: a registry wants such schemas in one file`)
+    if (this.#resolving.has(place)) {
+      throw new InputError(`${path} refers to itself through other files: a registry needs such schemas in one file`)
     }
-    this.#underway.add(place)
+    this.#resolving.add(place)
     const text = readSchemaText(path)
     const type = schemaType ?? extensions[extname(path).toLowerCase()] ?? typeOfText(text)
     const names = inFile(path, () => outsideNames(type, text))
     const found = new Map<string, FileReference>()
     const missing: string[] = []
     for (const name of names) {
-      const beside = this.#elsewhere.has(name) ? undefined : findBeside(name, { path, schemaType: type, text })
+      const beside = this.#elsewhere.has(name) ? undefined : findReferencedFile(name, { path, schemaType: type, text })
       if (beside === undefined) missing.push(name)
       // One file may define several of the types that an Avro schema references.
       else if (!found.has(beside)) found.set(beside, this.#reference(name, this.read(beside, type)))
     }
     const file = { path, schemaType: type, text, references: [...found.values()], missing }
-    this.#underway.delete(place)
+    this.#resolving.delete(place)
     this.#files.set(place, file)
     return file
   }
@@ -122,7 +122,7 @@ export function schemaFilesIn(folder: string, { recursive }: { readonly recursiv
   const own = names.filter((name) => !/(?:^|\/)(?:node_modules|\.[^/]*)(?:\/|$)/.test(name))
   const found = own.filter((name) => {
     const extension = extname(name).toLowerCase()
-    return extension in extensions || (extension === '.json' && saysSchema(join(folder, name)))
+    return extension in extensions || (extension === '.json' && looksLikeSchema(join(folder, name)))
   })
   if (found.length > 0) return found.map((name) => join(folder, name))
   throw new InputError(`${folder} has no schema: no .avsc or .proto, and no .json with a schema in it`)
@@ -132,7 +132,7 @@ export function schemaFilesIn(folder: string, { recursive }: { readonly recursiv
  * Whether a .json file is a schema rather than, say, a configuration file. Invalid JSON counts as a schema, so that its
  * error is reported.
  */
-function saysSchema(path: string): boolean {
+function looksLikeSchema(path: string): boolean {
   const text = readSchemaText(path)
   if (typeOfText(text) === 'AVRO') return true
   try {
@@ -149,7 +149,7 @@ function saysSchema(path: string): boolean {
 }
 
 /** Finds the file that defines a referenced name, by the schema language's rules or else in the same directory. */
-function findBeside(name: string, from: Pick<SchemaFile, 'path' | 'schemaType' | 'text'>): string | undefined {
+function findReferencedFile(name: string, from: Pick<SchemaFile, 'path' | 'schemaType' | 'text'>): string | undefined {
   const folder = dirname(from.path)
   if (from.schemaType === 'PROTOBUF') return inFoldersAbove(folder, name)
   if (from.schemaType === 'JSON') {
@@ -160,7 +160,7 @@ function findBeside(name: string, from: Pick<SchemaFile, 'path' | 'schemaType' |
   const others = othersIn(folder, from.path, ofAvro)
   const own = others.filter((other) => avroNamesOf(other)[0] === name)
   if (own.length > 1) {
-    throw new InputError(`${from.path}: ${name} is defined in ${own.join(' and in ')}; leave one of them there`)
+    throw new InputError(`${from.path}: ${name} is defined in ${own.join(' and in ')}; remove one of them`)
   }
   const inner = () => others.find((other) => avroNamesOf(other).includes(name))
   return own[0] ?? inner() ?? inFoldersAbove(folder, `${name.replaceAll('.', '/')}.avsc`)

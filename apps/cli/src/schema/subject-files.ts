@@ -3,7 +3,7 @@ import type { RegistryClient, SchemaReference } from '@ottla/serdes'
 import type { SchemaTypeName } from '@ottla/serdes/schemas'
 import { InputError, UsageError } from '../errors/report.ts'
 import { findVersion, placeOf } from './registered-schema.ts'
-import { isRefusedWith } from './registry-access.ts'
+import { isRegistryError } from './registry-access.ts'
 import { type SchemaFile, SchemaFiles, schemaFilesIn } from './schema-file.ts'
 
 export interface FileOptions {
@@ -81,13 +81,13 @@ export async function registeredReferences(
         const { version } = await findVersion(registry, there, reference.version)
         return { ...reference, version }
       } catch (error) {
-        if (!isRefusedWith(error, ...NOT_THERE)) throw error
+        if (!isRegistryError(error, ...NOT_THERE)) throw error
         const { name } = reference
         const isGiven = Object.hasOwn(given, name)
         const problem = isGiven
           ? `--reference ${name}: the registry has no ${given[name]}`
-          : `${file.path} refers to ${name}, which is neither in a file beside it nor a subject of the registry; ` +
-            `--reference ${name}=SUBJECT names where it is`
+          : `${file.path} refers to ${name}, which is neither in a neighbouring file nor a subject of the registry; ` +
+            `--reference ${name}=SUBJECT sets its subject`
         throw new InputError(problem, { cause: error })
       }
     }),

@@ -120,7 +120,9 @@ function patternsOf(options: AclsOptions): RuleResource[] {
       resourceType === 'topic' && name.includes(WILDCARD) && (name !== WILDCARD || patternType === 'prefixed'),
   )
   if (starred === undefined) return resources
-  throw new UsageError(`--topic ${starred.resourceName}: * stands only alone; for a prefix, omit it and add --prefixed`)
+  throw new UsageError(
+    `--topic ${starred.resourceName}: * is valid only on its own; for a prefix, omit it and add --prefixed`,
+  )
 }
 
 function namedNeeds(options: AclsOptions): Needs {
@@ -173,7 +175,7 @@ function removeMatches(filters: readonly AclFilter[], options: AclsOptions): Pro
   })
 }
 
-const NO_MATCH = 'no rule matches (ottla acls list shows the rules)'
+const NO_MATCH = 'no rule matches (ottla acls list shows the ACLs)'
 
 function printRules(action: 'add' | 'remove', rules: readonly Acl[], { dryRun = false, output }: AclsOptions): void {
   const verb = dryRun ? `would ${action}` : { add: 'added', remove: 'removed' }[action]

@@ -3,7 +3,7 @@ import { parsePrincipal } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printOutcome, printRows, render } from '../output/format.ts'
-import { askingFirst, type ConfirmOptions } from '../prompts/confirm.ts'
+import { type ConfirmOptions, withConfirmation } from '../prompts/confirm.ts'
 
 /** The actions of `ottla tokens`. */
 
@@ -61,7 +61,7 @@ function changeExpiry(action: 'renew' | 'expire', id: string, options: PeriodOpt
       printOutcome(`token ${id} expires at ${expires}`, { id, expires }, options.output)
     }
     if (action === 'renew') return change()
-    await askingFirst(() => `expire the token ${id} of ${token.owner}`, change)(id, options)
+    await withConfirmation(() => `expire the token ${id} of ${token.owner}`, change)(id, options)
   })
 }
 

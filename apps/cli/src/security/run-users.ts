@@ -8,7 +8,7 @@ import { InputError, UsageError } from '../errors/report.ts'
 import { type OutputFormat, printData, printRows } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
 import { askTerminal } from '../prompts/ask-terminal.ts'
-import { askingFirst, type ConfirmOptions } from '../prompts/confirm.ts'
+import { type ConfirmOptions, withConfirmation } from '../prompts/confirm.ts'
 
 /** The actions of `ottla users`. */
 
@@ -64,7 +64,7 @@ export function deleteUsers(names: readonly string[], options: UsersOptions): Pr
       return mechanisms.map((mechanism) => ({ user, mechanism }))
     })
     const describe = () => `delete ${deletions.map(({ user, mechanism }) => `${mechanism} of ${user}`).join(', ')}`
-    await askingFirst(describe, async () => {
+    await withConfirmation(describe, async () => {
       succeeded(await admin.scramUsers.delete(deletions))
       for (const { user, mechanism } of deletions) process.stderr.write(`deleted ${mechanism} of ${printable(user)}\n`)
       printData(deletions, options.output)

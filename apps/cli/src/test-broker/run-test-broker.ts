@@ -5,7 +5,7 @@ import { NetworkError } from '@ottla/platform'
 import { FolderInUseError, FolderUnusableError } from '@ottla/platform/folder-lock'
 import { type PlatformOptions, startPlatform, type TestKafka, type TopicOptions } from '@ottla/testing'
 import { InputError, UsageError } from '../errors/report.ts'
-import { wholeNumber } from '../flags/value-parsers.ts'
+import { integerAtLeast } from '../flags/value-parsers.ts'
 import { answerCall } from './control-calls.ts'
 
 export interface TestBrokerOptions extends Omit<PlatformOptions, 'topics' | 'settings'> {
@@ -57,7 +57,7 @@ async function start(options: PlatformOptions): Promise<TestKafka> {
 
 function topicOf(text: string): [string, TopicOptions] {
   const [name = '', ...rest] = text.split(':')
-  return [name, rest.length === 0 ? {} : { partitions: wholeNumber(`--topic ${name}`, 1)(rest.join(':')) }]
+  return [name, rest.length === 0 ? {} : { partitions: integerAtLeast(`--topic ${name}`, 1)(rest.join(':')) }]
 }
 
 function addressesOf(kafka: TestKafka, { registry, connect, tls }: PlatformOptions) {

@@ -133,7 +133,7 @@ async function resolveTarget(
       // Clamped to 0, because ListOffsets treats a negative timestamp as a code such as "latest".
       const found = await at(Math.max(0, target.kind === 'age' ? client.clock.now() - target.ms : target.ms))
       if (found >= 0) return found
-      reset.onAdjusted?.(`${partitionName(one)} has no record that late; its end is taken`)
+      reset.onAdjusted?.(`${partitionName(one)} has no record that late; using its end offset`)
       return at('latest')
     }
   }

@@ -25,9 +25,9 @@ export function balance(partitions: readonly PlacedPartition[], places: readonly
   const planned = partitions.map((one) => ({ ...one, replicas: [...one.replicas] }))
   for (const one of planned) cluster.add(one)
   for (const one of planned) cluster.spread(one)
-  level(cluster, (from) => cluster.canMove(from))
+  equalize(cluster, (from) => cluster.canMove(from))
   for (const one of planned) cluster.lead(one, one.replicas[0]!)
-  level(cluster.leaders, (from) => cluster.canLead(from))
+  equalize(cluster.leaders, (from) => cluster.canLead(from))
   return planned
 }
 
@@ -40,18 +40,18 @@ interface Planned extends PlacedPartition {
  */
 interface Shares {
   readonly counts: ReadonlyMap<number, number>
-  hand(one: Planned, from: number, to: number): void
+  transfer(one: Planned, from: number, to: number): void
 }
 
 /** Finds a partition that can be transferred from one broker to another, if there is any. */
-type Ways = (from: number) => (to: number) => Planned | undefined
+type FindTransfer = (from: number) => (to: number) => Planned | undefined
 
 /**
  * Transfers units from brokers with more to brokers with fewer, until counts differ by at most one or no transfer is
  * possible. If a direct transfer is impossible, it may go through other brokers, each of which passes on a different
  * partition.
  */
-function level(shares: Shares, ways: Ways): void {
+function equalize(shares: Shares, findTransfer: FindTransfer): void {
   const stuck = new Set<number>()
   for (;;) {
     const ranked = [...shares.counts].sort(([, a], [, b]) => b - a)
@@ -61,7 +61,13 @@ function level(shares: Shares, ways: Ways): void {
     const poor = ranked.filter(([, other]) => other <= count - 2).map(([id]) => id)
     // The remaining brokers have no higher counts, so they cannot transfer anything either.
     if (poor.length === 0) return
-    if (!giveAlong(shares, ways, pathToAny(from, ranked.map(([id]) => id).reverse(), new Set(poor), ways))) {
+    if (
+      !transferAlong(
+        shares,
+        findTransfer,
+        pathToAny(from, ranked.map(([id]) => id).reverse(), new Set(poor), findTransfer),
+      )
+    ) {
       stuck.add(from)
     }
   }
@@ -71,11 +77,16 @@ function level(shares: Shares, ways: Ways): void {
  * Finds the shortest chain of transfers to one of `targets` by breadth-first search, trying brokers with the lowest
  * counts first.
  */
-function pathToAny(from: number, ids: readonly number[], targets: ReadonlySet<number>, ways: Ways): number[] {
+function pathToAny(
+  from: number,
+  ids: readonly number[],
+  targets: ReadonlySet<number>,
+  findTransfer: FindTransfer,
+): number[] {
   const cameFrom = new Map<number, number>([[from, from]])
   const open = [from]
   for (const here of open) {
-    const wayTo = ways(here)
+    const wayTo = findTransfer(here)
     for (const next of ids) {
       if (cameFrom.has(next) || wayTo(next) === undefined) continue
       cameFrom.set(next, here)
@@ -93,16 +104,16 @@ function pathToAny(from: number, ids: readonly number[], targets: ReadonlySet<nu
  * Performs the transfers along a path. If one transfer makes a later one impossible, all are undone and the result is
  * false.
  */
-function giveAlong(shares: Shares, ways: Ways, path: readonly number[]): boolean {
+function transferAlong(shares: Shares, findTransfer: FindTransfer, path: readonly number[]): boolean {
   const given: [Planned, number, number][] = []
   for (let index = 1; index < path.length; index++) {
     const [from, to] = [path[index - 1]!, path[index]!]
-    const one = ways(from)(to)
+    const one = findTransfer(from)(to)
     if (one === undefined) {
-      for (const [back, was, is] of given.reverse()) shares.hand(back, is, was)
+      for (const [back, was, is] of given.reverse()) shares.transfer(back, is, was)
       return false
     }
-    shares.hand(one, from, to)
+    shares.transfer(one, from, to)
     given.push([one, from, to])
   }
   return path.length > 1
@@ -127,7 +138,7 @@ class PlannedCluster implements Shares {
     }
     this.leaders = {
       counts,
-      hand: (one, from, to) => {
+      transfer: (one, from, to) => {
         const { replicas } = one
         replicas[replicas.indexOf(to)] = from
         replicas[0] = to
@@ -147,7 +158,7 @@ class PlannedCluster implements Shares {
     this.leaders.counts.set(id, this.leaders.counts.get(id)! + 1)
   }
 
-  hand(one: Planned, from: number, to: number): void {
+  transfer(one: Planned, from: number, to: number): void {
     one.replicas[one.replicas.indexOf(from)] = to
     this.#held.get(from)?.get(one.topic)?.delete(one)
     if (this.counts.has(from)) this.counts.set(from, this.counts.get(from)! - 1)
@@ -166,12 +177,12 @@ class PlannedCluster implements Shares {
       )
     }
     for (const id of [...one.replicas]) {
-      if (!this.#places.has(id)) this.hand(one, id, this.#bestChange(one, [id])!.to)
+      if (!this.#places.has(id)) this.transfer(one, id, this.#bestChange(one, [id])!.to)
     }
     for (;;) {
       const change = this.#bestChange(one, one.replicas)
       if (change === undefined || change.crowding >= 0) return
-      this.hand(one, change.from, change.to)
+      this.transfer(one, change.from, change.to)
     }
   }
 

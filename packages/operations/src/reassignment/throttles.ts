@@ -81,9 +81,9 @@ async function alter({ admin }: Client, changes: readonly ConfigChanges[]): Prom
 export function copiedPartitions(
   plan: readonly PlannedPartition[],
   before: readonly PlannedPartition[],
-  underWay: readonly OngoingMove[],
+  inProgress: readonly OngoingMove[],
 ): CopiedPartition[] {
-  const moving = new Map(underWay.map((move) => [partitionName(move), move]))
+  const moving = new Map(inProgress.map((move) => [partitionName(move), move]))
   const planned = plan.map((one, index) => {
     const adding = moving.get(partitionName(one))?.adding ?? []
     moving.delete(partitionName(one))

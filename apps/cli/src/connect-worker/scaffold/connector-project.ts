@@ -7,7 +7,7 @@ const PACKAGE_NAME = /^(?:@[a-z\d][a-z\d._-]*\/)?([a-z][a-z\d._-]{0,99})$/
 /**
  * The generated build script. It defines `require`, which bundled CommonJS packages such as many database drivers need.
  */
-const BUILD_SCRIPT = `// Bundles the connector, so that the published package needs no other.
+const BUILD_SCRIPT = `// Bundles the connector, so that the published package has no dependencies.
 import { build } from 'esbuild'
 
 await build({
@@ -17,7 +17,7 @@ await build({
   platform: 'node',
   format: 'esm',
   target: 'node20.19',
-  // A package with native code cannot be bundled. Name it here, and under "dependencies".
+  // A package with native code cannot be bundled. List it here and under "dependencies".
   external: [],
   banner: { js: "import { createRequire as makeRequire } from 'node:module'; const require = makeRequire(import.meta.url);" },
 })
@@ -60,7 +60,7 @@ export function connectorProject(
       '.gitignore': 'node_modules/\nbuild/\ndist/\n',
       'README.md': `# ${packageName}
 
-A ${kind} connector for Ottla's Connect worker. Install it into a folder of the worker's \`plugin.path\`, and restart the worker:
+A ${kind} connector for Ottla's Connect worker. Install it into a directory on the worker's \`plugin.path\`, and restart the worker:
 
 \`\`\`sh
 npm install --prefix FOLDER ${packageName}

@@ -11,7 +11,7 @@ import { test } from 'node:test'
 import { ${check} } from '@ottla/connect/testing'
 import connector from './index.js'
 
-test('the connector loses and repeats no record, whatever a worker does to it', async (context) => {
+test('the connector neither loses nor duplicates records under worker faults', async (context) => {
   const { problems, skipped } = await ${check}(connector, {
     delivery: 'exactly-once',
     prepare: async () => {

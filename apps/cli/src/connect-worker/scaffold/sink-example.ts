@@ -7,12 +7,12 @@ import { join } from 'node:path'
 import { defineSink, RetriableError } from '@ottla/connect'
 import { z } from 'zod'
 
-/** Writes each record to a file of its own. A record that comes again replaces its file, so none is doubled. */
+/** Writes each record to its own file. A redelivered record overwrites its file, so there are no duplicates. */
 export default defineSink({
   name: '${className}',
   version: '0.1.0',
   settings: {
-    folder: z.string().min(1).describe('Where the files go. It has to exist.'),
+    folder: z.string().min(1).describe('The directory to write to. It must exist.'),
   },
   tasks: (_settings, tasksMax) => Array.from({ length: tasksMax }, () => ({})),
   start: ({ folder }) => ({
@@ -23,7 +23,7 @@ export default defineSink({
         const file = join(folder, \`\${originalTopic}-\${originalPartition}-\${originalOffset}.json\`)
         const text = JSON.stringify(value, (_name, part) => (typeof part === 'bigint' ? String(part) : part))
         await writeFile(file, text, { flush: true }).catch((cause: Error) => {
-          // The worker puts the same records again. Any other error fails the task.
+          // The worker retries the same records. Any other error fails the task.
           throw new RetriableError(cause.message, { cause })
         })
       }

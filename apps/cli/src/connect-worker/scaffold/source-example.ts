@@ -7,14 +7,14 @@ import { join } from 'node:path'
 import { defineSource, RetriableError } from '@ottla/connect'
 import { z } from 'zod'
 
-/** Reads the .txt files of a folder in the order of their names. Each becomes a record, and has to be complete when it appears. */
+/** Reads a directory's .txt files in name order. Each becomes one record, and must be complete when it appears. */
 export default defineSource({
   name: '${className}',
   version: '0.1.0',
   settings: {
-    folder: z.string().min(1).describe('Where the files appear.'),
-    topic: z.string().min(1).describe('Where the records go.'),
-    'batch.size': z.int32().positive().default(100).describe('How many files one poll reads at most.'),
+    folder: z.string().min(1).describe('The directory to read.'),
+    topic: z.string().min(1).describe('The topic to write to.'),
+    'batch.size': z.int32().positive().default(100).describe('The maximum number of files per poll.'),
   },
   supportsExactlyOnce: () => true,
   async start({ folder, topic, 'batch.size': batchSize }, { offsetOf }) {

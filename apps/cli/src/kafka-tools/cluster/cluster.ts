@@ -2,7 +2,7 @@ import type { Admin, DescribedBroker } from '@ottla/client'
 import { Command, Option } from 'commander'
 import { controllersOf, withAnyAdmin } from '../../connection/controller-access.ts'
 import { UsageError } from '../../errors/report.ts'
-import { wholeNumber } from '../../flags/value-parsers.ts'
+import { integerAtLeast } from '../../flags/value-parsers.ts'
 import { print } from '../../output/print-text.ts'
 import { commandTool } from '../runner/command-tool.ts'
 import { fileSettings, withToolClient } from '../runner/tool-client.ts'
@@ -34,7 +34,7 @@ export const main = commandTool(() => {
       .addOption(new Option('--config <file>', 'deprecated name of --command-config').conflicts('commandConfig'))
   add('cluster-id', 'Print the id of the cluster.').action(clusterId)
   add('unregister', 'Permanently remove a stopped broker from the cluster.')
-    .requiredOption('-i, --id <id>', 'the broker id', wholeNumber('--id'))
+    .requiredOption('-i, --id <id>', 'the broker id', integerAtLeast('--id'))
     .action((options: Options) =>
       withAdmin(options, async (admin) => {
         await admin.cluster.unregisterBroker(options.id)

@@ -77,7 +77,7 @@ export async function verifyReplicas(client: Client, options: Verification): Pro
   const all = await comparisonsOf(client, options)
   const brokerIds = [...new Set(all.flatMap(({ replicas }) => replicas))]
   const told = new Set<string>()
-  const tellOnce = (text: string) => {
+  const reportOnce = (text: string) => {
     if (!told.has(text)) onProblem(text)
     told.add(text)
   }
@@ -90,7 +90,7 @@ export async function verifyReplicas(client: Client, options: Verification): Pro
     const answers = new Map(all.map((one) => [one, new Map<number, ReplicaAnswer>()]))
     const outOfRange = new Set<ReplicaComparison>()
     await Promise.all(
-      brokerIds.map((id) => fetchFrom(client, id, inTurn, { ...options, answers, outOfRange, onProblem: tellOnce })),
+      brokerIds.map((id) => fetchFrom(client, id, inTurn, { ...options, answers, outOfRange, onProblem: reportOnce })),
     )
     let hasMoved = false
     for (const [one, ofReplicas] of answers) {
@@ -98,7 +98,7 @@ export async function verifyReplicas(client: Client, options: Verification): Pro
       for (const line of one.compare(ofReplicas)) onLine(line)
       hasMoved ||= one.offset > before
     }
-    if (outOfRange.size > 0) await skipDeleted(client, [...outOfRange], tellOnce)
+    if (outOfRange.size > 0) await skipDeleted(client, [...outOfRange], reportOnce)
     if (clock.monotonicMs() - reportedMs >= options.reportIntervalMs) {
       const worst = all.reduce((found, one) => (one.lag > found.lag ? one : found))
       onLine(`max lag is ${worst.lag} for partition ${worst} at offset ${worst.offset} among ${all.length} partitions`)

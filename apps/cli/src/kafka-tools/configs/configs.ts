@@ -15,7 +15,7 @@ import {
 } from '../../configs/entity.ts'
 import { BY_CONTROLLER } from '../../connection/cluster-access.ts'
 import { UsageError } from '../../errors/report.ts'
-import { several } from '../../flags/value-parsers.ts'
+import { collectValues } from '../../flags/value-parsers.ts'
 import { commandTool } from '../runner/command-tool.ts'
 import { KAFKA_VERSION } from '../runner/tool-main.ts'
 import { describeQuotaEntity, describeResources, singularOf } from './describe-configs.ts'
@@ -50,7 +50,7 @@ function kafkaConfigs(): Command {
     .option(...ALL)
     .option('--add-config <list>', 'NAME=VALUE,NAME=[VALUE,VALUE]')
     .option('--add-config-file <file>', 'like --add-config, from a properties file')
-    .option('--delete-config <list>', 'NAME,NAME', several)
+    .option('--delete-config <list>', 'NAME,NAME', collectValues)
     .action(async (options) => runKafkaConfigs(options))
 }
 

@@ -2,7 +2,7 @@ import { type Client, ClientError, type ConsumedRecord, type PollOptions, type S
 import { ConnectionError } from '@ottla/client/connection'
 import { KafkaError } from '@ottla/protocol'
 import { InputError, UsageError } from '../../errors/report.ts'
-import { outlivingReader, print, printFlushed } from '../../output/print-text.ts'
+import { print, printFlushed, survivingClosedPipe } from '../../output/print-text.ts'
 import { failureText, warn } from '../runner/flag-tool.ts'
 import type { Flags } from '../runner/flags.ts'
 import { type ToolAccess, withToolClient } from '../runner/tool-client.ts'
@@ -82,7 +82,7 @@ export class ConsoleReading {
     return untilSignal(async (stop) => {
       try {
         await withToolClient({ ...access, stop, waitMs: this.#idleMsMax }, (client, sorted) =>
-          outlivingReader(() => work(client, sorted, stop)),
+          survivingClosedPipe(() => work(client, sorted, stop)),
         )
       } catch (error) {
         if (!isFailureOfReading(error)) throw error

@@ -35,15 +35,17 @@ export const main = flagTool({
     if (file === 'config-file') print('Option --config-file is deprecated. Use --command-config instead.')
     const servers = flags.has('bootstrap-server') ? serversOf(flags) : 'localhost:9092'
     await withToolClient({ servers, settings: fileSettings(file && flags.text(file)) }, async (client) => {
-      await refuseActive(client, application, flags)
+      await rejectActiveGroup(client, application, flags)
       const existing = (await client.admin.topics.list()).map(({ name }) => name).sort(compareText)
       // Validates the topics to delete before anything is changed.
-      const doomed = internalTopics(application, existing, flags)
+      const topicsToDelete = internalTopics(application, existing, flags)
       if (flags.has('dry-run'))
         print('----Dry run displays the actions which will be performed when running Streams Reset Tool----')
       await resetOffsets(client, application, existing, flags)
-      print(`Deleting ${flags.has('internal-topics') ? 'specified' : 'inferred'} internal topics ${bracketed(doomed)}`)
-      if (!flags.has('dry-run')) succeeded(await client.admin.topics.delete(doomed))
+      print(
+        `Deleting ${flags.has('internal-topics') ? 'specified' : 'inferred'} internal topics ${bracketed(topicsToDelete)}`,
+      )
+      if (!flags.has('dry-run')) succeeded(await client.admin.topics.delete(topicsToDelete))
       print('Done.')
     })
   },
@@ -52,7 +54,7 @@ export const main = flagTool({
 const listIn = (flags: Flags, name: string) => flags.all(name).flatMap((text) => text.split(','))
 const bracketed = (names: readonly string[]) => `[${names.join(', ')}]`
 
-async function refuseActive(client: Client, application: string, flags: Flags): Promise<void> {
+async function rejectActiveGroup(client: Client, application: string, flags: Flags): Promise<void> {
   if ((await activeState(client, application)) === undefined) return
   if ((await client.admin.groups.describe(application)).type === 'Streams') {
     throw new InputError(

@@ -127,9 +127,9 @@ const actions = {
       if (typeof reset === 'string') print(`\nError: ${reset}`)
       else resets.push(reset)
     }
-    for (const { groupId, plans, doomed } of flags.has('execute') ? resets : []) {
+    for (const { groupId, plans, topicsToDelete } of flags.has('execute') ? resets : []) {
       await applyOffsetReset(client, groupId, plans)
-      await deleteTopics(client, doomed)
+      await deleteTopics(client, topicsToDelete)
     }
     printReset(
       resets.flatMap(({ plans }) => plans),
@@ -222,7 +222,7 @@ async function printLag(client: Client, { groupId }: StreamsGroup, isVerbose: bo
 interface Reset {
   readonly groupId: string
   readonly plans: readonly NewOffset[]
-  readonly doomed: readonly string[]
+  readonly topicsToDelete: readonly string[]
 }
 
 /** Plans a reset without changing anything. Returns the reason as a string if the group cannot be reset. */
@@ -255,7 +255,7 @@ async function planReset(
     goal: goalOf(options),
     isOnlyGroup: flags.all('group').length === 1,
   })
-  return { groupId, plans, doomed: flags.has('delete-all-internal-topics') ? internal : named }
+  return { groupId, plans, topicsToDelete: flags.has('delete-all-internal-topics') ? internal : named }
 }
 
 function printReset(plans: readonly NewOffset[], flags: Flags): void {

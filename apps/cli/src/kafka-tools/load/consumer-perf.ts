@@ -3,7 +3,7 @@ import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { Command, Option } from 'commander'
 import { topicPattern } from '../../consume/read-plan.ts'
 import { UsageError } from '../../errors/user-errors.ts'
-import { several, wholeNumber } from '../../flags/value-parsers.ts'
+import { collectValues, integerAtLeast } from '../../flags/value-parsers.ts'
 import { print } from '../../output/print-text.ts'
 import { Progress } from '../../output/progress.ts'
 import { consumeLoad } from '../../perf/consume-load.ts'
@@ -39,7 +39,7 @@ export const main = commandTool(kafkaConsumerPerfTest, { suggestsHelp: true })
 
 /** Defines `kafka-consumer-perf-test`, with Kafka's flags and output columns. */
 function kafkaConsumerPerfTest(): Command {
-  const count = (flag: string, text: string) => new Option(flag, text).argParser(wholeNumber(flag.split(' ')[0]!, 1))
+  const count = (flag: string, text: string) => new Option(flag, text).argParser(integerAtLeast(flag.split(' ')[0]!, 1))
   return new Command('kafka-consumer-perf-test')
     .version(KAFKA_VERSION, '--version')
     .configureOutput({ writeOut: (text) => process[text.startsWith(KAFKA_VERSION) ? 'stdout' : 'stderr'].write(text) })
@@ -59,7 +59,7 @@ function kafkaConsumerPerfTest(): Command {
     .option('--show-detailed-stats', 'print a line for each interval, and no summary')
     .addOption(count('--reporting-interval <ms>', 'the length of an interval').default(5_000))
     .option('--print-metrics', "print the client's metrics at the end")
-    .option('--command-property <name=value>', 'a consumer setting', several)
+    .option('--command-property <name=value>', 'a consumer setting', collectValues)
     .option('--command-config <file>', 'a client properties file')
     .addOption(new Option('--consumer.config <file>', 'deprecated name of --command-config').conflicts('commandConfig'))
     .action(run)

@@ -1,7 +1,7 @@
 import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { Command, Option } from 'commander'
 import { UsageError } from '../../errors/user-errors.ts'
-import { wholeNumber } from '../../flags/value-parsers.ts'
+import { integerAtLeast } from '../../flags/value-parsers.ts'
 import { print } from '../../output/print-text.ts'
 import { randomLetters } from '../../perf/payloads.ts'
 import { measureRoundTrips } from '../../perf/round-trips.ts'
@@ -27,7 +27,7 @@ export const main = commandTool(kafkaEndToEndLatency, { suggestsHelp: true })
 
 /** Defines `kafka-e2e-latency`, with Kafka's flags, older positional form and output. */
 function kafkaEndToEndLatency(): Command {
-  const size = (flag: string, text: string) => new Option(flag, text).argParser(wholeNumber(flag.split(' ')[0]!))
+  const size = (flag: string, text: string) => new Option(flag, text).argParser(integerAtLeast(flag.split(' ')[0]!))
   return new Command('kafka-e2e-latency')
     .configureOutput({ writeOut: (text) => process.stderr.write(text) })
     .description('Write one record at a time, and measure how long it takes to reach a consumer.')
@@ -62,8 +62,8 @@ async function run(flags: Flags): Promise<void> {
     throw new UsageError('--topic, --num-records and --record-size are all needed')
   }
   if (acks !== '1' && acks !== 'all') throw new UsageError('--producer-acks has to be 1 or all')
-  const records = wholeNumber('--num-records', 1)(numRecords)
-  const nextRecord = recordsOf(wholeNumber('--record-size')(recordSize), flags)
+  const records = integerAtLeast('--num-records', 1)(numRecords)
+  const nextRecord = recordsOf(integerAtLeast('--record-size')(recordSize), flags)
   const settings = { bootstrapServer, file: flags.commandConfig, defaults: {}, overrides: { acks, 'linger.ms': '0' } }
   const onTrip = (index: number, ms: number) => {
     if (index % REPORTED_EVERY === 0) print(`${index}\t${ms.toFixed(6)}`)

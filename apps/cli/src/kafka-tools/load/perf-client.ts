@@ -2,7 +2,7 @@ import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { type Client, type ClientMetric, settingsByOwner } from '@ottla/client'
 import { withClient } from '../../connection/cluster-access.ts'
 import { UsageError } from '../../errors/user-errors.ts'
-import { tell } from '../../output/status-line.ts'
+import { printNotice } from '../../output/status-line.ts'
 
 export interface PerfSettings {
   readonly bootstrapServer: string | undefined
@@ -31,7 +31,7 @@ export function withPerfClient<T>(
   const settings = settingsByOwner(
     new Map([...Object.entries(defaults), ...inFile, ...pairs, ...Object.entries(overrides)]),
   )
-  for (const { name } of settings.unknown) tell(`${name} is not a setting, and is ignored`)
+  for (const { name } of settings.unknown) printNotice(`${name} is not a setting, and is ignored`)
   const { 'bootstrap.servers': servers, ...connection } = settings.client
   const address = bootstrapServer ?? servers
   if (address === undefined) throw new UsageError('--bootstrap-server is missing')

@@ -4,7 +4,7 @@ import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { readTextFile } from '@ottla/app-kit/text-file'
 import { Command, Option } from 'commander'
 import { InputError, UsageError } from '../../errors/user-errors.ts'
-import { wholeNumber } from '../../flags/value-parsers.ts'
+import { integerAtLeast } from '../../flags/value-parsers.ts'
 import { print } from '../../output/print-text.ts'
 import { Latencies } from '../../perf/latencies.ts'
 import { type Payloads, randomLetters } from '../../perf/payloads.ts'
@@ -44,7 +44,7 @@ export const main: ToolMain = async (args) =>
 /** Defines `kafka-producer-perf-test`, with Kafka's flags and output. */
 function kafkaProducerPerfTest(): Command {
   const count = (flag: string, text: string, minimum = 1) =>
-    new Option(flag, text).argParser(wholeNumber(flag.split(' ')[0]!, minimum))
+    new Option(flag, text).argParser(integerAtLeast(flag.split(' ')[0]!, minimum))
   return new Command('kafka-producer-perf-test')
     .description('Write records, and measure throughput and latency.')
     .option('--bootstrap-server <host:port>', 'brokers to connect to')

@@ -128,12 +128,12 @@ export const verifiableConsumer = verifiable('consumer', (tool) =>
         'auto.offset.reset': options.resetPolicy,
         'enable.auto.commit': options.enableAutocommit === true,
       })
-      const tell = (name: string) => (partitions: readonly TopicPartition[]) =>
+      const emitPartitions = (name: string) => (partitions: readonly TopicPartition[]) =>
         emit(name, { partitions: partitions.map(({ topic, partition }) => ({ topic, partition })) })
       const handlers = {
-        onAssigned: tell('partitions_assigned'),
-        onRevoked: tell('partitions_revoked'),
-        onLost: tell('partitions_revoked'),
+        onAssigned: emitPartitions('partitions_assigned'),
+        onRevoked: emitPartitions('partitions_revoked'),
+        onLost: emitPartitions('partitions_revoked'),
       }
       return untilSignal((stop) =>
         withToolClient(access, (client, sorted) =>

@@ -19,7 +19,7 @@ import { OPERATION, resourceOptions } from '../../commands/acls.ts'
 import { accessOptions, BY_CONTROLLER } from '../../connection/cluster-access.ts'
 import { type QuorumAccess, withAnyAdmin } from '../../connection/controller-access.ts'
 import { UsageError } from '../../errors/report.ts'
-import { several } from '../../flags/value-parsers.ts'
+import { collectValues } from '../../flags/value-parsers.ts'
 import { print } from '../../output/print-text.ts'
 import { printable } from '../../output/printable.ts'
 import { askTerminal } from '../../prompts/ask-terminal.ts'
@@ -57,11 +57,11 @@ function kafkaAcls(): Command {
     .option('--add', 'add ACLs')
     .option('--remove', 'remove ACLs')
     .addOption(patternType.default('literal'))
-    .option('--principal <principal>', 'list only the ACLs of this principal', several)
-    .option('--allow-principal <principal>', 'the principal to allow', several)
-    .option('--deny-principal <principal>', 'the principal to deny', several)
-    .option('--allow-host <address>', 'the host to allow; defaults to all hosts', several)
-    .option('--deny-host <address>', 'the host to deny; defaults to all hosts', several)
+    .option('--principal <principal>', 'list only the ACLs of this principal', collectValues)
+    .option('--allow-principal <principal>', 'the principal to allow', collectValues)
+    .option('--deny-principal <principal>', 'the principal to deny', collectValues)
+    .option('--allow-host <address>', 'the host to allow; defaults to all hosts', collectValues)
+    .option('--deny-host <address>', 'the host to deny; defaults to all hosts', collectValues)
     .option(...OPERATION)
     .option('--producer', 'write, describe and create on the topics')
     .option('--consumer', 'read and describe on the topics, and read on the groups')

@@ -3,7 +3,7 @@ import { parseTypedPrincipal } from '@ottla/operations'
 import { Command } from 'commander'
 import { accessOptions, type ClusterAccess, withClient } from '../../connection/cluster-access.ts'
 import { UsageError } from '../../errors/report.ts'
-import { integer, several } from '../../flags/value-parsers.ts'
+import { collectValues, integer } from '../../flags/value-parsers.ts'
 import { printable } from '../../output/printable.ts'
 import { commandTool } from '../runner/command-tool.ts'
 import { KAFKA_VERSION } from '../runner/tool-main.ts'
@@ -34,8 +34,8 @@ function kafkaDelegationTokens(): Command {
     .option('--renew', 'renew a token')
     .option('--expire', 'expire a token')
     .option('--describe', 'list tokens')
-    .option('--owner-principal <principal>', 'the owner', several)
-    .option('--renewer-principal <principal>', 'a principal that may renew the token', several)
+    .option('--owner-principal <principal>', 'the owner', collectValues)
+    .option('--renewer-principal <principal>', 'a principal that may renew the token', collectValues)
     .option('--hmac <base64>', 'the HMAC of the token')
   for (const flag of ['--max-life-time-period', '--renew-time-period', '--expiry-time-period']) {
     command.option(`${flag} <ms>`, '-1 for the default', integer(flag))

@@ -1,7 +1,7 @@
 import { ConnectionError } from '@ottla/client/connection'
 import { InputError } from '../../errors/report.ts'
 import { print } from '../../output/print-text.ts'
-import { isWholeNumber, listIn, partitionIn, readJsonFile, refuseRepeated } from '../../partitions/json-file.ts'
+import { isWholeNumber, listIn, partitionIn, readJsonFile, rejectDuplicates } from '../../partitions/json-file.ts'
 import { failureText, flagTool } from '../runner/flag-tool.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from '../runner/tool-client.ts'
 
@@ -40,6 +40,6 @@ function offsetsIn(path: string) {
   })
   const { version = 1 } = content as { version?: unknown }
   if (version !== 1) throw new InputError(`${path} has version ${JSON.stringify(version)}; only 1 is known`)
-  refuseRepeated(path, wanted)
+  rejectDuplicates(path, wanted)
   return wanted
 }

@@ -1,6 +1,6 @@
 import { parseBrokerConfig, singleNodeSettings } from '@ottla/broker'
 import { describe, expect, it } from 'vitest'
-import { ShareError, shareOut } from './share-out.ts'
+import { divideNode, ShareError } from './divide-node.ts'
 
 const GB = 1024 ** 3
 
@@ -13,9 +13,9 @@ function configOf(settings: Readonly<Record<string, string>> = {}) {
 }
 
 const share = (settings: Readonly<Record<string, string>>, count = 3, memoryBytes = 16 * GB) =>
-  shareOut({ config: configOf(settings), count, memoryBytes })
+  divideNode({ config: configOf(settings), count, memoryBytes })
 
-describe('shareOut', () => {
+describe('divideNode', () => {
   it("keeps the first broker's settings, and gives the others their own ids, ports and directories", () => {
     const [first, second, third] = share({ 'log.dirs': '/a,/b/x' })
     expect(first).toMatchObject({ id: 1 })
@@ -51,7 +51,7 @@ describe('shareOut', () => {
     const [first, second] = share({}, 4)
     expect(only!.heapMb).toBe(first!.heapMb * 4 + (only!.heapMb % 4))
     expect(second!.overrides.get('log.cleaner.dedupe.buffer.size')).toBe(String(134_217_728 / 4))
-    expect(() => share({}, 8, GB)).toThrow('8 brokers do not fit into 1024 MB of memory: --brokers 3 do')
+    expect(() => share({}, 8, GB)).toThrow('8 brokers do not fit into 1024 MB of memory: use --brokers 3')
   })
 
   it('rejects settings that cannot be divided, with the reason', () => {
@@ -65,7 +65,7 @@ describe('shareOut', () => {
     )
     refused(
       { 'node.id': '1001' },
-      'node.id=1001: a node of several brokers has an id below 1000, and they have others above',
+      'node.id=1001: a node with several brokers needs an id below 1000, because higher ids are used for its other brokers',
     )
     refused(
       { listeners: 'PLAINTEXT://:65500,CONTROLLER://:9093' },

@@ -6,7 +6,7 @@ import type { Companion, CompanionContext } from './companion.ts'
 import { createBrokerUsers } from './registry-users.ts'
 
 /** Starts a schema registry in the broker's process, for development and small installations. */
-export async function startRegistryBeside(context: CompanionContext): Promise<Companion> {
+export async function startRegistryCompanion(context: CompanionContext): Promise<Companion> {
   const { access, listener, platform } = context
   const users = context.authorizer && createBrokerUsers(context, context.authorizer)
   const { clock, logger } = platform

@@ -11,7 +11,7 @@ export interface ConsoleThreadData {
 }
 
 /** Runs the console in a worker thread, so that searches and filters cannot block the broker. */
-export async function startConsoleBeside(context: CompanionContext): Promise<Companion> {
+export async function startConsoleCompanion(context: CompanionContext): Promise<Companion> {
   const { listener, access, platform, dataFolder, find } = context
   const [registry, connect] = await Promise.all([find('schema-registry'), find('connect')])
   const defaults = {
@@ -20,5 +20,5 @@ export async function startConsoleBeside(context: CompanionContext): Promise<Com
     ...(connect && { connect: connect.url }),
   }
   const data: ConsoleThreadData = { place: { listener, ...access }, defaults }
-  return startInThread('console-beside', data, platform.logger)
+  return startInThread('console-thread', data, platform.logger)
 }

@@ -2,11 +2,11 @@
 import { workerData } from 'node:worker_threads'
 import { NodeClock } from '@ottla/platform/node'
 import { openWorker } from 'ottla-connect/open-worker'
-import type { ConnectBeside } from './companions/connect-beside.ts'
+import type { ConnectThreadData } from './companions/connect-companion.ts'
 import { authenticateBrokerUsers } from './companions/connect-users.ts'
 import { serveInThread } from './companions/serve-in-thread.ts'
 
-const { properties, authAccess } = workerData as ConnectBeside
+const { properties, authAccess } = workerData as ConnectThreadData
 serveInThread(
   openWorker({ properties, authenticate: authAccess && authenticateBrokerUsers(authAccess, new NodeClock()) }),
 )

@@ -36,7 +36,7 @@ const MB = 1024 * 1024
  * Divides a node among several brokers. The first keeps the directories and ports from the file. The others have only
  * the broker role, ids and ports at fixed distances, and sibling log directories such as `data-1001` next to `data`.
  */
-export function shareOut({ config, count, memoryBytes }: Shares): Share[] {
+export function divideNode({ config, count, memoryBytes }: Shares): Share[] {
   const { nodeId, processRoles } = config
   if (!processRoles.includes('broker')) {
     throw new ShareError('process.roles=controller: a controller is one process; start it with ottla broker start')
@@ -59,7 +59,7 @@ export function shareOut({ config, count, memoryBytes }: Shares): Share[] {
     const own = index === 0 ? [] : brokerOverrides(config, id, index)
     return { id, heapMb, overrides: new Map([...common, ...own]) }
   })
-  refuseSharedPorts(config, count)
+  rejectSharedPorts(config, count)
   return shares
 }
 
@@ -119,7 +119,7 @@ function ownController({ listeners, controllerListenerNames }: BrokerConfig): st
 }
 
 /** Rejects port collisions, which occur if two listeners in the file are a multiple of `PORT_STEP` apart. */
-function refuseSharedPorts(config: BrokerConfig, count: number): void {
+function rejectSharedPorts(config: BrokerConfig, count: number): void {
   const taken = new Map<number, string>()
   const take = (port: number, name: string) => {
     const other = taken.get(port)

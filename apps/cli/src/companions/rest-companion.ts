@@ -3,7 +3,7 @@ import type { BrokerAccess, Companion, CompanionContext } from './companion.ts'
 import { startInThread } from './companion-thread.ts'
 
 /** The `workerData` of the `--with rest` thread. */
-export interface RestBeside {
+export interface RestThreadData {
   readonly listener: Endpoint
   readonly access: BrokerAccess
   readonly registry: string | undefined
@@ -14,8 +14,8 @@ export interface RestBeside {
 /**
  * Runs the REST proxy in a worker thread of the broker's process, connected to the companion registry if there is one.
  */
-export async function startRestBeside({ listener, access, platform, find }: CompanionContext): Promise<Companion> {
+export async function startRestCompanion({ listener, access, platform, find }: CompanionContext): Promise<Companion> {
   const registry = await find('schema-registry')
-  const data: RestBeside = { listener, access, registry: registry?.url, readToken: registry?.readToken }
-  return startInThread('rest-beside', data, platform.logger)
+  const data: RestThreadData = { listener, access, registry: registry?.url, readToken: registry?.readToken }
+  return startInThread('rest-thread', data, platform.logger)
 }

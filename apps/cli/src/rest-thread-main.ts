@@ -4,10 +4,10 @@ import { RegistryClient } from '@ottla/serdes'
 import { openRest } from 'ottla-rest-proxy/open-rest'
 import { restSettingsOf } from 'ottla-rest-proxy/rest-settings'
 import type { Companion } from './companions/companion.ts'
-import type { RestBeside } from './companions/rest-beside.ts'
+import type { RestThreadData } from './companions/rest-companion.ts'
 import { serveInThread } from './companions/serve-in-thread.ts'
 
-async function start({ listener, access, registry, readToken }: RestBeside): Promise<Companion> {
+async function start({ listener, access, registry, readToken }: RestThreadData): Promise<Companion> {
   const settings = restSettingsOf(
     registry === undefined ? {} : { registry },
     new Map(),

@@ -16,10 +16,10 @@ export interface FromCluster {
 }
 
 /** Runs `ottla dev run`, which supervises the cluster's brokers until it receives a signal. */
-export async function keepCluster({ folder: path }: { readonly folder?: string }): Promise<void> {
+export async function superviseCluster({ folder: path }: { readonly folder?: string }): Promise<void> {
   const folder = new DevFolder(path)
   const cluster = folder.readCluster()
-  if (cluster === undefined) throw new InputError('there is no cluster yet: ottla dev up makes one')
+  if (cluster === undefined) throw new InputError('there is no cluster yet: ottla dev up creates one')
   const lock = FolderLock.take(folder.path)
   const logger = createLogger({ format: 'plain' })
   const clock = new NodeClock()
@@ -58,14 +58,14 @@ export async function keepCluster({ folder: path }: { readonly folder?: string }
     await processes.start(await membersOf(folder, cluster))
     await companions.start(cluster, folder.dataOf(1), logger)
     isStarted = true
-    tell({})
+    notifyParent({})
   } catch (error) {
-    if (!isEnding) tell({ failure: (error as Error).message })
+    if (!isEnding) notifyParent({ failure: (error as Error).message })
     end(exitCode.failed)
   }
 }
 
-function tell(message: FromCluster): void {
+function notifyParent(message: FromCluster): void {
   // Send errors are ignored, so that closing the terminal of `dev up` does not stop the cluster.
   if (process.connected) process.send?.(message, undefined, undefined, () => {})
 }

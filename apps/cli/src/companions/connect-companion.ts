@@ -6,14 +6,19 @@ import type { BrokerAccess, Companion, CompanionContext } from './companion.ts'
 import { startInThread } from './companion-thread.ts'
 
 /** The `workerData` of the `--with connect` thread. */
-export interface ConnectBeside {
+export interface ConnectThreadData {
   readonly properties: Properties
   /** With `--with-auth`, the connection to the broker that verifies callers' credentials. */
   readonly authAccess: BrokerAccess | undefined
 }
 
 /** Runs a Connect worker in a thread of the broker's process. */
-export function startConnectBeside({ access, listener, platform, authorizer }: CompanionContext): Promise<Companion> {
+export function startConnectCompanion({
+  access,
+  listener,
+  platform,
+  authorizer,
+}: CompanionContext): Promise<Companion> {
   // As in Kafka, the producers and consumers of connectors do not inherit the worker's credentials.
   const login = Object.entries(access.settings).filter(([name]) => /^(security|sasl|ssl)\./.test(name))
   const ofClients = ['', 'producer.', 'consumer.'].flatMap((prefix) =>
@@ -28,6 +33,6 @@ export function startConnectBeside({ access, listener, platform, authorizer }: C
     [ORIGINS_SETTING]: access.settings[ORIGINS_SETTING] ?? '',
     listeners: `http://${addressOf(listener.host, listener.port).replace('*', '')}`,
   }
-  const data: ConnectBeside = { properties, authAccess: authorizer && access }
-  return startInThread('connect-beside', data, platform.logger)
+  const data: ConnectThreadData = { properties, authAccess: authorizer && access }
+  return startInThread('connect-thread', data, platform.logger)
 }

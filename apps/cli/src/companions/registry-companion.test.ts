@@ -1,7 +1,7 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { NetworkError } from '@ottla/platform'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { startRegistryBeside } from './registry-beside.ts'
+import { startRegistryCompanion } from './registry-companion.ts'
 
 let kafka: DiskBroker
 
@@ -15,7 +15,7 @@ it('stores schemas in the broker of the same process, and reports an address tha
   const { bootstrap, platform } = kafka
   const access = { settings: { 'bootstrap.servers': bootstrap }, saslMechanisms: [], userClaim: 'sub' }
   const startOn = (port: number) =>
-    startRegistryBeside({
+    startRegistryCompanion({
       access,
       platform,
       listener: { host: '127.0.0.1', port },
