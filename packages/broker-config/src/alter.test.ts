@@ -28,7 +28,7 @@ function outcomeOf(outcome: ConfigOutcome): unknown {
 }
 
 describe('applyIncremental', () => {
-  it('switches tiering off only with remote.log.delete.on.disable', () => {
+  it('disables tiered storage only with remote.log.delete.on.disable', () => {
     const tiered = { 'remote.storage.enable': 'true' }
     const off: Operation = ['delete', 'remote.storage.enable']
     expect(alter('topic', tiered, off)).toMatch(/^INVALID_CONFIG: .*remote.log.delete.on.disable=true/)
@@ -38,7 +38,7 @@ describe('applyIncremental', () => {
     })
   })
 
-  it('gives the changes alone', () => {
+  it('returns only the settings that change', () => {
     expect(
       alter(
         'topic',
@@ -51,7 +51,7 @@ describe('applyIncremental', () => {
     ).toEqual({ 'retention.ms': '700', 'flush.ms': null })
   })
 
-  it('appends to a list and takes from it, beginning with the default', () => {
+  it('appends to and subtracts from a list, starting from its default', () => {
     expect(alter('topic', {}, ['append', 'cleanup.policy', 'compact'])).toEqual({ 'cleanup.policy': 'delete,compact' })
     expect(alter('topic', { 'cleanup.policy': 'compact' }, ['append', 'cleanup.policy', 'compact'])).toEqual({})
     expect(alter('topic', { 'cleanup.policy': 'compact,delete' }, ['subtract', 'cleanup.policy', 'delete'])).toEqual({
@@ -83,9 +83,9 @@ describe('applyIncremental', () => {
         ['set', 'retention.ms', '1'],
         ['delete', 'retention.ms'],
       ],
-      'INVALID_REQUEST: The setting retention.ms is there twice.',
+      'INVALID_REQUEST: The setting retention.ms appears more than once.',
     ],
-    [[['set', 'retention.ms', null]], 'INVALID_REQUEST: Null is no value for the setting retention.ms.'],
+    [[['set', 'retention.ms', null]], 'INVALID_REQUEST: The setting retention.ms must not be null.'],
     [
       [['set', 'compression.gzip.level', '0']],
       'INVALID_CONFIG: Invalid value 0 for the setting compression.gzip.level: expected a level from 1 to 9, or -1',
@@ -109,7 +109,7 @@ describe('applyIncremental', () => {
       [['set', 'remote.storage.enable', 'true']],
       'INVALID_CONFIG: remote.storage.enable is true and this cluster has no remote storage',
     ],
-  ])('refuses %j for a topic', (operations, problem) => {
+  ])('rejects %j for a topic', (operations, problem) => {
     expect(alter('topic', {}, ...operations)).toBe(problem)
   })
 
@@ -120,7 +120,7 @@ describe('applyIncremental', () => {
     ['internal.segment.bytes', '100'],
     ['message.downconversion.enable', 'false'],
     ['message.format.version', '2.8'],
-  ])('takes %s=%s for a topic', (name, value) => {
+  ])('accepts %s=%s for a topic', (name, value) => {
     expect(alter('topic', {}, ['set', name, value])).toEqual({ [name]: value })
   })
 
@@ -160,11 +160,11 @@ describe('applyIncremental', () => {
       ['set', 'listener.name.plaintext.ssl.engine.factory.class', 'a.B'],
       'INVALID_REQUEST: listener.name.plaintext.ssl.engine.factory.class cannot be honoured: Ottla loads no Java classes',
     ],
-  ])('refuses for %s %j', (scope, operation, problem) => {
+  ])('rejects in scope %s the operation %j', (scope, operation, problem) => {
     expect(alter(scope, {}, operation)).toBe(problem)
   })
 
-  it('takes unknown settings of a broker, which may be a plugin’s, and removes any', () => {
+  it('accepts unknown broker settings, which may belong to a plugin, and deletes any setting', () => {
     expect(
       alter('broker', { old: 'x' }, ['set', 'no.such.setting', '4'], ['delete', 'old'], ['delete', 'num.partitions']),
     ).toEqual({
@@ -173,17 +173,17 @@ describe('applyIncremental', () => {
     })
   })
 
-  it('lets pools of threads at most double or halve at once', () => {
+  it('lets a thread pool at most double or halve in one change', () => {
     expect(alter('broker', {}, ['set', 'num.io.threads', '16'])).toEqual({ 'num.io.threads': '16' })
     expect(alter('all-brokers', {}, ['set', 'num.io.threads', '4'])).toEqual({ 'num.io.threads': '4' })
     for (const count of ['17', '3']) {
       expect(alter('broker', {}, ['set', 'num.io.threads', count])).toBe(
-        `INVALID_REQUEST: num.io.threads is 8 and can be halved or doubled at once, but not become ${count}.`,
+        `INVALID_REQUEST: num.io.threads cannot change from 8 to ${count}: one change may at most halve or double it.`,
       )
     }
   })
 
-  it('leaves alone what other versions set before', () => {
+  it('does not validate stored settings that the request does not touch', () => {
     expect(alter('broker', { 'num.partitions': '9' }, ['set', 'max.connections', '5'])).toEqual({
       'max.connections': '5',
     })
@@ -207,11 +207,11 @@ describe('applyIncremental', () => {
       ['set', 'share.auto.offset.reset', 'by_duration:1d'],
       'INVALID_CONFIG: Invalid value by_duration:1d for the setting share.auto.offset.reset: expected latest, earliest or by_duration:PnDTnHnMn.nS',
     ],
-  ])('refuses %j for a group', (operation, problem) => {
+  ])('rejects %j for a group', (operation, problem) => {
     expect(alter('group', {}, operation)).toBe(problem)
   })
 
-  it('takes what a group may have', () => {
+  it('accepts valid group settings', () => {
     expect(
       alter(
         'group',
@@ -239,7 +239,7 @@ describe('applyIncremental', () => {
       'INVALID_CONFIG: Invalid value client_id=[ for the setting match: expected a comma-separated list of NAME=PATTERN',
     ],
     [['set', 'no.such', 'x'], 'INVALID_REQUEST: Unknown client metrics setting: no.such'],
-  ])('refuses %j for a subscription', (operation, problem) => {
+  ])('rejects %j for a client metrics subscription', (operation, problem) => {
     expect(alter('client-metrics', {}, operation)).toBe(problem)
   })
 })
@@ -253,15 +253,15 @@ describe('applyReplacing', () => {
       ),
     )
 
-  it('takes away what is not named', () => {
+  it('deletes the settings that the request omits', () => {
     expect(replace({ 'retention.ms': '5', 'flush.ms': '6' }, { 'flush.ms': '6', 'segment.ms': '7' })).toEqual({
       'retention.ms': null,
       'segment.ms': '7',
     })
   })
 
-  it('refuses null', () => {
-    expect(replace({}, { 'flush.ms': null })).toBe('INVALID_REQUEST: Null is no value for the setting flush.ms.')
+  it('rejects a null value', () => {
+    expect(replace({}, { 'flush.ms': null })).toBe('INVALID_REQUEST: The setting flush.ms must not be null.')
   })
 })
 
@@ -276,7 +276,7 @@ it('checks the settings of a new topic', () => {
   expect(problemOf('min.insync.replicas', '0')?.errorMessage).toContain('expected a whole number of at least 1')
 })
 
-describe('settings of a broker whose table does not tell all', () => {
+describe('broker settings with validation beyond their type', () => {
   it.each([
     ['cordoned.log.dirs', 'data', true],
     ['cordoned.log.dirs', '*', true],

@@ -16,7 +16,7 @@ import { hasReference } from './references.ts'
 import { groupRuleProblem, tieringChangeProblem, topicRuleProblem } from './resource-rules.ts'
 import { cordonProblems } from './rules.ts'
 
-/** Whose settings change: one topic, one broker, all brokers ('' as the name), a group, a subscription. */
+/** The kind of resource whose settings change. `all-brokers` is the broker resource with the empty name. */
 export type ConfigScope = 'topic' | 'broker' | 'all-brokers' | 'group' | 'client-metrics'
 
 /** The operations of IncrementalAlterConfigs. */
@@ -30,28 +30,30 @@ export interface ConfigOperation {
 
 export interface ConfigTarget {
   readonly scope: ConfigScope
-  /** Of this broker, with the dynamic settings in force: what a list begins with and what limits a group. */
+  /**
+   * This broker's config, including dynamic settings. It supplies inherited values and the limits for group settings.
+   */
   readonly broker: BrokerConfig
-  /** The texts that the resource has now. */
+  /** The resource's current settings, as strings. */
   readonly current: SettingTexts
 }
 
-/** What is wrong, as the response says it. */
+/** A validation error, as it appears in the response. */
 export interface ConfigError {
   readonly errorName: ErrorName
   readonly errorMessage: string
 }
 
-/** What to write: null takes a setting away. Empty where everything is as it was. */
+/** The changes to write; null deletes a setting. Empty if the request changes nothing. */
 export type ConfigChanges = ReadonlyMap<string, string | null>
 
 export type ConfigOutcome = { readonly changes: ConfigChanges } | ConfigError
 
-/** IncrementalAlterConfigs for one resource: all operations, or none and the first thing that is wrong. */
+/** Applies IncrementalAlterConfigs to one resource. Returns all the changes, or the first error and no changes. */
 export function applyIncremental(target: ConfigTarget, operations: readonly ConfigOperation[]): ConfigOutcome {
   const { current } = target
   const duplicate = firstDuplicate(operations.map(({ name }) => name))
-  if (duplicate !== undefined) return invalidRequest(`The setting ${duplicate} is there twice.`)
+  if (duplicate !== undefined) return invalidRequest(`The setting ${duplicate} appears more than once.`)
   const after = new Map(current)
   for (const operation of operations) {
     const { name } = operation
@@ -59,60 +61,60 @@ export function applyIncremental(target: ConfigTarget, operations: readonly Conf
       after.delete(name)
       continue
     }
-    const text = textAfter(target, operation)
+    const text = applyOperation(target, operation)
     if (typeof text !== 'string') return text
     after.set(name, text)
   }
-  return checked(
+  return validateChanges(
     target,
     after,
     operations.map(({ name }) => name),
   )
 }
 
-/** AlterConfigs for one resource: these settings and no others. */
+/** Applies AlterConfigs to one resource: the given settings replace all of its current ones. */
 export function applyReplacing(
   target: ConfigTarget,
   settings: readonly { readonly name: string; readonly value: string | null }[],
 ): ConfigOutcome {
   const duplicate = firstDuplicate(settings.map(({ name }) => name))
-  if (duplicate !== undefined) return invalidRequest(`The setting ${duplicate} is there twice.`)
+  if (duplicate !== undefined) return invalidRequest(`The setting ${duplicate} appears more than once.`)
   const after = new Map<string, string>()
   for (const { name, value } of settings) {
     if (value === null) return nullValue(name)
     after.set(name, value.trim())
   }
-  return checked(
+  return validateChanges(
     target,
     after,
     settings.map(({ name }) => name),
   )
 }
 
-/** What is wrong with the settings of a topic that is to be created, if anything. */
+/** Validates the settings of a new topic and returns the first error, if any. */
 export function newTopicConfigProblem(
   broker: BrokerConfig,
   settings: readonly { readonly name: string; readonly value: string | null }[],
 ): ConfigError | undefined {
   const texts = new Map<string, string>()
   for (const { name, value } of settings) {
-    if (value === null) return invalidConfig(`Null is no value for the topic setting ${name}.`)
+    if (value === null) return invalidConfig(`The topic setting ${name} must not be null.`)
     texts.set(name, value.trim())
   }
   return topicConfigProblem(broker, texts)
 }
 
-/** What is wrong with all the settings that a topic would have of its own, if anything. */
+/** Validates the complete set of a topic's overrides and returns the first error, if any. */
 export function topicConfigProblem(broker: BrokerConfig, texts: SettingTexts): ConfigError | undefined {
   return tableProblem(topicDefinition.settings, 'topic', texts) ?? ruleProblem(topicRuleProblem(broker, texts))
 }
 
-/** Whether APPEND and SUBTRACT can be asked of a setting. */
+/** Whether a setting is a list, and so supports APPEND and SUBTRACT. */
 export function isListSetting(scope: ConfigScope, name: string): boolean {
   return settingOf(scope, name)?.type.type === 'list'
 }
 
-function textAfter(target: ConfigTarget, { name, operation, value }: ConfigOperation): string | ConfigError {
+function applyOperation(target: ConfigTarget, { name, operation, value }: ConfigOperation): string | ConfigError {
   if (value === null) return nullValue(name)
   if (operation === configOperations.set) return value.trim()
   const isAppend = operation === configOperations.append
@@ -122,14 +124,14 @@ function textAfter(target: ConfigTarget, { name, operation, value }: ConfigOpera
   if (!isListSetting(target.scope, name)) {
     return invalidConfig(`${isAppend ? 'APPEND' : 'SUBTRACT'} needs a list, and ${name} is not a list.`)
   }
-  // An unset list starts from Kafka's default, even where the file of a broker sets another.
+  // An unset list starts from Kafka's default, even if the broker's properties file sets another value.
   const elements = splitList(target.current.get(name) ?? settingOf(target.scope, name)?.type.defaultText ?? '')
   const named = new Set(splitList(value))
   const kept = isAppend ? elements : elements.filter((element) => !named.has(element))
   return isAppend ? [...new Set([...kept, ...named])].join(',') : kept.join(',')
 }
 
-function checked(target: ConfigTarget, after: SettingTexts, touched: readonly string[]): ConfigOutcome {
+function validateChanges(target: ConfigTarget, after: SettingTexts, touched: readonly string[]): ConfigOutcome {
   const changes = new Map<string, string | null>()
   for (const name of target.current.keys()) if (!after.has(name)) changes.set(name, null)
   for (const [name, text] of after) if (target.current.get(name) !== text) changes.set(name, text)
@@ -155,7 +157,7 @@ function resourceProblem(
   }
 }
 
-/** Every name must be in the table and every text good. */
+/** Checks that every setting is in the table and that its value is valid for its type. */
 function tableProblem(
   settings: ReadonlyMap<string, Setting>,
   kind: string,
@@ -174,7 +176,7 @@ function tableProblem(
   return undefined
 }
 
-/** As in Kafka: a selector that cannot be read is a bad setting, everything else a bad request. */
+/** As in Kafka, an invalid `match` selector is INVALID_CONFIG and any other error is INVALID_REQUEST. */
 function clientMetricsProblem(texts: SettingTexts): ConfigError | undefined {
   for (const [name, text] of texts) {
     const problem = tableProblem(clientMetricsDefinition.settings, 'client metrics', new Map([[name, text]]))
@@ -184,8 +186,8 @@ function clientMetricsProblem(texts: SettingTexts): ConfigError | undefined {
 }
 
 /**
- * Settings of brokers are open to unknown names, which may be a plugin's. Only those that this request
- * touches are looked at: the others were accepted before, maybe by another version.
+ * Validates broker settings. Unknown names are allowed, because they may belong to a plugin. Only the settings in this
+ * request are checked: the others were accepted earlier, possibly by another version.
  */
 function brokerProblem(
   scope: 'broker' | 'all-brokers',
@@ -209,7 +211,8 @@ function brokerProblem(
   }
   for (const name of set) {
     const text = after.get(name) ?? ''
-    // The author of the request could read every file and variable of the broker (CVE-2024-31141).
+    // A config provider reference would let the client read any file or environment variable of the broker
+    // (CVE-2024-31141).
     if (hasReference(text, [after, ...Object.values(broker.layers)])) {
       return invalidRequest(`${name} refers to a config provider; only the broker's own file may do that.`)
     }
@@ -228,7 +231,7 @@ function brokerProblem(
   return open.length === 0 ? undefined : invalidRequest(openListenersProblem(open))
 }
 
-/** What its table cannot say of a value. */
+/** Validates broker settings whose rules the settings table cannot express. */
 function brokerRuleProblem(name: string, text: string, { logDirs, logDirPaths }: BrokerConfig): string | undefined {
   if (name === 'cordoned.log.dirs')
     return cordonProblems(
@@ -240,14 +243,16 @@ function brokerRuleProblem(name: string, text: string, { logDirs, logDirPaths }:
   return 'problem' in overrides ? `${name}=${overrides.problem}` : undefined
 }
 
-/** Pools of threads grow and shrink by steps, so that a slip of the finger stops no broker. */
+/** A thread pool may at most double or halve in one change, so that a typo cannot stop a broker. */
 function threadProblem(broker: BrokerConfig, after: SettingTexts, touched: readonly string[]): ConfigError | undefined {
   for (const [name, count] of Object.entries(threadCounts(broker))) {
     const text = touched.includes(name) ? after.get(name) : undefined
     if (text === undefined) continue
     const wanted = Number(text)
     if (wanted < Math.floor(count / 2) || wanted > count * 2) {
-      return invalidRequest(`${name} is ${count} and can be halved or doubled at once, but not become ${wanted}.`)
+      return invalidRequest(
+        `${name} cannot change from ${count} to ${wanted}: one change may at most halve or double it.`,
+      )
     }
   }
   return undefined
@@ -264,7 +269,7 @@ function threadCounts(broker: BrokerConfig): Readonly<Record<string, number>> {
   }
 }
 
-/** The stores of keys and certificates: each listener has its own. */
+/** Key store and trust store settings, which can only be altered per listener. */
 const LISTENER_SECURITY = /^ssl\.(key|keystore|truststore)\./
 
 function isZeroTime(name: string, text: string): boolean {
@@ -302,7 +307,7 @@ function ruleProblem(problem: string | undefined): ConfigError | undefined {
 }
 
 function nullValue(name: string): ConfigError {
-  return invalidRequest(`Null is no value for the setting ${name}.`)
+  return invalidRequest(`The setting ${name} must not be null.`)
 }
 
 function invalidConfig(errorMessage: string): ConfigError {

@@ -23,6 +23,6 @@ it.each([
 })
 
 it.each(['', 'log', 'record user=a', 'record outcome=refused', 'record principal=', 'record principal="a'])(
-  'refuses "%s"',
+  'rejects "%s"',
   (text) => expect(parseAuditRules(text)).toBeUndefined(),
 )

@@ -1,11 +1,14 @@
 import { aclOperations, resourceTypes } from '@ottla/security/acl'
 
-/** What rules can select an event by. */
+/** The fields of an audit event that rules can match. */
 export interface AuditFacts {
   readonly event: 'authentication' | 'authorization' | 'change'
-  /** Authorization is allowed or denied. A change is denied for a missing right, and has failed for any other error. */
+  /**
+   * An authorization is `allowed` or `denied`. A change is `denied` if a permission is missing, and `failed` on any
+   * other error.
+   */
   readonly outcome: 'succeeded' | 'failed' | 'allowed' | 'denied'
-  /** Undefined where authentication has failed. */
+  /** Undefined if authentication failed. */
   readonly principal: string | undefined
   readonly clientHost: string
   readonly listener: string
@@ -15,7 +18,7 @@ export interface AuditFacts {
   readonly resourceName?: string | undefined
 }
 
-/** The values that a field can have, or undefined for any text. */
+/** The allowed values of each field; undefined means any string. */
 const FIELDS: Readonly<Record<keyof AuditFacts, readonly string[] | undefined>> = {
   event: ['authentication', 'authorization', 'change'],
   outcome: ['succeeded', 'failed', 'allowed', 'denied'],
@@ -34,7 +37,7 @@ export const RULE_SYNTAX = `rules such as "skip principal=User:a; record event=c
   .map(([field, values]) => (values === undefined ? field : `${field} (${values.join('|')})`))
   .join(', ')}`
 
-/** Whether an event is recorded. */
+/** Returns whether an event is written to the audit log. */
 export type AuditRules = (facts: AuditFacts) => boolean
 
 interface Rule {
@@ -43,10 +46,12 @@ interface Rule {
 }
 
 /**
- * Undefined for a text that is not valid.
+ * Parses audit rules. Returns undefined if the syntax is invalid.
  *
- *   rules := rule (";" rule)*
- *   rule  := ("record" | "skip") (field "=" value ("," value)*)*
+ * ```
+ * rules := rule (";" rule)*
+ * rule  := ("record" | "skip") (field "=" value ("," value)*)*
+ * ```
  *
  * A value that ends with `*` is a prefix. Double quotes keep spaces, commas and semicolons in a value.
  */
@@ -82,7 +87,7 @@ function conditionOf(word: string): AuditRules | undefined {
   }
 }
 
-/** Splits outside of double quotes. */
+/** Splits a string at separators that are outside double quotes. */
 function split(text: string, separator: string): string[] {
   return text.match(new RegExp(`(?:"[^"]*"|[^"${separator}])+`, 'g')) ?? []
 }

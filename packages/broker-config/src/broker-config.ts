@@ -3,27 +3,29 @@ import type { BrokerSettings, TopicConfig } from './definitions.ts'
 import type { ListenerAddress, QuorumVoter, SecurityProtocol, ServerAddress } from './listeners.ts'
 
 /**
- * The settings of this broker, checked and resolved: frozen, in camelCase, with what stands for each
- * other (log.dir and log.dirs, the three units of log.retention) merged into the field that code uses.
- * A long that is unlimited is `Infinity`; a setting that is not set is `undefined`.
+ * The validated, frozen settings of this broker, with camelCase names. Synonyms (log.dir and log.dirs, the three units
+ * of log.retention) are merged into one field. An unlimited long is `Infinity`, and an unset setting is `undefined`.
  */
 export interface BrokerConfig extends Omit<BrokerSettings, keyof ResolvedSettings>, ResolvedSettings {
-  /** What a topic has that sets nothing itself. */
+  /** The config of a topic without overrides. */
   readonly topicDefaults: TopicConfig
-  /** The texts behind the values, for DescribeConfigs. */
+  /** The unparsed values by source, for DescribeConfigs. */
   readonly layers: ConfigLayers
 }
 
-/** Fields whose value is more than the text of one setting. */
+/** Fields that are derived from several settings or need further parsing. */
 export interface ResolvedSettings {
-  /** All listeners, those of the controller too. */
+  /** All listeners, including controller listeners. */
   readonly listeners: readonly ListenerAddress[]
-  /** Where clients and brokers are sent; never a listener of the controller. Port 0: the one that was bound. */
+  /**
+   * The addresses advertised to clients and brokers, without controller listeners. Port 0 means the port that was
+   * bound.
+   */
   readonly advertisedListeners: readonly ListenerAddress[]
-  /** Where other nodes find the controller. */
+  /** The controller addresses advertised to other nodes. */
   readonly advertisedControllerListeners: readonly ListenerAddress[]
   readonly controllerListenerNames: readonly string[]
-  /** Of the first controller listener, through which this node reaches controllers. */
+  /** The security protocol of the first controller listener, which this node uses to connect to controllers. */
   readonly controllerSecurityProtocol: SecurityProtocol
   readonly interBrokerListenerName: string
   readonly controllerQuorumVoters: readonly QuorumVoter[]
@@ -31,32 +33,32 @@ export interface ResolvedSettings {
   /** `listener.name.NAME.max.connections`, by listener name. */
   readonly maxConnectionsPerListener: ReadonlyMap<string, number>
   readonly maxConnectionsPerIpOverrides: ReadonlyMap<string, number>
-  /** Where metrics are served; nowhere when undefined. */
+  /** The address of the metrics endpoint, or undefined if it is disabled. */
   readonly metricsListen: { readonly host: string; readonly port: number } | undefined
-  /** Never -1: our own bound stands in for "no limit". */
+  /** Never -1: Ottla replaces "no limit" with a limit of its own. */
   readonly queuedMaxRequestBytes: number
   readonly nodeId: number
   readonly logDirs: readonly string[]
-  /** `logDirs` by what stands in the settings, where a path may be a relative one. */
+  /** Maps each log directory as configured, possibly a relative path, to its entry in `logDirs`. */
   readonly logDirPaths: ReadonlyMap<string, string>
   readonly metadataLogDir: string
-  /** Folders of `logDirs` that take no new partitions. */
+  /** The log directories that accept no new partitions. */
   readonly cordonedLogDirs: readonly string[]
   readonly logRollMs: number
   readonly logRollJitterMs: number
-  /** -1 keeps records for ever. */
+  /** -1 retains records forever. */
   readonly logRetentionMs: number
   readonly logFlushIntervalMs: number
 }
 
-/** Texts by source. The static ones are of server.properties and the command line. */
+/** Unparsed setting values by source. The static ones come from server.properties and the command line. */
 export interface ConfigLayers {
   readonly static: SettingTexts
   readonly dynamicDefault: SettingTexts
   readonly dynamicBroker: SettingTexts
 }
 
-/** A line to log: the message is constant, the settings are its data. */
+/** A warning to log: a constant message and the settings that it concerns. */
 export interface ConfigWarning {
   readonly message: string
   readonly settings: readonly string[]

@@ -12,32 +12,32 @@ import {
 const definitions = { brokerDefinition, topicDefinition, groupDefinition, clientMetricsDefinition }
 const all = Object.values(definitions).flatMap(({ settings }) => [...settings])
 
-describe('the tables of settings', () => {
-  it('are as large as those of Kafka 4.3.1 with what only 3.9.1 knew, and those that Kafka does not have', () => {
+describe('the settings tables', () => {
+  it('contain the settings of Kafka 4.3.1, those only in 3.9.1, and those added by Ottla', () => {
     expect(brokerDefinition.settings.size).toBe(425 + 18)
     expect(topicDefinition.settings.size).toBe(42)
     expect(groupDefinition.settings.size).toBe(17 + 5)
   })
 
-  it('have each setting of a broker in one subject', () => {
+  it('list each broker setting under exactly one subject', () => {
     const names = Object.values(brokerSubjects).flatMap((settings) => Object.keys(settings))
     expect(new Set(names).size).toBe(names.length)
     expect(new Set(names)).toEqual(new Set(brokerDefinition.settings.keys()))
   })
 
-  it.each(all)('%s has a default that is a value of its type, and a text', (_name, { type, text }) => {
+  it.each(all)('%s has a valid default and a description', (_name, { type, text }) => {
     expect(text).toMatch(/^[A-Z].*\.$/)
     if (typeof type.defaultText === 'string') expect(type.parse(type.defaultText)).toHaveProperty('value')
   })
 
-  it('give no two settings the same field', () => {
+  it('map no two settings to the same field', () => {
     for (const { settings } of Object.values(definitions)) {
       const fields = Array.from(settings.keys(), camelCase)
       expect(new Set(fields).size).toBe(fields.length)
     }
   })
 
-  it('point at settings of the broker that have the same type and the same default', () => {
+  it('name as synonyms only broker settings with the same type and default', () => {
     for (const [name, { synonym, type }] of [...topicDefinition.settings, ...groupDefinition.settings]) {
       if (synonym === undefined) continue
       const broker = brokerDefinition.settings.get(synonym)
@@ -54,7 +54,7 @@ describe('brokerSettingOf', () => {
     ['listener.name.internal.plain.sasl.jaas.config', 'sasl.jaas.config'],
     ['listener.name.internal.custom', undefined],
     ['max.connection', undefined],
-  ])('knows %s as %s', (name, baseName) => {
+  ])('resolves %s to %s', (name, baseName) => {
     expect(brokerSettingOf(name)?.baseName).toBe(baseName)
   })
 })

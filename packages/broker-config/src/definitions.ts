@@ -21,7 +21,7 @@ import { topicSettings } from './settings/topic.ts'
 import { transactionsSettings } from './settings/transactions.ts'
 import { zookeeperSettings } from './settings/zookeeper.ts'
 
-/** The settings of a broker by subject, in the order of the reference. */
+/** The broker settings grouped by subject, in the order of the reference page. */
 export const brokerSubjects = {
   node: nodeSettings,
   sockets: socketsSettings,
@@ -70,17 +70,17 @@ export const topicDefinition = defineConfig(topicSettings)
 export const groupDefinition = defineConfig(groupSettings)
 export const clientMetricsDefinition = defineConfig(clientMetricsSettings)
 
-/** Every setting of a broker as its own value, before settings that stand for each other are merged. */
+/** The parsed value of every broker setting, before synonyms are merged. */
 export type BrokerSettings = ConfigOf<typeof brokerTable>
 
-/** The settings of one topic, resolved: its own, else the broker's. */
+/** The effective settings of a topic: its overrides, or else the broker's defaults. */
 export type TopicConfig = ConfigOf<typeof topicSettings>
 
 const LISTENER_PREFIX = /^listener\.name\.[^.]+\.(.+)$/
 
 /**
- * The setting that a name in server.properties stands for. `listener.name.NAME.` in front limits a
- * setting to one listener, and a SASL mechanism may follow: `listener.name.internal.plain.sasl.jaas.config`.
+ * Finds the setting that a key in server.properties refers to. The prefix `listener.name.NAME.` limits a setting to one
+ * listener, and a SASL mechanism may follow it: `listener.name.internal.plain.sasl.jaas.config`.
  */
 export function brokerSettingOf(name: string): { baseName: string; setting: Setting } | undefined {
   const own = brokerDefinition.settings.get(name)
@@ -95,7 +95,7 @@ export function brokerSettingOf(name: string): { baseName: string; setting: Sett
   return undefined
 }
 
-/** The topic and group settings that take a broker's value, with the names of both fields in code. */
+/** Lists the topic or group settings that inherit a broker setting, as pairs of camelCase field names. */
 export function inheritedFields(settings: ReadonlyMap<string, Setting>): { field: string; brokerField: string }[] {
   const fields: { field: string; brokerField: string }[] = []
   for (const [name, { synonym }] of settings) {

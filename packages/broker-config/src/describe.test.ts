@@ -11,7 +11,7 @@ import {
 import { parseBrokerConfig, withDynamicConfigs } from './parse-broker-config.ts'
 import { singleNodeSettings } from './single-node.ts'
 
-/** The same settings as of the broker of Apache Kafka 4.3.1 whose answers are expected here. */
+/** Builds the config of the Apache Kafka 4.3.1 broker whose responses these tests expect. */
 function broker(
   dynamicDefault: Record<string, string> = {},
   dynamicBroker: Record<string, string> = {},
@@ -38,7 +38,7 @@ function broker(
   }).config
 }
 
-/** As a line: name=value read-only source sensitive type synonyms. */
+/** Formats a setting as one line: name=value read-only source sensitive type synonyms. */
 function lineOf(setting: DescribedSetting | undefined): string {
   if (setting === undefined) return 'not there'
   const { name, value, isReadOnly, source, isSensitive, type, synonyms } = setting
@@ -77,11 +77,11 @@ describe('describeBrokerConfig', () => {
     ['message.max.bytes=2000000 source=4 type=3 [message.max.bytes=2000000@4,message.max.bytes=1048588@5]'],
     ['num.partitions=3 source=4 type=3 read-only [num.partitions=3@4,num.partitions=1@5]'],
     ['ssl.keystore.password=null source=4 type=9 sensitive [ssl.keystore.password=null@4]'],
-  ])('answers %s', (line) => {
+  ])('describes %s', (line) => {
     expect(describeOne(broker(), line.slice(0, line.indexOf('=')))).toBe(line)
   })
 
-  it('puts dynamic settings before those of the file, the own before those of all brokers', () => {
+  it('ranks per-broker settings above cluster-wide defaults, and both above static settings', () => {
     const config = broker(
       { 'log.retention.ms': '200000', 'background.threads': '11' },
       { 'log.retention.ms': '100000', 'no.such.setting': '4', 'listener.name.plaintext.ssl.keystore.password': 'x' },
@@ -103,7 +103,7 @@ describe('describeBrokerConfig', () => {
     )
   })
 
-  it('lists every setting once, internal and former ones only where they are set', () => {
+  it('lists every setting once, and internal and legacy settings only if they are set', () => {
     const names = describeBrokerConfig(broker()).map(({ name }) => name)
     expect(names).toEqual([...new Set(names)].toSorted())
     expect(names).toContain('foo.bar')
@@ -114,20 +114,20 @@ describe('describeBrokerConfig', () => {
     expect(describeBrokerConfig(set).map(({ name }) => name)).toContain('unstable.api.versions.enable')
   })
 
-  it('gives nothing for an unknown name that is not set', () => {
+  it('omits an unknown name that is not set', () => {
     expect(describeBrokerConfig(broker(), ['no.such.setting', 'num.partitions']).map(({ name }) => name)).toEqual([
       'num.partitions',
     ])
   })
 
-  it('documents what it knows', () => {
+  it('includes documentation for known settings only', () => {
     const [known, unknown] = describeBrokerConfig(broker(), ['num.partitions', 'foo.bar'])
     expect(known?.documentation).toMatch(/\.$/)
     expect(unknown?.documentation).toBeNull()
   })
 })
 
-it('describes what was set for all brokers, and nothing else', () => {
+it('describes only the cluster-wide defaults that are set', () => {
   expect(describeBrokerDefaults(new Map([['log.retention.ms', '200000']])).map(lineOf)).toEqual([
     'log.retention.ms=200000 source=3 type=5 [log.retention.ms=200000@3]',
   ])
@@ -153,7 +153,7 @@ describe('describeTopicConfig', () => {
     ['segment.jitter.ms=0 source=5 type=5 []'],
     ['segment.ms=360000000 source=5 type=5 []'],
     ['segment.bytes=1073741824 source=5 type=3 [log.segment.bytes=1073741824@5]'],
-  ])('answers %s', (line) => {
+  ])('describes %s', (line) => {
     expect(lineOf(describeTopicConfig(broker(), own, [line.slice(0, line.indexOf('='))])[0])).toBe(line)
   })
 
@@ -164,14 +164,14 @@ describe('describeTopicConfig', () => {
     )
   })
 
-  it('lists 33 settings, as Kafka does, and former and internal ones where they are set', () => {
+  it('lists 33 settings, as Kafka does, plus legacy and internal settings that are set', () => {
     expect(describeTopicConfig(broker(), own)).toHaveLength(33)
     const names = describeTopicConfig(broker(), new Map([['internal.segment.bytes', '100']])).map(({ name }) => name)
     expect(names).toContain('internal.segment.bytes')
   })
 })
 
-it('describes a group by its own settings, the broker and the defaults', () => {
+it('describes a group from its overrides, the broker settings and the defaults', () => {
   const own = new Map([['consumer.session.timeout.ms', '46000']])
   const lines = describeGroupConfig(broker(), own).map(lineOf)
   expect(lines).toHaveLength(17)
@@ -181,7 +181,7 @@ it('describes a group by its own settings, the broker and the defaults', () => {
   expect(lines).toContain('share.auto.offset.reset=latest source=5 type=2 [share.auto.offset.reset=latest@5]')
 })
 
-it('describes a subscription to metrics', () => {
+it('describes a client metrics subscription', () => {
   expect(describeClientMetricsConfig(new Map([['interval.ms', '500']])).map(lineOf)).toEqual([
     'interval.ms=500 source=7 type=3 [interval.ms=500@7]',
     'match= source=5 type=7 []',

@@ -12,7 +12,7 @@ import { UNLIMITED } from './limits.ts'
 import { auditSettings } from './settings/audit.ts'
 import { warmupSettings } from './settings/group-kinds.ts'
 
-/** Where a value comes from, with the numbers of DescribeConfigs. */
+/** The source of a config value, numbered as in DescribeConfigs. */
 export const configSources = {
   unknown: 0,
   dynamicTopic: 1,
@@ -33,7 +33,9 @@ export interface DescribedSynonym {
   readonly source: number
 }
 
-/** One setting as DescribeConfigs answers it: the text that was written, or Kafka's own default text. */
+/**
+ * One entry of a DescribeConfigs response. The value is the configured string, or Kafka's default as Kafka prints it.
+ */
 export interface DescribedSetting {
   readonly name: string
   /** null for a setting that is unset, secret or unknown. */
@@ -44,14 +46,14 @@ export interface DescribedSetting {
   readonly source: number
   readonly type: number
   readonly documentation: string | null
-  /** Every text that the value could come from, the one in force first. */
+  /** Every source of the value, in order of precedence. */
   readonly synonyms: readonly DescribedSynonym[]
 }
 
-/** The keys that were asked for, or null for all. */
+/** The requested config keys, or null for all. */
 type Names = readonly string[] | null
 
-/** All settings of this broker, with dynamic ones in force. Internal ones are there only where they are set. */
+/** Describes this broker's settings, including dynamic ones. Internal settings are listed only if they are set. */
 export function describeBrokerConfig({ layers }: BrokerConfig, names: Names = null): DescribedSetting[] {
   const listed = names ?? [...listedBrokerNames(layers)].toSorted()
   return listed.flatMap((name) => {
@@ -62,7 +64,7 @@ export function describeBrokerConfig({ layers }: BrokerConfig, names: Names = nu
   })
 }
 
-/** What was set for all brokers at once: the answer for the broker whose name is ''. */
+/** Describes the cluster-wide dynamic defaults, that is, the broker resource with the empty name. */
 export function describeBrokerDefaults(dynamicDefault: SettingTexts, names: Names = null): DescribedSetting[] {
   const layers = { static: new Map(), dynamicDefault, dynamicBroker: new Map() }
   return [...dynamicDefault.keys()]
@@ -74,19 +76,19 @@ export function describeBrokerDefaults(dynamicDefault: SettingTexts, names: Name
     })
 }
 
-/** All settings of a topic that has these texts of its own. */
+/** Describes the settings of a topic whose overrides are `own`. */
 export function describeTopicConfig(broker: BrokerConfig, own: SettingTexts, names: Names = null): DescribedSetting[] {
   return describeInherited(topicDefinition.settings, broker, own, configSources.dynamicTopic, names)
 }
 
-/** All settings of a group. */
+/** Describes the settings of a group whose overrides are `own`. */
 export function describeGroupConfig(broker: BrokerConfig, own: SettingTexts, names: Names = null): DescribedSetting[] {
   return describeInherited(groupDefinition.settings, broker, own, configSources.group, names)
 }
 
-/** All settings of a subscription to clients' metrics. */
+/** Describes the settings of a client metrics subscription. */
 export function describeClientMetricsConfig(own: SettingTexts, names: Names = null): DescribedSetting[] {
-  return wanted(clientMetricsDefinition.settings, own, names).map(([name, setting]) => {
+  return selectSettings(clientMetricsDefinition.settings, own, names).map(([name, setting]) => {
     const text = own.get(name)
     const synonyms = text === undefined ? [] : [{ name, value: text, source: configSources.clientMetrics }]
     return describe(name, setting, { value: text ?? setting.type.defaultText ?? null, synonyms, isReadOnly: false })
@@ -100,7 +102,7 @@ function describeInherited(
   ownSource: number,
   names: Names,
 ): DescribedSetting[] {
-  return wanted(settings, own, names).map(([name, setting]) => {
+  return selectSettings(settings, own, names).map(([name, setting]) => {
     const text = own.get(name)
     const fromBroker = setting.synonym === undefined ? [] : brokerSynonyms(setting.synonym, broker.layers)
     const fromSelf =
@@ -110,16 +112,16 @@ function describeInherited(
       ...fromBroker,
       ...fromSelf,
     ]
-    const value = text ?? inForce(setting, broker) ?? null
+    const value = text ?? inheritedValue(setting, broker) ?? null
     return describe(name, setting, { value, synonyms, isReadOnly: false })
   })
 }
 
 /**
- * The text that a topic or group has from the broker. Where the broker's setting is in another unit
- * (hours for milliseconds) no text says it, and the value itself is written out.
+ * Returns the value that a topic or group inherits from the broker. If the broker's setting uses another unit (hours
+ * instead of milliseconds), the converted value is returned.
  */
-function inForce(setting: Setting, broker: BrokerConfig): string | null | undefined {
+function inheritedValue(setting: Setting, broker: BrokerConfig): string | null | undefined {
   const { synonym } = setting
   if (synonym === undefined) return setting.type.defaultText
   const [first] = brokerSynonyms(synonym, broker.layers)
@@ -137,7 +139,7 @@ const coarserUnits: Readonly<Record<string, (broker: BrokerConfig) => string>> =
     logFlushIntervalMs === Infinity ? UNLIMITED : String(logFlushIntervalMs),
 }
 
-function wanted(settings: ReadonlyMap<string, Setting>, own: SettingTexts, names: Names): [string, Setting][] {
+function selectSettings(settings: ReadonlyMap<string, Setting>, own: SettingTexts, names: Names): [string, Setting][] {
   return [...settings]
     .filter(([name, { isInternal, isLegacy }]) =>
       names === null ? own.has(name) || !(isInternal || isLegacy) : names.includes(name),
@@ -146,8 +148,8 @@ function wanted(settings: ReadonlyMap<string, Setting>, own: SettingTexts, names
 }
 
 /**
- * Kafka keeps these in code and not in its table, or does not have them. They are shown only where they are set, without
- * a default.
+ * Settings that are not in Kafka's config definition: Kafka reads them directly, or does not have them. They are listed
+ * only if they are set, and without a default.
  */
 const UNLISTED: readonly string[] = [
   'metrics.listen',
@@ -175,7 +177,7 @@ function listedBrokerNames(layers: ConfigLayers): Set<string> {
 function describeBrokerSetting(name: string, setting: Setting | undefined, layers: ConfigLayers): DescribedSetting {
   const synonyms = brokerSynonyms(name, layers)
   const [first] = synonyms
-  // What is limited to a listener cannot be changed under that name alone, as in Kafka's answers.
+  // As in Kafka, a setting with a listener prefix is reported as read-only.
   const isOwnSetting = brokerDefinition.settings.has(name)
   return describe(name, setting, {
     value: first !== undefined && first.name === name ? first.value : null,
@@ -185,9 +187,8 @@ function describeBrokerSetting(name: string, setting: Setting | undefined, layer
 }
 
 /**
- * The texts behind a setting of the broker, those of its coarser units after its own. They begin with
- * the setting itself: where it has no text, Kafka lists none at all, and log.retention.ms is null while
- * log.retention.hours has a value.
+ * Lists the synonyms of a broker setting, with coarser units after finer ones. The list starts with the setting itself.
+ * If that has no value, Kafka lists no synonyms: log.retention.ms is null even when log.retention.hours is set.
  */
 function brokerSynonyms(name: string, layers: ConfigLayers): DescribedSynonym[] {
   const names = synonymNames(name)
@@ -195,7 +196,7 @@ function brokerSynonyms(name: string, layers: ConfigLayers): DescribedSynonym[] 
   for (const { texts, source } of layersOf(layers)) {
     for (const synonym of names) {
       const text = texts.get(synonym)
-      if (text !== undefined) synonyms.push({ name: synonym, value: shown(synonym, text), source })
+      if (text !== undefined) synonyms.push({ name: synonym, value: displayValue(synonym, text), source })
     }
   }
   for (const synonym of names) {
@@ -225,11 +226,11 @@ function synonymNames(name: string): readonly string[] {
   return baseName === name ? [name] : [name, baseName]
 }
 
-function shown(name: string, text: string): string | null {
+function displayValue(name: string, text: string): string | null {
   return isSensitive(brokerSettingOf(name)?.setting) ? null : maskUrlPasswords(text)
 }
 
-/** An unknown setting may be a plugin's password. */
+/** Unknown settings count as sensitive, because one may be a plugin's password. */
 function isSensitive(setting: Setting | undefined): boolean {
   return setting === undefined || setting.type.type === 'password'
 }

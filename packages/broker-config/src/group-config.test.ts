@@ -15,7 +15,7 @@ const broker = brokerWith({
 })
 
 describe('resolveConsumerGroupConfig', () => {
-  it('gives what the broker says where the group says nothing', () => {
+  it('uses the broker settings if the group has no overrides', () => {
     expect(resolveConsumerGroupConfig(broker, undefined)).toEqual({
       sessionTimeoutMs: 45_000,
       heartbeatIntervalMs: 5_000,
@@ -23,7 +23,7 @@ describe('resolveConsumerGroupConfig', () => {
     })
   })
 
-  it('gives what the group says, within the limits of the broker', () => {
+  it('uses the overrides of the group, clamped to the limits of the broker', () => {
     const own = new Map([
       ['consumer.session.timeout.ms', '100000'],
       ['consumer.heartbeat.interval.ms', '6000'],
@@ -42,14 +42,14 @@ describe('resolveConsumerGroupConfig', () => {
     ).toBe(5_000)
   })
 
-  it('leaves a text that cannot be read to the broker', () => {
+  it('falls back to the broker setting if an override cannot be parsed', () => {
     const own = new Map([['consumer.session.timeout.ms', 'soon']])
     expect(resolveConsumerGroupConfig(broker, own).sessionTimeoutMs).toBe(45_000)
     expect(groupValuesOutOfLimits(broker, own)).toEqual([])
   })
 })
 
-describe('the limits of all kinds of groups', () => {
+describe('the broker limits for all group types', () => {
   it.each(limitedNames)('caps %s and reports it', (name) => {
     const own = new Map([[name, '2000000000']])
     const inForce = valueInForce(broker, own, name)
@@ -58,7 +58,7 @@ describe('the limits of all kinds of groups', () => {
     expect(groupValuesOutOfLimits(broker, own)).toEqual([{ name, value: 2_000_000_000, inForce }])
   })
 
-  it('reports a session that its cap makes shorter than the heartbeat interval', () => {
+  it('reports a session timeout that is capped below the heartbeat interval', () => {
     const own = new Map([
       ['share.session.timeout.ms', '100000'],
       ['share.heartbeat.interval.ms', '70000'],

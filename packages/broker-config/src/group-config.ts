@@ -2,7 +2,7 @@ import type { SettingTexts } from '@ottla/platform/config'
 import type { BrokerConfig } from './broker-config.ts'
 import { valueInForce } from './group-values.ts'
 
-/** What one group of the consumer protocol lives by. */
+/** The effective timeouts and intervals of one consumer group. */
 export interface ConsumerGroupConfig {
   readonly sessionTimeoutMs: number
   readonly heartbeatIntervalMs: number

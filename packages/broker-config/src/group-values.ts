@@ -4,7 +4,7 @@ import { groupDefinition } from './definitions.ts'
 
 type Field = keyof BrokerConfig
 
-/** The group settings that a broker limits, with the broker's own settings for them. */
+/** The group settings that a broker limits, each with the broker's fields for its default, minimum and maximum. */
 const limits = {
   'consumer.session.timeout.ms': [
     'groupConsumerSessionTimeoutMs',
@@ -72,14 +72,14 @@ const limits = {
 export type LimitedName = keyof typeof limits
 export const limitedNames = Object.keys(limits) as readonly LimitedName[]
 
-/** A value of a group that its broker does not let it have. */
+/** A group override that is outside this broker's limits, and the value used instead. */
 export interface OutOfLimits {
   readonly name: LimitedName
   readonly value: number
   readonly inForce: number
 }
 
-/** What a group has set itself; `undefined` where it has not, or the text cannot be read. */
+/** Returns a group's override of a setting, or `undefined` if there is none or it cannot be parsed. */
 export function ownValue<Value>(own: SettingTexts | undefined, name: string): Value | undefined {
   const text = own?.get(name)
   const value = text === undefined ? UNREADABLE : groupDefinition.settings.get(name)!.type.read(text)
@@ -87,8 +87,8 @@ export function ownValue<Value>(own: SettingTexts | undefined, name: string): Va
 }
 
 /**
- * The group's value, or else the broker's. It was within the limits when it was set, but each broker has limits of its own and
- * they may change. A value beyond them counts as the nearest that they allow.
+ * Returns the group's override, or else the broker's default. An override is clamped to the broker's limits: it was
+ * valid when it was set, but limits differ between brokers and can change.
  */
 export function valueInForce(broker: BrokerConfig, own: SettingTexts | undefined, name: LimitedName): number {
   const [standard, lowest, highest] = limits[name]
@@ -97,7 +97,7 @@ export function valueInForce(broker: BrokerConfig, own: SettingTexts | undefined
   return Math.max(lowest === undefined ? 0 : broker[lowest], Math.min(broker[highest], value))
 }
 
-/** Which values of a group are not taken as they are. */
+/** Lists the overrides of a group that are clamped to the broker's limits. */
 export function groupValuesOutOfLimits(broker: BrokerConfig, own: SettingTexts): OutOfLimits[] {
   return limitedNames.flatMap((name) => {
     const [value, inForce] = [ownValue<number>(own, name), valueInForce(broker, own, name)]
@@ -105,7 +105,9 @@ export function groupValuesOutOfLimits(broker: BrokerConfig, own: SettingTexts):
   })
 }
 
-/** A member that reports less often than its session lasts would be removed between two reports. */
+/**
+ * Checks that each session timeout exceeds the heartbeat interval. Otherwise members would expire between heartbeats.
+ */
 export function groupSessionProblem(broker: BrokerConfig, own: SettingTexts): string | undefined {
   for (const kind of ['consumer', 'share', 'streams'] as const) {
     const session = valueInForce(broker, own, `${kind}.session.timeout.ms`)

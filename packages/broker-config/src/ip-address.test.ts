@@ -12,7 +12,7 @@ it.each([
   ['2001:DB8:0:0:0:0:0:0001', '2001:db8::1'],
   ['::ffff:10.0.0.1', '10.0.0.1'],
   ['fe80::1%eth0', 'fe80::1%eth0'],
-])('reads %s', (text, address) => {
+])('normalizes %s', (text, address) => {
   expect(ipAddress(text)).toBe(address)
 })
 
@@ -31,6 +31,6 @@ it.each([
   '::g',
   '[10.0.0.1]',
   '1e3',
-])('knows that "%s" is not an address', (text) => {
+])('rejects "%s" as an address', (text) => {
   expect(ipAddress(text)).toBeUndefined()
 })

@@ -1,9 +1,9 @@
 const PART_MAX = 255
 
 /**
- * An address in the form in which sockets show it, whatever way it is written: `::FFFF:10.0.0.1` and `10.1` are
- * `10.0.0.1`. As in Java, the last part of a short IPv4 address stands for all that are missing. `undefined` for a name,
- * and for whatever else is not an address.
+ * Normalizes an IP address to the form that sockets report: `::FFFF:10.0.0.1` and `10.1` both become `10.0.0.1`. As in
+ * Java, the last part of a short IPv4 address fills all remaining bytes. Returns `undefined` for a host name or any
+ * other string.
  */
 export function ipAddress(text: string): string | undefined {
   const bare = /^\[(.*)\]$/.exec(text)?.[1] ?? text
@@ -22,7 +22,7 @@ function ipv4Address(text: string): string | undefined {
 }
 
 function ipv6Address(text: string): string | undefined {
-  // Which network card a link-local address belongs to.
+  // The zone ID after `%` names the network interface of a link-local address.
   const [address = '', ...zone] = text.split('%')
   const url = `http://[${address}]/`
   if (zone.length > 1 || !URL.canParse(url)) return undefined

@@ -3,7 +3,7 @@ import type { ConfigProblem, Setting, SettingTexts, Support } from '@ottla/platf
 import type { ConfigWarning } from './broker-config.ts'
 import { brokerDefinition, brokerSettingOf, topicDefinition } from './definitions.ts'
 
-/** Keys of others that read the same file: plugins, reporters, providers. */
+/** Prefixes of keys that plugins, metrics reporters and config providers read from the broker's properties file. */
 const KNOWN_PREFIXES = [
   'listener.name.',
   'config.providers.',
@@ -12,13 +12,12 @@ const KNOWN_PREFIXES = [
   'kafka.csv.metrics.',
 ] as const
 
-/** The settings whose value is a prefix of a plugin's own keys. */
+/** Settings whose value is the prefix of a plugin's keys. */
 const PREFIX_SETTINGS = ['remote.log.storage.manager.impl.prefix', 'remote.log.metadata.manager.impl.prefix'] as const
 
 /**
- * Looks at the names of what was written: unknown ones are worth a warning, because files carry keys of
- * plugins, and so are known ones that change nothing yet. A value under `listener.name.` is checked here
- * by the setting that it limits to a listener.
+ * Checks the names of the configured settings. Unknown names cause only a warning, because they may belong to plugins,
+ * and so do settings that have no effect. A value with a `listener.name.` prefix is validated against its base setting.
  */
 export function findKnownNames(texts: SettingTexts): { warnings: ConfigWarning[]; problems: ConfigProblem[] } {
   const problems: ConfigProblem[] = []
@@ -29,19 +28,19 @@ export function findKnownNames(texts: SettingTexts): { warnings: ConfigWarning[]
   return { warnings: brokerNameWarnings(texts), problems }
 }
 
-/** What is to be said of these settings of a broker: those that are not known, and those that change nothing. */
+/** Returns warnings for broker settings that are unknown or have no effect. */
 export function brokerNameWarnings(texts: SettingTexts): ConfigWarning[] {
   const prefixes = [...KNOWN_PREFIXES, ...pluginPrefixes(texts)]
   const unknown = [...texts.keys()].filter(
     (name) => brokerSettingOf(name) === undefined && !prefixes.some((prefix) => name.startsWith(prefix)),
   )
   return nonEmpty([
-    { message: 'unknown settings are left alone', settings: unknown.map(withHint) },
+    { message: 'unknown settings are ignored', settings: unknown.map(withHint) },
     ...supportWarnings([...texts.keys()], brokerSupportOf),
   ])
 }
 
-/** The settings that are acted on with the prefix of a listener. */
+/** The settings that take effect with a listener prefix. */
 const PER_LISTENER = [
   /^max\.connections$/,
   /^max\.connection\.creation\.rate$/,
@@ -59,7 +58,7 @@ function brokerSupportOf(name: string): Support | undefined {
   return isForListener && setting.support === 'acted-on' ? 'not-yet' : setting.support
 }
 
-/** The same of settings that change nothing, by what is known of each. */
+/** Returns warnings for settings that are not implemented yet or have no effect in Ottla. */
 export function supportWarnings(
   names: readonly string[],
   supportOf: (name: string) => Support | undefined,
@@ -92,14 +91,14 @@ function withHint(name: string): string {
 }
 
 /**
- * The known name that the user may have meant: the broker's counterpart of a topic setting, else the
- * name with the fewest edits. More than a quarter of its letters away it would only mislead.
+ * Suggests the setting that the user may have meant: the broker's synonym of a topic setting, or else the name with the
+ * smallest edit distance. A name that differs in more than a quarter of its characters is not suggested.
  */
 export function nearestName(name: string): string | undefined {
   return topicDefinition.settings.get(name)?.synonym ?? nearestOf(name, brokerDefinition.settings.keys())
 }
 
-/** The same among these names. */
+/** Returns the candidate closest to `name`, if it differs in at most a quarter of the characters. */
 export function nearestOf(name: string, names: Iterable<string>): string | undefined {
   let nearest: string | undefined
   let fewest = Math.floor(name.length / 4) + 1
@@ -114,7 +113,7 @@ export function nearestOf(name: string, names: Iterable<string>): string | undef
   return nearest
 }
 
-/** Insertions, deletions and replacements between two texts; gives up with `limit` once it is reached. */
+/** Computes the Levenshtein distance of two strings. Stops early and returns `limit` once the distance reaches it. */
 function editDistance(from: string, to: string, limit: number): number {
   let above = Array.from({ length: to.length + 1 }, (_, column) => column)
   for (let row = 1; row <= from.length; row++) {

@@ -1,8 +1,8 @@
 import { parseDurationMs } from '@ottla/java-compat/duration'
 
-/** Conditions on values that are neither a range nor a choice. */
+/** Validators for setting values that are neither a range nor an enumeration. */
 
-/** The largest long, with which Kafka says that there is no limit. */
+/** Java's Long.MAX_VALUE, which Kafka uses to mean "no limit". */
 export const UNLIMITED = '9223372036854775807'
 
 export const THROTTLED_REPLICAS = '* or a list of PARTITION:BROKER'
@@ -15,12 +15,15 @@ export function isGzipLevel(level: number): boolean {
   return level === -1 || (level >= 1 && level <= 9)
 }
 
-/** Where a share group begins: an ISO-8601 duration stands for that long ago. */
+/**
+ * Validates a share group's offset reset strategy: `latest`, `earliest`, or `by_duration:` with an ISO-8601 duration
+ * before now.
+ */
 export function isOffsetReset(text: string): boolean {
   return text === 'latest' || text === 'earliest' || resetDurationMs(text) !== undefined
 }
 
-/** `undefined` for a text that is not `by_duration:` and a duration. */
+/** Parses `by_duration:DURATION` into milliseconds. Returns `undefined` for any other string. */
 export function resetDurationMs(text: string): number | undefined {
   const durationMs = parseDurationMs(/^by_duration:(.*)$/i.exec(text)?.[1] ?? '')
   return durationMs === undefined || durationMs < 0 ? undefined : durationMs
@@ -39,7 +42,7 @@ const CLIENT_SELECTORS: readonly string[] = [
   'client_source_port',
 ]
 
-/** Which clients a subscription means (KIP-714): each element is a property of a client and a pattern for it. */
+/** Validates the `match` list of a client metrics subscription (KIP-714). Each element is `client property=regex`. */
 export function areClientSelectors(value: readonly string[]): boolean {
   return value.every((selector) => {
     const [name, pattern, ...rest] = selector.split('=').map((part) => part.trim())

@@ -7,8 +7,8 @@ import { resolveBrokerSettings } from './rules.ts'
 export const LISTENER_SETTINGS = ['listeners', 'listener.security.protocol.map']
 
 /**
- * The listeners for clients that `layers` ask for, or why the broker cannot have them. Listeners can be added and removed,
- * but not altered. `started` holds the settings at the start of the node, whose listeners each start opens first.
+ * Returns the client listeners that `layers` configure, or the reason why the change is not allowed. Listeners can be
+ * added and removed, but not altered. `started` is the config at startup, whose listeners the node always opens first.
  */
 export function wantedListeners(
   started: BrokerConfig,
@@ -54,7 +54,7 @@ function* changeProblems(
   }
   for (const { name } of wanted) {
     if (started.controllerListenerNames.includes(name) && !hasName(started.listeners, name)) {
-      yield `listeners: ${name} is a listener of controllers, and cannot be added while the node runs`
+      yield `listeners: ${name} is a controller listener, and cannot be added while the node runs`
     }
   }
 }
@@ -67,8 +67,8 @@ function settingThatNeeds(started: BrokerConfig, name: string): string | undefin
 }
 
 /**
- * Where clients are sent. `advertised.listeners` cannot change, so an added listener is advertised under its own host, or
- * under that of the inter-broker listener if it listens on all interfaces.
+ * Returns the advertised addresses of the open listeners. `advertised.listeners` cannot change at run time, so an added
+ * listener is advertised with its own host, or with the inter-broker listener's host if it binds to all interfaces.
  */
 export function advertisedOf(started: BrokerConfig, open: readonly ListenerAddress[]): ListenerAddress[] {
   const kept = started.advertisedListeners.filter(({ name }) => hasName(open, name))

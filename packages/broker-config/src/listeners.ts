@@ -1,13 +1,13 @@
 /**
- * Addresses in settings.
+ * Parsers for the settings that contain addresses.
  *
- *   listeners                       NAME://HOST:PORT, an empty host stands for all interfaces, port 0 for a free one
+ *   listeners                       NAME://HOST:PORT; an empty host means all interfaces, and port 0 any free port
  *   listener.security.protocol.map  NAME:PROTOCOL
  *   controller.quorum.voters        ID@HOST:PORT
  *   controller.quorum.bootstrap.servers  HOST:PORT
  *   max.connections.per.ip.overrides  HOST:COUNT
  *
- * Names are in capitals inside, however they were written. An IPv6 address stands in brackets.
+ * Listener names are converted to upper case. An IPv6 address must be in brackets.
  */
 export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
 
@@ -27,7 +27,7 @@ export interface QuorumVoter extends ServerAddress {
   readonly id: number
 }
 
-/** The index of each is its id in the protocol. */
+/** The security protocols, indexed by their id in the wire protocol. */
 export const PROTOCOLS: readonly string[] = [
   'PLAINTEXT',
   'SSL',
@@ -49,11 +49,11 @@ export function parseAddress(text: string): { host: string; port: number } | und
   const host = text.slice(0, Math.max(colon, 0))
   if (colon === -1 || !/^\d{1,5}$/.test(digits) || Number(digits) > 65535) return undefined
   if (host.startsWith('[') && host.endsWith(']')) return { host: host.slice(1, -1), port: Number(digits) }
-  // A colon outside of brackets would leave it open where an IPv6 address ends and its port begins.
+  // Without brackets, a colon in the host makes it ambiguous where an IPv6 address ends and the port begins.
   return /[\s[\]:/]/.test(host) ? undefined : { host, port: Number(digits) }
 }
 
-/** The address, or what is wrong with the text. */
+/** Parses `NAME://HOST:PORT` into a listener address, or returns the problem. */
 export function parseListener(
   text: string,
   protocols: ReadonlyMap<string, SecurityProtocol>,

@@ -23,13 +23,16 @@ it.each([
   ['10.0.0.1', 'SSL', {}],
   ['10.0.0.1', 'SSL', { 'ssl.client.auth': 'required', 'listener.name.main.ssl.client.auth': 'requested' }],
   ['', 'SASL_SSL', { 'listener.name.main.oauthbearer.sasl.server.callback.handler.class': UNSECURED_VALIDATOR }],
-])('warns of an open listener on "%s" with %s, and refuses it on request', (host, protocol, settings) => {
-  const warned = (more = {}) =>
-    parse(host, protocol, { ...settings, ...more }).warnings.flatMap((each) => each.settings)
-  expect(warned()).toContain(`MAIN://${host}:9092`)
-  expect(warned({ 'allow.insecure.listeners': 'true' })).not.toContain(`MAIN://${host}:9092`)
-  expect(parse(host, protocol, { ...settings, ...strict }).problems).toEqual([expect.stringContaining('MAIN://')])
-})
+])(
+  'warns about an unauthenticated listener on "%s" with %s, and rejects it in strict mode',
+  (host, protocol, settings) => {
+    const warned = (more = {}) =>
+      parse(host, protocol, { ...settings, ...more }).warnings.flatMap((each) => each.settings)
+    expect(warned()).toContain(`MAIN://${host}:9092`)
+    expect(warned({ 'allow.insecure.listeners': 'true' })).not.toContain(`MAIN://${host}:9092`)
+    expect(parse(host, protocol, { ...settings, ...strict }).problems).toEqual([expect.stringContaining('MAIN://')])
+  },
+)
 
 it.each([
   ['localhost', 'PLAINTEXT', {}],
@@ -40,7 +43,7 @@ it.each([
   expect(parse(host, protocol, { ...settings, ...strict }).problems).toEqual([])
 })
 
-it('refuses a dynamic change that would open a listener', () => {
+it('rejects a dynamic change that would leave a listener without authentication', () => {
   const broker = parse('', 'SSL', { 'ssl.client.auth': 'required', ...strict }).config!
   const change = { name: 'listener.name.main.ssl.client.auth', operation: 0, value: 'none' }
   expect(applyIncremental({ scope: 'broker', broker, current: new Map() }, [change])).toMatchObject({

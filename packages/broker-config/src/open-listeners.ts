@@ -3,11 +3,11 @@ import type { SettingTexts } from '@ottla/platform/config'
 import { formatListener, hasSasl, type ListenerAddress } from './listeners.ts'
 import { UNSECURED_VALIDATOR } from './security-classes.ts'
 
-const WAYS_OUT = 'require SASL or client certificates there, or bind them to 127.0.0.1'
+const REMEDY = 'require SASL or client certificates there, or bind them to 127.0.0.1'
 
-export const OPEN_LISTENERS_WARNING = `other machines can use these listeners without authentication: ${WAYS_OUT}; allow.insecure.listeners=true silences this warning, and false refuses the start`
+export const OPEN_LISTENERS_WARNING = `other machines can use these listeners without authentication: ${REMEDY}; allow.insecure.listeners=true silences this warning, and false refuses the start`
 
-/** The listeners that other machines can use without proving who they are, as `NAME://host:port`. */
+/** Lists the listeners that other machines can use without authentication, as `NAME://host:port`. */
 export function openListeners(listeners: readonly ListenerAddress[], texts: SettingTexts): string[] {
   return listeners
     .filter((listener) => !isLoopback(listener.host) && !authenticates(listener, texts))
@@ -15,15 +15,16 @@ export function openListeners(listeners: readonly ListenerAddress[], texts: Sett
 }
 
 export function openListenersProblem(open: readonly string[]): string {
-  return `allow.insecure.listeners=false, and other machines could use ${open.join(', ')} without authentication: ${WAYS_OUT}`
+  return `allow.insecure.listeners=false, and other machines could use ${open.join(', ')} without authentication: ${REMEDY}`
 }
 
 function authenticates({ name, securityProtocol }: ListenerAddress, texts: SettingTexts): boolean {
   const prefix = `listener.name.${name.toLowerCase()}.`
-  const textOf = (setting: string) => (texts.get(prefix + setting) ?? texts.get(setting) ?? '').trim()
-  if (!hasSasl(securityProtocol)) return securityProtocol === 'SSL' && textOf('ssl.client.auth') === 'required'
-  // With unsigned tokens a client can be any user.
+  const settingValue = (setting: string) => (texts.get(prefix + setting) ?? texts.get(setting) ?? '').trim()
+  if (!hasSasl(securityProtocol)) return securityProtocol === 'SSL' && settingValue('ssl.client.auth') === 'required'
+  // Unsigned OAuth tokens are not authentication: a client can claim to be any user.
   const handler = 'sasl.server.callback.handler.class'
-  const isUnsigned = (texts.get(`${prefix}oauthbearer.${handler}`)?.trim() ?? textOf(handler)) === UNSECURED_VALIDATOR
-  return !(isUnsigned && textOf('sasl.enabled.mechanisms').includes('OAUTHBEARER'))
+  const isUnsigned =
+    (texts.get(`${prefix}oauthbearer.${handler}`)?.trim() ?? settingValue(handler)) === UNSECURED_VALIDATOR
+  return !(isUnsigned && settingValue('sasl.enabled.mechanisms').includes('OAUTHBEARER'))
 }

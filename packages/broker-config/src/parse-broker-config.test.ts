@@ -25,7 +25,7 @@ function configOf(settings: Record<string, string> = {}, overrides: Record<strin
 }
 
 describe('parseBrokerConfig', () => {
-  it('reads the file that Kafka ships for a node that is broker and controller', () => {
+  it('reads the server.properties that Kafka ships for combined mode', () => {
     const { entries } = parseProperties(`
       process.roles=broker,controller
       node.id=1
@@ -68,11 +68,11 @@ describe('parseBrokerConfig', () => {
     ])
   })
 
-  it('lets the command line go before the file', () => {
+  it('lets command-line overrides take precedence over the file', () => {
     expect(configOf({ 'num.partitions': '3' }, { 'num.partitions': ' 5 ' }).numPartitions).toBe(5)
   })
 
-  it('lists every bad value and every broken rule of the values at once', () => {
+  it('reports all invalid values and violated rules together', () => {
     expect(
       parse({ 'num.partitions': '0', 'log.dirs': '', 'log.segment.bytes': '5', 'compression.type': 'zip' }).problems,
     ).toEqual([
@@ -91,12 +91,12 @@ describe('parseBrokerConfig', () => {
     [{ 'node.id': 'x' }, 'node.id=x: expected a whole number of at least 0'],
     [{ 'broker.id': 'x' }, 'broker.id=x: expected a whole number of at least 0'],
     [{ 'broker.id': '-1' }, 'broker.id=-1: expected a whole number of at least 0'],
-  ])('tells of a bad id once, under the name that was written: %j', (id, problem) => {
+  ])('reports an invalid node id once, under the configured name: %j', (id, problem) => {
     const { 'node.id': _, ...rest } = minimal
     expect(parseBrokerConfig(new Map(Object.entries({ ...rest, ...id }))).problems).toEqual([problem])
   })
 
-  it('says how large a number may be where one is too large for its type', () => {
+  it('states the range if a number is too large for its type', () => {
     const settings = { 'num.partitions': '2147483648', 'log.retention.bytes': '9223372036854775808' }
     expect(parse(settings).problems).toEqual([
       'num.partitions=2147483648: expected a whole number from 1 to 2147483647',
@@ -107,7 +107,7 @@ describe('parseBrokerConfig', () => {
     ])
   })
 
-  it('lists the rest too where it is not known which node this is', () => {
+  it('reports the other problems too if the node id is missing', () => {
     const problems = parseBrokerConfig(
       new Map([
         ['listeners', 'BROKEN'],
@@ -120,27 +120,27 @@ describe('parseBrokerConfig', () => {
     ])
   })
 
-  it('says of a listener that cannot be read only that', () => {
+  it('reports only the syntax error of a malformed listener', () => {
     expect(parse({ listeners: 'BROKEN,CONTROLLER://127.0.0.1:9093' }).problems).toEqual([
       'listeners="BROKEN": expected NAME://HOST:PORT, with a port from 0 to 65535',
     ])
   })
 
-  it('blames no setting for what is missing by the fault of another', () => {
+  it('does not report follow-up errors of an invalid setting', () => {
     expect(parse({ listeners: '' }).problems).toEqual(['listeners=: expected at least one, as NAME://HOST:PORT'])
     expect(parse({ 'advertised.listeners': 'EXTERNAL://a:1' }).problems).toEqual([
       'advertised.listeners="EXTERNAL://a:1": expected listener.security.protocol.map to say which protocol EXTERNAL speaks',
     ])
   })
 
-  it('says which required settings are missing', () => {
+  it('reports missing required settings', () => {
     expect(parseBrokerConfig(new Map()).problems).toContain(
       'process.roles is missing: expected a comma-separated list of broker, controller',
     )
     expect(parseBrokerConfig(new Map()).problems).toContain('node.id is missing: expected a whole number of at least 0')
   })
 
-  it('takes a controller alone, with no listeners but its own', () => {
+  it('accepts a controller-only node only with controller listeners', () => {
     const alone = { 'process.roles': 'controller', listeners: 'CONTROLLER://localhost:9093' }
     expect(parse(alone)).toMatchObject({ config: { processRoles: ['controller'] }, problems: [] })
     expect(parse({ 'process.roles': 'controller' }).problems).toEqual([
@@ -148,7 +148,7 @@ describe('parseBrokerConfig', () => {
     ])
   })
 
-  it('takes a broker whose controllers are elsewhere', () => {
+  it('accepts a broker-only node with remote controllers', () => {
     const alone = { 'process.roles': 'broker', 'node.id': '7', listeners: 'PLAINTEXT://localhost:9092' }
     const voters = { 'controller.quorum.voters': '1@a:9093,2@b:9093' }
     expect(parse({ ...alone, ...voters })).toMatchObject({ config: { processRoles: ['broker'] }, problems: [] })
@@ -169,7 +169,7 @@ describe('parseBrokerConfig', () => {
     ])
   })
 
-  it('takes broker.id for node.id', () => {
+  it('accepts broker.id in place of node.id', () => {
     const { 'node.id': _, ...rest } = minimal
     const { config } = parseBrokerConfig(new Map(Object.entries({ ...rest, 'broker.id': '4' })))
     expect(config?.nodeId).toBe(4)
@@ -194,9 +194,9 @@ describe('parseBrokerConfig', () => {
     ],
     [
       { 'config.providers': 'env', 'broker.rack': `\${env:RACK}` },
-      'broker.rack refers to a config provider, and this program has passed no providersOf',
+      'broker.rack refers to a config provider, but the application did not pass the providersOf option',
     ],
-  ])('stops the start by name at what it cannot protect: %j', (settings, problem) => {
+  ])('rejects a security setting that it cannot honour, by name: %j', (settings, problem) => {
     expect(parse(settings as Record<string, string>).problems).toEqual([problem])
   })
 
@@ -208,7 +208,7 @@ describe('parseBrokerConfig', () => {
     })
   })
 
-  it('warns once of all unknown settings, with the nearest known name', () => {
+  it('warns once about all unknown settings, and suggests the nearest known name', () => {
     const { config, warnings } = parse({
       'log.retntion.ms': '5',
       'retention.ms': '5',
@@ -220,7 +220,7 @@ describe('parseBrokerConfig', () => {
     expect(config).toBeDefined()
     expect(warnings).toEqual([
       {
-        message: 'unknown settings are left alone',
+        message: 'unknown settings are ignored',
         settings: [
           'log.retntion.ms (nearest known: log.retention.ms)',
           'retention.ms (nearest known: log.retention.ms)',
@@ -230,7 +230,7 @@ describe('parseBrokerConfig', () => {
     ])
   })
 
-  it('checks what is limited to one listener by the setting itself', () => {
+  it('validates a setting with a listener prefix like its base setting', () => {
     expect(parse({ 'listener.name.plaintext.max.connections': 'many' }).problems).toEqual([
       'listener.name.plaintext.max.connections=many: expected a whole number of at least 0',
     ])
@@ -240,13 +240,13 @@ describe('parseBrokerConfig', () => {
     ])
   })
 
-  it('prints no secret', () => {
+  it('does not print secrets', () => {
     const secret = { 'ssl.keystore.password': 'hunter2', 'num.partitions': 'x', 'ssl.client.auth': 'required' }
     expect(JSON.stringify(parse(secret).problems)).not.toContain('hunter2')
     expect(String(configOf({ 'ssl.keystore.password': 'hunter2' }).sslKeystorePassword)).toBe('[redacted]')
   })
 
-  it('gives the more precise of two units the last word', () => {
+  it('prefers the finer unit if a setting is given in two units', () => {
     expect(configOf({ 'log.retention.hours': '2', 'log.retention.minutes': '3' }).logRetentionMs).toBe(180_000)
     expect(configOf({ 'log.retention.minutes': '3', 'log.retention.ms': '5' }).logRetentionMs).toBe(5)
     expect(configOf({ 'log.retention.hours': '-1' }).logRetentionMs).toBe(-1)
@@ -255,7 +255,7 @@ describe('parseBrokerConfig', () => {
     expect(configOf().logFlushIntervalMs).toBe(Number.POSITIVE_INFINITY)
   })
 
-  it('bounds the bytes of waiting requests where no bound is given', () => {
+  it('limits the bytes of queued requests even if no limit is configured', () => {
     expect(configOf().queuedMaxRequestBytes).toBe(134_217_728)
     expect(configOf({ 'socket.request.max.bytes': '200000000' }).queuedMaxRequestBytes).toBe(200_000_000)
     expect(parse({ 'queued.max.request.bytes': '1000' }).problems).toHaveLength(1)
@@ -263,7 +263,7 @@ describe('parseBrokerConfig', () => {
 })
 
 describe('listeners', () => {
-  it('sends clients to the name of this machine where no host is given', () => {
+  it('advertises the host name of the machine if a listener has no host', () => {
     const config = configOf()
     expect(config.listeners.map(({ name, host, port }) => [name, host, port])).toEqual([
       ['PLAINTEXT', '', 9092],
@@ -274,7 +274,7 @@ describe('listeners', () => {
     ])
   })
 
-  it('takes names of its own, in any case, and IPv6 addresses', () => {
+  it('accepts custom listener names in any case, and IPv6 addresses', () => {
     const config = configOf({
       listeners: 'internal://[::1]:19092, External://0.0.0.0:0 ,ctl://:9093',
       'advertised.listeners': 'INTERNAL://[::1]:19092,EXTERNAL://kafka.example:443',
@@ -339,11 +339,11 @@ describe('listeners', () => {
       { 'max.connections.per.ip.overrides': '10.0.0.1' },
       'max.connections.per.ip.overrides="10.0.0.1": expected HOST:COUNT',
     ],
-  ])('says what is wrong with %j', (settings, problem) => {
+  ])('reports the problem with %j', (settings, problem) => {
     expect(parse(settings as Record<string, string>).problems).toContain(problem)
   })
 
-  it('reads limits of single addresses', () => {
+  it('parses per-IP connection limits', () => {
     const config = configOf({ 'max.connections.per.ip.overrides': '10.0.0.1:5,[::1]:7' })
     expect([...config.maxConnectionsPerIpOverrides]).toEqual([
       ['10.0.0.1', 5],
@@ -353,7 +353,7 @@ describe('listeners', () => {
 })
 
 describe('withDynamicConfigs', () => {
-  it('reads limits of single listeners, from the file and from what was altered', () => {
+  it('reads per-listener connection limits from static and dynamic settings', () => {
     const name = 'listener.name.plaintext.max.connections'
     const started = configOf({ [name]: '7' })
     expect([...started.maxConnectionsPerListener]).toEqual([['PLAINTEXT', 7]])
@@ -362,7 +362,7 @@ describe('withDynamicConfigs', () => {
     expect(configOf({}).maxConnectionsPerListener.size).toBe(0)
   })
 
-  it('puts the settings of all brokers over the file and those of this one over both', () => {
+  it('ranks per-broker settings above cluster-wide defaults, and both above static settings', () => {
     const started = configOf({ 'message.max.bytes': '1000', 'max.connections': '10', 'log.retention.hours': '1' })
     const { config, problems } = withDynamicConfigs(started, {
       allBrokers: new Map([
@@ -383,7 +383,7 @@ describe('withDynamicConfigs', () => {
     expect(config.advertisedListeners).toBe(started.advertisedListeners)
   })
 
-  it('leaves the default for what cannot be read, and says so', () => {
+  it('uses the default for a value that cannot be parsed, and reports it', () => {
     const { config, problems } = withDynamicConfigs(configOf(), {
       allBrokers: new Map([['max.connections', 'many']]),
       thisBroker: new Map(),

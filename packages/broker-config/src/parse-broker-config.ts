@@ -17,19 +17,19 @@ export type ParsedBrokerConfig =
     }
 
 export interface ParseOptions {
-  /** Go before what the file says. */
+  /** Settings that take precedence over the properties file. */
   overrides?: SettingTexts
-  /** What an empty host in the addresses for clients stands for: the name of this machine. */
+  /** The host name of this machine, which is advertised for a listener with an empty host. */
   hostName?: string
-  /** The whole path of a data folder, which may be written as a relative one. */
+  /** Resolves a log directory, which may be relative, to an absolute path. */
   pathOf?: (folder: string) => string
-  /** Without it, a reference to a config provider is a problem. */
+  /** Builds the config providers. Without it, any reference to a config provider is an error. */
   providersOf?: ProvidersOf
 }
 
 /**
- * Reads the settings of a broker. Either all of them are good and there is a `config`, or there is none
- * and `problems` has a line for each that is not, with what was expected.
+ * Parses and validates the settings of a broker. If all are valid, the result has a `config`. Otherwise `problems` has
+ * one line for each invalid setting, stating what was expected.
  */
 export function parseBrokerConfig(properties: SettingTexts, options: ParseOptions = {}): ParsedBrokerConfig {
   const written = new Map<string, string>()
@@ -42,14 +42,14 @@ export function parseBrokerConfig(properties: SettingTexts, options: ParseOption
 }
 
 function parseTexts(texts: Map<string, string>, options: ParseOptions): ParsedBrokerConfig {
-  const standIn = shareNodeId(texts)
+  const nodeIdNames = shareNodeId(texts)
   const { config: settings, problems } = brokerDefinition.parse(texts)
-  const badValues = problemsAsWritten(problems, standIn)
+  const badValues = problemsAsWritten(problems, nodeIdNames)
   const { warnings, problems: badPrefixed } = findKnownNames(texts)
   const lines = [...badValues, ...badPrefixed].map(describeProblem)
-  // The rest is checked against the defaults where a value is bad, so that all is said in one run.
-  const isIdentified = !problems.some(({ name }) => standIns.has(name))
-  const known = isIdentified ? settings : brokerDefinition.parse(new Map([...texts, ...standIns])).config
+  // Invalid values are replaced by their defaults and validation continues, so that one run reports all problems.
+  const isIdentified = !problems.some(({ name }) => placeholders.has(name))
+  const known = isIdentified ? settings : brokerDefinition.parse(new Map([...texts, ...placeholders])).config
   const { settings: resolved, problems: badShapes } = resolveBrokerSettings(
     known,
     texts,
@@ -57,7 +57,7 @@ function parseTexts(texts: Map<string, string>, options: ParseOptions): ParsedBr
     options.pathOf,
   )
   lines.push(...badShapes)
-  // The rules between settings are for a node of which it is known who it is and what it does.
+  // Rules that span several settings can only be checked if the node's id and roles are valid.
   if (isIdentified) lines.push(...checkRules(settings, resolved, texts))
   lines.push(
     ...refusedSettings(texts).map(({ name, text, because }) => `${name}=${text} cannot be honoured: ${because}`),
@@ -65,7 +65,7 @@ function parseTexts(texts: Map<string, string>, options: ParseOptions): ParsedBr
   const open = known.allowInsecureListeners ? [] : openListeners(resolved.listeners, texts)
   if (open.length > 0 && known.allowInsecureListeners === false) lines.push(openListenersProblem(open))
   else if (open.length > 0) warnings.push({ message: OPEN_LISTENERS_WARNING, settings: open })
-  // Not a problem that stops the start, because only topics with schema validation need the registry.
+  // Only a warning, because only topics with schema validation need the registry.
   if (known.confluentSchemaRegistryUrl?.split(',').some((url) => !isHttpUrl(url.trim()))) {
     warnings.push({ message: REGISTRY_URL_WARNING, settings: ['confluent.schema.registry.url'] })
   }
@@ -82,10 +82,7 @@ function isHttpUrl(text: string): boolean {
   return /^https?:\/\//i.test(text) && URL.canParse(text)
 }
 
-/**
- * The two names of the node's id are one setting, so both get its value. Gives the name that was not
- * written, with the one that was.
- */
+/** `node.id` and `broker.id` are synonyms. If only one is set, copies its value to the other and returns both names. */
 function shareNodeId(texts: Map<string, string>): { shared: string; written: string } | undefined {
   for (const [shared, written] of [
     ['node.id', 'broker.id'],
@@ -99,30 +96,32 @@ function shareNodeId(texts: Map<string, string>): { shared: string; written: str
   return undefined
 }
 
-/** A bad id is told once, under the name that stands in the file. */
+/** Reports an invalid node id only once, under the name that the operator used. */
 function problemsAsWritten(
   problems: readonly ConfigProblem[],
   names: { shared: string; written: string } | undefined,
 ): readonly ConfigProblem[] {
   if (names === undefined) return problems
-  // What node.id expects is the more precise.
-  const isTold = problems.some(({ name }) => name === 'node.id')
+  // Prefer the problem of node.id, whose expected range is more precise.
+  const hasNodeIdProblem = problems.some(({ name }) => name === 'node.id')
   return problems
-    .filter(({ name }) => !(isTold && name === 'broker.id'))
+    .filter(({ name }) => !(hasNodeIdProblem && name === 'broker.id'))
     .map((problem) => (problem.name === names.shared ? { ...problem, name: names.written } : problem))
 }
 
-/** In place of settings that have no default and are missing or bad: with them, the others can be looked at. */
-const standIns: SettingTexts = new Map([
+/**
+ * Placeholders for required settings that are missing or invalid, so that the other settings can still be validated.
+ */
+const placeholders: SettingTexts = new Map([
   ['process.roles', 'broker,controller'],
   ['node.id', '0'],
   ['controller.listener.names', 'CONTROLLER'],
 ])
 
 /**
- * The same broker with these settings of the metadata log: those of all brokers, and its own before
- * them. Settings that need a restart stay as they were started with. A text that cannot be read (it was
- * checked when it was set, by another version) leaves the next layer's value and is a problem to log.
+ * Returns the config with the dynamic settings from the metadata log applied. Per-broker settings override cluster-wide
+ * defaults, and read-only settings keep their startup values. A value that cannot be parsed (another version may have
+ * accepted it) is not applied, and is returned as a problem to log.
  */
 export function withDynamicConfigs(
   config: BrokerConfig,
@@ -136,8 +135,8 @@ export function withDynamicConfigs(
     }
   }
   const { config: settings, problems } = brokerDefinition.read(texts)
-  // These keep their values from the start, which hold the names of the host and of the working directory.
-  // `DynamicListeners` follows the setting `listeners`.
+  // These fields keep their startup values, which contain the resolved host name and working directory.
+  // `DynamicListeners` applies changes to `listeners`.
   const { listeners, advertisedListeners, advertisedControllerListeners, logDirPaths, metadataLogDir } = config
   const pathOf = (folder: string) => logDirPaths.get(folder) ?? folder
   const resolved = {

@@ -22,7 +22,7 @@ function parse(settings: Record<string, string>) {
   })
 }
 
-it('resolves references within the allow-list, and names what it cannot resolve', () => {
+it('resolves references on the allow-list, and names a reference that it cannot resolve', () => {
   expect(parse({ 'broker.rack': `\${env:KAFKA_RACK}` }).config?.brokerRack).toBe('east')
   expect(parse({ 'broker.rack': `\${env:HOME}` }).problems).toEqual([
     expect.stringMatching(/^broker.rack: .*not allow/),
@@ -32,12 +32,12 @@ it('resolves references within the allow-list, and names what it cannot resolve'
   ])
 })
 
-it('keeps a resolved value out of the message about it (CVE-2019-12399)', () => {
+it('redacts a resolved value in an error message (CVE-2019-12399)', () => {
   const [problem] = parse({ 'num.partitions': `1\${env:KAFKA_SECRET}` }).problems
   expect(problem).toContain('num.partitions=1[redacted]')
 })
 
-it('refuses a reference in a setting that comes over the network (CVE-2024-31141)', () => {
+it('rejects a reference in a setting that is altered over the network (CVE-2024-31141)', () => {
   const target = { scope: 'broker', broker: parse({}).config!, current: new Map() } as const
   const change = { name: 'listener.name.plaintext.ssl.keystore.location', operation: 0, value: `\${env:KAFKA_SECRET}` }
   expect(applyIncremental(target, [change])).toMatchObject({ errorName: 'INVALID_REQUEST' })

@@ -4,7 +4,7 @@ import type { SettingTexts } from '@ottla/platform/config'
 /** Builds the providers that `config.providers` names, such as `nodeConfigProviders` of `@ottla/platform/node`. */
 export type ProvidersOf = (texts: SettingTexts) => ConfigProviders
 
-/** Replaces `${provider:...}` in the operator's own settings. */
+/** Resolves `${provider:...}` references in the static settings, which come from the operator. */
 export function resolveReferences(
   texts: SettingTexts,
   providersOf: ProvidersOf | undefined,
@@ -12,10 +12,11 @@ export function resolveReferences(
   if (providersOf === undefined) {
     const name = [...texts.keys()].find((each) => hasReference(texts.get(each)!, [texts]))
     if (name === undefined) return { texts: new Map(texts), secrets: [] }
-    return { problem: `${name} refers to a config provider, and this program has passed no providersOf` }
+    return { problem: `${name} refers to a config provider, but the application did not pass the providersOf option` }
   }
   try {
-    // A provider that no setting refers to is not built, so a class of another vendor that is not used stops nothing.
+    // Build only the providers that a setting refers to, so that an unused third-party provider class does not prevent
+    // startup.
     const isUsed = (provider: string) => [...texts.values()].some((text) => text.includes(`\${${provider}:`))
     const providers = providersOf(
       new Map([...texts, ['config.providers', configProviders([texts]).filter(isUsed).join()]]),
@@ -28,12 +29,12 @@ export function resolveReferences(
   }
 }
 
-/** Whether the text refers to a provider that one of these layers of settings names. */
+/** Whether a value refers to a config provider that is declared in any of `layers`. */
 export function hasReference(text: string, layers: readonly SettingTexts[]): boolean {
   return configProviders(layers).some((provider) => text.includes(`\${${provider}:`))
 }
 
-/** A message about a bad value must not show what a provider has returned. */
+/** Redacts the values returned by config providers from an error message. */
 export function withoutSecrets(message: string, secrets: readonly string[]): string {
   return secrets.reduce((text, secret) => text.replaceAll(secret.trim() || secret, '[redacted]'), message)
 }

@@ -3,7 +3,7 @@ import type { BrokerConfig } from './broker-config.ts'
 import { groupSessionProblem, groupValuesOutOfLimits } from './group-values.ts'
 import { resolveTopicConfig } from './topic-config.ts'
 
-/** What is broken between the settings of one topic, if anything; each value is good by itself. */
+/** Checks the rules that span several settings of a topic. Each value has already been validated by itself. */
 export function topicRuleProblem(broker: BrokerConfig, own: SettingTexts): string | undefined {
   const { config } = resolveTopicConfig(broker, own)
   if (config.minCompactionLagMs > config.maxCompactionLagMs) {
@@ -15,7 +15,10 @@ export function topicRuleProblem(broker: BrokerConfig, own: SettingTexts): strin
   return undefined
 }
 
-/** As in Kafka, tiering is switched off only together with the consent to lose the remote records. */
+/**
+ * As in Kafka, tiered storage can be disabled only if `remote.log.delete.on.disable` accepts the loss of the remote
+ * records.
+ */
 export function tieringChangeProblem(
   broker: BrokerConfig,
   before: SettingTexts,
@@ -27,7 +30,7 @@ export function tieringChangeProblem(
   return 'without remote.storage.enable the records in remote storage are lost; set remote.log.delete.on.disable=true to accept that'
 }
 
-/** What is broken between the settings of a group and the limits that the broker sets, if anything. */
+/** Checks a group's overrides against the broker's limits and against each other. */
 export function groupRuleProblem(broker: BrokerConfig, own: SettingTexts): string | undefined {
   const [first] = groupValuesOutOfLimits(broker, own)
   if (first === undefined) return groupSessionProblem(broker, own)

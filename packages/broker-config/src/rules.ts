@@ -14,18 +14,18 @@ import {
   type ServerAddress,
 } from './listeners.ts'
 
-/** Stands for all folders in `cordoned.log.dirs`. */
+/** The value of `cordoned.log.dirs` that means all log directories. */
 const ALL = '*'
 const MINUTE_MS = 60_000
 const HOUR_MS = 60 * MINUTE_MS
 
 /**
- * What stands in for "no limit" on the bytes of all requests and unsent responses: a broker that is
- * asked for more than its memory holds must pause and not die.
+ * The limit on the bytes of all queued requests and unsent responses if none is configured. An overloaded broker must
+ * stop reading requests instead of running out of memory.
  */
 const QUEUED_REQUEST_BYTES = 128 * 1024 * 1024
 
-/** Merges the settings that stand for each other and takes the addresses apart. */
+/** Merges settings that are synonyms, and parses the addresses. */
 export function resolveBrokerSettings(
   settings: BrokerSettings,
   texts: SettingTexts,
@@ -70,7 +70,7 @@ export function resolveBrokerSettings(
   }
 }
 
-/** A text that is no number has been told of by the names. */
+/** Reads the per-listener connection limits. Invalid values are skipped, because `findKnownNames` reports them. */
 function connectionsPerListener(listeners: readonly ListenerAddress[], texts: SettingTexts): Map<string, number> {
   const limits = new Map<string, number>()
   for (const { name } of listeners) {
@@ -80,15 +80,17 @@ function connectionsPerListener(listeners: readonly ListenerAddress[], texts: Se
   return limits
 }
 
-/** Listeners are named in small letters in front of their settings. */
+/** The name of a listener's `max.connections` setting. The listener name in the prefix is lower case. */
 export function listenerLimitName(listener: string): string {
   return `listener.name.${listener.toLowerCase()}.max.connections`
 }
 
-/** KIP-1066. Also looked at when the setting is altered. */
+/** Validates `cordoned.log.dirs` (KIP-1066), at startup and when it is altered. */
 export function cordonProblems(cordoned: readonly string[], logDirs: readonly string[]): string[] {
   if (cordoned.includes(ALL)) {
-    return cordoned.length === 1 ? [] : [`cordoned.log.dirs=${cordoned}: ${ALL} stands for all folders, and alone`]
+    return cordoned.length === 1
+      ? []
+      : [`cordoned.log.dirs=${cordoned}: ${ALL} means all log directories and cannot be combined with other entries`]
   }
   const missing = cordoned.filter((path) => !logDirs.includes(path))
   return missing.length === 0 ? [] : [`cordoned.log.dirs=${cordoned}: not among log.dirs: ${missing}`]
@@ -123,14 +125,14 @@ function resolveListeners(
   const isForClients = ({ name }: ListenerAddress) => !controllerListenerNames.includes(name)
   const advertised = parseAll('advertised.listeners', settings.advertisedListeners ?? [])
   const advertisedForClients = settings.advertisedListeners === undefined ? listeners : advertised
-  // Kafka's own file advertises the controller's listener beside the others; it need not be there.
+  // Kafka's sample server.properties lists the controller listener in advertised.listeners, but that is optional.
   const forController = listeners.map((listener) => advertised.find(({ name }) => name === listener.name) ?? listener)
   const withHost = (listener: ListenerAddress) => (listener.host === '' ? { ...listener, host: hostName } : listener)
-  // Clients may not be sent to 0.0.0.0, and are refused it by a rule. Controllers are known by the name of their machine then.
+  // Advertising 0.0.0.0 to clients is a validation error. For a controller listener, the machine's host name is
+  // advertised instead.
   const withName = (listener: ListenerAddress) =>
     listener.host === '0.0.0.0' || listener.host === '::' ? { ...listener, host: hostName } : withHost(listener)
-  // Without a name for the listener between brokers, its security protocol finds it, and where the
-  // clients' listener is the only one there is nothing to find.
+  // Without inter.broker.listener.name, the inter-broker listener is the one that uses security.inter.broker.protocol.
   const byProtocol = listeners.find(
     (listener) => isForClients(listener) && listener.securityProtocol === settings.securityInterBrokerProtocol,
   )
@@ -156,8 +158,8 @@ function resolveProtocols(
     problems.push(`listener.security.protocol.map=${protocols.problem}`)
     return new Map()
   }
-  // As in Kafka: a controller listener with a name of its own speaks PLAINTEXT unless a map says otherwise.
-  // Beside a secured listener the map has to say so, because that default would leave the controller open unnoticed.
+  // As in Kafka, a controller listener with a custom name uses PLAINTEXT if no protocol map is set. If any listener is
+  // secured, the map is required, because this default would leave the controller unprotected without notice.
   const isSecured = settings.listeners.some((text) => /^(SSL|SASL_\w+):/i.test(text))
   if (!texts.has('listener.security.protocol.map') && !isSecured) {
     for (const name of controllerListenerNames) if (!protocols.has(name)) protocols.set(name, 'PLAINTEXT')
@@ -183,7 +185,7 @@ function resolveBootstrapServers(settings: BrokerSettings, problems: string[]): 
   })
 }
 
-/** What must hold between settings; gives a line for each rule that is broken. */
+/** Checks the rules that span several settings, and returns one line for each violation. */
 export function checkRules(settings: BrokerSettings, resolved: ResolvedSettings, texts: SettingTexts): string[] {
   return [
     ...checkIdentity(settings, resolved),
@@ -241,7 +243,7 @@ function* checkListeners(settings: BrokerSettings, resolved: ResolvedSettings): 
     }
     return
   }
-  // One that could not be read has been told of, and might be the one that is missed here.
+  // A malformed listener has already been reported, and may be the one that the checks below would report as missing.
   if (listeners.length < settings.listeners.length) return
   const forClients = names.filter((name) => !controllerListenerNames.includes(name))
   if (forClients.length === 0) yield `listeners=${settings.listeners}: expected one that is not the controller's`
@@ -306,7 +308,7 @@ function* checkLimits(settings: BrokerSettings): Generator<string> {
   for (const kind of ['consumer', 'share', 'streams']) yield* checkGroupLimits(settings, kind)
 }
 
-/** Each of these has a lower and an upper bound that are settings themselves. */
+/** Checks a group type's timeouts and intervals against their `min.` and `max.` settings. */
 function* checkGroupLimits(settings: BrokerSettings, kind: string): Generator<string> {
   const values = settings as unknown as Readonly<Record<string, number>>
   for (const subject of ['session.timeout.ms', 'heartbeat.interval.ms', 'assignment.interval.ms']) {

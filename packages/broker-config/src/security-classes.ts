@@ -6,7 +6,10 @@ const UNSECURED = 'oauthbearer.internals.unsecured.OAuthBearerUnsecured'
 
 export const UNSECURED_VALIDATOR = `${SECURITY_PACKAGE}${UNSECURED}ValidatorCallbackHandler`
 
-/** Kafka's own classes select their counterparts here. Any other class stops the start, because ignoring it could admit clients. */
+/**
+ * The Java class names accepted in security settings. Kafka's own classes select Ottla's equivalents. Any other class
+ * prevents startup, because ignoring it could admit clients that it would reject.
+ */
 export const securityClasses = {
   principalBuilder: only(['authenticator.DefaultKafkaPrincipalBuilder'], 'buildPrincipal'),
   serverCallback: only(

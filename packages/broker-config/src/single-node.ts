@@ -1,7 +1,6 @@
 /**
- * What a folder that formats itself starts with: one node that is broker and controller, with one
- * replica of everything, as in the server.properties that Kafka ships. They count as set in a file, so
- * DescribeConfigs shows them as static settings.
+ * The defaults of a single-node cluster that formats its own log directory: combined broker and controller roles and a
+ * replication factor of 1, as in Kafka's sample server.properties. DescribeConfigs shows them as static settings.
  */
 export const singleNodeSettings: ReadonlyMap<string, string> = new Map([
   ['process.roles', 'broker,controller'],

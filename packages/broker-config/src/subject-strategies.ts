@@ -1,4 +1,4 @@
-/** What the subject of a schema is named after, by the class that Confluent's clients name. */
+/** Maps the class name of each Confluent subject name strategy to the source of the subject name. */
 export const subjectStrategies = {
   'io.confluent.kafka.serializers.subject.TopicNameStrategy': 'topic',
   'io.confluent.kafka.serializers.subject.RecordNameStrategy': 'record',

@@ -5,7 +5,7 @@ import { inheritedFields, type TopicConfig, topicDefinition } from './definition
 const inherited = inheritedFields(topicDefinition.settings)
 const MAX_DIFFERENCE = 'message.timestamp.difference.max.ms'
 
-/** What a topic has that says nothing itself. */
+/** Builds the config of a topic without overrides from the broker's settings. */
 export function topicDefaultsOf(broker: Omit<BrokerConfig, 'topicDefaults'>): TopicConfig {
   const { config } = topicDefinition.read(new Map())
   const defaults: Record<string, unknown> = { ...config }
@@ -15,9 +15,9 @@ export function topicDefaultsOf(broker: Omit<BrokerConfig, 'topicDefaults'>): To
 }
 
 /**
- * The settings of a topic with these texts of its own. They were checked when they were set, maybe by
- * another version or by Kafka, so limits are not looked at again; a text that cannot be read at all
- * leaves the default and is a problem to log.
+ * Builds the config of a topic from its overrides. They were validated when they were set, possibly by another version
+ * or by Kafka, so ranges are not checked again. A value that cannot be parsed keeps the default and is returned as a
+ * problem to log.
  */
 export function resolveTopicConfig(
   broker: BrokerConfig,
@@ -38,7 +38,9 @@ export function resolveTopicConfig(
   return { config: Object.freeze(fields) as TopicConfig, problems }
 }
 
-/** Kafka 3.9's one limit holds in both directions wherever the newer two say nothing. */
+/**
+ * Applies Kafka 3.9's `message.timestamp.difference.max.ms` to each of the two newer timestamp limits that is not set.
+ */
 function applyFormerDifference(fields: Record<string, unknown>, own: SettingTexts): void {
   if (!own.has(MAX_DIFFERENCE)) return
   const difference = fields.messageTimestampDifferenceMaxMs

@@ -2,8 +2,8 @@ import type { SettingTexts } from '@ottla/platform/config'
 import { brokerSettingOf } from './definitions.ts'
 
 /**
- * Settings that are dangerous to ignore: a broker that should check certificates but serves every client
- * is worse than one that does not start.
+ * Finds unsupported settings that are dangerous to ignore. A broker that should check certificates but serves every
+ * client is worse than one that does not start.
  */
 export function refusedSettings(texts: SettingTexts): { name: string; text: string; because: string }[] {
   return [...texts].flatMap(([name, text]) => {

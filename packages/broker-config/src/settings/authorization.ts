@@ -4,19 +4,19 @@ import { parsePrincipals } from '@ottla/security/acl'
 /** Kafka's class name selects the built-in authorizer. A setting never loads code. */
 export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
-/** A list of principals that semicolons separate. */
+/** The type of a semicolon-separated list of principals. */
 export function principals() {
   return string().refine('principals such as User:ann, separated by semicolons', (text) =>
     parsePrincipals(text).every((principal) => principal.includes(':')),
   )
 }
 
-/** What each principal may do. */
+/** Authorization settings. */
 export const authorizationSettings = {
   'authorizer.class.name': setting(
     string().default(''),
     'read-only',
-    `Enforce ACLs with ${STANDARD_AUTHORIZER}. Without an authorizer every client may do everything.`,
+    `The authorizer. Set it to ${STANDARD_AUTHORIZER} to enforce ACLs. Without an authorizer, every client may do everything.`,
     {
       importance: 'low',
       refusal: {
@@ -28,11 +28,11 @@ export const authorizationSettings = {
   'super.users': setting(
     principals().unset(),
     'read-only',
-    'Let these principals do everything, as a list that semicolons separate.',
+    'A semicolon-separated list of principals that are allowed every operation.',
   ),
   'allow.everyone.if.no.acl.found': setting(
     boolean().default('false'),
     'read-only',
-    'Let every client use a resource that no rule covers.',
+    'Whether all clients may access a resource that no ACL covers.',
   ),
 }

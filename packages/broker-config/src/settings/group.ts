@@ -1,81 +1,81 @@
 import { boolean, int32, int64, list, setting, string } from '@ottla/platform/config'
 import { isOffsetReset } from '../limits.ts'
 
-/** Settings of one group; each takes the value of the broker setting in its `synonym` where the group says nothing. */
+/** Per-group settings. If a group does not set one, it inherits the broker setting named in `synonym`. */
 export const groupSettings = {
   'consumer.session.timeout.ms': setting(
     int32().min(1).default('45000'),
     'cluster-wide',
-    'Remove a member of this consumer group that was not heard for this long.',
+    'How long a member of this consumer group may go without a heartbeat before it is removed.',
     { synonym: 'group.consumer.session.timeout.ms' },
   ),
   'consumer.heartbeat.interval.ms': setting(
     int32().min(1).default('5000'),
     'cluster-wide',
-    'Tell the members of this consumer group to report this often.',
+    'How often the members of this consumer group are asked to send a heartbeat.',
     { synonym: 'group.consumer.heartbeat.interval.ms' },
   ),
   'consumer.assignment.interval.ms': setting(
     int32().min(0).default('1000'),
     'cluster-wide',
-    'Work out a new assignment of this consumer group at most this often.',
+    "The minimum time between two computations of this consumer group's assignment.",
     { synonym: 'group.consumer.assignment.interval.ms' },
   ),
   'share.session.timeout.ms': setting(
     int32().min(1).default('45000'),
     'cluster-wide',
-    'Remove a member of this share group that was not heard for this long.',
+    'How long a member of this share group may go without a heartbeat before it is removed.',
     { synonym: 'group.share.session.timeout.ms' },
   ),
   'share.heartbeat.interval.ms': setting(
     int32().min(1).default('5000'),
     'cluster-wide',
-    'Tell the members of this share group to report this often.',
+    'How often the members of this share group are asked to send a heartbeat.',
     { synonym: 'group.share.heartbeat.interval.ms' },
   ),
   'share.record.lock.duration.ms': setting(
     int32().min(1000).default('30000'),
     'cluster-wide',
-    'Keep a record for the member that fetched it for this long.',
+    'How long a record stays locked for the member that acquired it.',
     { synonym: 'group.share.record.lock.duration.ms' },
   ),
   'share.delivery.count.limit': setting(
     int32().min(2).default('5'),
     'cluster-wide',
-    'Hand a record out at most this often before it is set aside.',
+    'The number of times that a record is delivered before it is archived.',
     { synonym: 'group.share.delivery.count.limit' },
   ),
   'share.partition.max.record.locks': setting(
     int32().min(100).default('2000'),
     'cluster-wide',
-    'Lock at most this many records of one partition.',
+    'The maximum number of locked records in one partition.',
     { synonym: 'group.share.partition.max.record.locks' },
   ),
   'share.auto.offset.reset': setting(
     string().refine('latest, earliest or by_duration:PnDTnHnMn.nS', isOffsetReset).default('latest'),
     'cluster-wide',
-    'Begin to read a partition at its end, at its start, or at a time ago, where the group has no state of it yet.',
+    'Where the share group starts in a partition for which it has no state: at the end, at the start, or a given duration before now.',
   ),
   'share.isolation.level': setting(
     string().oneOf(['read_committed', 'read_uncommitted']).default('read_uncommitted'),
     'cluster-wide',
-    'Hand out records of committed transactions only, or of all.',
+    'Whether the share group receives all records, or omits those of open and aborted transactions.',
   ),
   'share.renew.acknowledge.enable': setting(
     boolean().default('true'),
     'cluster-wide',
-    'Let a member prolong its lock on a record.',
+    'Whether a member may renew its lock on a record.',
   ),
   'share.delivery.delay.ms': setting(
     int64().min(0).default('0'),
     'cluster-wide',
-    'Hand a record out no sooner than this long after its timestamp. Apache Kafka does not have this setting.',
+    "The minimum time between a record's timestamp and its delivery. Apache Kafka does not have this setting.",
     { isInternal: true },
   ),
   'share.delivery.delay.headers.enable': setting(
     boolean().default('false'),
     'cluster-wide',
-    'Let the headers ottla.delay.ms and ottla.deliver.at.ms say when a record is handed out. Apache Kafka does not have this setting.',
+    'Whether the headers ottla.delay.ms and ottla.deliver.at.ms control when a record is delivered. Apache Kafka does not have this setting.',
     { isInternal: true },
   ),
   'share.priority.key.prefixes': setting(
@@ -83,55 +83,55 @@ export const groupSettings = {
       .refine('at most 16 prefixes', (prefixes) => prefixes.length <= 16)
       .default(''),
     'cluster-wide',
-    'Hand out records whose keys begin with these prefixes first, in this order. Apache Kafka does not have this setting.',
+    'Key prefixes in order of priority. Records whose keys start with one are delivered first. Apache Kafka does not have this setting.',
     { isInternal: true },
   ),
   'errors.deadletterqueue.topic.name': setting(
     string().default(''),
     'cluster-wide',
-    'Write a letter to this topic for each record that is rejected or reaches the delivery limit. Apache Kafka 4.3 does not have this setting.',
+    'The dead letter topic for records that are rejected or reach the delivery count limit. Apache Kafka 4.3 does not have this setting.',
     { isInternal: true },
   ),
   'errors.deadletterqueue.copy.record.enable': setting(
     boolean().default('false'),
     'cluster-wide',
-    'Copy key, value and headers of the record into its dead letter. Apache Kafka 4.3 does not have this setting.',
+    'Whether a dead letter includes the key, value and headers of the original record. Apache Kafka 4.3 does not have this setting.',
     { isInternal: true },
   ),
   'share.assignment.interval.ms': setting(
     int32().min(0).default('1000'),
     'cluster-wide',
-    'Work out a new assignment of this share group at most this often.',
+    "The minimum time between two computations of this share group's assignment.",
     { synonym: 'group.share.assignment.interval.ms' },
   ),
   'streams.session.timeout.ms': setting(
     int32().min(1).default('45000'),
     'cluster-wide',
-    'Remove a member of this streams group that was not heard for this long.',
+    'How long a member of this streams group may go without a heartbeat before it is removed.',
     { synonym: 'group.streams.session.timeout.ms' },
   ),
   'streams.heartbeat.interval.ms': setting(
     int32().min(1).default('5000'),
     'cluster-wide',
-    'Tell the members of this streams group to report this often.',
+    'How often the members of this streams group are asked to send a heartbeat.',
     { synonym: 'group.streams.heartbeat.interval.ms' },
   ),
   'streams.num.standby.replicas': setting(
     int32().min(0).default('0'),
     'cluster-wide',
-    'Keep this many standby copies of each task.',
+    'The number of standby replicas of each task.',
     { synonym: 'group.streams.num.standby.replicas' },
   ),
   'streams.initial.rebalance.delay.ms': setting(
     int32().min(0).default('3000'),
     'cluster-wide',
-    'Wait this long for more members before the first assignment of the empty group.',
+    'How long this streams group, when empty, waits for more members before its first assignment.',
     { synonym: 'group.streams.initial.rebalance.delay.ms' },
   ),
   'streams.assignment.interval.ms': setting(
     int32().min(0).default('1000'),
     'cluster-wide',
-    'Work out a new assignment of this streams group at most this often.',
+    "The minimum time between two computations of this streams group's assignment.",
     { synonym: 'group.streams.assignment.interval.ms' },
   ),
 }

@@ -1,56 +1,60 @@
 import { boolean, double, int32, int64, setting } from '@ottla/platform/config'
 
-/** The compaction of logs. */
+/** Log compaction settings. */
 export const logCleanerSettings = {
-  'log.cleaner.enable': setting(boolean().default('true'), 'read-only', 'Compact the logs whose policy asks for it.'),
+  'log.cleaner.enable': setting(
+    boolean().default('true'),
+    'read-only',
+    'Whether the log cleaner compacts logs with the compact cleanup policy.',
+  ),
   'log.cleaner.threads': setting(
     int32().min(0).default('1'),
     'cluster-wide',
-    'Compact this many logs at the same time.',
+    'The number of logs that are compacted at the same time.',
   ),
   'log.cleaner.io.max.bytes.per.second': setting(
     double().default('1.7976931348623157E308'),
     'cluster-wide',
-    'Read and write at most this many bytes in a second while compacting.',
+    'The limit on the bytes per second that the log cleaner reads and writes.',
   ),
   'log.cleaner.dedupe.buffer.size': setting(
     int64().default('134217728'),
     'cluster-wide',
-    'Use this much memory, in all, for the keys seen while compacting.',
+    "The total memory for the log cleaner's maps from keys to offsets.",
   ),
   'log.cleaner.io.buffer.size': setting(
     int32().min(0).default('524288'),
     'cluster-wide',
-    'Use this much memory, in all, for reading and writing while compacting.',
+    "The total memory for the log cleaner's read and write buffers.",
   ),
   'log.cleaner.io.buffer.load.factor': setting(
     double().default('0.9'),
     'cluster-wide',
-    'Fill the memory for keys up to this share.',
+    'The fraction of the deduplication buffer that may be filled.',
   ),
   'log.cleaner.backoff.ms': setting(
     int64().min(0).default('15000'),
     'cluster-wide',
-    'Wait this long when there is nothing to compact.',
+    'How long the log cleaner waits when there is nothing to compact.',
   ),
   'log.cleaner.min.cleanable.ratio': setting(
     double().min(0).max(1).default('0.5'),
     'cluster-wide',
-    'Compact a log when at least this share of it has come since the last time.',
+    'The fraction of a log that must have been written since its last compaction before it is compacted again.',
   ),
   'log.cleaner.delete.retention.ms': setting(
     int64().min(0).default('86400000'),
     'cluster-wide',
-    'Keep the mark of a deleted key for this long, so that slow readers see the deletion.',
+    'How long tombstones are kept, so that slow consumers see the deletion.',
   ),
   'log.cleaner.min.compaction.lag.ms': setting(
     int64().min(0).default('0'),
     'cluster-wide',
-    'Leave a record uncompacted for at least this long.',
+    'The minimum age of a record before it can be compacted.',
   ),
   'log.cleaner.max.compaction.lag.ms': setting(
     int64().min(1).default('9223372036854775807'),
     'cluster-wide',
-    'Compact a log at the latest when its oldest uncompacted record is this old.',
+    'The age of the oldest uncompacted record at which a log is compacted regardless of the cleanable ratio.',
   ),
 }

@@ -1,70 +1,70 @@
 import { boolean, int32, list, setting } from '@ottla/platform/config'
 
-/** How controllers agree. */
+/** Settings for the KRaft controller quorum. */
 export const quorumSettings = {
   'controller.quorum.voters': setting(
     list().default(''),
     'read-only',
-    'Let these controllers vote, as ID@HOST:PORT; for a quorum whose members never change.',
+    'The voters of a static quorum, as ID@HOST:PORT.',
     { importance: 'high' },
   ),
   'controller.quorum.bootstrap.servers': setting(
     list().default(''),
     'read-only',
-    'Ask these controllers who is in the quorum, as HOST:PORT; for a quorum whose members may change.',
+    'The controllers to contact to discover a dynamic quorum, as HOST:PORT.',
     { importance: 'high' },
   ),
   'controller.quorum.election.timeout.ms': setting(
     int32().min(0).default('1000'),
     'read-only',
-    'Hold a new election when none came to a result after this time.',
+    'How long an election may remain undecided before a new one starts.',
     { importance: 'high' },
   ),
   'controller.quorum.fetch.timeout.ms': setting(
     int32().min(0).default('2000'),
     'read-only',
-    'Hold an election when the leader was not heard for this long.',
+    'How long a controller may go without hearing from the leader before it starts an election.',
     { importance: 'high' },
   ),
   'controller.quorum.election.backoff.max.ms': setting(
     int32().min(0).default('1000'),
     'read-only',
-    'Wait a random time up to this between elections that no one won.',
+    'The maximum random backoff after an election that no candidate won.',
     { importance: 'high' },
   ),
   'controller.quorum.append.linger.ms': setting(
     int32().min(0).default('25'),
     'read-only',
-    'How long the leader gathers records before they go to disk; here the next write has what came in during the last one.',
+    'How long the leader collects records before writing them to disk. Ottla writes whatever arrived during the previous write.',
     { support: 'no-effect' },
   ),
   'controller.quorum.request.timeout.ms': setting(
     int32().min(0).default('2000'),
     'read-only',
-    "Wait this long for another controller's answer.",
+    'How long to wait for a response from another controller.',
   ),
   'controller.quorum.retry.backoff.ms': setting(
     int32().min(0).default('20'),
     'read-only',
-    'Wait this long before asking another controller again.',
+    'How long to wait before retrying a request to another controller.',
     { importance: 'low' },
   ),
   'controller.quorum.fetch.max.bytes': setting(
     int32().min(1).default('1048576'),
     'read-only',
-    'Ask for at most about this many bytes of the metadata log at a time.',
+    'The approximate maximum size of one fetch from the metadata log.',
     { importance: 'low' },
   ),
   'controller.quorum.fetch.snapshot.max.bytes': setting(
     int32().min(1).default('1048576'),
     'read-only',
-    'Ask for at most about this many bytes of a metadata snapshot at a time.',
+    'The approximate maximum size of one fetch from a metadata snapshot.',
     { importance: 'low' },
   ),
   'controller.quorum.auto.join.enable': setting(
     boolean().default('false'),
     'read-only',
-    'Let a controller add itself to the voters when it starts.',
+    'Whether a controller adds itself to the voters when it starts.',
     { importance: 'low' },
   ),
 }

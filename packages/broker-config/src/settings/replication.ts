@@ -1,82 +1,82 @@
 import { boolean, int32, int64, setting, string } from '@ottla/platform/config'
 
-/** Sends readers to a replica in their own rack (KIP-392). */
+/** The replica selector that directs consumers to a replica in their own rack (KIP-392). */
 export const RACK_AWARE_SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
 
-/** How partitions are copied between brokers, and who leads them. */
+/** Settings for replication and leader election. */
 export const replicationSettings = {
   'default.replication.factor': setting(
     int32().default('1'),
     'read-only',
-    'Give a topic this many replicas where its creator named no number, and topics that are created by themselves.',
+    'The replication factor of automatically created topics and of topics that are created without one.',
   ),
   'replica.lag.time.max.ms': setting(
     int64().default('30000'),
     'read-only',
-    'Take a follower out of the in-sync replicas when it has not caught up for this long.',
+    'How long a follower may fail to catch up before it is removed from the ISR.',
     { importance: 'high' },
   ),
   'replica.socket.timeout.ms': setting(
     int32().default('30000'),
     'read-only',
-    "Wait this long for the leader's answer when fetching as a follower.",
+    "How long a follower waits for the leader's response to a fetch.",
     { importance: 'high' },
   ),
   'replica.socket.receive.buffer.bytes': setting(
     int32().default('65536'),
     'read-only',
-    'Size of the receive buffer for fetching as a follower; here the operating system tunes it.',
+    'The socket receive buffer size of follower fetches. Ottla leaves it to the operating system.',
     { importance: 'high', support: 'no-effect' },
   ),
   'replica.fetch.max.bytes': setting(
     int32().min(0).default('1048576'),
     'read-only',
-    'Ask a leader for about this many bytes of each partition; a larger first batch still comes whole.',
+    'The approximate number of bytes that a follower fetches per partition. A larger first batch is still returned.',
   ),
   'replica.fetch.wait.max.ms': setting(
     int32().default('500'),
     'read-only',
-    'Let a leader wait this long for data when fetching as a follower.',
+    "How long the leader may wait for data before responding to a follower's fetch.",
     { importance: 'high' },
   ),
   'replica.fetch.min.bytes': setting(
     int32().default('1'),
     'read-only',
-    'Let a leader wait until it has this many bytes when fetching as a follower.',
+    "The number of bytes that the leader waits for before responding to a follower's fetch.",
     { importance: 'high' },
   ),
   'replica.fetch.response.max.bytes': setting(
     int32().min(0).default('10485760'),
     'read-only',
-    'Ask a leader for about this many bytes in one answer.',
+    "The approximate maximum size of the response to a follower's fetch.",
   ),
   'replica.fetch.backoff.ms': setting(
     int32().min(0).default('1000'),
     'read-only',
-    'Wait this long before fetching a partition again that had an error.',
+    'How long a follower waits before fetching a partition again after an error.',
   ),
   'num.replica.fetchers': setting(
     int32().min(1).default('1'),
     'cluster-wide',
-    'Fetch from each leader over this many connections.',
+    'The number of connections over which a follower fetches from each leader.',
     { importance: 'high' },
   ),
   'num.replica.alter.log.dirs.threads': setting(
     int32().unset(),
     'read-only',
-    'Move this many partitions between data folders at the same time; where it is not set, as many as there are folders.',
+    'The number of partitions that move between log directories at the same time. If unset, it is the number of log directories.',
     { importance: 'high' },
   ),
   'replica.high.watermark.checkpoint.interval.ms': setting(
     int64().default('5000'),
     'read-only',
-    'Write the high watermarks to disk this often.',
+    'How often the high watermarks are saved to disk.',
     { importance: 'high' },
   ),
   'replica.selector.class': setting(
     string().unset(),
     'read-only',
-    'Choose by this rule which replica a reader should fetch from; without one it is the leader.',
+    'The selector that chooses the replica from which a consumer fetches. If unset, consumers fetch from the leader.',
     {
       refusal: {
         when: (text) => text !== '' && text !== RACK_AWARE_SELECTOR,
@@ -87,77 +87,77 @@ export const replicationSettings = {
   'fetch.purgatory.purge.interval.requests': setting(
     int32().default('1000'),
     'read-only',
-    'Number of finished fetches after which the list of waiting ones is tidied; here they are taken out at once.',
+    'The number of completed fetches after which Kafka purges its purgatory. Ottla removes them immediately.',
     { support: 'no-effect' },
   ),
   'producer.purgatory.purge.interval.requests': setting(
     int32().default('1000'),
     'read-only',
-    'Number of finished writes after which the list of waiting ones is tidied; here they are taken out at once.',
+    'The number of completed Produce requests after which Kafka purges its purgatory. Ottla removes them immediately.',
     { support: 'no-effect' },
   ),
   'delete.records.purgatory.purge.interval.requests': setting(
     int32().default('1'),
     'read-only',
-    'Number of finished deletions after which the list of waiting ones is tidied; here they are taken out at once.',
+    'The number of completed DeleteRecords requests after which Kafka purges its purgatory. Ottla removes them immediately.',
     { support: 'no-effect' },
   ),
   'auto.leader.rebalance.enable': setting(
     boolean().default('true'),
     'read-only',
-    'Give leadership back to the preferred replicas from time to time.',
+    'Whether the controller periodically moves leadership back to the preferred replicas.',
     { importance: 'high' },
   ),
   'leader.imbalance.check.interval.seconds': setting(
     int64().min(1).default('300'),
     'read-only',
-    'Look this often for partitions that are not led by their preferred replica.',
+    'How often the controller checks for partitions that are not led by their preferred replica.',
     { importance: 'high' },
   ),
   'leader.imbalance.per.broker.percentage': setting(
     int32().default('10'),
     'read-only',
-    'Former share of wrongly led partitions that a broker might have; now every one is corrected.',
+    "Formerly the tolerated percentage of a broker's partitions without their preferred leader. Now all are rebalanced.",
     { importance: 'high', support: 'no-effect', isLegacy: true },
   ),
   'unclean.leader.election.enable': setting(
     boolean().default('false'),
     'cluster-wide',
-    'Let a replica that is not in sync become leader when no other is left, at the price of records.',
+    'Whether a replica outside the ISR may become leader when no other is available. This can lose records.',
     { importance: 'high' },
   ),
   'unclean.leader.election.interval.ms': setting(
     int64().min(1).default('300000'),
     'read-only',
-    'Look this often for partitions that wait for an unclean leader.',
+    'How often the controller checks for leaderless partitions that allow an unclean election.',
     { isInternal: true },
   ),
   'controller.socket.timeout.ms': setting(
     int32().default('30000'),
     'read-only',
-    "Wait this long for the controller's answer.",
+    'How long a broker waits for a response from the controller.',
     { support: 'not-yet' },
   ),
   'inter.broker.protocol.version': setting(
     string().default('3.9-IV0'),
     'read-only',
-    'Former choice of the protocol between brokers; the feature metadata.version decides now.',
+    'Formerly selected the inter-broker protocol version. The metadata.version feature now controls it.',
     { support: 'no-effect', isLegacy: true },
   ),
   'fetch.max.bytes': setting(
     int32().min(1024).default('57671680'),
     'read-only',
-    'Answer a fetch with at most about this many bytes, whatever the client allows.',
+    'The approximate maximum size of a Fetch response, even if the client asks for more.',
   ),
   'max.incremental.fetch.session.cache.slots': setting(
     int32().min(0).default('1000'),
     'read-only',
-    'Remember the partitions of this many clients between their fetches.',
+    'The maximum number of incremental fetch sessions on a broker.',
   ),
   'follower.fetch.last.tiered.offset.enable': setting(
     boolean().default('false'),
     'cluster-wide',
-    "Let an empty follower begin where the leader's tiered records end.",
+    "Whether an empty follower starts replicating after the leader's last tiered offset.",
     { support: 'not-yet' },
   ),
 }
