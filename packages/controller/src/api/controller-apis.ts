@@ -55,9 +55,12 @@ import { alterPartitionReassignments, listPartitionReassignments } from '../oper
 import { alterUserScramCredentials } from '../operations/scram-credentials.ts'
 import { createTopics, deleteTopics } from '../operations/topics.ts'
 import { withStoredNames } from './overlong-strings.ts'
-import { createdBefore, deletedBefore } from './retried-topic-requests.ts'
+import { resolveRetriedCreate, resolveRetriedDelete } from './retried-topic-requests.ts'
 
-/** What the active controller knows beside the log, and of the request beside its body. */
+/**
+ * The inputs of an operation other than the metadata and the request body: the caller, and the active controller's
+ * in-memory state.
+ */
 export interface ControllerFacts {
   readonly apiVersion: number
   readonly principal: string
@@ -65,49 +68,58 @@ export interface ControllerFacts {
   readonly registration: ControllerRegistration
   readonly sessions: BrokerSessions
   readonly clock: Clock
-  /** Of the caller; see `MutationQuotas.forRequest`. */
+  /** The caller's controller mutation quota; see `MutationQuotas.forRequest`. */
   readonly mutationQuota: (isStrict: boolean) => MutationQuota
 }
 
-/** One API of the controller. Whether a broker forwards it for a client is a fact of `api`. */
+/** One API of the controller. `api.forwardable` says whether brokers forward it for clients. */
 export interface ControllerApi<Request, Response> {
   readonly api: ApiSpec<Request, Response>
   readonly operation: (state: ControllerState, request: Request, facts: ControllerFacts) => Outcome<Response>
-  /** What the caller hears where it is unknown whether its change will be in the log; by default the reason itself. */
+  /**
+   * Maps the error returned when it is unknown whether the change was committed. By default the error is returned
+   * unchanged.
+   */
   readonly whenUnknown: ((reason: KafkaError) => KafkaError) | undefined
-  /** Of a request that was asked twice: what the second controller refuses because the first had done it is done. */
+  /**
+   * Adjusts the response to a retried request: an error that only means that the first attempt succeeded becomes a
+   * success.
+   */
   readonly afterRepeat?: (response: Response, before: MetadataImage) => Response
-  /** What a node sends to a controller of another version, where the fields differ by more than their presence. */
+  /**
+   * Converts the request for a controller that serves another API version, if the versions differ by more than added
+   * fields.
+   */
   readonly inVersion?: (version: number, request: Request) => Request
 }
 
-/** All that the controller can be asked for. A row here is all that a new API needs: `Controller` has a method for each. */
+/** The table of all controller APIs. A new API needs only an entry here: `Controller` derives a method from each. */
 export const controllerApis = {
   createTopics: {
-    ...row(createTopicsApi, withQuota(createTopics, { strictFrom: 6 }), notAgain),
-    afterRepeat: createdBefore,
+    ...row(createTopicsApi, withQuota(createTopics, { strictFrom: 6 }), asTimeout),
+    afterRepeat: resolveRetriedCreate,
   },
-  createPartitions: row(createPartitionsApi, withQuota(createPartitions, { strictFrom: 3 }), notAgain),
+  createPartitions: row(createPartitionsApi, withQuota(createPartitions, { strictFrom: 3 }), asTimeout),
   deleteTopics: {
-    ...row(deleteTopicsApi, withQuota(deleteTopics, { strictFrom: 5 }), notAgain),
-    afterRepeat: deletedBefore,
+    ...row(deleteTopicsApi, withQuota(deleteTopics, { strictFrom: 5 }), asTimeout),
+    afterRepeat: resolveRetriedDelete,
   },
   alterConfigs: row(alterConfigsApi, byStoredNames(alterConfigs)),
   incrementalAlterConfigs: row(incrementalAlterConfigsApi, byStoredNames(incrementalAlterConfigs)),
   createAcls: row(createAclsApi, createAcls),
   deleteAcls: row(deleteAclsApi, byStoredNames(deleteAcls)),
-  electLeaders: row(electLeadersApi, electLeaders, notAgain),
-  alterPartitionReassignments: row(alterPartitionReassignmentsApi, alterPartitionReassignments, notAgain),
+  electLeaders: row(electLeadersApi, electLeaders, asTimeout),
+  alterPartitionReassignments: row(alterPartitionReassignmentsApi, alterPartitionReassignments, asTimeout),
   listPartitionReassignments: row(listPartitionReassignmentsApi, listPartitionReassignments),
   alterClientQuotas: row(alterClientQuotasApi, byStoredNames(alterClientQuotas)),
-  alterUserScramCredentials: row(alterUserScramCredentialsApi, byStoredNames(alterUserScramCredentials), notAgain),
-  createDelegationToken: row(createDelegationTokenApi, createDelegationToken, notAgain),
+  alterUserScramCredentials: row(alterUserScramCredentialsApi, byStoredNames(alterUserScramCredentials), asTimeout),
+  createDelegationToken: row(createDelegationTokenApi, createDelegationToken, asTimeout),
   renewDelegationToken: row(renewDelegationTokenApi, renewDelegationToken),
-  expireDelegationToken: row(expireDelegationTokenApi, expireDelegationToken, notAgain),
+  expireDelegationToken: row(expireDelegationTokenApi, expireDelegationToken, asTimeout),
   updateFeatures: row(updateFeaturesApi, updateFeatures),
-  addRaftVoter: row(addRaftVoterApi, ofQuorum),
-  removeRaftVoter: row(removeRaftVoterApi, ofQuorum),
-  describeQuorum: row(describeQuorumApi, ofQuorum),
+  addRaftVoter: row(addRaftVoterApi, handledByQuorum),
+  removeRaftVoter: row(removeRaftVoterApi, handledByQuorum),
+  describeQuorum: row(describeQuorumApi, handledByQuorum),
   allocateProducerIds: row(allocateProducerIdsApi, allocateProducerIds),
   alterPartition: { ...row(alterPartitionApi, alterPartition), inVersion: alterPartitionIn },
   assignReplicasToDirs: row(assignReplicasToDirsApi, assignReplicasToDirs),
@@ -123,7 +135,7 @@ export const controllerApis = {
     unregisterBrokerApi,
     (state, request, { sessions, clock }) =>
       unregisterBroker(state, request, { isRunning: (broker) => sessions.isRunning(broker, clock.monotonicMs()) }),
-    notAgain,
+    asTimeout,
   ),
 }
 
@@ -141,7 +153,10 @@ function byStoredNames<Request, Response>(
   return (state, request, facts) => operation(state, withStoredNames(request, state.image), facts)
 }
 
-/** `strictFrom` is the first version of the API whose clients know THROTTLING_QUOTA_EXCEEDED. */
+/**
+ * Passes the caller's mutation quota to an operation. `strictFrom` is the first API version whose clients understand
+ * THROTTLING_QUOTA_EXCEEDED.
+ */
 function withQuota<Request, Response>(
   operation: (state: ControllerState, request: Request, quota: MutationQuota) => Outcome<Response>,
   { strictFrom }: { readonly strictFrom: number },
@@ -149,23 +164,28 @@ function withQuota<Request, Response>(
   return (state, request, facts) => operation(state, request, facts.mutationQuota(facts.apiVersion >= strictFrom))
 }
 
-/** The quorum answers these before they come to the controller, as `quorum-requests.ts` says. */
-function ofQuorum(): never {
-  throw new AssertionError('a question for the quorum has come to the controller')
+/**
+ * A placeholder for the APIs that the Raft layer handles before they reach the controller; see `quorum-requests.ts`.
+ */
+function handledByQuorum(): never {
+  throw new AssertionError("a Raft request reached the controller's operations")
 }
 
 /**
- * For changes that are refused the second time, such as the creation of a topic, and for clients that ask a controller without a broker in
- * between. NOT_CONTROLLER would have such a client ask the
- * next controller by itself, and take the answer for that to the first request; a timeout is the caller's to look into.
+ * Turns NOT_CONTROLLER into REQUEST_TIMED_OUT for changes that fail if repeated, such as creating a topic. After
+ * NOT_CONTROLLER, a client that talks directly to the controllers would retry on the next one, and mistake that error
+ * for the result of its first attempt. After a timeout, the caller knows that it must check the outcome.
  */
-function notAgain(reason: KafkaError): KafkaError {
+function asTimeout(reason: KafkaError): KafkaError {
   if (reason.errorName !== 'NOT_CONTROLLER') return reason
   const detail = 'the controller has changed, and it is unknown whether the request was carried out'
   return new KafkaError('REQUEST_TIMED_OUT', detail, { cause: reason })
 }
 
-/** Soft state: a group that fails to be written leaves it ahead of the log by one heartbeat, which is harmless. */
+/**
+ * Handles a broker heartbeat and updates the broker's in-memory session. If the records then fail to commit, the
+ * session is one heartbeat ahead of the log, which is harmless.
+ */
 function heartbeatInSession(
   state: ControllerState,
   request: BrokerHeartbeatRequest,
@@ -176,7 +196,7 @@ function heartbeatInSession(
     lowestActiveOffset: sessions.lowestActiveOffset(state.image, brokerId),
     controlledShutdownOffset: sessions.controlledShutdownOffset(brokerId),
   })
-  sessions.heard({ id: brokerId, epoch: brokerEpoch }, request.currentMetadataOffset, clock.monotonicMs())
+  sessions.recordHeartbeat({ id: brokerId, epoch: brokerEpoch }, request.currentMetadataOffset, clock.monotonicMs())
   const wasShuttingDown = state.image.brokers.get(brokerId)?.inControlledShutdown ?? false
   if (request.wantShutDown && !wasShuttingDown && !outcome.response.shouldShutDown) {
     sessions.beganControlledShutdown(brokerId, state.nextOffset + outcome.records.length - 1)

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { controllerBehind } from './controller.ts'
 import { controllerApis } from './controller-apis.ts'
 
-it('submits each request with its row and with who asks, and gives back the answer', async () => {
+it('submits each request with its API entry and caller, and returns the response', async () => {
   const submitted: unknown[][] = []
   const answer = createTopicsResponse.create({ throttleTimeMs: 7 })
   const controller = controllerBehind(async (...submission) => {
@@ -17,12 +17,12 @@ it('submits each request with its row and with who asks, and gives back the answ
   expect(submitted).toEqual([[controllerApis.createTopics, request, context]])
 })
 
-it('has one row for each API', () => {
+it('has one entry for each API', () => {
   const keys = Object.values(controllerApis).map(({ api }) => api.key)
   expect(new Set(keys).size).toBe(keys.length)
 })
 
-it('has clients repeat by themselves only what may be done twice, where the outcome is unknown', () => {
+it('lets clients retry only idempotent requests if the outcome is unknown', () => {
   const lost = new KafkaError('NOT_CONTROLLER')
   const heard = (row: keyof typeof controllerApis, reason = lost) =>
     (controllerApis[row].whenUnknown?.(reason) ?? reason).errorName

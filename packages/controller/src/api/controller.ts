@@ -1,10 +1,10 @@
 import { type ControllerApi, controllerApis } from './controller-apis.ts'
 
 /**
- * Where every change of metadata goes: one method for each row of `controllerApis`, in the shape of the request itself.
- * Nothing is answered before its records are committed and the image that has them is published.
+ * The interface for all metadata changes, with one method for each entry of `controllerApis`. A method resolves only
+ * after its records are committed and the image that contains them is published.
  *
- * A method rejects with `KafkaError` only where the whole request fails.
+ * A method rejects with `KafkaError` only if the whole request fails.
  */
 export type Controller = {
   readonly [Name in keyof typeof controllerApis]: Method<(typeof controllerApis)[Name]>
@@ -17,28 +17,30 @@ type Method<Row> =
 
 export interface ControllerContext {
   readonly apiVersion: number
-  /** Who asks, such as `User:ANONYMOUS`. */
+  /** The caller's principal, such as `User:ANONYMOUS`. */
   readonly principal: string
-  /** The address of the client that asks; absent where a broker asks for itself. */
+  /** The client's address. Absent if a broker sends the request on its own behalf. */
   readonly clientHost?: string
   readonly clientId?: string | null
-  /** The caller is a node, which asks the next controller where this one has lost its epoch. */
+  /** True if the caller is a node that retries on the next controller when this one loses leadership. */
   readonly asksOn?: boolean
-  /** On the monotonic clock; a change that has not begun by then is answered with REQUEST_TIMED_OUT. */
+  /** The deadline on the monotonic clock. A change that has not started by then fails with REQUEST_TIMED_OUT. */
   readonly deadlineMs?: number
 }
 
-/** Of a request that a node makes for itself. */
+/** The context of a request that a node sends on its own behalf. */
 export const NODE_CONTEXT: ControllerContext = { apiVersion: 0, principal: 'User:ANONYMOUS' }
 
-/** Takes a request to the active controller and brings back its answer. */
+/** Sends a request to the active controller and returns its response. */
 export type Submit = <Request, Response>(
   row: ControllerApi<Request, Response>,
   request: Request,
   context: ControllerContext,
 ) => Promise<Response>
 
-/** The controller behind `submit`, which is the only thing that depends on where the active controller is. */
+/**
+ * Builds a `Controller` whose methods all call `submit`. Only `submit` needs to know where the active controller is.
+ */
 export function controllerBehind(submit: Submit): Controller {
   const methods = Object.entries(controllerApis).map(([name, row]) => [
     name,

@@ -8,6 +8,6 @@ it('forwards a request in the nearest version that the controller serves', () =>
   expect(forwardedVersion(5, { min: 2, max: 7 })).toBe(5)
 })
 
-it('leaves it to the controller to refuse an API that it does not list', () => {
+it('keeps the version if the controller does not list the API, so that the controller rejects it', () => {
   expect(forwardedVersion(3, undefined)).toBe(3)
 })

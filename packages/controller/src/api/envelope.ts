@@ -3,7 +3,7 @@ import { defaultPrincipalData } from '@ottla/protocol/records'
 import { aclHostOf } from '@ottla/security/acl'
 
 /**
- * What an Envelope says of the client whose request is in it, as Kafka writes it:
+ * Encodes the identity of the original client in an Envelope request, as Kafka does:
  *
  *   requestPrincipal   version: int16, then DefaultPrincipalData
  *   clientHostAddress  4 or 16 bytes
@@ -11,7 +11,7 @@ import { aclHostOf } from '@ottla/security/acl'
 
 const PRINCIPAL_VERSION = 0
 
-/** `principal` is type and name, such as `User:ann`. */
+/** Encodes a principal such as `User:ann` for an Envelope request. */
 export function encodePrincipal(principal: string): Uint8Array {
   const colon = principal.indexOf(':')
   const writer = new Writer()
@@ -21,7 +21,7 @@ export function encodePrincipal(principal: string): Uint8Array {
   return writer.finish()
 }
 
-/** Throws a `DecodeError` for what is not a principal. */
+/** Decodes the principal of an Envelope request. Throws `DecodeError` if the bytes are malformed. */
 export function decodePrincipal(bytes: Uint8Array): string {
   const reader = new Reader(bytes)
   const { type, name } = defaultPrincipalData.read(reader, reader.int16())
@@ -31,7 +31,10 @@ export function decodePrincipal(bytes: Uint8Array): string {
 const IPV4_BYTES = 4
 const IPV6_BYTES = 16
 
-/** What is not an address, such as the name of a simulated machine, becomes 0.0.0.0. */
+/**
+ * Encodes a client's IP address for an Envelope request. Any other string, such as the name of a simulated machine,
+ * becomes 0.0.0.0.
+ */
 export function encodeAddress(host: string): Uint8Array {
   const address = aclHostOf(host)
   if (!address.includes(':')) {
@@ -45,7 +48,7 @@ export function encodeAddress(host: string): Uint8Array {
   return bytes
 }
 
-/** `undefined` for a length that no address has. */
+/** Decodes an IPv4 or IPv6 address. Returns `undefined` unless there are 4 or 16 bytes. */
 export function decodeAddress(bytes: Uint8Array): string | undefined {
   if (bytes.length === IPV4_BYTES) return bytes.join('.')
   if (bytes.length !== IPV6_BYTES) return undefined
@@ -55,14 +58,15 @@ export function decodeAddress(bytes: Uint8Array): string | undefined {
   return new URL(`http://[${groups.join(':')}]/`).hostname.slice(1, -1)
 }
 
-/** Whether this is a request that a broker forwards for its clients. */
+/** Whether an encoded request belongs to an API that brokers forward to the controller. */
 export function isForwardable(request: Uint8Array): boolean {
   return request.length >= 2 && apisByKey.get(new Reader(request).int16())?.forwardable === true
 }
 
 /**
- * The client's version, or the nearest one that the controller serves. A broker offers clients all versions that it knows, and its
- * controller may be an older or a newer Apache Kafka. A field that the nearest version lacks fails the request when it is encoded.
+ * Returns the client's version, or the nearest one that the controller supports. A broker offers clients every version it knows,
+ * but its controller may be an older or newer Apache Kafka. If the request uses a field that the nearest version lacks,
+ * encoding fails.
  */
 export function forwardedVersion(
   asked: number,

@@ -9,7 +9,7 @@ const LONG = 'n'.repeat(40_000)
 const facts = {} as ControllerFacts
 const { GROUP } = ConfigResourceType
 
-/** The name as a client reads it in any response. */
+/** Returns a resource name as a client sees it in a response, where overlong names are shortened. */
 function listed(resourceName: string): string {
   const { listConfigResourcesApi: api } = messages
   const frame = joinBytes(encodeResponse(api, 1, 0, { configResources: [{ resourceName }] }))

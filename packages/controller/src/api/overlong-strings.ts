@@ -2,8 +2,9 @@ import { type MetadataImage, parseConfigKey } from '@ottla/metadata'
 import { isOverlongString, isShortenedString, shortenString } from '@ottla/protocol'
 
 /**
- * Earlier releases stored names above Kafka's string limit. No request can carry them, and responses show them shortened.
- * Replaces each shortened name in a request by the stored one, so that an operator can delete what is listed.
+ * Replaces each shortened name in a request with the stored name, so that an operator can delete a listed resource.
+ * Earlier releases could store names longer than Kafka's string limit. No request can carry such a name, and responses
+ * show it shortened.
  */
 export function withStoredNames<Request>(request: Request, image: MetadataImage): Request {
   let stored: Map<string, string> | undefined

@@ -2,12 +2,15 @@ import type { MetadataImage } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import type { CreateTopicsResponse, DeleteTopicsResponse } from '@ottla/protocol/messages'
 
-/** Answers of the second controller to a request that the first one may have carried out. */
+/** The result for a topic if a retry finds that the previous controller had already made the change. */
 
 const DONE = { errorCode: errorCodes.NONE, errorMessage: null }
 
-/** `before` is what the node knew when it asked the first time: a topic that has come since did so by this request. */
-export function createdBefore(
+/**
+ * Adjusts the response to a retried CreateTopics. A topic that exists now, but not in the image from before the first
+ * attempt, counts as created by this request.
+ */
+export function resolveRetriedCreate(
   response: CreateTopicsResponse,
   { topicsByName }: Pick<MetadataImage, 'topicsByName'>,
 ): CreateTopicsResponse {
@@ -18,8 +21,11 @@ export function createdBefore(
   return { ...response, topics }
 }
 
-/** What is not there is deleted. The node may not have heard of a topic that was created a moment before. */
-export function deletedBefore(response: DeleteTopicsResponse): DeleteTopicsResponse {
+/**
+ * Adjusts the response to a retried DeleteTopics: an unknown topic counts as deleted. The earlier image is not
+ * consulted, because it may lack a topic that had just been created.
+ */
+export function resolveRetriedDelete(response: DeleteTopicsResponse): DeleteTopicsResponse {
   const responses = response.responses.map((topic) => {
     const { errorCode } = topic
     const isGone = errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION || errorCode === errorCodes.UNKNOWN_TOPIC_ID

@@ -13,7 +13,7 @@ import type { Controller } from '../api/controller.ts'
 import { brokerRecord, CLUSTER_ID, directory, featureRecords, incarnation, TestState } from '../testing/test-state.ts'
 import { type BrokerLifecycleOptions, startBrokerLifecycle } from './broker-lifecycle.ts'
 
-/** A controller that is scripted answer by answer; `startController` is the real one. */
+/** Sets up a fake controller that returns the given heartbeat responses in order. */
 async function setUp(answers: (Partial<BrokerHeartbeatResponse> | KafkaError)[] = [{ isFenced: false }]) {
   const world = new World(1)
   const { clock, logger } = world.node('a').platform
@@ -72,12 +72,12 @@ describe('startBrokerLifecycle', () => {
     ])
   })
 
-  it('fails where the broker stays fenced', async () => {
+  it('fails if the broker stays fenced', async () => {
     const { start } = await setUp([{ isFenced: true }])
     await expect(start()).rejects.toMatchObject({ errorName: 'BROKER_NOT_AVAILABLE' })
   })
 
-  it('sends heartbeats until it is stopped, and goes on after one that failed', async () => {
+  it('sends heartbeats until it is stopped, and continues after a failed one', async () => {
     const { world, start, heartbeats } = await setUp([
       { isFenced: false },
       new KafkaError('NOT_CONTROLLER'),
@@ -92,7 +92,7 @@ describe('startBrokerLifecycle', () => {
     expect(heartbeats).toHaveLength(4)
   })
 
-  it('asks to stop until it may', async () => {
+  it('requests shutdown until the controller allows it', async () => {
     const { world, start, heartbeats } = await setUp([
       { isFenced: false },
       { isFenced: false },
@@ -106,7 +106,7 @@ describe('startBrokerLifecycle', () => {
     expect(heartbeats).toHaveLength(4)
   })
 
-  it('does not wait for ever for others to take over', async () => {
+  it('gives up on a controlled shutdown after the timeout', async () => {
     const { world, start } = await setUp([{ isFenced: false }])
     const lifecycle = await start()
     await world.run(() => lifecycle.shutdown())
@@ -114,7 +114,7 @@ describe('startBrokerLifecycle', () => {
     expect(world.log.lines().map(({ message }) => message)).toContain('controlled shutdown timed out')
   })
 
-  it('says what a stop waits for that takes its time', async () => {
+  it('logs what a slow shutdown is waiting for', async () => {
     const { world, start } = await setUp([{ isFenced: false }])
     const lifecycle = await start({ controlledShutdownTimeoutMs: 10_000 })
     await world.run(() => lifecycle.shutdown())
@@ -126,11 +126,11 @@ describe('startBrokerLifecycle', () => {
   })
 })
 
-describe('a directory that has failed', () => {
+describe('a failed log directory', () => {
   it.each([
     { known: [directory(1), directory(2)], unheard: [directory(2)] },
     { known: [directory(1)], unheard: [] },
-  ])('is given up where the controller does not hear of it in time', async ({ known, unheard }) => {
+  ])('is escalated if the controller does not learn of it in time', async ({ known, unheard }) => {
     const { world, start } = await setUp([{ isFenced: false }, new KafkaError('KAFKA_STORAGE_ERROR')])
     const heard: Uuid[] = []
     const lifecycle = await start({
@@ -146,7 +146,7 @@ describe('a directory that has failed', () => {
     lifecycle.stop()
   })
 
-  it('ends the broker if the metadata version has no directories', async () => {
+  it('stops the broker if the metadata version has no directory ids', async () => {
     const { world, start } = await setUp()
     const metadata = brokerWith([])
     const heard: Uuid[] = []
@@ -171,7 +171,7 @@ describe('a directory that has failed', () => {
     lifecycle.stop()
   })
 
-  it('is not told any more after a stop', async () => {
+  it('is not escalated after the lifecycle has stopped', async () => {
     const { world, start } = await setUp()
     const heard: Uuid[] = []
     const lifecycle = await start({

@@ -23,67 +23,78 @@ export interface BrokerLifecycleOptions {
   readonly logger: Logger
   readonly brokerId: number
   readonly clusterId: string
-  /** A fresh random id of this run of the process. */
+  /** A random id that is new for each run of the process. */
   readonly incarnationId: Uuid
-  /** Advertised endpoints, with the ports that the listeners really got. */
+  /** The advertised endpoints, with the ports that the listeners actually bound. */
   readonly endpoints: readonly EndpointImage[]
   readonly rack: string | null
   readonly directoryIds: readonly Uuid[]
-  /** Those that have failed by now. */
+  /** Returns the log directories that have failed so far. */
   readonly offlineDirectoryIds?: () => readonly Uuid[]
-  /** Those that take no new replicas. */
+  /** Returns the log directories that accept no new replicas. */
   readonly cordonedDirectoryIds?: () => readonly Uuid[]
-  /** `log.dir.failure.timeout.ms` */
+  /** How long the controller may take to learn of a failed log directory (`log.dir.failure.timeout.ms`). */
   readonly directoryFailureTimeoutMs?: number
-  /** The controller could not be told of a failed directory for so long. */
+  /** Called if the controller has not learned of a failed log directory within `directoryFailureTimeoutMs`. */
   readonly onDirectoryUnheard?: (id: Uuid) => void
-  /** From the mark of the last clean stop; -1 after an unclean one. */
+  /** The broker epoch from the clean shutdown file, or -1 after an unclean shutdown. */
   readonly previousBrokerEpoch: number
-  /** `initial.broker.registration.timeout.ms` */
+  /** How long registration may take (`initial.broker.registration.timeout.ms`). */
   readonly registrationTimeoutMs: number
-  /** `broker.heartbeat.interval.ms` */
+  /** The time between heartbeats (`broker.heartbeat.interval.ms`). */
   readonly heartbeatIntervalMs: number
-  /** A stop does not wait longer than this for others to take over. */
+  /** How long a controlled shutdown waits for other brokers to take over leadership. */
   readonly controlledShutdownTimeoutMs: number
 }
 
-/** The broker half's registration with the controller, from start to controlled shutdown. */
+/** A broker's registration with the controller, from startup to controlled shutdown. */
 export interface BrokerLifecycle {
-  /** Offset of the registration record. The mark of a clean stop must hold it. */
+  /** The offset of the registration record. It must be written to the clean shutdown file. */
   readonly brokerEpoch: number
-  /** The broker can lead partitions from now on. Resolves when the published image says so, and who leads what. */
+  /**
+   * Asks the controller to unfence the broker, so that it can lead partitions. Resolves when the published image shows
+   * it unfenced, with the resulting leaders.
+   */
   unfence(): Promise<void>
   /** Asks the controller to fence or unfence the running broker, with this and every later heartbeat. */
   setFenced(isFenced: boolean): void
   /**
-   * A directory has failed, or others are cordoned: the controller hears of it now and not with the next heartbeat. Of one
-   * that has failed it has to hear in time.
+   * Sends a heartbeat immediately because a log directory failed or the cordoned directories changed. For a failed
+   * directory, also starts the `directoryFailureTimeoutMs` timer.
    */
   tellOfDirectories(failed?: Uuid): void
-  /** The broker has other listeners now. It registers again at the same epoch, and retries until the controller has them. */
+  /**
+   * Registers the broker again with new listeners and the same broker epoch. Retries until the controller accepts them.
+   */
   advertise(endpoints: readonly EndpointImage[]): void
-  /** Ends with this broker leading nothing and fenced, and stops the heartbeats. */
+  /**
+   * Performs a controlled shutdown, after which the broker is fenced and leads no partitions, and stops the heartbeats.
+   */
   shutdown(): Promise<void>
-  /** Stops the heartbeats and nothing else, as a crash would. */
+  /** Stops the heartbeats without notifying the controller, as a crash would. */
   stop(): void
 }
 
-/** Between two questions whether the controlled shutdown is done. */
+/** The backoff between heartbeats that poll for the end of a controlled shutdown. */
 const SHUTDOWN_RETRY_MS = 20
-/** A stop that takes longer says what it waits for. */
+/** A controlled shutdown that takes longer than this logs what it is waiting for. */
 const SILENT_SHUTDOWN_MS = 500
-const TROUBLE_INTERVAL_MS = 60_000
+const WARNING_INTERVAL_MS = 60_000
 
 /**
- * Registers this broker, and waits until the image that has it is published here: by then this node knows all that it has ever known
- * of the cluster. The broker stays fenced until `unfence`, while it opens its replicas.
+ * Registers this broker and waits until the local image contains the registration. At that point the node's metadata is
+ * at least as new as in any earlier run. The broker stays fenced while it opens its replicas, until `unfence` is
+ * called.
  */
 export async function startBrokerLifecycle(options: BrokerLifecycleOptions): Promise<BrokerLifecycle> {
   const { clock, metadata, logger, brokerId, registrationTimeoutMs: timeoutMs } = options
   const deadlineMs = clock.monotonicMs() + timeoutMs
   const brokerEpoch = await registerInTime(options, deadlineMs)
   if ((await imageWhere({ metadata, clock, timeoutMs }, ({ offset }) => offset >= brokerEpoch)) === undefined) {
-    throw new KafkaError('BROKER_NOT_AVAILABLE', `broker ${brokerId} is registered, and the metadata does not get here`)
+    throw new KafkaError(
+      'BROKER_NOT_AVAILABLE',
+      `broker ${brokerId} is registered, but did not receive the metadata in time`,
+    )
   }
   const lifecycle = new Heartbeats(options, brokerEpoch)
   lifecycle.start()
@@ -91,22 +102,25 @@ export async function startBrokerLifecycle(options: BrokerLifecycleOptions): Pro
   return lifecycle
 }
 
-/** The controllers may still be electing one of them, and the id is taken until the session of an earlier process has run out. */
+/**
+ * Retries the registration until the deadline. The controllers may still be electing a leader, and the broker id stays
+ * taken until the session of the previous process expires.
+ */
 async function registerInTime(options: BrokerLifecycleOptions, deadlineMs: number): Promise<number> {
   const { clock, logger, brokerId } = options
-  for (let isTold = false; ; isTold = true) {
+  for (let hasWarned = false; ; hasWarned = true) {
     try {
       return await register(options, deadlineMs)
     } catch (error) {
-      const isPassing = error instanceof KafkaError && WORTH_WAITING.includes(error.errorName)
-      if (!isPassing || clock.monotonicMs() >= deadlineMs) throw error
-      if (!isTold) logger.warn({ brokerId, error }, 'the broker cannot be registered yet; it is tried again')
+      const isRetriable = error instanceof KafkaError && RETRIABLE_ERRORS.includes(error.errorName)
+      if (!isRetriable || clock.monotonicMs() >= deadlineMs) throw error
+      if (!hasWarned) logger.warn({ brokerId, error }, 'the broker cannot be registered yet; retrying')
       await clock.sleep(REGISTRATION_RETRY_MS)
     }
   }
 }
 
-const WORTH_WAITING: readonly ErrorName[] = ['DUPLICATE_BROKER_REGISTRATION', 'REQUEST_TIMED_OUT', 'NOT_CONTROLLER']
+const RETRIABLE_ERRORS: readonly ErrorName[] = ['DUPLICATE_BROKER_REGISTRATION', 'REQUEST_TIMED_OUT', 'NOT_CONTROLLER']
 const REGISTRATION_RETRY_MS = 500
 
 async function register(options: BrokerLifecycleOptions, deadlineMs?: number): Promise<number> {
@@ -131,7 +145,7 @@ async function register(options: BrokerLifecycleOptions, deadlineMs?: number): P
   return brokerEpoch
 }
 
-interface Wish {
+interface HeartbeatOptions {
   readonly wantShutDown?: boolean
   readonly deadlineMs?: number
 }
@@ -139,7 +153,7 @@ interface Wish {
 class Heartbeats implements BrokerLifecycle {
   readonly brokerEpoch: number
   readonly #options: BrokerLifecycleOptions
-  readonly #troubleLogger: Logger
+  readonly #rateLimitedLogger: Logger
   readonly #unsubscribe: () => void
   #timer: Timer | undefined
   readonly #watches = new Set<Timer>()
@@ -152,10 +166,11 @@ class Heartbeats implements BrokerLifecycle {
   constructor(options: BrokerLifecycleOptions, brokerEpoch: number) {
     this.#options = options
     this.#endpoints = options.endpoints
-    this.#troubleLogger = rateLimited(options.logger, options.clock, TROUBLE_INTERVAL_MS)
+    this.#rateLimitedLogger = rateLimited(options.logger, options.clock, WARNING_INTERVAL_MS)
     this.brokerEpoch = brokerEpoch
     this.#unsubscribe = options.metadata.subscribe((image, { base }) => {
-      // The registration of an older release does not say which directories there are, which is needed from now on.
+      // A registration at an older metadata version has no directory ids. The new version needs them, so register
+      // again.
       if (hasDirectories(image.features) && !hasDirectories(base.features)) this.#registerAgain()
     })
   }
@@ -208,34 +223,42 @@ class Heartbeats implements BrokerLifecycle {
     this.stop()
     const { clock, controlledShutdownTimeoutMs, logger, brokerId } = this.#options
     const deadlineMs = clock.monotonicMs() + controlledShutdownTimeoutMs
-    const wish = { wantShutDown: true, deadlineMs }
-    const telling = clock.setTimer(SILENT_SHUTDOWN_MS, () => {
+    const heartbeat = { wantShutDown: true, deadlineMs }
+    const slowNotice = clock.setTimer(SILENT_SHUTDOWN_MS, () => {
       const fields = { brokerId, atMostMs: controlledShutdownTimeoutMs }
       logger.info(fields, 'waiting for the active controller to move the partitions of this broker')
     })
     try {
-      let answer = await this.beat(wish)
+      let answer = await this.beat(heartbeat)
       while (!answer.shouldShutDown) {
         if (clock.monotonicMs() >= deadlineMs) {
           logger.warn({ brokerId }, 'controlled shutdown timed out')
           return
         }
-        // At once: with one broker this second heartbeat, which shows that the records arrived here, is the last.
-        answer = await this.beat(wish)
+        // Send the second heartbeat without a delay. It confirms that the records arrived here, and in a single-broker
+        // cluster it is the last.
+        answer = await this.beat(heartbeat)
         if (!answer.shouldShutDown) await clock.sleep(SHUTDOWN_RETRY_MS)
       }
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
-      // The others find out when the session has run out.
-      logger.warn({ brokerId, error }, 'the broker stops without a controller that takes its partitions away')
+      // The controller will fence this broker when its session expires.
+      logger.warn(
+        { brokerId, error },
+        'controlled shutdown failed; the broker stops without handing over its partitions',
+      )
     } finally {
-      telling.cancel()
+      slowNotice.cancel()
     }
   }
 
-  /** The same incarnation at the same epoch. Publishing does not wait for it: the controller's answer waits for that. */
+  /**
+   * Registers again with the same incarnation id and broker epoch. A metadata listener must not await this, because the
+   * controller's response waits for the image to be published.
+   */
   #registerAgain(): void {
-    // One at a time, so that an older list of endpoints cannot overtake a newer one. The next heartbeat starts the rest.
+    // Only one registration is in flight, so that an older endpoint list cannot overtake a newer one. The next
+    // heartbeat sends a pending one.
     this.#isRegistrationStale = this.#isRegistering
     if (this.#isStopped || this.#isRegistering) return
     this.#isRegistering = true
@@ -244,21 +267,28 @@ class Heartbeats implements BrokerLifecycle {
     register({ ...this.#options, directoryIds, endpoints: this.#endpoints })
       .catch((error: unknown) => {
         this.#isRegistrationStale = true
-        this.#troubleLogger.warn({ brokerId: this.#options.brokerId, error }, 'renewing the broker registration failed')
+        this.#rateLimitedLogger.warn(
+          { brokerId: this.#options.brokerId, error },
+          'renewing the broker registration failed',
+        )
       })
       .finally(() => {
         this.#isRegistering = false
       })
   }
 
-  /** As long as the controller does not know, it lets this broker lead what cannot be served. */
+  /**
+   * Starts the timer within which the controller must learn of a failed log directory. Until it does, this broker
+   * remains the leader of partitions that it cannot serve.
+   */
   #watch(id: Uuid): void {
     const { clock, metadata, brokerId, directoryFailureTimeoutMs, onDirectoryUnheard } = this.#options
     if (directoryFailureTimeoutMs === undefined) return
     const timer = clock.setTimer(directoryFailureTimeoutMs, () => {
       this.#watches.delete(timer)
       const { brokers, features } = metadata.image
-      // Before metadata version 3.7 the controller knows no directories, and only the end of the broker tells it.
+      // Before metadata version 3.7 the controller does not track directories, so the broker can report a failure only
+      // by shutting down.
       const isUnheard = !hasDirectories(features) || brokers.get(brokerId)?.directoryIds.includes(id) === true
       if (isUnheard) onDirectoryUnheard?.(id)
     })
@@ -266,10 +296,10 @@ class Heartbeats implements BrokerLifecycle {
   }
 
   #warn(error: unknown): void {
-    this.#troubleLogger.warn({ brokerId: this.#options.brokerId, error }, 'a heartbeat failed')
+    this.#rateLimitedLogger.warn({ brokerId: this.#options.brokerId, error }, 'a heartbeat failed')
   }
 
-  beat({ wantShutDown = false, deadlineMs }: Wish = {}): Promise<BrokerHeartbeatResponse> {
+  beat({ wantShutDown = false, deadlineMs }: HeartbeatOptions = {}): Promise<BrokerHeartbeatResponse> {
     const { controller, metadata, clock, brokerId, heartbeatIntervalMs } = this.#options
     const { offlineDirectoryIds, cordonedDirectoryIds } = this.#options
     const knowsCordons = hasCordonedDirectories(metadata.image.features)
@@ -283,7 +313,7 @@ class Heartbeats implements BrokerLifecycle {
         wantFence: this.#isFenced,
         wantShutDown,
       }),
-      // The next heartbeat says it anew.
+      // A heartbeat is not retried past the heartbeat interval, because the next one carries the same information.
       { ...NODE_CONTEXT, deadlineMs: deadlineMs ?? clock.monotonicMs() + heartbeatIntervalMs },
     )
   }

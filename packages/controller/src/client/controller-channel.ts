@@ -25,40 +25,40 @@ import { encodeAddress, encodePrincipal, forwardedVersion } from '../api/envelop
 
 export interface ControllerChannelOptions {
   readonly platform: Pick<Platform, 'network' | 'clock' | 'logger'>
-  /** TLS and SASL towards the other nodes. */
+  /** The TLS and SASL settings for connections to other nodes. */
   readonly protection?: ConnectionProtection
   readonly config: BrokerConfig
-  /** What this node knows of the cluster. */
+  /** Returns this node's current metadata image. */
   readonly image: () => MetadataImage
-  /** Who leads the quorum, as far as this node knows. */
+  /** Returns the quorum leader, as far as this node knows. */
   readonly leader: () => QuorumLeader | undefined
-  /** To the controller of this node, where it has one. */
+  /** Submits a request to this node's own controller, if it has the controller role. */
   readonly submitHere: Submit | undefined
 }
 
 type Outcome<Response> =
   | { readonly kind: 'answered'; readonly response: Response }
   | { readonly kind: 'not-asked' }
-  /** It has lost its epoch, or the connection broke: the request may have been carried out. */
+  /** The controller lost leadership or the connection broke, so the request may or may not have been applied. */
   | { readonly kind: 'unknown' }
 
 const NOT_ASKED = { kind: 'not-asked' } as const
 const UNKNOWN = { kind: 'unknown' } as const
-/** Between two attempts, as in Kafka. */
+/** The backoff between attempts, as in Kafka. */
 const RETRY_MS = 50
 const LENGTH_BYTES = 4
 
 /**
- * The way from a node to the active controller, wherever that is. What a controller refuses because it does not act any more is
- * asked of the next one, so that callers notice a change of controllers by the time that it takes. What the first one may have done
- * already is not refused for that, as `afterRepeat` of the row says.
+ * Sends a node's requests to the active controller. A request that fails with NOT_CONTROLLER is retried on the next
+ * controller, so callers see a failover only as latency. The API's `afterRepeat` hides errors that are caused by the
+ * first attempt having succeeded.
  */
 export class ControllerChannel {
   readonly #options: ControllerChannelOptions
   readonly #pool: ConnectionPool
-  /** For what nodes ask for themselves. */
+  /** The timeout for requests that a node sends on its own behalf. */
   readonly #nodeTimeoutMs: number
-  /** Of the controller that was asked last. */
+  /** The leader epoch of the controller that was contacted last. */
   #epoch = -1
   #isClosed = false
 
@@ -79,7 +79,7 @@ export class ControllerChannel {
     })
   }
 
-  /** Rejects with a `KafkaError`. */
+  /** Sends a request to the active controller, retrying until the deadline. Rejects with a `KafkaError`. */
   readonly submit: Submit = async (row, request, context) => {
     const { leader, platform, config, image } = this.#options
     const { clock } = platform
@@ -90,7 +90,7 @@ export class ControllerChannel {
       const active = leader()
       if (active !== undefined) {
         this.#noteLeader(active)
-        const outcome = await this.#ask(active, row, request, { ...context, deadlineMs, asksOn: true })
+        const outcome = await this.#send(active, row, request, { ...context, deadlineMs, asksOn: true })
         if (outcome.kind === 'answered') {
           const { response } = outcome
           return isRepeated && row.afterRepeat !== undefined ? row.afterRepeat(response, before) : response
@@ -98,11 +98,11 @@ export class ControllerChannel {
         if (outcome.kind === 'unknown') isRepeated = true
       }
       if (clock.monotonicMs() + RETRY_MS >= deadlineMs) {
-        throw new KafkaError('REQUEST_TIMED_OUT', `no controller has taken ${row.api.name} in time`)
+        throw new KafkaError('REQUEST_TIMED_OUT', `no active controller accepted ${row.api.name} in time`)
       }
       await clock.sleep(RETRY_MS)
     }
-    throw new KafkaError('BROKER_NOT_AVAILABLE', 'this node stops')
+    throw new KafkaError('BROKER_NOT_AVAILABLE', 'this node is shutting down')
   }
 
   async close(): Promise<void> {
@@ -111,8 +111,9 @@ export class ControllerChannel {
   }
 
   /**
-   * A controller that does not act any more answers what it was asked, or is gone. One that hangs does neither: after a while, what waits
-   * for it is asked of the next one.
+   * Closes the connections to the previous controller one request timeout after a leader change. A deposed controller
+   * normally responds or disconnects. If it hangs, closing the connections moves its pending requests to the new
+   * controller.
    */
   #noteLeader({ epoch }: QuorumLeader): void {
     const last = this.#epoch
@@ -123,7 +124,7 @@ export class ControllerChannel {
     })
   }
 
-  async #ask<Request, Response>(
+  async #send<Request, Response>(
     { id, epoch, endpoints }: QuorumLeader,
     row: ControllerApi<Request, Response>,
     request: Request,
@@ -131,7 +132,7 @@ export class ControllerChannel {
   ): Promise<Outcome<Response>> {
     const { config, submitHere } = this.#options
     const [listenerName] = config.controllerListenerNames
-    if (id === config.nodeId && submitHere !== undefined) return unlessRefused(submitHere(row, request, context))
+    if (id === config.nodeId && submitHere !== undefined) return toOutcome(submitHere(row, request, context))
     const endpoint = endpoints.find(({ name }) => name === listenerName)
     if (endpoint === undefined) return NOT_ASKED
     let connection: Connection
@@ -144,9 +145,9 @@ export class ControllerChannel {
     const isForClient = row.api.forwardable && context.clientHost !== undefined
     const answer = isForClient
       ? this.#forward(connection, row.api, request, context)
-      : this.#askForNode(connection, row, request, context)
+      : this.#sendAsNode(connection, row, request, context)
     try {
-      return await unlessRefused(answer)
+      return await toOutcome(answer)
     } catch (error) {
       if (error instanceof UnsupportedFieldError || isUnsupported(error)) {
         throw new KafkaError('UNSUPPORTED_VERSION', undefined, { cause: error })
@@ -156,7 +157,7 @@ export class ControllerChannel {
     }
   }
 
-  async #askForNode<Request, Response>(
+  async #sendAsNode<Request, Response>(
     connection: Connection,
     { api, inVersion }: ControllerApi<Request, Response>,
     request: Request,
@@ -193,13 +194,13 @@ export class ControllerChannel {
     return decodeResponse(api, version, responseData)
   }
 
-  /** The controller knows the deadline as well, and has the first word. */
+  /** The time until the deadline plus a margin, so that the controller's own timeout response arrives first. */
   #timeLeftMs(deadlineMs: number): number {
     return Math.max(0, deadlineMs - this.#options.platform.clock.monotonicMs()) + this.#nodeTimeoutMs
   }
 }
 
-/** What waits at the controller must not hold up heartbeats. */
+/** Each kind of request has its own connection, so that slow requests cannot delay heartbeats. */
 const purposes = ['heartbeat', 'directories', 'in-sync', 'forward'] as const
 
 function purposeOf({ key }: { readonly key: number }): (typeof purposes)[number] {
@@ -208,7 +209,7 @@ function purposeOf({ key }: { readonly key: number }): (typeof purposes)[number]
   return key === assignReplicasToDirsApi.key ? 'directories' : 'forward'
 }
 
-async function unlessRefused<Response>(answer: Promise<Response>): Promise<Outcome<Response>> {
+async function toOutcome<Response>(answer: Promise<Response>): Promise<Outcome<Response>> {
   try {
     return { kind: 'answered', response: await answer }
   } catch (error) {

@@ -5,7 +5,7 @@ import { type Controller, NODE_CONTEXT } from '../api/controller.ts'
 import { type ControllerRegistration, registrationRequest } from '../operations/brokers.ts'
 
 export interface ControllerRegistrarOptions {
-  /** The active one, wherever that is. */
+  /** The active controller, which may be on another node. */
   readonly controller: Controller
   readonly metadata: MetadataPublisher
   readonly registration: ControllerRegistration
@@ -14,12 +14,12 @@ export interface ControllerRegistrarOptions {
 }
 
 const RETRY_MS = 1_000
-const TROUBLE_INTERVAL_MS = 60_000
+const WARNING_INTERVAL_MS = 60_000
 
-/** Sees to it that the metadata says where this process of a controller can be reached (KIP-919). */
+/** Keeps this controller's endpoints registered in the cluster metadata (KIP-919). */
 export class ControllerRegistrar {
   readonly #options: ControllerRegistrarOptions
-  readonly #troubleLogger: Logger
+  readonly #rateLimitedLogger: Logger
   readonly #unsubscribe: () => void
   #isAsking = false
   #isStopped = false
@@ -28,7 +28,7 @@ export class ControllerRegistrar {
   constructor(options: ControllerRegistrarOptions) {
     const { metadata, logger, clock } = options
     this.#options = options
-    this.#troubleLogger = rateLimited(logger, clock, TROUBLE_INTERVAL_MS)
+    this.#rateLimitedLogger = rateLimited(logger, clock, WARNING_INTERVAL_MS)
     this.#unsubscribe = metadata.onMoved(() => this.#check())
     this.#check()
   }
@@ -47,7 +47,7 @@ export class ControllerRegistrar {
     this.#isAsking = true
     void this.#register().then((isDone) => {
       this.#isAsking = false
-      // Where it is done, the image that says so is on its way.
+      // After a success no retry is needed: the image with the registration will arrive.
       if (!isDone && !this.#isStopped) this.#timer = this.#options.clock.setTimer(RETRY_MS, () => this.#check())
     })
   }
@@ -59,7 +59,7 @@ export class ControllerRegistrar {
       return true
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
-      this.#troubleLogger.warn({ error }, 'this controller cannot be registered yet; it is tried again')
+      this.#rateLimitedLogger.warn({ error }, 'this controller cannot be registered yet; retrying')
       return false
     }
   }

@@ -41,7 +41,7 @@ function setUp(options: Pick<DirectoryReporterOptions, 'retryLater'> = {}) {
   return { state, requests, failures, reporter, register: () => (brokerEpoch = 11) }
 }
 
-it('tells where replicas are that the metadata has elsewhere, once the broker is registered', async () => {
+it('reports replicas whose directory differs from the metadata, once the broker is registered', async () => {
   const { state, requests, reporter, register } = setUp()
   reporter.check(state.image)
   await reporter.idle()
@@ -56,7 +56,7 @@ it('tells where replicas are that the metadata has elsewhere, once the broker is
   expect(requests).toHaveLength(1)
 })
 
-it('has one request on its way, and looks at the newest image after it', async () => {
+it('has one request in flight, and then checks the newest image', async () => {
   const { state, requests, failures, reporter, register } = setUp()
   register()
   failures.push(new KafkaError('NOT_CONTROLLER'))

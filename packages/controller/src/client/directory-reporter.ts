@@ -7,20 +7,20 @@ export interface DirectoryReporterOptions extends ReplicaPlaces {
   readonly controller: Controller
   readonly logger: Logger
   readonly brokerId: number
-  /** Of the running registration; -1 while there is none. */
+  /** Returns the epoch of the current broker registration, or -1 if there is none. */
   readonly brokerEpoch: () => number
   /** Calls `retry` with the current image after a backoff. A replica on a replaced disk cannot join the ISR until it is reported. */
   readonly retryLater?: (retry: (image: MetadataImage) => void) => void
 }
 
 /**
- * Tells the controller in which directories the replicas of this broker are, where the metadata says otherwise. One
- * request at a time: the newest image that came meanwhile is looked at when it is answered.
+ * Reports the log directories of this broker's replicas to the controller if the metadata differs. One request is in
+ * flight at a time; after its response, the newest image is checked.
  */
 export class DirectoryReporter {
   readonly #options: DirectoryReporterOptions
   #reporting: Promise<void> | undefined
-  /** Of which it was not looked yet whether it is right. */
+  /** The newest image that has not been checked yet. */
   #image: MetadataImage | undefined
   #isRetryScheduled = false
 
@@ -28,7 +28,7 @@ export class DirectoryReporter {
     this.#options = options
   }
 
-  /** Looks at an image for which the logs are there. Does not wait, so a listener to metadata may call it. */
+  /** Checks an image whose logs have already been created. It does not block, so a metadata listener may call it. */
   check(image: MetadataImage): void {
     if (this.#options.brokerEpoch() < 0) return
     this.#image = image
@@ -37,7 +37,7 @@ export class DirectoryReporter {
     })
   }
 
-  /** Resolves when nothing is on its way. */
+  /** Resolves when no report is in flight. */
   async idle(): Promise<void> {
     await this.#reporting
   }

@@ -2,10 +2,13 @@ import { EMPTY_IMAGE, LayeredMap, type MetadataImage } from '@ottla/metadata'
 import type { Uuid } from '@ottla/protocol'
 import type { AclBinding } from '@ottla/security/acl'
 
-/** Finds an ACL by its content. Each use catches up with the given image, at the cost of the changes since the last use. */
+/**
+ * An index from an ACL's content to its ids. Each lookup first catches up with the given image, at a cost proportional
+ * to the changes since the last lookup.
+ */
 export class AclIndex {
   #acls = EMPTY_IMAGE.acls
-  /** Apache Kafka can store one rule under several ids. */
+  /** A list of ids, because Apache Kafka can store the same ACL under several ids. */
   readonly #idsByKey = new Map<string, readonly Uuid[]>()
 
   idsOf({ acls }: Pick<MetadataImage, 'acls'>, acl: AclBinding): readonly Uuid[] {

@@ -27,10 +27,10 @@ type Entry = readonly [Uuid, AclBinding]
 type Creation = CreateAclsRequest['creations'][number]
 
 const SUCCESS = { errorCode: errorCodes.NONE, errorMessage: null }
-/** Rules in one response to DeleteAcls. Filters that overlap each list the same rule. */
+/** The maximum number of matches in a DeleteAcls response. Overlapping filters each list the same ACL. */
 const MATCHES_MAX = 10 * RECORDS_PER_REQUEST_MAX
 
-/** Adds each valid rule. A rule that exists already succeeds and adds nothing, so a request can be retried. */
+/** Adds each valid ACL. An ACL that already exists succeeds without a record, so the request can be retried. */
 export function createAcls(state: ControllerState, { creations }: CreateAclsRequest): Outcome<CreateAclsResponse> {
   requireAtMost(RECORDS_PER_REQUEST_MAX, creations.length, 'create', 'ACLs')
   const seen = new Set<string>()
@@ -52,7 +52,7 @@ export function bindingOfCreation(creation: Creation): AclBinding {
   return { resourceType, resourceName, patternType: resourcePatternType, principal, host, operation, permissionType }
 }
 
-/** Removes the rules that the filters match. */
+/** Deletes the ACLs that match the filters. */
 export function deleteAcls(state: ControllerState, { filters }: DeleteAclsRequest): Outcome<DeleteAclsResponse> {
   requireAtMost(RECORDS_PER_REQUEST_MAX, filters.length, 'have', 'filters')
   const candidatesOf = candidatesAmong(state, filters)
@@ -72,7 +72,10 @@ export function deleteAcls(state: ControllerState, { filters }: DeleteAclsReques
   return requestOutcome(records, { throttleTimeMs: 0, filterResults })
 }
 
-/** Tools delete with one filter for each rule, which the index finds. Other filters with a name look only at rules with that name. */
+/**
+ * Returns a function that narrows down the ACLs that a filter can match. An exact filter, as tools send for each ACL,
+ * uses the index. Other filters with a resource name check only the ACLs with that name.
+ */
 function candidatesAmong({ image, aclIndex }: ControllerState, filters: readonly AclBindingFilter[]) {
   const entries = once(() => [...image.acls])
   const byName = once(() => {

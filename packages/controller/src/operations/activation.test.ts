@@ -8,7 +8,7 @@ const beginningAt = (level: number) =>
   firstRecords(encodeCheckpoint(bootstrapRecords(new Map([['metadata.version', level]])), 1))
 
 describe('activate', () => {
-  it('begins a cluster as the newest release does', () => {
+  it('bootstraps a cluster at the newest feature levels', () => {
     const state = new TestState([], testConfig({ 'min.insync.replicas': '2' }))
     const facts = { hasOpenTransaction: false, bootstrap: firstRecords(undefined) }
     expect(summary(activate(state, facts).records)).toEqual([
@@ -24,12 +24,12 @@ describe('activate', () => {
     ])
   })
 
-  it.each([0, 1, 80])('says what to do about a bootstrap.checkpoint that is cut to %i bytes', (length) => {
+  it.each([0, 1, 80])('explains how to fix a bootstrap.checkpoint that is truncated to %i bytes', (length) => {
     const whole = encodeCheckpoint(bootstrapRecords(new Map([['metadata.version', 21]])), 1)
     expect(() => firstRecords(whole.slice(0, length))).toThrow(/bootstrap.checkpoint, .* remove it and format it again/)
   })
 
-  it('begins it with what bootstrap.checkpoint says', () => {
+  it('bootstraps from the records in bootstrap.checkpoint', () => {
     const facts = { hasOpenTransaction: false, bootstrap: beginningAt(21) }
     expect(summary(activate(new TestState([]), facts).records)).toEqual([
       { kind: 'beginTransaction', name: 'Bootstrap records' },
@@ -38,17 +38,17 @@ describe('activate', () => {
     ])
   })
 
-  it('uses no transaction at a level that has none', () => {
+  it('uses no metadata transaction if the metadata version does not support them', () => {
     const facts = { hasOpenTransaction: false, bootstrap: beginningAt(7) }
     expect(activate(new TestState([]), facts).records).toHaveLength(1)
   })
 
-  it('adds nothing to a log that has begun', () => {
+  it('writes nothing if the log is already bootstrapped', () => {
     const facts = { hasOpenTransaction: false, bootstrap: undefined }
     expect(activate(new TestState(featureRecords()), facts).records).toEqual([])
   })
 
-  it('ends what a controller before it left open, also when that was the very beginning', () => {
+  it('aborts a transaction that the previous controller left open, including the bootstrap transaction', () => {
     const begun = { hasOpenTransaction: true, bootstrap: undefined }
     expect(activate(new TestState(featureRecords()), begun).records.map(({ kind }) => kind)).toEqual([
       'abortTransaction',
@@ -65,17 +65,17 @@ describe('checkFeatures', () => {
     ['metadata.version', 31],
     ['metadata.version', 6],
     ['transaction.version', 3],
-  ])('refuses %s at level %s by name', (name, level) => {
+  ])('rejects %s at level %s and names the feature', (name, level) => {
     const features = new Map([['metadata.version', 30]]).set(name, level)
     expect(() => checkFeatures(features)).toThrow(MetadataError)
     expect(() => checkFeatures(features)).toThrow(name)
   })
 
-  it('takes what Kafka finalises and we do not act on', () => {
+  it('accepts the features that Kafka finalizes', () => {
     checkFeatures(new Map(Object.entries({ 'metadata.version': 30, 'transaction.version': 2, 'streams.version': 1 })))
   })
 
-  it('refuses a log without a metadata.version, and such a beginning', () => {
+  it('rejects a log or a bootstrap checkpoint without metadata.version', () => {
     expect(() => checkFeatures(new Map())).toThrow('has no metadata.version')
     expect(() => firstRecords(encodeCheckpoint([], 1))).toThrow('has no metadata.version')
   })

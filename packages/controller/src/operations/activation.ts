@@ -16,11 +16,11 @@ import type { ControllerState, Outcome } from './operation.ts'
 
 export interface ActivationFacts {
   readonly hasOpenTransaction: boolean
-  /** What a new cluster begins with; undefined where the log had begun when this node started. */
+  /** The bootstrap records of a new cluster. Undefined if the log already had records when this node started. */
   readonly bootstrap: readonly MetadataRecord[] | undefined
 }
 
-/** The records that an empty log begins with. `checkpoint` is the content of `bootstrap.checkpoint`. */
+/** Returns the bootstrap records for an empty log. `checkpoint` is the content of `bootstrap.checkpoint`. */
 export function firstRecords(checkpoint: Uint8Array | undefined): readonly MetadataRecord[] {
   const records = checkpoint === undefined ? bootstrapRecords(newestFeatures) : recordsIn(checkpoint)
   checkFeatures(finalizedBy(records))
@@ -32,22 +32,22 @@ function recordsIn(checkpoint: Uint8Array): readonly MetadataRecord[] {
     return decodeCheckpoint(checkpoint)
   } catch (cause) {
     if (!(cause instanceof MetadataError) || cause.kind !== 'damaged') throw cause
-    const detail = `bootstrap.checkpoint, with which the cluster is to begin, is damaged: ${cause.detail}`
-    throw new MetadataError('damaged', `${detail}. Nothing is in the folder yet: remove it and format it again`, {
+    const detail = `bootstrap.checkpoint, which holds the cluster's first records, is damaged: ${cause.detail}`
+    throw new MetadataError('damaged', `${detail}. The directory has no data yet: remove it and format it again`, {
       cause,
     })
   }
 }
 
 /**
- * The first records of a new epoch: those that a new cluster begins with, or the end of what a controller
- * before us left undone.
+ * Returns the first records that a newly active controller writes: an abort of the metadata transaction that its
+ * predecessor left open, and the bootstrap records of a new cluster.
  */
 export function activate(state: ControllerState, facts: ActivationFacts): Outcome<void> {
   const abort = facts.hasOpenTransaction
     ? [metadataRecord('abortTransaction', 0, { reason: 'the controller that began it is gone' })]
     : []
-  // Nothing is committed without a feature level, so there is one as soon as the cluster has begun.
+  // The bootstrap records include a feature level, so an image with features is already bootstrapped.
   if (facts.bootstrap === undefined || state.image.features.size > 0) return { records: abort, response: undefined }
   const records = facts.bootstrap
   const features = finalizedBy(records)
@@ -70,7 +70,7 @@ function finalizedBy(records: readonly MetadataRecord[]): ReadonlyMap<string, nu
   return features
 }
 
-/** Refuses by name what this version does not know how to run at. */
+/** Throws an error that names the first feature or feature level that this release does not support. */
 export function checkFeatures(features: MetadataImage['features']): void {
   if (!features.has(METADATA_VERSION)) throw new MetadataError('unsupported', `the folder has no ${METADATA_VERSION}`)
   for (const [name, level] of features) {

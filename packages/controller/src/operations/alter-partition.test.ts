@@ -12,7 +12,10 @@ type Member = number | { readonly brokerId: number; readonly brokerEpoch: number
 
 type Lists = 'isr' | 'replicas' | 'addingReplicas' | 'removingReplicas'
 
-/** Brokers 1 to 5, of which 4 is fenced and 5 shuts down. Broker 1 leads in epoch 3, and the partition is at epoch 5. */
+/**
+ * Creates brokers 1 to 5; broker 4 is fenced and broker 5 is shutting down. Broker 1 leads with leader epoch 3 and
+ * partition epoch 5.
+ */
 function newState(fields: Partial<Record<Lists, number[]>> & { leaderRecoveryState?: number } = {}) {
   return new TestState([
     ...featureRecords(),
@@ -45,7 +48,7 @@ function requestOf(isr: readonly Member[], fields: object = {}, topicId = TOPIC)
 const newest = { apiVersion: 3 }
 
 describe('AlterPartition', () => {
-  it('makes the in-sync replicas those that the leader names, within its epoch', () => {
+  it('sets the ISR that the leader requests, without changing the leader epoch', () => {
     const state = newState()
     const { records, response } = alterPartition(state, requestOf([1, 2, 3]), newest)
     expect(summary(records)).toEqual([{ kind: 'partitionChange', topicId: TOPIC, partitionId: 0, isr: [1, 2, 3] }])
@@ -76,12 +79,12 @@ describe('AlterPartition', () => {
     expect(errorOf([1, 2, 3])).toBe('INELIGIBLE_REPLICA')
   })
 
-  it('writes nothing where they are so already', () => {
+  it('writes nothing if the ISR is unchanged', () => {
     const { records, response } = alterPartition(newState(), requestOf([1, 2]), newest)
     expect([records, response.topics[0]!.partitions[0]!.partitionEpoch]).toEqual([[], 5])
   })
 
-  it('hears that a leader has got over an unclean election', () => {
+  it('records that a leader has recovered from an unclean election', () => {
     const state = newState({ isr: [1], leaderRecoveryState: 1 })
     const { records } = alterPartition(state, requestOf([1, 2]), newest)
     expect(summary(records)).toEqual([
@@ -89,7 +92,7 @@ describe('AlterPartition', () => {
     ])
   })
 
-  it('ends a move with the last new replica that gets in sync, and elects another leader where this one has to go', () => {
+  it('completes a reassignment when the last new replica joins the ISR, and replaces a removed leader', () => {
     const replicas = [2, 3, 1]
     const moving = newState({ replicas, isr: [1, 2], addingReplicas: [3], removingReplicas: [1] })
     const first = alterPartition(moving, requestOf([1, 2]), newest)
@@ -126,12 +129,12 @@ describe('AlterPartition', () => {
     ],
     ['a partition that is not there', requestOf([1], { partitionIndex: 1 }), 'UNKNOWN_TOPIC_OR_PARTITION'],
     ['a topic that is not there', requestOf([1], {}, OTHER_TOPIC), 'UNKNOWN_TOPIC_ID'],
-  ])('refuses %s', (_what, request, errorName) => {
+  ])('rejects %s', (_what, request, errorName) => {
     const { records, response } = alterPartition(newState(), request, newest)
     expect([records, errorNameOf(response.topics[0]!.partitions[0]!.errorCode)]).toEqual([[], errorName])
   })
 
-  it('refuses who does not lead, and who speaks for an earlier life of its broker', () => {
+  it('rejects a broker that is not the leader or has a stale broker epoch', () => {
     const other = { ...requestOf([1, 2]), brokerId: 2, brokerEpoch: 12 }
     const { response } = alterPartition(newState(), other, newest)
     expect(errorNameOf(response.topics[0]!.partitions[0]!.errorCode)).toBe('INVALID_REQUEST')
@@ -139,7 +142,7 @@ describe('AlterPartition', () => {
     expect(() => alterPartition(newState(), old, newest)).toThrow(/epoch 11/)
   })
 
-  it('speaks the older versions', () => {
+  it('supports the older API versions', () => {
     const request = alterPartitionIn(2, requestOf([1, 2, 3]))
     expect(request.topics[0]!.partitions[0]).toMatchObject({ newIsr: [1, 2, 3], newIsrWithEpochs: [] })
     expect(alterPartition(newState(), request, { apiVersion: 2 }).records).toHaveLength(1)

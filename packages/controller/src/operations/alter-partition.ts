@@ -16,22 +16,22 @@ import { partitionChangeRecord } from '@ottla/protocol/records'
 import { registeredBroker } from './brokers.ts'
 import type { ControllerState, Outcome } from './operation.ts'
 import { type Change, canBrokerLead, changedFields, electionSettings, LeaderRecoveryState } from './partition-change.ts'
-import { endOfMove } from './reassignments.ts'
+import { completeReassignment } from './reassignments.ts'
 
 type AskedTopic = AlterPartitionRequest['topics'][number]
 type AskedPartition = AskedTopic['partitions'][number]
 type AnsweredPartition = AlterPartitionResponse['topics'][number]['partitions'][number]
 
 /**
- * With this tagged field a leader may leave the ISR itself, and another member is elected. Kafka's controllers do not know it,
- * and answer INVALID_REQUEST.
+ * The tagged field with which a leader removes itself from the ISR, so that another ISR member is elected. Kafka's
+ * controllers do not know the tag and respond with INVALID_REQUEST.
  */
 export const RESIGNATION_TAG = 10_000
 
 /**
- * The leader of partitions says which replicas are in sync (KIP-497). It speaks of the partition as it was in one partition epoch:
- * where the controller has changed it since, the leader has to hear of that first. A replica may join only in the life of
- * its broker in which the leader saw it fetch (KIP-903), not shutting down (KIP-841), and not from an offline directory.
+ * Handles a leader's request to change the ISR (KIP-497). The request names a partition epoch, and is rejected if the
+ * controller has changed the partition since. A replica may join only if its broker still has the epoch with which it
+ * fetched (KIP-903), is not shutting down (KIP-841), and its log directory is online.
  */
 export function alterPartition(
   state: ControllerState,
@@ -54,22 +54,22 @@ export function alterPartition(
         const { partitionIndex } = partition
         if (topic === undefined) {
           const errorName = asked.topicId === ZERO_UUID ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'UNKNOWN_TOPIC_ID'
-          return refused(partitionIndex, errorCodes[errorName])
+          return errorResult(partitionIndex, errorCodes[errorName])
         }
         const before = topic.partitions[partitionIndex]
-        if (before === undefined) return refused(partitionIndex, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-        const refusal = refusalOf(before, partition, request.brokerId, image)
+        if (before === undefined) return errorResult(partitionIndex, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+        const refusal = validateIsrChange(before, partition, request.brokerId, image)
         if (refusal !== undefined) {
-          // A leader that knows nothing of such brokers takes it for a change that was not tried.
+          // Versions before 2 do not have INELIGIBLE_REPLICA, so they get OPERATION_NOT_ATTEMPTED.
           const isOld = refusal === errorCodes.INELIGIBLE_REPLICA && apiVersion < 2
-          return refused(partitionIndex, isOld ? errorCodes.OPERATION_NOT_ATTEMPTED : refusal)
+          return errorResult(partitionIndex, isOld ? errorCodes.OPERATION_NOT_ATTEMPTED : refusal)
         }
         const leaderIsr = wantedIsr(partition).map(({ brokerId }) => brokerId)
         const { record, after } = changeOf(topic, partitionIndex, { ...change, leaderIsr })
         if (record !== undefined) records.push(record)
-        // The leader has resigned or ended a move: the partition has another leader now, or this one in a new epoch.
+        // The leader epoch changes if the leader resigned or the ISR change completed a reassignment.
         const isElected = after.leaderEpoch !== before.leaderEpoch
-        if (isElected) return refused(partitionIndex, errorCodes.NEW_LEADER_ELECTED)
+        if (isElected) return errorResult(partitionIndex, errorCodes.NEW_LEADER_ELECTED)
         return {
           partitionIndex,
           errorCode: errorCodes.NONE,
@@ -85,7 +85,7 @@ export function alterPartition(
   return { records, response: { throttleTimeMs: 0, errorCode: errorCodes.NONE, topics } }
 }
 
-/** The request in the fields of its version: up to 2 without the epochs of the brokers. */
+/** Converts an AlterPartition request to the given version. Versions up to 2 have no broker epochs. */
 export function alterPartitionIn(version: number, request: AlterPartitionRequest): AlterPartitionRequest {
   if (version >= 3) return request
   const withoutEpochs = (partition: AskedPartition) => ({
@@ -105,14 +105,14 @@ function wantedIsr({ newIsr, newIsrWithEpochs }: AskedPartition): AskedPartition
   return newIsrWithEpochs.length > 0 ? newIsrWithEpochs : newIsr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }))
 }
 
-/** The code of an error, or `undefined` where the ISR may be what the leader says. */
-function refusalOf(
+/** Validates an ISR change. Returns an error code, or `undefined` if the change is allowed. */
+function validateIsrChange(
   before: PartitionImage,
   asked: AskedPartition,
   leaderId: number,
   image: MetadataImage,
 ): number | undefined {
-  // The leader knows of more than this controller: it is one of the future, or this one is of the past.
+  // The leader has newer epochs than this controller, so this controller is probably no longer the active one.
   if (asked.leaderEpoch > before.leaderEpoch || asked.partitionEpoch > before.partitionEpoch) {
     return errorCodes.NOT_CONTROLLER
   }
@@ -137,7 +137,10 @@ function refusalOf(
   return isr.every(isEligible) ? undefined : errorCodes.INELIGIBLE_REPLICA
 }
 
-/** Whether a replica on that broker and directory may be in the ISR. The epoch is that in which it fetched; -1: not known. */
+/**
+ * Whether a replica on the given broker and log directory may be in the ISR. `brokerEpoch` is the epoch with which it
+ * fetched, or -1 if unknown.
+ */
 export function canBeInSync(broker: BrokerImage | undefined, brokerEpoch: number, directory?: Uuid): boolean {
   return (
     broker !== undefined &&
@@ -148,7 +151,7 @@ export function canBeInSync(broker: BrokerImage | undefined, brokerEpoch: number
   )
 }
 
-function refused(partitionIndex: number, errorCode: number): AnsweredPartition {
+function errorResult(partitionIndex: number, errorCode: number): AnsweredPartition {
   return {
     partitionIndex,
     errorCode,
@@ -166,7 +169,7 @@ function changeOf(
   change: Change & { readonly leaderIsr: readonly number[] },
 ): { readonly record?: MetadataRecord; readonly after: PartitionImage } {
   const before = topic.partitions[partitionId]!
-  const end = endOfMove(topic, partitionId, change)
+  const end = completeReassignment(topic, partitionId, change)
   if (end?.kind === 'partitionChange') return { record: end, after: changedPartition(before, end.value) }
   const fields = changedFields(topic.name, before, change)
   if (Object.keys(fields).length === 0) return { after: before }

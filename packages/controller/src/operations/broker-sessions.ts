@@ -8,11 +8,11 @@ interface Session {
 }
 
 /**
- * When each broker was last heard of: what the controller knows beside the log, and forgets with its
- * epoch. An unfenced broker that has not been heard of yet counts from the beginning of that epoch.
+ * Tracks the last heartbeat of each broker. This state is only in the active controller's memory and is lost on
+ * failover. The session of an unfenced broker without a heartbeat starts when the controller became active.
  *
- * The broker in our own process has no session that could run out. It cannot be gone while we are here,
- * and a process that was held up would fence itself on waking.
+ * The session of the broker in the controller's own process never expires. That broker cannot be down while the
+ * controller runs, and a process that was paused would otherwise fence itself when it resumes.
  */
 export class BrokerSessions {
   readonly #ownBrokerId: number
@@ -26,7 +26,7 @@ export class BrokerSessions {
     this.#startMs = options.startMs
   }
 
-  heard(broker: { id: number; epoch: number }, metadataOffset: number, nowMs: number): void {
+  recordHeartbeat(broker: { id: number; epoch: number }, metadataOffset: number, nowMs: number): void {
     const session = this.#sessions.get(broker.id)
     if (session !== undefined && session.epoch === broker.epoch) {
       session.lastContactMs = nowMs
@@ -50,7 +50,7 @@ export class BrokerSessions {
     return this.#sessions.get(brokerId)?.controlledShutdownOffset
   }
 
-  /** Up to where all unfenced brokers but this one have seen metadata. */
+  /** Returns the lowest metadata offset reported by the unfenced brokers other than `exceptBrokerId`. */
   lowestActiveOffset(image: MetadataImage, exceptBrokerId: number): number {
     let lowest = Number.POSITIVE_INFINITY
     for (const broker of image.brokers.values()) {
@@ -60,7 +60,7 @@ export class BrokerSessions {
     return lowest
   }
 
-  /** Whether the id of this broker is taken by another process that lives. */
+  /** Whether another process holds a live session for this broker id. */
   isAlive(broker: BrokerImage, nowMs: number): boolean {
     return broker.id !== this.#ownBrokerId && this.isRunning(broker, nowMs)
   }
@@ -69,14 +69,16 @@ export class BrokerSessions {
     return broker.id === this.#ownBrokerId || (!broker.isFenced && !this.#isSilent(broker, nowMs))
   }
 
-  /** Brokers that have to be fenced. */
+  /** Returns the unfenced brokers whose sessions have expired. */
   silent(image: MetadataImage, nowMs: number): BrokerImage[] {
     return [...image.brokers.values()].filter(
       (broker) => broker.id !== this.#ownBrokerId && !broker.isFenced && this.#isSilent(broker, nowMs),
     )
   }
 
-  /** The time after which the next running session is over, unless a heartbeat comes. Infinite where none runs. */
+  /**
+   * Returns the time until the next session expires if no heartbeat arrives, or infinity if there is no live session.
+   */
   untilNextEndMs(image: MetadataImage, nowMs: number): number {
     let leftMs = Number.POSITIVE_INFINITY
     for (const broker of image.brokers.values()) {
@@ -85,7 +87,7 @@ export class BrokerSessions {
     return leftMs
   }
 
-  /** Time since the last heartbeat. */
+  /** Returns the time since the broker's last heartbeat. */
   silentMs(broker: BrokerImage, nowMs: number): number {
     const session = this.#sessions.get(broker.id)
     const lastContactMs = session?.epoch === broker.epoch ? session.lastContactMs : this.#startMs

@@ -47,7 +47,7 @@ const beat = (state: TestState, fields: Heartbeat = {}, offset = state.image.off
     ),
   )
 
-/** One broker with a topic of one partition, as release 4.3 or 3.9 has it. */
+/** Creates a cluster at the feature levels of Kafka 4.3 or 3.9, with one broker and a topic with one partition. */
 function single(release: '3.9' | '4.3' = '4.3'): TestState {
   const state = new TestState([...featureRecords(release), brokerRecord({ id: 1 }, release)])
   const topics = [{ name: 'foo', numPartitions: 1, replicationFactor: 1 }]
@@ -58,7 +58,7 @@ function single(release: '3.9' | '4.3' = '4.3'): TestState {
 const partitionOf = (state: TestState) => state.image.topicsByName.get('foo')!.partitions[0]!
 
 describe('registerBroker', () => {
-  it('takes a new broker in, fenced, at the offset where the operation begins', () => {
+  it('registers a new broker as fenced, with the next log offset as its epoch', () => {
     const state = new TestState(featureRecords())
     const { records, response } = registerBroker(state, registration({ rack: 'r' }), rules)
     expect(response.brokerEpoch).toBe(2)
@@ -69,7 +69,7 @@ describe('registerBroker', () => {
     expect(records[0]!.version).toBe(4)
   })
 
-  it('tells no directories to a cluster that knows none', () => {
+  it('omits directory ids if the metadata version has none', () => {
     const state = new TestState([])
     const { records } = registerBroker(state, registration(), rules)
     expect(records[0]).toMatchObject({ version: 1, value: { logDirs: [] } })
@@ -81,7 +81,7 @@ describe('registerBroker', () => {
     expect(state.image.brokers.get(1)!.isFenced).toBe(false)
   })
 
-  it('lets a broker that stopped cleanly have what it had', () => {
+  it('restores the leadership of a broker after a clean shutdown', () => {
     const state = single()
     beat(state, { wantShutDown: true })
     beat(state, { wantShutDown: true })
@@ -97,7 +97,7 @@ describe('registerBroker', () => {
     })
   })
 
-  it('counts a broker that did not as one that may lack records: a new leader epoch, recovering', () => {
+  it('treats a broker as lacking records after an unclean shutdown, and elects it as recovering', () => {
     const state = single()
     const epochBefore = state.nextOffset
     const { brokerEpoch } = register(state)
@@ -113,7 +113,7 @@ describe('registerBroker', () => {
     })
   })
 
-  it('keeps the last replica in the ISR without ELR, at a new leader epoch all the same', () => {
+  it('keeps the last replica in the ISR without ELR, but bumps the leader epoch', () => {
     const state = single('3.9')
     const { brokerEpoch } = register(state)
     expect(partitionOf(state)).toMatchObject({ isr: [1], leader: -1, leaderEpoch: 1 })
@@ -132,12 +132,12 @@ describe('registerBroker', () => {
       { features: [{ name: 'metadata.version', minSupportedVersion: 1, maxSupportedVersion: 21 }] },
       'UNSUPPORTED_VERSION',
     ],
-  ])('refuses %s', (_what, fields, errorName) => {
+  ])('rejects %s', (_what, fields, errorName) => {
     const state = new TestState([...featureRecords(), brokerRecord({ id: 2 })])
     expect(() => register(state, fields)).toThrow(expect.objectContaining({ errorName }))
   })
 
-  it('refuses a second broker with the id of one that lives', () => {
+  it('rejects a second broker with the id of a live broker', () => {
     const state = new TestState([...featureRecords(), brokerRecord({ id: 1 })])
     expect(() => registerBroker(state, registration(), { ...rules, isAlive: () => true })).toThrow(
       expect.objectContaining({ errorName: 'DUPLICATE_BROKER_REGISTRATION' }),
@@ -146,7 +146,7 @@ describe('registerBroker', () => {
 })
 
 describe('brokerHeartbeat', () => {
-  it('unfences a broker once it has seen its registration, and elects leaders where there are none', () => {
+  it('unfences a broker once it has seen its registration, and elects leaders for leaderless partitions', () => {
     const state = single()
     state.run((current) => fenceSilentBroker(current, 1, 11))
     expect(partitionOf(state).leader).toBe(-1)
@@ -155,21 +155,21 @@ describe('brokerHeartbeat', () => {
     expect(partitionOf(state)).toMatchObject({ leader: 1, isr: [1] })
   })
 
-  it('writes nothing while nothing changes', () => {
+  it('writes nothing for a heartbeat that changes nothing', () => {
     const state = single()
     const before = state.image
     expect(beat(state)).toMatchObject({ isFenced: false })
     expect(state.image.offset).toBe(before.offset)
   })
 
-  it('keeps a broker fenced that wants to be', () => {
+  it('keeps a broker fenced if it asks to be', () => {
     const state = single()
     expect(beat(state, { wantFence: true }).isFenced).toBe(true)
     expect(partitionOf(state).leader).toBe(-1)
     expect(beat(state, { wantFence: true }).isFenced).toBe(true)
   })
 
-  it('hands over before a stop, and lets a broker go when all others know', () => {
+  it('moves leadership in a controlled shutdown, and lets the broker stop once all others have seen it', () => {
     const state = new TestState([...featureRecords(), brokerRecord({ id: 1 }), brokerRecord({ id: 2 })])
     const topics = [
       {
@@ -194,17 +194,17 @@ describe('brokerHeartbeat', () => {
     })
   })
 
-  it('lets a fenced broker stop at once', () => {
+  it('lets a fenced broker stop immediately', () => {
     const state = new TestState([...featureRecords(), brokerRecord({ id: 1, isFenced: true })])
     expect(beat(state, { wantShutDown: true })).toMatchObject({ shouldShutDown: true })
   })
 
-  it('takes the partitions of a failed directory away from a broker', () => {
+  it('removes the leadership of partitions in a failed directory', () => {
     const two = [directory(1), directory(2)]
     const state = new TestState([...featureRecords(), brokerRecord({ id: 1, directoryIds: two })])
     const topics = [{ name: 'foo', numPartitions: 1, replicationFactor: 1 }]
     const { records } = createTopics(state, createTopicsRequest.create({ topics }))
-    // The broker would tell which of its directories it chose; here the record says it.
+    // A real broker would report the directory that it chose; this test sets it in the record.
     for (const record of records) if (record.kind === 'partition') record.value.directories = [directory(2)]
     state.apply(records)
     beat(state, { offlineLogDirs: [directory(2)] })
@@ -227,7 +227,7 @@ describe('brokerHeartbeat', () => {
     expect(partitionOf(state)).toMatchObject({ leader: -1 })
   })
 
-  it('remembers directories that take no new partitions', () => {
+  it('records cordoned directories', () => {
     const state = single()
     beat(state, { cordonedLogDirs: [directory(1)] })
     expect(state.image.brokers.get(1)!.cordonedDirectoryIds).toEqual([directory(1)])
@@ -236,13 +236,13 @@ describe('brokerHeartbeat', () => {
   it.each([
     [2, 11, 'BROKER_ID_NOT_REGISTERED'],
     [1, 12, 'STALE_BROKER_EPOCH'],
-  ])('refuses broker %s at epoch %s', (brokerId, brokerEpoch, errorName) => {
+  ])('rejects broker %s with epoch %s', (brokerId, brokerEpoch, errorName) => {
     expect(() => beat(single(), { brokerId, brokerEpoch })).toThrow(expect.objectContaining({ errorName }))
   })
 })
 
 describe('fenceSilentBroker', () => {
-  it('leaves a later registration alone', () => {
+  it('does not fence a newer registration', () => {
     const state = single()
     expect(fenceSilentBroker(state, 1, 10).records).toEqual([])
     expect(fenceSilentBroker(state, 7, 10).records).toEqual([])
@@ -251,7 +251,7 @@ describe('fenceSilentBroker', () => {
 })
 
 describe('registerController', () => {
-  it('says where the controller is, from the level on that knows of it', () => {
+  it('registers the endpoints of a controller if the metadata version supports it', () => {
     const listeners = [{ name: 'CONTROLLER', host: 'h', port: 9093, securityProtocol: 0 }]
     const options = { controllerId: 1, incarnationId: incarnation(1), listeners }
     const request = controllerRegistrationRequest.create(options)
@@ -266,14 +266,14 @@ describe('unregisterBroker', () => {
   const unregister = (state: TestState, brokerId: number, isRunning: boolean) =>
     state.run((current) => unregisterBroker(current, { brokerId }, { isRunning: () => isRunning })).errorCode
 
-  it('forgets a broker that is gone, and takes its partitions from it', () => {
+  it('removes a stopped broker, with its leaderships and ISR memberships', () => {
     const state = single()
     expect(unregister(state, 1, false)).toBe(errorCodes.NONE)
     expect(state.image.brokers.size).toBe(0)
     expect(partitionOf(state)).toMatchObject({ leader: -1, isr: [] })
   })
 
-  it('leaves one alone that runs, and knows of no other', () => {
+  it('rejects a running broker and an unknown broker', () => {
     const state = single()
     expect(unregister(state, 1, true)).toBe(errorCodes.INVALID_REQUEST)
     expect(unregister(state, 2, true)).toBe(errorCodes.BROKER_ID_NOT_REGISTERED)

@@ -30,14 +30,14 @@ import { canBrokerLead, electionSettings, NO_LEADER, partitionChanges } from './
 
 export interface RegistrationRules {
   readonly clusterId: string
-  /** Whether that registration of a broker still sends heartbeats: its id is then taken. */
+  /** Whether a registered broker still sends heartbeats, so that its id is taken. */
   readonly isAlive: (broker: BrokerImage) => boolean
 }
 
 /**
- * Takes a broker into the cluster, fenced. A new incarnation gets the offset at which this operation begins
- * as its epoch. Where the one before it did not stop cleanly (it does not name that epoch), its replicas
- * may lack what was not on disk, so they leave ISR and ELR first.
+ * Registers a broker as fenced. The epoch of a new incarnation is the offset of this operation's first record. If the
+ * request does not name the previous epoch, the previous shutdown was unclean. The broker's replicas may then have lost
+ * unsynced records, so they are first removed from the ISR and ELR.
  */
 export function registerBroker(
   state: ControllerState,
@@ -105,7 +105,7 @@ function checkRegistration(image: MetadataImage, request: BrokerRegistrationRequ
     for (const other of image.brokers.values()) {
       const shared = other.directoryIds.find((id) => other.id !== request.brokerId && request.logDirs.includes(id))
       if (shared !== undefined) {
-        throw new KafkaError('INVALID_REGISTRATION', `log directory ${shared} is that of broker ${other.id}`)
+        throw new KafkaError('INVALID_REGISTRATION', `log directory ${shared} belongs to broker ${other.id}`)
       }
     }
   }
@@ -122,19 +122,19 @@ function checkRegistration(image: MetadataImage, request: BrokerRegistrationRequ
 }
 
 export interface HeartbeatRules {
-  /** Every other unfenced broker has seen metadata up to here. */
+  /** The lowest metadata offset that the other unfenced brokers have reached. */
   readonly lowestActiveOffset: number
-  /** Where the broker's controlled shutdown began; undefined while it has none. */
+  /** The metadata offset at which the broker's controlled shutdown began, or undefined if it has not. */
   readonly controlledShutdownOffset: number | undefined
 }
 
 /**
- * Moves a broker between its states:
+ * Handles a heartbeat, which moves a broker between these states:
  *
  *   fenced              -> unfenced, once it has seen its own registration
- *   unfenced            -> fenced, where it asks for that
- *   unfenced            -> in controlled shutdown, where it asks to stop: others lead from now on
- *   controlled shutdown -> fenced, once it leads nothing and all brokers know it; then it may stop
+ *   unfenced            -> fenced, if it asks to be fenced
+ *   unfenced            -> in controlled shutdown, if it asks to stop; its leaderships move to other brokers
+ *   controlled shutdown -> fenced, once it leads no partition and all brokers have seen that; then it may stop
  */
 export function brokerHeartbeat(
   state: ControllerState,
@@ -143,12 +143,12 @@ export function brokerHeartbeat(
 ): Outcome<BrokerHeartbeatResponse> {
   const broker = registeredBroker(state.image, request.brokerId, request.brokerEpoch)
   const records: MetadataRecord[] = []
-  const next = nextStanding(state, broker, request, rules)
+  const next = nextStatus(state, broker, request, rules)
   const offline = request.offlineLogDirs.filter((id) => broker.directoryIds.includes(id))
   if (offline.length > 0) records.push(...directoriesOfflineRecords(state, broker, offline))
   records.push(...cordonedRecords(state, broker, request.cordonedLogDirs))
   if (next === 'unfenced' && broker.isFenced) {
-    // The image does not show yet the directories that this heartbeat reports as offline.
+    // The image does not yet reflect the directories that this heartbeat reports as offline.
     const directoryIds = broker.directoryIds.filter((id) => !offline.includes(id))
     records.push(...unfenceRecords(state, { ...broker, directoryIds }))
   }
@@ -169,24 +169,27 @@ export function brokerHeartbeat(
   }
 }
 
-/** The broker with that id and epoch: no other process may speak in its name. */
+/** Returns the broker's registration. Throws if it is missing or has another epoch, which fences stale processes. */
 export function registeredBroker(image: MetadataImage, id: number, epoch: number): BrokerImage {
   const broker = image.brokers.get(id)
   if (broker === undefined) throw new KafkaError('BROKER_ID_NOT_REGISTERED', `broker ${id} is not registered`)
   if (broker.epoch !== epoch) {
-    throw new KafkaError('STALE_BROKER_EPOCH', `broker ${id} is at epoch ${broker.epoch} and spoke as ${epoch}`)
+    throw new KafkaError(
+      'STALE_BROKER_EPOCH',
+      `broker ${id} is at epoch ${broker.epoch}, but the request has epoch ${epoch}`,
+    )
   }
   return broker
 }
 
-type Standing = 'fenced' | 'unfenced' | 'controlled-shutdown' | 'stop'
+type BrokerStatus = 'fenced' | 'unfenced' | 'controlled-shutdown' | 'stop'
 
-function nextStanding(
+function nextStatus(
   state: ControllerState,
   broker: BrokerImage,
   request: BrokerHeartbeatRequest,
   rules: HeartbeatRules,
-): Standing {
+): BrokerStatus {
   if (broker.isFenced) {
     if (request.wantShutDown) return 'stop'
     return !request.wantFence && request.currentMetadataOffset >= broker.epoch ? 'unfenced' : 'fenced'
@@ -205,8 +208,8 @@ function leadsAny(image: MetadataImage, brokerId: number): boolean {
 }
 
 /**
- * Forgets a broker that is gone for good. One that runs would be left without its partitions until it is started again, so it
- * has to stop first.
+ * Removes the registration of a decommissioned broker. A running broker is rejected, because it would lose its
+ * partitions until it is restarted.
  */
 export function unregisterBroker(
   state: ControllerState,
@@ -222,7 +225,7 @@ export function unregisterBroker(
     return refusal(errorCodes.BROKER_ID_NOT_REGISTERED, `broker ${brokerId} is not registered`)
   }
   if (isRunning(broker)) {
-    return refusal(errorCodes.INVALID_REQUEST, `broker ${brokerId} is running and has to be stopped before`)
+    return refusal(errorCodes.INVALID_REQUEST, `broker ${brokerId} is running and must be stopped first`)
   }
   return {
     records: [
@@ -233,7 +236,7 @@ export function unregisterBroker(
   }
 }
 
-/** Fences a broker that fell silent. */
+/** Fences a broker whose session has expired. */
 export function fenceSilentBroker(state: ControllerState, id: number, epoch: number): Outcome<void> {
   const broker = state.image.brokers.get(id)
   const isCurrent = broker !== undefined && broker.epoch === epoch && !broker.isFenced
@@ -261,7 +264,7 @@ function unfenceRecords(state: ControllerState, broker: BrokerImage): MetadataRe
   ]
 }
 
-/** What has to change in its partitions when a broker leaves, which it has or is about to when this is applied. */
+/** Returns the partition changes that remove a departing broker from its leaderships and ISRs. */
 function leaveRecords(state: ControllerState, id: number, how: 'leavingIsr' | 'uncleanShutdown'): MetadataRecord[] {
   const change = {
     ...electionSettings(state.image, state.config),
@@ -331,24 +334,24 @@ export interface ControllerRegistration {
   readonly endpoints: readonly EndpointImage[]
 }
 
-/** Where a controller is reached, and at which levels it can run (KIP-919). */
+/** Records a controller's endpoints and supported feature levels (KIP-919). */
 export function registerController(
   state: ControllerState,
   { listeners, ...registration }: ControllerRegistrationRequest,
 ): Outcome<ControllerRegistrationResponse> {
-  const isTold = hasControllerRegistration(state.image.features)
+  const isSupported = hasControllerRegistration(state.image.features)
   const record = metadataRecord('registerController', 0, { ...registration, endPoints: listeners })
-  return { records: isTold ? [record] : [], response: controllerRegistrationResponse.create({}) }
+  return { records: isSupported ? [record] : [], response: controllerRegistrationResponse.create({}) }
 }
 
-/** What a controller says of itself to the active one. */
+/** Builds the request with which a controller registers with the active controller. */
 export function registrationRequest(registration: ControllerRegistration): ControllerRegistrationRequest {
   const { endpoints, ...who } = registration
   const listeners = endpoints.map((endpoint) => ({ ...endpoint }))
   return controllerRegistrationRequest.create({ ...who, listeners, features: featureEntries(supportedFeatures) })
 }
 
-/** The registration of the active controller, which has no other to ask. */
+/** Builds the registration record that the active controller writes for itself. */
 export function controllerRecord(registration: ControllerRegistration): MetadataRecord {
   return metadataRecord('registerController', 0, {
     controllerId: registration.controllerId,

@@ -8,7 +8,7 @@ import { alterClientQuotas } from './client-quotas.ts'
 type Entity = Readonly<Record<string, string | null>>
 type Quotas = Readonly<Record<string, number | null>>
 
-/** null takes a quota away. */
+/** Builds an entry of an AlterClientQuotas request. A null value removes the quota. */
 const entry = (entity: Entity, quotas: Quotas) => ({
   entity: Object.entries(entity).map(([entityType, entityName]) => ({ entityType, entityName })),
   ops: Object.entries(quotas).map(([key, value]) => ({ key, value: value ?? 0, remove: value === null })),
@@ -26,7 +26,7 @@ const quotasOf = (state: TestState) =>
   ])
 
 describe('alterClientQuotas', () => {
-  it('keeps quotas, in snapshots too, and takes them away', () => {
+  it('sets and removes quotas, and keeps them in snapshots', () => {
     const state = new TestState(featureRecords())
     alter(state, [
       entry({ user: 'al' }, { producer_byte_rate: 1000, request_percentage: 12.5 }),
@@ -47,7 +47,7 @@ describe('alterClientQuotas', () => {
     expect(quotasOf(state)).toEqual(expected.slice(1))
   })
 
-  it('writes nothing where nothing changes, or where only the validity is asked for', () => {
+  it('writes nothing if nothing changes or the request is validate-only', () => {
     const state = new TestState(featureRecords())
     const set = entry({ user: 'al' }, { producer_byte_rate: 1000 })
     expect(alter(state, [set], true)).toEqual([errorCodes.NONE])
@@ -70,14 +70,14 @@ describe('alterClientQuotas', () => {
     ['zero', { user: 'al' }, { request_percentage: 0 }],
     ['half a byte', { user: 'al' }, { producer_byte_rate: 0.5 }],
     ['too many connections', { ip: null }, { connection_creation_rate: 2 ** 31 }],
-  ])('refuses %s, and sets the good ones beside it', (_words, entity, quotas) => {
+  ])('rejects %s, and still applies the valid entries', (_words, entity, quotas) => {
     const state = new TestState(featureRecords())
     const good = entry({ user: 'bo' }, { producer_byte_rate: 7 })
     expect(alter(state, [entry(entity, quotas), good])).toEqual([errorCodes.INVALID_REQUEST, errorCodes.NONE])
     expect(quotasOf(state)).toEqual([[{ user: 'bo' }, { producer_byte_rate: 7 }]])
   })
 
-  it('changes nothing of an entity that is named twice', () => {
+  it('does not change an entity that is named twice', () => {
     const state = new TestState(featureRecords())
     const twice = [
       entry({ user: 'al', 'client-id': 'c' }, { producer_byte_rate: 1 }),

@@ -4,32 +4,32 @@ import { errorCodes, KafkaError } from '@ottla/protocol'
 import type { AlterClientQuotasRequest, AlterClientQuotasResponse } from '@ottla/protocol/messages'
 import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
 
-/** What a quota can be for. An address stands alone; a user and a client may stand together. */
+/** The types of quota entity. A user and a client id may be combined, but an IP address may not. */
 export const QuotaEntityType = { USER: 'user', CLIENT_ID: 'client-id', IP: 'ip' } as const
 
 type Entry = AlterClientQuotasRequest['entries'][number]
 type Operation = Entry['ops'][number]
 
 interface QuotaKind {
-  readonly isOfAddresses?: boolean
-  /** Rates of bytes and connections are whole numbers up to this one. */
-  readonly wholeMax?: number
+  readonly isForIps?: boolean
+  /** If set, the quota must be an integer up to this value. Applies to byte rates and connection rates. */
+  readonly integerMax?: number
 }
 
 const LONG_MAX = 2 ** 63
 const INT_MAX = 2 ** 31 - 1
-/** How much a whole number may be off: clients compute them. */
+/** The tolerance for integer quotas, because clients send computed floating-point values. */
 const ROUNDING = 1e-6
 
 const kinds: ReadonlyMap<string, QuotaKind> = new Map([
-  ['producer_byte_rate', { wholeMax: LONG_MAX }],
-  ['consumer_byte_rate', { wholeMax: LONG_MAX }],
+  ['producer_byte_rate', { integerMax: LONG_MAX }],
+  ['consumer_byte_rate', { integerMax: LONG_MAX }],
   ['request_percentage', {}],
   ['controller_mutation_rate', {}],
-  ['connection_creation_rate', { wholeMax: INT_MAX, isOfAddresses: true }],
+  ['connection_creation_rate', { integerMax: INT_MAX, isForIps: true }],
 ])
 
-/** Sets and removes quotas (KIP-546). Each entity is changed wholly or not at all, each by itself. */
+/** Sets and removes client quotas (KIP-546). Each entity is changed atomically and independently of the others. */
 export function alterClientQuotas(
   state: ControllerState,
   request: AlterClientQuotasRequest,
@@ -61,7 +61,7 @@ export function alterClientQuotas(
   return requestOutcome(records, { throttleTimeMs: 0, entries }, request)
 }
 
-/** Of a type that comes twice the last name counts. */
+/** Converts the components of an entity. If a type appears twice, the last name wins. */
 function entityOf(parts: Entry['entity']): ClientQuotaImage['entity'] {
   return [...new Map(parts.map(({ entityType, entityName }) => [entityType, entityName]))].map(([type, name]) => ({
     type,
@@ -74,13 +74,13 @@ function changes(
   operations: readonly Operation[],
   current: ReadonlyMap<string, number>,
 ): MetadataRecord[] {
-  const isOfAddress = checkEntity(entity)
+  const isIp = checkEntity(entity)
   const seen = new Set<string>()
   const records: MetadataRecord[] = []
   for (const { key, value, remove } of operations) {
-    if (seen.has(key)) throw new KafkaError('INVALID_REQUEST', `the quota ${key} is there twice`)
+    if (seen.has(key)) throw new KafkaError('INVALID_REQUEST', `the quota ${key} appears more than once`)
     seen.add(key)
-    if (!remove) checkValue(key, value, isOfAddress)
+    if (!remove) checkValue(key, value, isIp)
     if (remove ? !current.has(key) : Object.is(current.get(key), value)) continue
     records.push(
       metadataRecord('clientQuota', 0, {
@@ -94,36 +94,47 @@ function changes(
   return records
 }
 
-/** Tells whether the entity is an address. */
+/** Validates a quota entity and returns whether it is an IP address. */
 function checkEntity(entity: ClientQuotaImage['entity']): boolean {
-  if (entity.length === 0) throw new KafkaError('INVALID_REQUEST', 'a quota is for a user, a client or an address')
+  if (entity.length === 0)
+    throw new KafkaError('INVALID_REQUEST', 'a quota entity needs a user, a client id or an IP address')
   const types: readonly string[] = Object.values(QuotaEntityType)
   for (const { type, name } of entity) {
     if (!types.includes(type)) {
-      throw new KafkaError('INVALID_REQUEST', `the type of an entity is ${types.join(', ')}, and not "${type}"`)
+      throw new KafkaError(
+        'INVALID_REQUEST',
+        `the entity type "${type}" is unknown: expected one of ${types.join(', ')}`,
+      )
     }
     if (name === '') throw new KafkaError('INVALID_REQUEST', `the name of the ${type} is empty`)
   }
   const address = entity.find(({ type }) => type === QuotaEntityType.IP)
   if (address === undefined) return false
-  if (entity.length > 1) throw new KafkaError('INVALID_REQUEST', 'an address stands without a user and a client')
+  if (entity.length > 1)
+    throw new KafkaError('INVALID_REQUEST', 'an IP address cannot be combined with a user or a client id')
   if (address.name !== null && ipAddress(address.name) === undefined) {
     throw new KafkaError('INVALID_REQUEST', `${address.name} is not an IP address`)
   }
   return true
 }
 
-function checkValue(key: string, value: number, isOfAddress: boolean): void {
+function checkValue(key: string, value: number, isIp: boolean): void {
   const kind = kinds.get(key)
-  if (kind === undefined || (kind.isOfAddresses ?? false) !== isOfAddress) {
-    const known = [...kinds].filter(([, { isOfAddresses = false }]) => isOfAddresses === isOfAddress)
+  if (kind === undefined || (kind.isForIps ?? false) !== isIp) {
+    const known = [...kinds].filter(([, { isForIps = false }]) => isForIps === isIp)
     const names = known.map(([name]) => name).join(', ')
-    throw new KafkaError('INVALID_REQUEST', `there is no quota ${key} for such an entity, only ${names}`)
+    throw new KafkaError(
+      'INVALID_REQUEST',
+      `the quota ${key} does not apply to this entity type: expected one of ${names}`,
+    )
   }
   if (value <= 0) throw new KafkaError('INVALID_REQUEST', `the quota ${key} is ${value} and must be above 0`)
-  const { wholeMax } = kind
-  if (wholeMax === undefined) return
-  if (value - Math.min(Math.trunc(value), wholeMax) > ROUNDING) {
-    throw new KafkaError('INVALID_REQUEST', `the quota ${key} is ${value} and must be a whole number up to ${wholeMax}`)
+  const { integerMax } = kind
+  if (integerMax === undefined) return
+  if (value - Math.min(Math.trunc(value), integerMax) > ROUNDING) {
+    throw new KafkaError(
+      'INVALID_REQUEST',
+      `the quota ${key} is ${value} and must be a whole number up to ${integerMax}`,
+    )
   }
 }

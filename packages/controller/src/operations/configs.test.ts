@@ -48,7 +48,7 @@ describe('incrementalAlterConfigs', () => {
     expect(settings(state, TOPIC, 'a')).toEqual({ 'cleanup.policy': 'compact' })
   })
 
-  it('changes a resource wholly or not at all, each by itself', () => {
+  it('changes each resource atomically and independently', () => {
     const state = setUp()
     const bad = resource(TOPIC, 'a', ['retention.ms', SET, '5'], ['segment.ms', SET, 'x'])
     expect(alter(state, [bad, resource(TOPIC, 'b', ['retention.ms', SET, '5'])])).toEqual(['INVALID_CONFIG', 'NONE'])
@@ -76,22 +76,22 @@ describe('incrementalAlterConfigs', () => {
     [resource(GROUP, 'g', ['consumer.session.timeout.ms', SET, '50000']), 'NONE'],
     [resource(GROUP, '', ['consumer.session.timeout.ms', SET, '50000']), 'INVALID_REQUEST'],
     [resource(99, 'a', ['retention.ms', SET, '5']), 'INVALID_REQUEST'],
-  ])('answers %j by %s', (wanted, errorName) => {
+  ])('responds to %j with %s', (wanted, errorName) => {
     expect(alter(setUp(), [wanted])).toEqual([errorName])
   })
 
-  it('refuses a resource that comes twice', () => {
+  it('rejects a resource that appears twice', () => {
     const twice = resource(TOPIC, 'a', ['retention.ms', SET, '5'])
     expect(alter(setUp(), [twice, resource(TOPIC, 'b'), twice])).toEqual(['INVALID_REQUEST', 'NONE', 'INVALID_REQUEST'])
   })
 
-  it('only checks where that is asked for', () => {
+  it('changes nothing for a validate-only request', () => {
     const state = setUp()
     expect(alter(state, [resource(TOPIC, 'a', ['retention.ms', SET, '5'])], true)).toEqual(['NONE'])
     expect(settings(state, TOPIC, 'a')).toEqual({})
   })
 
-  it('keeps min.insync.replicas a setting of the cluster and of topics', () => {
+  it('allows min.insync.replicas only for the cluster and for topics', () => {
     const state = setUp()
     expect(alter(state, [resource(BROKER, '1', ['min.insync.replicas', SET, '2'])])).toEqual(['INVALID_CONFIG'])
     expect(alter(state, [resource(BROKER, '', ['min.insync.replicas', DELETE])])).toEqual(['INVALID_CONFIG'])
@@ -99,7 +99,7 @@ describe('incrementalAlterConfigs', () => {
     expect(state.config.topicDefaults.minInsyncReplicas).toBe(2)
   })
 
-  it('drops eligible replicas that a lower min.insync.replicas makes needless', () => {
+  it('clears eligible leader replicas that a lower min.insync.replicas makes unnecessary', () => {
     const state = setUp()
     const { id } = state.image.topicsByName.get('a')!
     const eligible = metadataRecord('partitionChange', 2, {
@@ -135,7 +135,7 @@ describe('alterConfigs', () => {
     expect(settings(state, TOPIC, 'a')).toEqual({})
   })
 
-  it('refuses null and leaves everything as it was', () => {
+  it('rejects a null value and changes nothing', () => {
     const state = setUp()
     replace(state, 'a', { 'retention.ms': '5' })
     expect(replace(state, 'a', { 'segment.ms': null })).toEqual(['INVALID_REQUEST'])

@@ -34,7 +34,7 @@ interface Resource {
   readonly resourceName: string
 }
 
-/** Changes single settings. A resource is changed wholly or not at all, each by itself. */
+/** Handles IncrementalAlterConfigs. Each resource is changed atomically and independently of the others. */
 export function incrementalAlterConfigs(
   state: ControllerState,
   request: IncrementalAlterConfigsRequest,
@@ -47,7 +47,7 @@ export function incrementalAlterConfigs(
   )
 }
 
-/** Replaces all settings of a resource by those given. */
+/** Handles AlterConfigs, which replaces all settings of each resource. */
 export function alterConfigs(state: ControllerState, request: AlterConfigsRequest): Outcome<AlterConfigsResponse> {
   return alterEach(state, request, (target, { configs }) => applyReplacing(target, configs))
 }
@@ -74,7 +74,7 @@ function alterEach<Altered extends Resource>(
       const current = image.configs.get(key) ?? NO_SETTINGS
       const outcome = apply({ scope, broker: config, current }, resource)
       if ('errorName' in outcome) throw new KafkaError(outcome.errorName, outcome.errorMessage)
-      refuseElectionChange(image, scope, outcome.changes)
+      checkMinInsyncReplicasChange(image, scope, outcome.changes)
       rejectOverlongValues(current, outcome.changes)
       for (const [name, value] of outcome.changes) {
         records.push(metadataRecord('config', 0, { resourceType, resourceName, name, value }))
@@ -89,7 +89,7 @@ function alterEach<Altered extends Resource>(
   return requestOutcome(all, { throttleTimeMs: 0, responses }, request)
 }
 
-/** A list can outgrow the limit on strings by appends that are each within it. */
+/** Rejects a value above the string size limit. A list can exceed it through appends that are each within the limit. */
 function rejectOverlongValues(current: ReadonlyMap<string, string>, changes: ConfigChanges): void {
   for (const [name, value] of changes) {
     if (value === null || value === current.get(name) || !isOverlongString(value)) continue
@@ -97,7 +97,7 @@ function rejectOverlongValues(current: ReadonlyMap<string, string>, changes: Con
   }
 }
 
-/** Whose settings a resource names; throws where there is no such thing. */
+/** Returns the config scope of a resource. Throws if the resource is invalid or does not exist. */
 function scopeOf(image: MetadataImage, { resourceType, resourceName }: Resource): ConfigScope {
   switch (resourceType) {
     case ConfigResourceType.TOPIC: {
@@ -110,7 +110,7 @@ function scopeOf(image: MetadataImage, { resourceType, resourceName }: Resource)
     case ConfigResourceType.BROKER:
       if (resourceName === '') return 'all-brokers'
       if (!/^\d+$/.test(resourceName)) {
-        throw new KafkaError('INVALID_REQUEST', `the id of a broker is a number and not '${resourceName}'`)
+        throw new KafkaError('INVALID_REQUEST', `a broker id must be a number, not '${resourceName}'`)
       }
       if (image.brokers.has(Number(resourceName)) || image.controllers.has(Number(resourceName))) return 'broker'
       throw new KafkaError('BROKER_ID_NOT_REGISTERED', `node ${resourceName} is not registered`)
@@ -124,10 +124,10 @@ function scopeOf(image: MetadataImage, { resourceType, resourceName }: Resource)
 }
 
 /**
- * Which replicas are eligible to lead follows from `min.insync.replicas`, so with ELR it is a setting of
- * the whole cluster or of a topic, and always there.
+ * With ELR enabled, `min.insync.replicas` determines which replicas are eligible to lead. It therefore cannot be set
+ * per broker, and the cluster-wide value cannot be deleted.
  */
-function refuseElectionChange(image: MetadataImage, scope: ConfigScope, changes: ConfigChanges): void {
+function checkMinInsyncReplicasChange(image: MetadataImage, scope: ConfigScope, changes: ConfigChanges): void {
   if (!isElrEnabled(image.features) || !changes.has(MIN_INSYNC_REPLICAS)) return
   if (scope === 'all-brokers' && changes.get(MIN_INSYNC_REPLICAS) === null) {
     throw new KafkaError('INVALID_CONFIG', `the cluster's ${MIN_INSYNC_REPLICAS} cannot be removed with ELR`)
@@ -137,7 +137,7 @@ function refuseElectionChange(image: MetadataImage, scope: ConfigScope, changes:
   }
 }
 
-/** A lower `min.insync.replicas` can end the need for eligible replicas outside of the ISR. */
+/** Returns the partition changes that clear ELRs which a lower `min.insync.replicas` has made unnecessary. */
 function minInsyncReplicasRecords(state: ControllerState, records: readonly MetadataRecord[]): MetadataRecord[] {
   const isChanged = records.some(({ kind, value }) => kind === 'config' && value.name === MIN_INSYNC_REPLICAS)
   if (!isChanged || !isElrEnabled(state.image.features)) return []

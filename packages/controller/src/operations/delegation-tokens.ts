@@ -31,7 +31,7 @@ interface Caller {
   readonly clock: Clock
 }
 
-/** Creating a token needs no ACL, so these bound what one user can add to the metadata. */
+/** Creating a token needs no ACL, so these limits bound how much one user can add to the metadata. */
 const TOKENS_PER_REQUESTER_MAX = 10_000
 const RENEWERS_LENGTH_MAX = 8_192
 
@@ -80,7 +80,7 @@ export function renewDelegationToken(
   return expiringAfter(tokenOf(state, hmac, principal), periodMs, clock)
 }
 
-/** A negative period removes the token at once. */
+/** Sets when a delegation token expires. A negative period removes it immediately. */
 export function expireDelegationToken(
   state: ControllerState,
   { hmac, expiryTimePeriodMs }: ExpireDelegationTokenRequest,
@@ -91,7 +91,7 @@ export function expireDelegationToken(
   return { records: [removalOf(token)], response: { ...SUCCESS, expiryTimestampMs: clock.now() } }
 }
 
-/** The records that remove expired tokens, as many as one batch may have. */
+/** Returns the records that remove expired tokens, up to the limit of one batch. */
 export function expiredTokenRemovals(image: MetadataImage, nowMs: number): MetadataRecord[] {
   const expired = [...image.delegationTokens.values()].filter((token) => token.expirationTimestamp < nowMs)
   return expired.slice(0, RECORDS_PER_REQUEST_MAX).map(removalOf)
@@ -138,7 +138,7 @@ function expiringAfter(
   }
 }
 
-/** A period of 0 or less asks for the limit. */
+/** Caps a requested period at the limit. A period of 0 or less selects the limit. */
 function atMost(requestedMs: number, limitMs: number): number {
   return requestedMs > 0 ? Math.min(requestedMs, limitMs) : limitMs
 }

@@ -26,22 +26,25 @@ const request = (id: string, partitions: readonly number[], topicId = FOO) => ({
   directories: [{ id, topics: [{ topicId, partitions: partitions.map((partitionIndex) => ({ partitionIndex })) }] }],
 })
 
-it.each(['3.9', '4.3'] as const)('notes where a replica is, once, at the version of %s', (release) => {
-  const state = setUp(release)
-  const { records, response } = assignReplicasToDirs(state, request(SECOND, [0]))
-  expect(records.map(({ version }) => version)).toEqual([release === '3.9' ? 1 : 2])
-  expect(summary(records)).toEqual([
-    { kind: 'partitionChange', partitionId: 0, topicId: FOO, directories: ['AAAAAAAAAAAAAAAAAAAAAA', SECOND] },
-  ])
-  expect(response.directories[0]!.topics[0]!.partitions).toEqual([{ partitionIndex: 0, errorCode: errorCodes.NONE }])
-  state.apply(records)
-  const after = state.image.topicsById.get(FOO)!.partitions[0]!
-  // The leader goes on as it is: from -1, where the record of this test left both epochs, only one moved.
-  expect(after).toMatchObject({ leader: 1, leaderEpoch: -1, partitionEpoch: 0 })
-  expect(assignReplicasToDirs(state, request(SECOND, [0])).records).toEqual([])
-})
+it.each(['3.9', '4.3'] as const)(
+  'records the directory of a replica once, with the record version of Kafka %s',
+  (release) => {
+    const state = setUp(release)
+    const { records, response } = assignReplicasToDirs(state, request(SECOND, [0]))
+    expect(records.map(({ version }) => version)).toEqual([release === '3.9' ? 1 : 2])
+    expect(summary(records)).toEqual([
+      { kind: 'partitionChange', partitionId: 0, topicId: FOO, directories: ['AAAAAAAAAAAAAAAAAAAAAA', SECOND] },
+    ])
+    expect(response.directories[0]!.topics[0]!.partitions).toEqual([{ partitionIndex: 0, errorCode: errorCodes.NONE }])
+    state.apply(records)
+    const after = state.image.topicsById.get(FOO)!.partitions[0]!
+    // The leader is unchanged. Both epochs started at -1 in this test, and only the partition epoch was bumped.
+    expect(after).toMatchObject({ leader: 1, leaderEpoch: -1, partitionEpoch: 0 })
+    expect(assignReplicasToDirs(state, request(SECOND, [0])).records).toEqual([])
+  },
+)
 
-it('answers partition by partition for what is not there, and refuses a stale broker', () => {
+it('returns an error for each unknown partition, and rejects a stale broker epoch', () => {
   const state = setUp('4.3')
   const { records, response } = assignReplicasToDirs(state, request(FIRST, [1, 2]))
   expect(records).toEqual([])
@@ -54,7 +57,7 @@ it('answers partition by partition for what is not there, and refuses a stale br
   expect(() => assignReplicasToDirs(state, { ...request(FIRST, [0]), brokerEpoch: 3 })).toThrow('epoch')
 })
 
-it('finds what a broker has to tell', () => {
+it('finds the directory assignments that a broker must report', () => {
   const state = setUp('4.3')
   const missing = missingAssignments(state.image, 1, { directoryOf: () => FIRST })
   expect(missing).toEqual(request(FIRST, [0]).directories)
@@ -63,7 +66,7 @@ it('finds what a broker has to tell', () => {
   expect(missingAssignments(state.image, 1, { directoryOf: () => FIRST })).toEqual([])
 })
 
-it('tells of a replica that cannot be found that it is lost, where the controller does not know where it is', () => {
+it('reports a missing replica as lost if the controller has no directory for it', () => {
   const state = setUp('4.3')
   const places = { directoryOf: () => undefined, isLost: () => true }
   expect(missingAssignments(state.image, 1, places)).toEqual(request(LOST_DIRECTORY, [0]).directories)
@@ -71,7 +74,7 @@ it('tells of a replica that cannot be found that it is lost, where the controlle
   const partition = () => state.image.topicsById.get(FOO)!.partitions[0]!
   expect([partition().leader, partition().directories[1]]).toEqual([-1, LOST_DIRECTORY])
   expect(missingAssignments(state.image, 1, places)).toEqual([])
-  // It is found again, with its directory.
+  // The directory comes back, and the replica is found in it.
   state.apply(assignReplicasToDirs(state, request(FIRST, [0])).records)
   expect([partition().leader, partition().directories[1]]).toEqual([1, FIRST])
   expect(missingAssignments(state.image, 1, places)).toEqual([])
@@ -79,7 +82,7 @@ it('tells of a replica that cannot be found that it is lost, where the controlle
 
 const LOST = 'yaBsBQCv59r5Ju7vkIKykw'
 
-it('takes a replica its leader that turns out to be in a directory that has failed before', () => {
+it('removes the leadership of a replica that is reported in a directory that had already failed', () => {
   const state = setUp('4.3')
   const topic = { partitionId: 2, topicId: FOO, replicas: [1], isr: [1], leader: 1, leaderEpoch: 4 }
   state.apply([metadataRecord('partition', 2, topic)])
@@ -95,7 +98,7 @@ it('takes a replica its leader that turns out to be in a directory that has fail
   })
 })
 
-it('elects the leader of a partition without one when its replica is found in a directory that is online', () => {
+it('elects a leader for a leaderless partition when its replica is reported in an online directory', () => {
   const state = setUp('4.3')
   state.apply([brokerRecord({ id: 1, directoryIds: [FIRST, SECOND], isFenced: false })])
   const topic = { partitionId: 2, topicId: FOO, replicas: [1], isr: [1], leader: -1, leaderEpoch: 4 }
@@ -104,7 +107,7 @@ it('elects the leader of a partition without one when its replica is found in a 
   expect(state.image.topicsById.get(FOO)!.partitions[2]).toMatchObject({ leader: 1, leaderEpoch: 5, isr: [1] })
 })
 
-it('does not take a replica for complete that was made anew after its disk had gone', () => {
+it('does not treat a replica as complete if it was recreated on a replacement disk', () => {
   const state = setUp('4.3')
   const topic = { partitionId: 2, topicId: FOO, replicas: [1, 2], isr: [], leader: -1, leaderEpoch: 4 }
   const directories = [LOST, directory(2)]

@@ -18,13 +18,13 @@ import type { ControllerState, Outcome } from './operation.ts'
 import { type Change, canBrokerLead, changedFields, electionSettings, NO_LEADER } from './partition-change.ts'
 
 /**
- * A broker tells in which of its directories its replicas are (KIP-858). With several directories only the broker knows,
- * once it has made the log; the controller has to know too, to tell which partitions a failing directory takes along.
- * Where the directory has failed before the controller came to know of the replica in it, the broker leads it no longer; and
- * a partition without a leader may have one again where its replica is in a directory that is online.
+ * Records in which log directories a broker's replicas are (KIP-858). A broker with several directories chooses one
+ * when it creates the log, and the controller needs it to know which partitions a directory failure affects. If the
+ * reported directory has already failed, the broker loses the leadership. If it is online, a leaderless partition may
+ * get a leader again.
  *
- * A replica whose directory is gone has been made anew, empty, on the disk that came in its place. It has to copy from the others
- * before it may lead, even if it was the last that did.
+ * A replica whose previous directory is gone was recreated empty on the replacement disk. It must catch up from the
+ * other replicas before it may lead, even if it was the last leader.
  */
 export function assignReplicasToDirs(
   state: ControllerState,
@@ -42,7 +42,7 @@ export function assignReplicasToDirs(
     topics: topics.map(({ topicId, partitions }) => ({
       topicId,
       partitions: partitions.map(({ partitionIndex }) => {
-        const place = placeOf(image, request.brokerId, topicId, partitionIndex)
+        const place = findReplica(image, request.brokerId, topicId, partitionIndex)
         if (typeof place === 'number') return { partitionIndex, errorCode: place }
         if (place.partition.directories[place.index] !== id) {
           records.push(assignment({ ...place, partitionIndex, id, broker }, elections))
@@ -54,15 +54,20 @@ export function assignReplicasToDirs(
   return { records, response: { throttleTimeMs: 0, errorCode: errorCodes.NONE, directories } }
 }
 
-interface Place {
+interface ReplicaLocation {
   readonly topic: TopicImage
   readonly partition: PartitionImage
-  /** Of the broker among the replicas. */
+  /** The position of the broker in the replica list. */
   readonly index: number
 }
 
-/** Where the replica of that broker stands among those of a partition, or the code of an error. */
-function placeOf(image: MetadataImage, brokerId: number, topicId: Uuid, partitionIndex: number): Place | number {
+/** Finds a broker's replica of a partition, or returns an error code. */
+function findReplica(
+  image: MetadataImage,
+  brokerId: number,
+  topicId: Uuid,
+  partitionIndex: number,
+): ReplicaLocation | number {
   const topic = image.topicsById.get(topicId)
   if (topic === undefined) return errorCodes.UNKNOWN_TOPIC_ID
   const partition = topic.partitions[partitionIndex]
@@ -72,7 +77,7 @@ function placeOf(image: MetadataImage, brokerId: number, topicId: Uuid, partitio
 }
 
 function assignment(
-  at: Place & { readonly partitionIndex: number; readonly id: Uuid; readonly broker: BrokerImage },
+  at: ReplicaLocation & { readonly partitionIndex: number; readonly id: Uuid; readonly broker: BrokerImage },
   elections: Change,
 ): MetadataRecord {
   const { topic, partition, index, partitionIndex: partitionId, id, broker } = at
@@ -99,16 +104,16 @@ function assignment(
 }
 
 export interface ReplicaPlaces {
-  /** Where the log of a partition is; `undefined` where there is none here. */
+  /** Returns the directory id of a partition's log, or `undefined` if this broker has no such log. */
   readonly directoryOf: (topicId: Uuid, partition: number) => Uuid | undefined
-  /** Its log is nowhere to be found, and some directory is offline. */
+  /** Whether a partition's log is missing while a log directory is offline. */
   readonly isLost?: (topicId: Uuid, partition: number) => boolean
 }
 
 /**
- * The request of a broker for all of its replicas that the metadata has in another directory than they are. One that was
- * made just before a crash, in a directory that is offline by now and of which the controller never heard, is lost: no
- * client may take this broker for its leader.
+ * Builds the AssignReplicasToDirs entries for the replicas whose actual directory differs from the metadata. A replica
+ * that was created just before a crash, in a directory that is now offline and was never reported, is reported as lost,
+ * so that clients do not treat this broker as its leader.
  */
 export function missingAssignments(
   image: MetadataImage,

@@ -9,7 +9,10 @@ const PREFERRED = 0
 const UNCLEAN = 1
 const topicId = 'AAAAAAAAAAAAAAAAAAAABQ'
 
-/** 0: well. 1: led by its second replica. 2: its first replica is down. 3: without a leader, and one replica is there. 4: none is. */
+/**
+ * Creates five partitions. 0: healthy. 1: led by its second replica. 2: its first replica is down. 3: leaderless with
+ * one live replica. 4: leaderless with none.
+ */
 function state(): TestState {
   const partition = (partitionId: number, isr: number[], leader: number, replicas = [1, 2]) =>
     metadataRecord('partition', 2, {
@@ -43,7 +46,7 @@ const codes = ({ response }: ReturnType<typeof elect>) =>
   response.replicaElectionResults[0]!.partitionResult.map(({ errorCode }) => errorCode)
 
 describe('electLeaders', () => {
-  it('gives the lead to the first replica where that can take it', () => {
+  it('elects the preferred replica if it can lead', () => {
     const outcome = elect(PREFERRED, 0, 1, 2, 4, 9, 1)
     expect(codes(outcome)).toEqual([
       errorCodes.ELECTION_NOT_NEEDED,
@@ -56,7 +59,7 @@ describe('electLeaders', () => {
     expect(summary(outcome.records)).toEqual([{ kind: 'partitionChange', topicId, partitionId: 1, leader: 1 }])
   })
 
-  it('takes any replica that is there where there is no leader, and marks that records may be lost', () => {
+  it('elects any live replica of a leaderless partition, and marks it as recovering', () => {
     const outcome = elect(UNCLEAN, 0, 2, 3, 4)
     expect(codes(outcome)).toEqual([
       errorCodes.ELECTION_NOT_NEEDED,
@@ -69,7 +72,7 @@ describe('electLeaders', () => {
     ])
   })
 
-  it('looks at all partitions where none is named, and tells of those that needed it', () => {
+  it('checks all partitions if none is named, and lists only those that needed an election', () => {
     const request = electLeadersRequest.create({ electionType: PREFERRED, topicPartitions: null })
     const { response, records } = electLeaders(state(), request)
     expect(response.replicaElectionResults).toMatchObject([{ topic: 't' }])
@@ -79,7 +82,7 @@ describe('electLeaders', () => {
     expect(records).toHaveLength(1)
   })
 
-  it('refuses other kinds of elections, and names topics that are not there', () => {
+  it('rejects unknown election types and unknown topics', () => {
     const strange = elect(9, 0, 9)
     expect(strange.response.errorCode).toBe(errorCodes.INVALID_REQUEST)
     expect(codes(strange)).toEqual([errorCodes.INVALID_REQUEST, errorCodes.INVALID_REQUEST])

@@ -9,17 +9,17 @@ type PartitionResult = ElectLeadersResponse['replicaElectionResults'][number]['p
 const ElectionType = { PREFERRED: 0, UNCLEAN: 1 } as const
 
 /**
- * Makes the first replica of partitions their leader again, or takes any replica that is there for those without a leader
- * (KIP-183, KIP-460). Where no partition is named, all are looked at, and those that need no election are not told of.
+ * Runs preferred or unclean leader elections (KIP-183, KIP-460). If the request names no partitions, all are checked,
+ * and those that need no election are omitted from the response.
  */
 export function electLeaders(state: ControllerState, request: ElectLeadersRequest): Outcome<ElectLeadersResponse> {
   const { image } = state
   const { electionType, topicPartitions } = request
-  if (topicPartitions?.length === 0) return { records: [], response: answerOf(errorCodes.NONE, []) }
+  if (topicPartitions?.length === 0) return { records: [], response: buildResponse(errorCodes.NONE, []) }
   if (electionType !== ElectionType.PREFERRED && electionType !== ElectionType.UNCLEAN) {
     const problem = `elections of type ${electionType} are not known`
     const failed = failedElections(topicPartitions, errorCodes.INVALID_REQUEST, problem)
-    return { records: [], response: answerOf(errorCodes.INVALID_REQUEST, failed) }
+    return { records: [], response: buildResponse(errorCodes.INVALID_REQUEST, failed) }
   }
   const settings = electionSettings(image, state.config)
   const change: Change = {
@@ -31,7 +31,7 @@ export function electLeaders(state: ControllerState, request: ElectLeadersReques
   const asked =
     topicPartitions ??
     [...image.topicsByName].map(([topic, found]) => ({ topic, partitions: [...found.partitions.keys()] }))
-  // By place: one that is named often is elected once.
+  // Keyed by partition, so that a partition that is named several times is elected once.
   const elected = new Map<string, MetadataRecord>()
   const results = asked.map(({ topic, partitions }) => ({
     topic,
@@ -45,7 +45,7 @@ export function electLeaders(state: ControllerState, request: ElectLeadersReques
       return [{ partitionId, errorCode: outcome, errorMessage: `${topic}-${partitionId}: ${problems.get(outcome)}` }]
     }),
   }))
-  return requestOutcome([...elected.values()], answerOf(errorCodes.NONE, results))
+  return requestOutcome([...elected.values()], buildResponse(errorCodes.NONE, results))
 }
 
 const problems: ReadonlyMap<number, string> = new Map([
@@ -55,7 +55,7 @@ const problems: ReadonlyMap<number, string> = new Map([
   [errorCodes.ELIGIBLE_LEADERS_NOT_AVAILABLE, 'no replica can lead'],
 ])
 
-/** The record that has a new leader, or the code of an error. */
+/** Elects the leader of one partition. Returns the change record or an error code. */
 function elect(
   topic: TopicImage | undefined,
   index: number,
@@ -75,7 +75,7 @@ function elect(
   return metadataRecord('partitionChange', recordVersions.partition(change.image.features), { ...place, ...fields })
 }
 
-/** The error of the whole, for each partition that was named. */
+/** Builds results that repeat a request-level error for each requested partition. */
 export function failedElections(
   asked: ElectLeadersRequest['topicPartitions'],
   errorCode: number,
@@ -87,6 +87,6 @@ export function failedElections(
   }))
 }
 
-function answerOf(errorCode: number, replicaElectionResults: ElectLeadersResponse['replicaElectionResults']) {
+function buildResponse(errorCode: number, replicaElectionResults: ElectLeadersResponse['replicaElectionResults']) {
   return { throttleTimeMs: 0, errorCode, replicaElectionResults }
 }

@@ -47,7 +47,7 @@ function ask(state: TestState, asked: readonly Asked[], options: { apiVersion?: 
 const newest = { 'metadata.version': 30, 'group.version': 1, 'transaction.version': 2 }
 
 describe('updateFeatures', () => {
-  it('writes a record for each level and answers without results from version 2 on', () => {
+  it('writes a record for each feature, and omits per-feature results from version 2', () => {
     const outcome = ask(stateAt(newest), [
       ['transaction.version', 0, SAFE],
       ['group.version', 0, UNSAFE],
@@ -59,7 +59,7 @@ describe('updateFeatures', () => {
     expect(outcome.response).toMatchObject({ errorCode: 0, errorMessage: null, results: [] })
   })
 
-  it('has a result for each feature in older versions, and never took allowDowngrade for a permission', () => {
+  it('returns a result for each feature in older versions, and does not honour allowDowngrade', () => {
     for (const apiVersion of [0, 1]) {
       const { response, records } = ask(stateAt(newest), [['transaction.version', 2]], { apiVersion })
       expect(response.results).toMatchObject([{ feature: 'transaction.version', errorCode: 0 }])
@@ -71,7 +71,7 @@ describe('updateFeatures', () => {
     expect(response.errorCode).toBe(errorCodes.INVALID_UPDATE_VERSION)
   })
 
-  it('changes nothing where only validity is asked for, and where one of several cannot be', () => {
+  it('changes nothing for a validate-only request, or if one of several updates is invalid', () => {
     expect(ask(stateAt(newest), [['group.version', 0, SAFE]], { validateOnly: true }).records).toEqual([])
     const { records, response } = ask(stateAt(newest), [
       ['group.version', 0, SAFE],
@@ -82,7 +82,7 @@ describe('updateFeatures', () => {
     expect(response.errorMessage).toContain('foo.version cannot be set to 1')
   })
 
-  it('lets the last of several levels of one feature count', () => {
+  it('uses the last level if a feature is named twice', () => {
     const outcome = ask(stateAt(newest), [
       ['transaction.version', 1],
       ['transaction.version', 2],
@@ -94,7 +94,7 @@ describe('updateFeatures', () => {
     ['controller 1 does not know this feature', ['foo.version', 1]],
     ['controller 1 does not know this feature', ['foo.version', 0, SAFE]],
     ['controller 1 does not know this feature', ['', 1]],
-    ['a level is 0 or more', ['transaction.version', -1, SAFE]],
+    ['a level cannot be negative', ['transaction.version', -1, SAFE]],
     ['controller 1 supports levels 0 to 2', ['transaction.version', 9]],
     ['controller 1 supports levels 0 to 1', ['share.version', 2]],
     ['controller 1 supports levels 7 to 30', ['metadata.version', 99]],
@@ -104,18 +104,18 @@ describe('updateFeatures', () => {
     ['the type of upgrade 9 is unknown', ['transaction.version', 1, 9]],
     ['a downgrade from 30 might lose metadata', ['metadata.version', 29, SAFE]],
     ['an unsafe downgrade from 30, which loses metadata, is not supported', ['metadata.version', 21, UNSAFE]],
-  ])('refuses: %s', (problem, asked) => {
+  ])('rejects an update because %s', (problem, asked) => {
     const { response, records } = ask(stateAt(newest), [asked])
     expect([response.errorCode, records]).toEqual([errorCodes.INVALID_UPDATE_VERSION, []])
     expect(response.errorMessage).toContain(problem)
   })
 
-  it('refuses a downgrade to a higher level', () => {
+  it('rejects a downgrade to a higher level', () => {
     const { response } = ask(stateAt({ 'metadata.version': 30 }), [['transaction.version', 2, SAFE]])
     expect(response.errorMessage).toContain('it is at 0, so that is no downgrade')
   })
 
-  it('lets metadata.version go down as far as no release on the way changed the metadata', () => {
+  it('downgrades metadata.version only across versions that did not change the metadata format', () => {
     const isTaken = (from: number, to: number) =>
       ask(stateAt({ 'metadata.version': from }), [[METADATA_VERSION, to, SAFE]]).response.errorCode === 0
     const lowest = (from: number) =>
@@ -132,7 +132,7 @@ describe('updateFeatures', () => {
     ])
   })
 
-  it('wants what a level depends on, which the same request may bring', () => {
+  it('requires the dependencies of a level, which the same request may upgrade', () => {
     const elr: Asked = [ELR_VERSION, 1]
     const old = () => stateAt({ 'metadata.version': 21 })
     expect(ask(old(), [elr]).response.errorMessage).toContain('it depends on metadata.version level 23')
@@ -140,7 +140,7 @@ describe('updateFeatures', () => {
     expect(ask(old(), [elr, [METADATA_VERSION, 23]]).response.errorCode).toBe(0)
   })
 
-  it('asks what every broker and controller can run at', () => {
+  it('requires every broker and controller to support the level', () => {
     const other = [
       metadataRecord('registerBroker', 4, {
         brokerId: 2,
@@ -159,12 +159,12 @@ describe('updateFeatures', () => {
     expect(errorMessage).toContain('controller 3 does not know')
   })
 
-  it('registers the controller when the release has a record for that', () => {
+  it('registers the controller once the metadata version supports it', () => {
     const { records } = ask(stateAt({ 'metadata.version': 14 }), [[METADATA_VERSION, 21]])
     expect(records.map(({ kind }) => kind)).toEqual(['featureLevel', 'registerController'])
   })
 
-  it('takes a feature out that is lowered to 0', () => {
+  it('removes a feature that is lowered to 0', () => {
     const state = stateAt({ ...newest, 'share.version': 1 })
     state.run((before) => ask(before as TestState, [['share.version', 0, SAFE]]))
     expect(state.image.features.has('share.version')).toBe(false)
@@ -177,7 +177,7 @@ describe('eligible leader replicas', () => {
   const begin = (...more: MetadataRecord[]) =>
     new TestState([level(METADATA_VERSION, 30), ownBroker(), ...more], testConfig({ 'min.insync.replicas': '2' }))
 
-  it('make min.insync.replicas a setting of the cluster, as server.properties has it', () => {
+  it('move the static min.insync.replicas to a cluster-wide setting when they are enabled', () => {
     expect(summary(ask(begin(own('1', '3')), [[ELR_VERSION, 1]]).records)).toEqual([
       { kind: 'config', resourceType: 4, name: 'min.insync.replicas', value: '2' },
       { kind: 'config', resourceType: 4, resourceName: '1', name: 'min.insync.replicas', value: null },
@@ -188,7 +188,7 @@ describe('eligible leader replicas', () => {
     ])
   })
 
-  it('are the ISR again where it is empty when they are given up', () => {
+  it('become the ISR, if it is empty, when they are disabled', () => {
     const topicId = 'AAAAAAAAAAAAAAAAAAAABQ'
     const partition = { topicId, replicas: [1, 2], directories: [], leaderEpoch: 1, partitionEpoch: 1 }
     const state = new TestState([

@@ -23,7 +23,7 @@ import { type ControllerState, type Outcome, requestOutcome } from './operation.
 export const UpgradeType = { UPGRADE: 1, SAFE_DOWNGRADE: 2, UNSAFE_DOWNGRADE: 3 } as const
 const MIN_INSYNC_REPLICAS = 'min.insync.replicas'
 const UNKNOWN = 'does not know this feature'
-/** From here on the response has no results of single features. */
+/** The first UpdateFeatures version whose response has no per-feature results. */
 const VERSION_WITHOUT_RESULTS = 2
 
 interface Update {
@@ -33,9 +33,9 @@ interface Update {
 }
 
 /**
- * Changes finalised levels (KIP-584, KIP-778, KIP-1022): all that are asked for, or none. A level has to be one that every
- * node can run at and whose own needs are met after the request. `metadata.version` goes down only where no release
- * on the way brought something that a record says.
+ * Changes finalized feature levels (KIP-584, KIP-778, KIP-1022), either all of them or none. Every node must support
+ * each level, and its dependencies must be met after the request. `metadata.version` can be downgraded only across
+ * versions that did not change the metadata records.
  */
 export function updateFeatures(
   state: ControllerState,
@@ -47,12 +47,13 @@ export function updateFeatures(
   const after = new Map(image.features)
   for (const { name, level } of updates.values()) after.set(name, level)
   for (const update of updates.values()) {
-    const problem = problemOf(update, image, after, options.registration.controllerId)
+    const problem = validateUpdate(update, image, after, options.registration.controllerId)
     if (problem === undefined) continue
     return { records: [], response: noFeatureChanged(update.name, update.level, problem) }
   }
   const records = [...updates.values()].flatMap((update) => recordsFor(update, state, after))
-  // A release that has a record for controllers is told of this one at once and not with its next start.
+  // If the new metadata version supports controller registration, register this controller now instead of at its next
+  // start.
   if (!hasControllerRegistration(image.features) && hasControllerRegistration(after)) {
     records.push(controllerRecord(options.registration))
   }
@@ -73,8 +74,8 @@ export function noFeatureChanged(name: string, level: number, reason: string): U
 }
 
 /**
- * By name: of a feature that is named twice the last counts. The `allowDowngrade` of version 0 is not looked at: controllers
- * of a KRaft quorum never took it for a permission.
+ * Collects the updates by feature name; the last one for a feature wins. The `allowDowngrade` field of version 0 is
+ * ignored, as Kafka's KRaft controllers ignore it.
  */
 function updatesOf({ featureUpdates }: UpdateFeaturesRequest): Map<string, Update> {
   return new Map(
@@ -85,13 +86,18 @@ function updatesOf({ featureUpdates }: UpdateFeaturesRequest): Map<string, Updat
   )
 }
 
-/** Why a level cannot be; undefined where it can. */
-function problemOf(update: Update, image: MetadataImage, after: Features, controllerId: number): string | undefined {
+/** Returns the reason why a feature update is invalid, or undefined. */
+function validateUpdate(
+  update: Update,
+  image: MetadataImage,
+  after: Features,
+  controllerId: number,
+): string | undefined {
   const { name, level, upgradeType } = update
   const isKnownType = (Object.values(UpgradeType) as number[]).includes(upgradeType)
   if (!isKnownType) return `the type of upgrade ${upgradeType} is unknown`
-  if (level < 0) return 'a level is 0 or more'
-  const unable = unableNode(name, level, image, controllerId)
+  if (level < 0) return 'a level cannot be negative'
+  const unable = findUnsupportingNode(name, level, image, controllerId)
   if (unable !== undefined) return unable
   const current = image.features.get(name) ?? 0
   if (level < current && upgradeType === UpgradeType.UPGRADE) {
@@ -113,8 +119,13 @@ function metadataVersionProblem(current: number, { level, upgradeType }: Update)
     : `a downgrade from ${current} might lose metadata`
 }
 
-/** The first node that cannot run at a level. */
-function unableNode(name: string, level: number, image: MetadataImage, controllerId: number): string | undefined {
+/** Describes the first node that does not support a feature level, if any. */
+function findUnsupportingNode(
+  name: string,
+  level: number,
+  image: MetadataImage,
+  controllerId: number,
+): string | undefined {
   const range = supportedFeatures.get(name)
   const own = range === undefined ? UNKNOWN : unableToRun(range, level)
   if (own !== undefined) return `controller ${controllerId} ${own}`
@@ -142,8 +153,8 @@ function recordsFor({ name, level }: Update, state: ControllerState, after: Feat
 }
 
 /**
- * With ELR `min.insync.replicas` is a setting of the whole cluster or of a topic: all controllers have to agree on it, so
- * that of the cluster stands in the log, and those of single brokers go.
+ * Returns the config records needed to enable ELR. All controllers must then agree on `min.insync.replicas`, so the
+ * cluster-wide value is written to the log and per-broker values are deleted.
  */
 export function clusterMinInsyncReplicas(state: ControllerState): MetadataRecord[] {
   const { image } = state
@@ -155,15 +166,15 @@ export function clusterMinInsyncReplicas(state: ControllerState): MetadataRecord
     records.push(metadataRecord('config', 0, { resourceType, resourceName, name: MIN_INSYNC_REPLICAS, value: null }))
   }
   if (image.configs.get(`${ConfigResourceType.BROKER}:`)?.has(MIN_INSYNC_REPLICAS)) return records
-  // What server.properties says: nothing that was altered at run time.
+  // Use the static value from server.properties, without dynamic settings.
   const value = String(state.configIn({ ...image, configs: new Map() }).minInsyncReplicas)
   const cluster = { resourceType: ConfigResourceType.BROKER, resourceName: '', name: MIN_INSYNC_REPLICAS, value }
   return [metadataRecord('config', 0, cluster), ...records]
 }
 
 /**
- * Without ELR the last member of the ISR stays in it. So where the ISR is empty and eligible replicas have everything,
- * they are the ISR again: otherwise no replica could ever lead such a partition.
+ * Returns the partition changes needed to disable ELR. Without ELR the ISR is never empty, so a partition with an empty
+ * ISR gets its eligible replicas as the ISR. Otherwise it could never elect a leader again.
  */
 function withoutElr(image: MetadataImage): MetadataRecord[] {
   const records: MetadataRecord[] = []

@@ -5,36 +5,38 @@ import { KafkaError } from '@ottla/protocol'
 import type { AclIndex } from './acl-index.ts'
 
 /**
- * What an operation of the controller may look at. An operation is a function of it and of its request;
- * it changes nothing but by the records that it returns.
+ * The state that a controller operation may read. An operation is a function of this state and its request, and makes
+ * changes only through the records that it returns.
  */
 export interface ControllerState {
-  /** With all records of earlier operations applied, whether they are on disk yet or not. */
+  /** The image with the records of all earlier operations applied, whether or not they are committed. */
   readonly image: MetadataImage
-  /** What the first record of this operation gets. */
+  /** The offset that this operation's first record will get. */
   readonly nextOffset: number
   readonly random: Random
-  /** A cache that outlives the operation. */
+  /** The index of ACLs by content, which is cached across operations. */
   readonly aclIndex: AclIndex
-  /** The settings of this node under that image. */
+  /** This node's config with the dynamic settings of `image` applied. */
   readonly config: BrokerConfig
-  /** The same under another image: what an operation is about to make. */
+  /** Returns this node's config for another image, such as the one that an operation is about to produce. */
   configIn(image: MetadataImage): BrokerConfig
 }
 
 export interface Outcome<Response> {
-  /** Appended as one batch: all of them become visible, or none. */
+  /** The records to append as one atomic batch. */
   readonly records: readonly MetadataRecord[]
-  /** Answered once the records, and all that came before them, are committed and published. */
+  /** The response, which is sent once these records and all earlier ones are committed and published. */
   readonly response: Response
 }
 
 export type Operation<Response> = (state: ControllerState) => Outcome<Response>
 
-/** What one request of a client may ask for: more would hold up all others, and fill the log. */
+/** The most records that one client request may produce. More would delay other requests and fill the log. */
 export const RECORDS_PER_REQUEST_MAX = 10_000
 
-/** The outcome of a client's request, which is not carried out where only its validity was asked for. */
+/**
+ * Builds the outcome of a client request. Enforces the record limit, and drops the records of a validate-only request.
+ */
 export function requestOutcome<Response>(
   records: readonly MetadataRecord[],
   response: Response,
@@ -43,7 +45,7 @@ export function requestOutcome<Response>(
   if (records.length > RECORDS_PER_REQUEST_MAX) {
     throw new KafkaError(
       'POLICY_VIOLATION',
-      `the request makes ${records.length} metadata records and may make ${RECORDS_PER_REQUEST_MAX}`,
+      `the request would write ${records.length} metadata records, and the limit is ${RECORDS_PER_REQUEST_MAX}`,
     )
   }
   return { records: options.validateOnly ? [] : records, response }

@@ -15,7 +15,7 @@ interface Totals {
 export class PartitionBudget {
   readonly #state: ControllerState
   readonly #quota: MutationQuota
-  /** Includes the earlier topics of the request. */
+  /** The cluster's topic and partition counts, including the earlier topics of this request. */
   #totals: Totals
 
   constructor(state: ControllerState, quota: MutationQuota) {
@@ -26,7 +26,7 @@ export class PartitionBudget {
     this.#totals = isLimited ? totalsOf(state.image) : { topics: 0, partitions: 0 }
   }
 
-  /** Throws POLICY_VIOLATION or THROTTLING_QUOTA_EXCEEDED, and then nothing is counted. */
+  /** Counts new partitions of a topic. Throws POLICY_VIOLATION or THROTTLING_QUOTA_EXCEEDED without counting them. */
   take(topic: string, addedCount: number): void {
     if (isInternalTopic(topic)) return
     const { image, config } = this.#state

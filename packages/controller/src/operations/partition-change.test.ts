@@ -22,7 +22,7 @@ interface Situation {
   readonly release?: '3.9' | '4.3'
 }
 
-/** The change of one partition in a situation, without the fields that name it. */
+/** Returns the changed fields of one partition in a scenario, without its topic id and partition id. */
 function changeOf(partition: Partition, situation: Situation): object | undefined {
   const { release = '4.3' } = situation
   const replicas = partition.replicas ?? [1, 2, 3]
@@ -62,11 +62,11 @@ function changeOf(partition: Partition, situation: Situation): object | undefine
 }
 
 describe('partitionChange', () => {
-  it('says nothing where nothing has to change', () => {
+  it('returns no record if nothing must change', () => {
     expect(changeOf({ isr: [1, 2, 3], leader: 1 }, { up: [1, 2, 3] })).toBeUndefined()
   })
 
-  it('takes a follower out of the ISR', () => {
+  it('removes a follower from the ISR', () => {
     expect(changeOf({ isr: [1, 2, 3], leader: 1 }, { up: [1, 3], leavingIsr: 2 })).toEqual({ isr: [1, 3] })
   })
 
@@ -74,15 +74,15 @@ describe('partitionChange', () => {
     expect(changeOf({ isr: [1, 3], leader: 1 }, { up: [2, 3], leavingIsr: 1 })).toEqual({ isr: [3], leader: 3 })
   })
 
-  it('keeps who leaves an ISR that is too small to acknowledge anything eligible', () => {
+  it('keeps a replica eligible if it leaves an ISR that falls below min.insync.replicas', () => {
     const situation = { up: [3], leavingIsr: 1, minInsyncReplicas: 2 }
     expect(changeOf({ isr: [1, 3], leader: 3 }, situation)).toEqual({ isr: [3], eligibleLeaderReplicas: [1] })
   })
 
-  describe('of the last replica (as Kafka 4.3.1 wrote it)', () => {
+  describe('for the last replica, as recorded from Kafka 4.3.1', () => {
     const alone = [1]
 
-    it('that stops cleanly: eligible, and known as the last leader', () => {
+    it('makes it eligible and the last known leader on a clean shutdown', () => {
       expect(changeOf({ replicas: alone, isr: [1], leader: 1 }, { up: [], leavingIsr: 1 })).toEqual({
         isr: [],
         leader: -1,
@@ -91,7 +91,7 @@ describe('partitionChange', () => {
       })
     })
 
-    it('that comes back after that', () => {
+    it('elects it when it returns after a clean shutdown', () => {
       expect(changeOf({ replicas: alone, isr: [], leader: -1, elr: [1], lastKnown: [1] }, { up: [1] })).toEqual({
         isr: [1],
         leader: 1,
@@ -100,12 +100,12 @@ describe('partitionChange', () => {
       })
     })
 
-    it('that was fenced and turns out to have stopped uncleanly', () => {
+    it('removes it from the ELR when it registers after an unclean shutdown', () => {
       const before = { replicas: alone, isr: [], leader: -1, elr: [1], lastKnown: [1] }
       expect(changeOf(before, { up: [], uncleanShutdown: 1 })).toEqual({ eligibleLeaderReplicas: [] })
     })
 
-    it('that comes back after that: it leads, and is marked as recovering', () => {
+    it('elects it as recovering when it returns after an unclean shutdown', () => {
       expect(changeOf({ replicas: alone, isr: [], leader: -1, elr: [], lastKnown: [1] }, { up: [1] })).toEqual({
         isr: [1],
         leader: 1,
@@ -114,7 +114,7 @@ describe('partitionChange', () => {
       })
     })
 
-    it('without ELR (3.9.1): it stays in the ISR', () => {
+    it('keeps it in the ISR without ELR, as Kafka 3.9.1 does', () => {
       const situation = { up: [], leavingIsr: 1, release: '3.9' } as const
       expect(changeOf({ replicas: alone, isr: [1], leader: 1 }, situation)).toEqual({ leader: -1 })
       expect(changeOf({ replicas: alone, isr: [1], leader: -1 }, { up: [1], release: '3.9' })).toEqual({ leader: 1 })
@@ -135,7 +135,7 @@ describe('partitionChange', () => {
     expect(changeOf({ isr: [], leader: -1, elr: [2], lastKnown: [1] }, { up: [1, 3] })).toBeUndefined()
   })
 
-  it('loses records only where it is allowed', () => {
+  it('holds an unclean election only if that is enabled', () => {
     const before = { isr: [2], leader: -1 }
     expect(changeOf(before, { up: [3], release: '3.9' })).toBeUndefined()
     expect(changeOf(before, { up: [3], release: '3.9', isUncleanAllowed: true })).toEqual({

@@ -18,24 +18,29 @@ import type { PartitionChangeRecord } from '@ottla/protocol/records'
 export const NO_LEADER = -1
 export const LeaderRecoveryState = { RECOVERED: 0, RECOVERING: 1 } as const
 
-/** What is about to hold when the records of an operation are applied, where it differs from the image. */
+/** The event that partitions must adapt to, such as a broker leaving. It is not reflected in the image yet. */
 export interface Change {
   readonly image: MetadataImage
   /** Whether a replica on this broker and directory may lead. */
   readonly canLead: (brokerId: number, directory: Uuid) => boolean
   readonly minInsyncReplicas: (topic: string) => number
   readonly isUncleanElectionAllowed: (topic: string) => boolean
-  /** Leaves the ISR of all its partitions. */
+  /** A broker to remove from the ISR of all its partitions. */
   readonly leavingIsr?: number
-  /** May have lost what was not on disk: neither in the ISR nor eligible afterwards. */
+  /** A broker that may have lost unsynced records. It is removed from both the ISR and the ELR. */
   readonly uncleanShutdown?: number
-  /** Its replica was created again, empty. Like `uncleanShutdown`, but it leaves even as the last member of the ISR. */
+  /**
+   * A broker whose replica was recreated empty. Like `uncleanShutdown`, but it is removed even as the last member of
+   * the ISR.
+   */
   readonly emptied?: number
-  /** The ISR that the leader asks for. A leader that can do so has got over an unclean election. */
+  /**
+   * The ISR that the leader requests. Such a request also shows that the leader has recovered from an unclean election.
+   */
   readonly leaderIsr?: readonly number[]
 }
 
-/** Whether this broker, as registered, can lead a partition whose replica is in that directory. */
+/** Whether a registered broker can lead a partition whose replica is in the given log directory. */
 export function canBrokerLead(broker: BrokerImage | undefined, directory: Uuid): boolean {
   return (
     broker !== undefined && !broker.isFenced && !broker.inControlledShutdown && isOnline(broker.directoryIds, directory)
@@ -43,16 +48,15 @@ export function canBrokerLead(broker: BrokerImage | undefined, directory: Uuid):
 }
 
 /**
- * The record that brings one partition in line with a change of its brokers, or undefined where it
- * stands well: members of the ISR that have to go are taken out, and a leader that cannot lead is
- * replaced by, in this order,
+ * Returns the record that adapts one partition to `change`, or undefined if nothing must change. Departing brokers
+ * are removed from the ISR. A leader that can no longer lead is replaced by the first available of:
  *
- *   1. a member of the ISR, in the order of the replicas;
- *   2. an eligible replica (KIP-966), which has all that was acknowledged with acks=all;
- *   3. where neither is left, the last leader that is known (with ELR), or any replica that is online if
- *      `unclean.leader.election.enable` says so. Records may be lost: the partition is marked as recovering.
+ *   1. a member of the ISR, in replica order;
+ *   2. an eligible leader replica (KIP-966), which has all records acknowledged with acks=all;
+ *   3. the last known leader (with ELR), or any online replica if `unclean.leader.election.enable` is set. Records may
+ *      be lost, so the partition is marked as recovering.
  *
- * Without ELR the last member of the ISR stays in it, for it alone is known to have everything, unless its disk was replaced.
+ * Without ELR, the last member of the ISR stays in it unless its disk was replaced: only it is known to have all records.
  */
 export function partitionChange(topic: TopicImage, index: number, change: Change): MetadataRecord | undefined {
   const fields = changedFields(topic.name, topic.partitions[index]!, change)
@@ -64,7 +68,7 @@ export function partitionChange(topic: TopicImage, index: number, change: Change
   })
 }
 
-/** What a record has to say to bring this partition in line; nothing where it stands well. */
+/** Returns the PartitionChangeRecord fields that adapt a partition to `change`. Empty if nothing must change. */
 export function changedFields(
   topic: string,
   before: PartitionImage,
@@ -80,7 +84,7 @@ export function changedFields(
   }
 }
 
-/** The settings that decide about elections, as they stand in an image. */
+/** Returns lookups for the topic settings that affect leader elections. */
 export function electionSettings(image: MetadataImage, config: BrokerConfig): Omit<Change, 'canLead'> {
   const settingsOf = (topic: string) =>
     resolveTopicConfig(config, image.configs.get(configKey(ConfigResourceType.TOPIC, topic)) ?? new Map()).config
@@ -91,7 +95,7 @@ export function electionSettings(image: MetadataImage, config: BrokerConfig): Om
   }
 }
 
-/** The records for all partitions that a change concerns. */
+/** Returns the change records for all partitions that `isConcerned` selects. */
 export function partitionChanges(
   image: MetadataImage,
   change: Change,
@@ -113,7 +117,7 @@ interface PartitionState {
   readonly leader: number
   readonly recoveryState: number
   readonly elr: readonly number[]
-  /** At most one replica: who led when the last member of the ISR went. */
+  /** At most one replica: the leader at the time when the ISR became empty. */
   readonly lastKnownElr: readonly number[]
 }
 
@@ -157,8 +161,8 @@ function electedAlone(leader: number, recoveryState: number, elr: readonly numbe
 }
 
 /**
- * While the ISR is smaller than `min.insync.replicas`, nothing is acknowledged to producers with
- * acks=all; so a replica that leaves the ISR then still has all that ever was.
+ * Computes the ELR. While the ISR is smaller than `min.insync.replicas`, no write with acks=all is acknowledged, so a
+ * replica that leaves the ISR then still has all acknowledged records.
  */
 function eligibleReplicas(
   topic: string,

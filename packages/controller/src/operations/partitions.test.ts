@@ -24,7 +24,7 @@ function add(state: TestState, topics: Wanted[], validateOnly = false) {
 }
 
 describe('createPartitions', () => {
-  it('adds up to the new total', () => {
+  it('adds partitions up to the new total', () => {
     const state = setUp()
     expect(add(state, [{ name: 'a', count: 4 }])).toEqual([['a', 'NONE']])
     const { partitions } = state.image.topicsByName.get('a')!
@@ -32,7 +32,7 @@ describe('createPartitions', () => {
     for (const { replicas, isr, leader } of partitions) expect([isr, leader]).toEqual([replicas, replicas[0]])
   })
 
-  it('follows an assignment', () => {
+  it('uses a manual assignment', () => {
     const state = setUp()
     add(state, [{ name: 'a', count: 3, assignments: [{ brokerIds: [2] }] }])
     expect(state.image.topicsByName.get('a')!.partitions[2]!.replicas).toEqual([2])
@@ -47,21 +47,21 @@ describe('createPartitions', () => {
     [{ name: 'a', count: 3, assignments: [{ brokerIds: [] }] }, 'INVALID_REPLICA_ASSIGNMENT'],
     [{ name: 'a', count: 3, assignments: [{ brokerIds: [7] }] }, 'INVALID_REPLICA_ASSIGNMENT'],
     [{ name: 'a', count: 3, assignments: [{ brokerIds: [1, 2] }] }, 'INVALID_REPLICA_ASSIGNMENT'],
-  ])('refuses %j', (wanted, errorName) => {
+  ])('rejects %j', (wanted, errorName) => {
     expect(add(setUp(), [wanted, { name: 'b', count: 3 }])).toEqual([
       [wanted.name, errorName],
       ['b', 'NONE'],
     ])
   })
 
-  it('tells of a topic that is not there by the code alone', () => {
+  it('reports an unknown topic without an error message', () => {
     const topics = ['nope', 'a'].map((name) => ({ name, count: 1, assignments: null }))
     const request = createPartitionsRequest.create({ topics })
     const { results } = setUp().run((current) => createPartitions(current, request))
     expect(results.map(({ errorMessage }) => typeof errorMessage)).toEqual(['object', 'string'])
   })
 
-  it('refuses a topic that comes twice, and does the others', () => {
+  it('rejects a topic that appears twice, and handles the others', () => {
     const state = setUp()
     expect(
       add(state, [
@@ -76,13 +76,13 @@ describe('createPartitions', () => {
     expect(state.image.topicsByName.get('a')!.partitions).toHaveLength(2)
   })
 
-  it('only checks where that is asked for', () => {
+  it('changes nothing for a validate-only request', () => {
     const state = setUp()
     expect(add(state, [{ name: 'a', count: 3 }], true)).toEqual([['a', 'NONE']])
     expect(state.image.topicsByName.get('a')!.partitions).toHaveLength(2)
   })
 
-  it('refuses more than can be done at once', () => {
+  it('rejects more partitions than one request may create', () => {
     for (const topics of [
       [{ name: 'a', count: 2_147_483_647 }],
       [

@@ -10,7 +10,7 @@ import { checkAssignments, newPartitionRecord, refuseTooManyPartitions } from '.
 type WantedPartitions = CreatePartitionsRequest['topics'][number]
 type Result = CreatePartitionsResponse['results'][number]
 
-/** Adds partitions to topics; the number given is the new total. */
+/** Adds partitions to topics. The requested count is the new total. */
 export function createPartitions(
   state: ControllerState,
   request: CreatePartitionsRequest,
@@ -53,7 +53,7 @@ function addPartitions(state: ControllerState, wanted: WantedPartitions): Metada
   if (wanted.count <= before) {
     throw new KafkaError(
       'INVALID_PARTITIONS',
-      `topic ${wanted.name} has ${before} partitions and ${wanted.count} are asked for`,
+      `topic ${wanted.name} has ${before} partitions, so the new count must be higher, but it is ${wanted.count}`,
     )
   }
   const added = wanted.count - before
@@ -61,7 +61,7 @@ function addPartitions(state: ControllerState, wanted: WantedPartitions): Metada
   if (wanted.assignments !== null && wanted.assignments.length !== added) {
     throw new KafkaError(
       'INVALID_REPLICA_ASSIGNMENT',
-      `${added} partitions are asked for and ${wanted.assignments.length} are assigned`,
+      `${added} partitions are to be added, but ${wanted.assignments.length} have assignments`,
     )
   }
   refuseTooManyPartitions(added)
@@ -80,7 +80,7 @@ function addPartitions(state: ControllerState, wanted: WantedPartitions): Metada
 }
 
 function result(name: string, error: KafkaError | undefined): Result {
-  // As in Kafka, a topic that is not there is told by the code alone.
+  // As in Kafka, an unknown topic gets an error code without a message.
   const errorMessage = error?.errorName === 'UNKNOWN_TOPIC_OR_PARTITION' ? null : (error?.message ?? null)
   return { name, errorCode: error?.code ?? errorCodes.NONE, errorMessage }
 }

@@ -11,7 +11,7 @@ import {
 
 const TOPIC = 'UUB0c9HdQiSyvmMc8W9N4g'
 
-/** Partitions on brokers 1 and 2, which are up, and 3, which is not. */
+/** Creates a topic with the given partitions. Brokers 1 and 2 are up, and broker 3 is down. */
 function stateOf(partitions: readonly { replicas: number[]; isr: number[]; leader: number }[]): TestState {
   return new TestState([
     ...featureRecords(),
@@ -31,7 +31,7 @@ function stateOf(partitions: readonly { replicas: number[]; isr: number[]; leade
   ])
 }
 
-it('gives partitions back to their first replica where that is in sync and up', () => {
+it('moves leadership to the preferred replica if it is in sync and up', () => {
   const state = stateOf([
     { replicas: [1, 2], isr: [1, 2], leader: 2 },
     { replicas: [1, 2], isr: [1, 2], leader: 1 },
@@ -45,7 +45,7 @@ it('gives partitions back to their first replica where that is in sync and up', 
   expect(misplacedLeaders(state.image).next().done).toBe(true)
 })
 
-it('does not elect all of many at once', () => {
+it('limits the number of elections in one operation', () => {
   const state = stateOf(new Array(ELECTIONS_TOGETHER_MAX + 1).fill({ replicas: [1, 2], isr: [1, 2], leader: 2 }))
   const first = electPreferredLeaders(state)
   expect([first.records.length, first.response.hasMore]).toEqual([ELECTIONS_TOGETHER_MAX, true])
@@ -53,7 +53,7 @@ it('does not elect all of many at once', () => {
   expect(electPreferredLeaders(state).records).toHaveLength(1)
 })
 
-it('elects a replica out of sync once the topic allows it', () => {
+it('elects an out-of-sync replica once the topic allows unclean elections', () => {
   const state = stateOf([{ replicas: [2, 3], isr: [3], leader: -1 }])
   expect([hasLeaderless(state.image), electUncleanLeaders(state).records]).toEqual([true, []])
   const setting = { resourceType: ConfigResourceType.TOPIC, resourceName: 'foo' }

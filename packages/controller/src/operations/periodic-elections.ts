@@ -8,17 +8,17 @@ import {
 import type { ControllerState, Outcome } from './operation.ts'
 import { canBrokerLead, electionSettings, NO_LEADER, partitionChanges } from './partition-change.ts'
 
-/** One operation elects no more than this: others wait for it, and clients have to find all of the new leaders. */
+/** The most elections in one operation. Other operations wait for it, and clients must discover all the new leaders. */
 export const ELECTIONS_TOGETHER_MAX = 1_000
 
 export interface Elected {
-  /** There are more for the next operation. */
+  /** Whether more elections remain for another operation. */
   readonly hasMore: boolean
 }
 
 /**
- * Gives partitions back to their first replica where that is in sync and up: brokers that were down lead nothing after their
- * return, and the others would do their work for ever (`auto.leader.rebalance.enable`).
+ * Moves leadership back to preferred replicas that are in sync and up (`auto.leader.rebalance.enable`). Without this, a
+ * restarted broker would lead no partitions and the others would carry its load indefinitely.
  */
 export function electPreferredLeaders(state: ControllerState): Outcome<Elected> {
   const { image } = state
@@ -31,7 +31,7 @@ export function electPreferredLeaders(state: ControllerState): Outcome<Elected> 
   return { records, response: { hasMore: false } }
 }
 
-/** Partitions that another than their first replica leads, though that could. */
+/** Yields the partitions whose preferred replica could lead but does not. */
 export function* misplacedLeaders(
   image: MetadataImage,
 ): IterableIterator<{ readonly topicId: string; readonly partitionId: number; readonly leader: number }> {
@@ -44,7 +44,7 @@ export function* misplacedLeaders(
   }
 }
 
-/** Takes any replica that is up for partitions without a leader, where their settings allow it by now. */
+/** Elects any live replica for leaderless partitions whose settings now allow an unclean election. */
 export function electUncleanLeaders(state: ControllerState): Outcome<Elected> {
   const { image } = state
   const change = {

@@ -22,7 +22,7 @@ it('places replicas on a broker that has stopped, but not on one that is stoppin
 })
 
 describe('placeReplicas', () => {
-  it('has one place to go with one broker', () => {
+  it('places all replicas on the only broker', () => {
     expect(place(brokers(1), 3, 1)).toEqual([[1], [1], [1]])
   })
 
@@ -55,10 +55,10 @@ describe('placeReplicas', () => {
     }
   })
 
-  it('puts them on different machines where racks do not keep them apart', () => {
+  it('puts replicas on different machines if racks do not separate them', () => {
     const onMachines = brokers(6).map((broker) => ({ ...broker, endpoints: [{ host: `machine-${broker.id % 2}` }] }))
     for (const replicas of place(onMachines, 12, 2)) expect(new Set(replicas.map((id) => id % 2)).size).toBe(2)
-    // Two racks of two machines each: a third replica shares a rack, and no machine.
+    // Two racks with two machines each: a third replica shares a rack but not a machine.
     const inRacks = brokers(8, 2).map((broker) => ({ ...broker, endpoints: [{ host: `machine-${broker.id % 4}` }] }))
     for (const replicas of place(inRacks, 16, 3)) {
       expect(new Set(replicas.map((id) => id % 2)).size).toBe(2)
@@ -66,12 +66,12 @@ describe('placeReplicas', () => {
     }
   })
 
-  it('lets other brokers follow each leader in turn', () => {
+  it('rotates the followers of each leader', () => {
     const followers = place(brokers(4), 12, 2).map(([leader, follower]) => `${leader}-${follower}`)
     expect(new Set(followers).size).toBe(12)
   })
 
-  it('uses a fenced broker only where it has to, and never to lead', () => {
+  it('uses a fenced broker only if necessary, and never as the leader', () => {
     for (const replicas of place(brokers(3, 1, [2]), 6, 2)) expect(replicas).not.toContain(2)
     for (const replicas of place(brokers(3, 1, [2]), 6, 3)) expect(replicas.indexOf(2)).toBe(2)
   })
@@ -80,7 +80,7 @@ describe('placeReplicas', () => {
     ['no broker', brokers(0), 1],
     ['none but fenced ones', brokers(2, 1, [1, 2]), 1],
     ['fewer brokers than replicas', brokers(2), 3],
-  ])('refuses %s', (_what, all, replicationFactor) => {
+  ])('rejects a placement with %s', (_what, all, replicationFactor) => {
     expect(() => place(all, 1, replicationFactor)).toThrow(
       expect.objectContaining({ errorName: 'INVALID_REPLICATION_FACTOR' }),
     )

@@ -5,9 +5,9 @@ import { KafkaError } from '@ottla/protocol'
 export interface PlaceableBroker {
   readonly id: number
   readonly rack: string | null
-  /** Brokers that advertise one host stand on one machine. */
+  /** Brokers that advertise the same host are assumed to be on the same machine. */
   readonly endpoints?: readonly { readonly host: string }[]
-  /** A fenced broker gets replicas only where too few others are there. */
+  /** A fenced broker gets replicas only if there are too few unfenced brokers. */
   readonly isFenced: boolean
 }
 
@@ -19,8 +19,9 @@ export interface PlacementRequest {
 }
 
 /**
- * Brokers that new replicas may go to: not those that are about to stop, or whose directories are all cordoned (KIP-1066). One that
- * has stopped keeps its mark of a controlled shutdown and counts like any fenced one, so topics can be created in a rolling restart.
+ * Returns the brokers that may get new replicas: all except those that are shutting down or have only cordoned
+ * directories (KIP-1066). A stopped broker keeps its controlled shutdown flag but counts as fenced, so that topics can
+ * be created during a rolling restart.
  */
 export function placeableBrokers({ brokers }: MetadataImage): BrokerImage[] {
   return [...brokers.values()].filter(({ isFenced, inControlledShutdown, directoryIds, cordonedDirectoryIds }) => {
@@ -30,9 +31,9 @@ export function placeableBrokers({ brokers }: MetadataImage): BrokerImage[] {
 }
 
 /**
- * Chooses replicas for new partitions: each partition goes on where the one before it stopped, racks take
- * turns, and the brokers of a rack take turns, so leaders and replicas are spread evenly. Where racks do not
- * keep replicas apart, machines do. The first replica, which will lead, is never on a fenced broker.
+ * Chooses replicas for new partitions, round-robin over racks and over the brokers within each rack, so that leaders
+ * and replicas are spread evenly. Replicas that must share a rack go to different machines if possible. The first
+ * replica, which will lead, is never on a fenced broker.
  */
 export function placeReplicas({ brokers, partitionCount, replicationFactor, random }: PlacementRequest): number[][] {
   const active = brokers.filter((broker) => !broker.isFenced)
@@ -45,7 +46,7 @@ export function placeReplicas({ brokers, partitionCount, replicationFactor, rand
   if (replicationFactor > brokers.length) {
     throw new KafkaError(
       'INVALID_REPLICATION_FACTOR',
-      `the replication factor is ${replicationFactor} and the brokers are ${brokers.length}`,
+      `the replication factor is ${replicationFactor}, but the number of available brokers is ${brokers.length}`,
     )
   }
   const order = interleaveRacks(active, random)
@@ -69,7 +70,7 @@ interface Places {
 function replicasOf({ order, fenced, start, replicationFactor }: Places): number[] {
   const leader = order[start % order.length]!
   const others = [...rotated(order, start + 1)].filter((broker) => broker !== leader)
-  // After each full round the followers move on by one more, or the same brokers would always follow the same leader.
+  // Shift the followers by one after each full round, so that a leader does not always get the same followers.
   const round = Math.floor(start / order.length)
   const replicas = [leader]
   for (const candidates of [[...rotated(others, round)], [...rotated(fenced, start)]]) {
@@ -80,7 +81,10 @@ function replicasOf({ order, fenced, start, replicationFactor }: Places): number
   return replicas.map(({ id }) => id)
 }
 
-/** The first candidate of another rack and machine; without one the first of another rack, then of another machine. */
+/**
+ * Returns the index of the first candidate in another rack and on another machine. Falls back to another rack, then to
+ * another machine.
+ */
 function farthestFrom(replicas: readonly PlaceableBroker[], candidates: readonly PlaceableBroker[]): number {
   const racks = new Set(replicas.map(({ rack }) => rack))
   const machines = new Set(replicas.map(machineOf))
@@ -101,7 +105,7 @@ function* rotated(brokers: readonly PlaceableBroker[], by: number): IterableIter
   for (let index = 0; index < brokers.length; index++) yield brokers[(index + by) % brokers.length]!
 }
 
-/** One broker of each rack in turn, beginning with a random one everywhere. */
+/** Orders brokers by taking one from each rack in turn, starting at a random broker in each rack. */
 function interleaveRacks(brokers: readonly PlaceableBroker[], random: Random): PlaceableBroker[] {
   const racks = new Map<string | null, PlaceableBroker[]>()
   for (const broker of [...brokers].sort((a, b) => a.id - b.id)) {

@@ -6,7 +6,7 @@ import type { ControllerState, Outcome } from './operation.ts'
 
 const BLOCK_SIZE = 1000
 
-/** Gives a broker a block of producer ids that no producer had before or will have again. */
+/** Allocates a block of producer ids to a broker. An id is never allocated twice. */
 export function allocateProducerIds(
   state: ControllerState,
   request: AllocateProducerIdsRequest,

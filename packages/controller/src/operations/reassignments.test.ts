@@ -19,7 +19,7 @@ interface Moving {
   readonly removingReplicas?: number[]
 }
 
-/** A cluster of which broker 1 is left; brokers 2 and 3 are known and down. */
+/** Creates a cluster in which broker 1 is up, and brokers 2 and 3 are registered but down. */
 function state(partition: Moving): TestState {
   return new TestState([
     ...featureRecords(),
@@ -49,13 +49,13 @@ function alter(current: TestState, replicas: number[] | null, allowReplicationFa
 const after = (current: TestState) => current.image.topicsByName.get('t')!.partitions[0]!
 
 describe('alterPartitionReassignments', () => {
-  it('has nothing to do where the replicas are where they are wanted', () => {
+  it('writes nothing if the target replicas equal the current ones', () => {
     const current = state({ replicas: [1], isr: [1] })
     expect(alter(current, [1])).toBe('NONE')
     expect(after(current)).toMatchObject({ partitionEpoch: 1, leaderEpoch: 5 })
   })
 
-  it('leaves a partition to the broker that is left, under a new leader epoch', () => {
+  it('shrinks a partition to the live broker and bumps the leader epoch', () => {
     const current = state({ replicas: [3, 1, 2], isr: [1] })
     expect(alter(current, [1])).toBe('NONE')
     expect(after(current)).toMatchObject({
@@ -69,14 +69,14 @@ describe('alterPartitionReassignments', () => {
     })
   })
 
-  it('puts replicas into another order', () => {
+  it('reorders replicas', () => {
     const current = state({ replicas: [2, 1], isr: [1] })
     expect(alter(current, [1, 2])).toBe('NONE')
     const directories = [directory(1), directory(2)]
     expect(after(current)).toMatchObject({ replicas: [1, 2], directories, isr: [1], leader: 1, leaderEpoch: 5 })
   })
 
-  it('has both the old and the new replicas until these are in sync, and may be told of another end meanwhile', () => {
+  it('keeps old and new replicas until the new ones are in sync, and accepts a new target meanwhile', () => {
     const current = state({ replicas: [1, 2], isr: [1] })
     expect(alter(current, [3, 1])).toBe('NONE')
     expect(after(current)).toMatchObject({
@@ -94,7 +94,7 @@ describe('alterPartitionReassignments', () => {
     expect(after(current)).toMatchObject({ replicas: [1, 2], addingReplicas: [], removingReplicas: [], leaderEpoch: 6 })
   })
 
-  it('cancels a move that was begun elsewhere', () => {
+  it('cancels a reassignment that is already in the metadata', () => {
     const current = state({ replicas: [1, 2, 3], isr: [1], addingReplicas: [2], removingReplicas: [3] })
     expect(alter(current, null)).toBe('NONE')
     expect(after(current)).toMatchObject({ replicas: [1, 3], isr: [1], addingReplicas: [], removingReplicas: [] })
@@ -117,14 +117,14 @@ describe('alterPartitionReassignments', () => {
     ],
     ['an unknown broker', { replicas: [1], isr: [1] }, [9], 'INVALID_REPLICA_ASSIGNMENT'],
     ['no broker', { replicas: [1], isr: [1] }, [], 'INVALID_REPLICA_ASSIGNMENT'],
-  ])('refuses %s', (_words, partition, replicas, errorName) => {
+  ])('rejects a request %s', (_words, partition, replicas, errorName) => {
     const current = state(partition)
     const before = after(current)
     expect(alter(current, replicas)).toBe(errorName)
     expect(after(current)).toBe(before)
   })
 
-  it('keeps the number of replicas where it may not change', () => {
+  it('rejects a change of the replication factor if the request forbids it', () => {
     const current = state({ replicas: [1, 2], isr: [1] })
     expect(alter(current, [1], false)).toBe('INVALID_REPLICATION_FACTOR')
     expect(alter(current, [2, 1], false)).toBe('NONE')
@@ -136,7 +136,7 @@ describe('listPartitionReassignments', () => {
     current.run((before) => listPartitionReassignments(before, listPartitionReassignmentsRequest.create(request)))
       .topics
 
-  it('lists the partitions that move, and leaves out what does not or is not there', () => {
+  it('lists ongoing reassignments, and omits other and unknown partitions', () => {
     const moving = state({ replicas: [1, 2], isr: [1], addingReplicas: [2], removingReplicas: [1] })
     const partition = { partitionIndex: 0, replicas: [1, 2], addingReplicas: [2], removingReplicas: [1] }
     for (const topics of [

@@ -21,8 +21,9 @@ import { type Change, canBrokerLead, changedFields, electionSettings } from './p
 import { checkAssignments, onlyDirectory } from './topics.ts'
 
 /**
- * Changes which brokers have the replicas of partitions (KIP-455). What needs no copy is done at once: another order, fewer
- * replicas, the end of a move. Otherwise a partition has both the old and the new replicas until the new ones are in sync.
+ * Reassigns the replicas of partitions (KIP-455). A change that needs no copying, such as reordering, removing replicas
+ * or cancelling, takes effect immediately. Otherwise the partition keeps both the old and the new replicas until the
+ * new ones are in sync.
  */
 export function alterPartitionReassignments(
   state: ControllerState,
@@ -31,7 +32,7 @@ export function alterPartitionReassignments(
   const { image } = state
   const { allowReplicationFactorChange } = request
   const whole = { throttleTimeMs: 0, errorCode: errorCodes.NONE, errorMessage: null, allowReplicationFactorChange }
-  // As in Kafka, where this is answered before the rest of the request is looked at.
+  // As in Kafka, a request without topics gets a default response that ignores its other fields.
   if (request.topics.length === 0) {
     return { records: [], response: { ...whole, errorMessage: '', allowReplicationFactorChange: true, responses: [] } }
   }
@@ -39,13 +40,13 @@ export function alterPartitionReassignments(
     ...electionSettings(image, state.config),
     canLead: (id, directory) => canBrokerLead(image.brokers.get(id), directory),
   }
-  // By place: of one that is named often the last entry counts.
+  // Keyed by partition, so that the last entry wins if a partition is named several times.
   const records = new Map<string, MetadataRecord>()
   const responses = request.topics.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partitionIndex, replicas }) => {
       try {
-        const place = placeOf(image.topicsByName.get(name), name, partitionIndex)
+        const place = findPartition(image.topicsByName.get(name), name, partitionIndex)
         const record =
           replicas === null
             ? reassignment(place, replicasBefore(place), change)
@@ -54,7 +55,7 @@ export function alterPartitionReassignments(
         return { partitionIndex, errorCode: errorCodes.NONE, errorMessage: null }
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error
-        // As in Kafka, a cancel without a move is told by the code alone.
+        // As in Kafka, NO_REASSIGNMENT_IN_PROGRESS has no error message.
         const errorMessage = error.errorName === 'NO_REASSIGNMENT_IN_PROGRESS' ? null : error.message
         return { partitionIndex, errorCode: error.code, errorMessage }
       }
@@ -63,7 +64,7 @@ export function alterPartitionReassignments(
   return requestOutcome([...records.values()], { ...whole, responses })
 }
 
-/** Partitions whose replicas are being moved. One that is not moved, or not there, is left out. */
+/** Lists the ongoing reassignments. Other partitions, including unknown ones, are omitted. */
 export function listPartitionReassignments(
   { image }: ControllerState,
   { topics }: ListPartitionReassignmentsRequest,
@@ -93,31 +94,34 @@ function movesIn(partitions: readonly PartitionImage[], wanted: readonly number[
   })
 }
 
-interface Place {
+interface PartitionRef {
   readonly topic: TopicImage
   readonly index: number
   readonly partition: PartitionImage
 }
 
-function placeOf(topic: TopicImage | undefined, name: string, index: number): Place {
+function findPartition(topic: TopicImage | undefined, name: string, index: number): PartitionRef {
   const partition = topic?.partitions[index]
   if (topic !== undefined && partition !== undefined) return { topic, index, partition }
   const missing = topic === undefined ? `topic ${name}` : `partition ${name}-${index}`
   throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `there is no ${missing}`)
 }
 
-/** What a cancelled move leaves: the replicas that were there when it began. */
-function replicasBefore({ partition }: Place): readonly number[] {
+/** Returns the replicas from before the ongoing reassignment, which a cancellation restores. */
+function replicasBefore({ partition }: PartitionRef): readonly number[] {
   const { replicas, addingReplicas, removingReplicas } = partition
   if (addingReplicas.length === 0 && removingReplicas.length === 0) {
-    throw new KafkaError('NO_REASSIGNMENT_IN_PROGRESS', 'no move of the partition is under way')
+    throw new KafkaError('NO_REASSIGNMENT_IN_PROGRESS', 'the partition has no reassignment in progress')
   }
   return replicas.filter((id) => !addingReplicas.includes(id))
 }
 
-/** The record that begins a move, or does it where nothing has to be copied; `undefined` where nothing changes. */
+/**
+ * Returns the record that starts a reassignment, or completes it if nothing must be copied. Returns `undefined` if
+ * nothing changes.
+ */
 function moveTo(
-  place: Place,
+  place: PartitionRef,
   wanted: readonly number[],
   { allowReplicationFactorChange }: AlterPartitionReassignmentsRequest,
   change: Change,
@@ -129,7 +133,7 @@ function moveTo(
   if (!allowReplicationFactorChange && wanted.length !== factor) {
     throw new KafkaError(
       'INVALID_REPLICATION_FACTOR',
-      `${wanted.length} replicas are asked for where there are ${factor}, and their number may not change`,
+      `the replication factor would change from ${factor} to ${wanted.length}, which the request does not allow`,
     )
   }
   if (wanted.length === replicas.length && wanted.every((id, index) => id === replicas[index])) return undefined
@@ -146,9 +150,12 @@ function moveTo(
   return reassignment(place, wanted, change)
 }
 
-/** The new replicas stand first, in their order: the first of them is to lead in the end. */
+/**
+ * Builds the record that starts a reassignment. The target replicas come first, so that the first of them is the
+ * preferred leader.
+ */
 function moveRecord(
-  { topic, index, partition }: Place,
+  { topic, index, partition }: PartitionRef,
   wanted: readonly number[],
   addingReplicas: number[],
   image: MetadataImage,
@@ -170,10 +177,10 @@ function moveRecord(
 }
 
 /**
- * The record that ends a move, with which the leader's new list of in-sync replicas comes into effect; `undefined` as long as some
- * replica has not copied all, or the old ones are needed: what was acknowledged is to be on `min.insync.replicas` of those that stay.
+ * Returns the record that completes a reassignment and applies the leader's new ISR. Returns `undefined` while a new
+ * replica is still catching up, or while fewer than `min.insync.replicas` of the remaining replicas are in sync.
  */
-export function endOfMove(
+export function completeReassignment(
   topic: TopicImage,
   index: number,
   change: Change & { readonly leaderIsr: readonly number[] },
@@ -188,9 +195,11 @@ export function endOfMove(
   return reassignment({ topic, index, partition }, left, change)
 }
 
-/** The record that leaves these replicas, all of which are there, and ends whatever move was under way. */
+/**
+ * Builds the record that sets the replica list to a subset of the current replicas and ends any ongoing reassignment.
+ */
 function reassignment(
-  { topic, index, partition }: Place,
+  { topic, index, partition }: PartitionRef,
   replicas: readonly number[],
   change: Change,
 ): MetadataRecord | undefined {
@@ -231,13 +240,13 @@ function reassignment(
       ? { eligibleLeaderReplicas: [...left.eligibleLeaderReplicas] }
       : {}),
     ...(left.lastKnownElr.length < partition.lastKnownElr.length ? { lastKnownElr: [...left.lastKnownElr] } : {}),
-    // A new epoch, even of the same leader: a broker that has gone from the replicas must not write under the old one.
+    // Bump the leader epoch even if the leader stays, so that a removed replica cannot write with the old epoch.
     ...(partition.replicas.every(isKept) ? {} : { leader: partition.leader }),
     ...elected,
   })
 }
 
-/** The error of the whole, for each partition that was named. */
+/** Builds results that repeat a request-level error for each requested partition. */
 export function failedReassignments(
   { topics }: AlterPartitionReassignmentsRequest,
   errorCode: number,

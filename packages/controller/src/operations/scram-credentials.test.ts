@@ -22,12 +22,12 @@ function alter(state: TestState, request: Request): Record<string, ErrorName> {
   return Object.fromEntries(results.map(({ user, errorCode }) => [user, errorNameOf(errorCode)]))
 }
 
-it('keeps what a login is checked with, and not the password', () => {
+it('stores the keys that verify a login, and not the password', () => {
   const state = new TestState(featureRecords())
   expect(alter(state, { upsertions: [set('al'), set('bo', 2, 8192)] })).toEqual({ al: 'NONE', bo: 'NONE' })
   const { iterations, storedKey, serverKey } = state.image.scramCredentials.get('1:al')!
   expect(iterations).toBe(4096)
-  // The keys of the exchange in RFC 7677, whose password is "pencil".
+  // The keys of the example in RFC 7677, whose password is "pencil".
   expect([storedKey, serverKey].map((key) => Buffer.from(key).toString('base64'))).toEqual([
     'WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=',
     'wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=',
@@ -49,7 +49,7 @@ it.each<[string, Request, ErrorName]>([
   ['no password', { upsertions: [{ ...set('al'), saltedPassword: Buffer.alloc(0) }] }, 'UNACCEPTABLE_CREDENTIAL'],
   ['to remove what is not there', { deletions: [{ name: 'al', mechanism: 1 }] }, 'RESOURCE_NOT_FOUND'],
   ['two changes of one user', { upsertions: [set('al', 1), set('al', 2)] }, 'DUPLICATE_RESOURCE'],
-])('refuses %s, and does the rest', (_words, request, errorName) => {
+])('rejects %s, and applies the other changes', (_words, request, errorName) => {
   const state = new TestState(featureRecords())
   const upsertions = [...(request?.upsertions ?? []), set('good')]
   const { good, ...others } = alter(state, { ...request, upsertions })
@@ -57,7 +57,7 @@ it.each<[string, Request, ErrorName]>([
   expect([...state.image.scramCredentials.values()].map(({ name }) => name)).toEqual(['good'])
 })
 
-it('knows no credentials before the release that brought them', () => {
+it('rejects credentials if the metadata version does not support them', () => {
   const featureLevel = MetadataVersion.V3_4
   const state = new TestState([metadataRecord('featureLevel', 0, { name: METADATA_VERSION, featureLevel })])
   const request = alterUserScramCredentialsRequest.create({ upsertions: [set('al')] })

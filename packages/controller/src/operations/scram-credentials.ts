@@ -15,7 +15,10 @@ import { type ControllerState, type Outcome, requestOutcome } from './operation.
 type Deletion = AlterUserScramCredentialsRequest['deletions'][number]
 type Upsertion = AlterUserScramCredentialsRequest['upsertions'][number]
 
-/** Sets and removes the credentials of users (KIP-554): one change for each user of a request, or none. */
+/**
+ * Sets and deletes SCRAM credentials (KIP-554). A request may change each user once; a user that appears twice is not
+ * changed.
+ */
 export function alterUserScramCredentials(
   state: ControllerState,
   request: AlterUserScramCredentialsRequest,
@@ -55,7 +58,7 @@ function duplicateOf(user: string): KafkaError {
 }
 
 function deletionRecord(state: ControllerState, { name, mechanism }: Deletion): MetadataRecord {
-  const { name: mechanismName } = checked(state, name, mechanism)
+  const { name: mechanismName } = validateCredential(state, name, mechanism)
   if (!state.image.scramCredentials.has(scramKey(mechanism, name))) {
     throw new KafkaError('RESOURCE_NOT_FOUND', `user ${name} has no credentials for ${mechanismName}`)
   }
@@ -64,7 +67,7 @@ function deletionRecord(state: ControllerState, { name, mechanism }: Deletion): 
 
 function upsertionRecord(state: ControllerState, upsertion: Upsertion): MetadataRecord {
   const { name, mechanism, iterations, saltedPassword } = upsertion
-  checked(state, name, mechanism)
+  validateCredential(state, name, mechanism)
   if (iterations < SCRAM_ITERATIONS_MIN || iterations > SCRAM_ITERATIONS_MAX) {
     const range = `from ${SCRAM_ITERATIONS_MIN} to ${SCRAM_ITERATIONS_MAX}`
     throw new KafkaError(
@@ -78,10 +81,10 @@ function upsertionRecord(state: ControllerState, upsertion: Upsertion): Metadata
   return scramCredentialRecord(upsertion)
 }
 
-/** The mechanism, if that user may have credentials for it. */
-function checked({ image }: ControllerState, name: string, mechanism: number): { readonly name: string } {
+/** Validates a user name and a SCRAM mechanism, and returns the mechanism. */
+function validateCredential({ image }: ControllerState, name: string, mechanism: number): { readonly name: string } {
   if (!hasScramCredentials(image.features)) {
-    throw new KafkaError('UNSUPPORTED_VERSION', 'metadata.version is below 3.5-IV2, which brought credentials of users')
+    throw new KafkaError('UNSUPPORTED_VERSION', 'SCRAM credentials require metadata.version 3.5-IV2 or later')
   }
   if (name === '') throw new KafkaError('UNACCEPTABLE_CREDENTIAL', 'the name of the user is empty')
   const known = scramMechanisms.get(mechanism)

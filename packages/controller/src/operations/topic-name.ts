@@ -2,7 +2,7 @@ export const CLUSTER_METADATA_TOPIC = '__cluster_metadata'
 
 const NAME_LENGTH_MAX = 249
 
-/** What is wrong with the name of a topic, or undefined. */
+/** Returns the reason why a topic name is invalid, or undefined. */
 export function topicNameProblem(name: string): string | undefined {
   if (name === '') return 'the topic name is empty'
   if (name === '.' || name === '..') return `the topic name is '${name}', which would name a folder`
@@ -16,8 +16,8 @@ export function topicNameProblem(name: string): string | undefined {
 }
 
 /**
- * Names of topics become names of metrics, in which '.' turns into '_'. Two topics whose names differ in
- * that alone could not be told apart there, so the second one is refused.
+ * Returns the form that a topic name has in metric names, where '.' becomes '_'. A topic cannot be created if an
+ * existing one has the same key, because their metrics would be indistinguishable.
  */
 export function collisionKey(name: string): string {
   return name.replaceAll('.', '_')
@@ -27,7 +27,9 @@ export function mayCollide(name: string): boolean {
   return name.includes('.') || name.includes('_')
 }
 
-/** All names with the same collision key, the name itself too; `undefined` where there are more than `countMax`. */
+/**
+ * Lists all names with the same collision key, including `name`. Returns `undefined` if there are more than `countMax`.
+ */
 export function collidingNames(name: string, countMax: number): string[] | undefined {
   const [first = '', ...parts] = name.split(/[._]/)
   if (2 ** parts.length > countMax) return undefined

@@ -60,19 +60,19 @@ describe('createTopics', () => {
     expect(records.map(({ version }) => version)).toEqual([0, 0, 2, 2])
   })
 
-  it('writes no directories where the cluster knows none', () => {
+  it('omits directory ids if the metadata version has none', () => {
     const state = new TestState([brokerRecord({ id: 1 })])
     const { records } = createTopics(state, createTopicsRequest.create({ topics: [topic('foo')] }))
     expect(records[1]).toMatchObject({ version: 0, value: { directories: [] } })
   })
 
-  it('leaves the choice of a directory to a broker that has several', () => {
+  it('leaves the directory unassigned for a broker that has several', () => {
     const state = stateWith({ id: 1, directoryIds: [directory(1), directory(2)] })
     create(state, [topic('foo')])
     expect(state.image.topicsByName.get('foo')!.partitions[0]!.directories).toEqual(['AAAAAAAAAAAAAAAAAAAAAA'])
   })
 
-  it('answers with the settings in force and where they come from', () => {
+  it('responds with the effective settings and their sources', () => {
     const state = stateWith({ id: 1 })
     const response = create(state, [topic('foo', { configs: [{ name: 'retention.ms', value: '5' }] })])
     const { numPartitions, replicationFactor, configs } = response.topics[0]!
@@ -82,7 +82,7 @@ describe('createTopics', () => {
     expect(told.get('flush.messages')).toEqual(['9223372036854775807', 5])
   })
 
-  it('takes -1 for the defaults of this node', () => {
+  it('uses the defaults of this node for -1', () => {
     const records = [...featureRecords(), brokerRecord({ id: 1 })]
     const state = new TestState(records, testConfig({ 'num.partitions': '4' }))
     expect(create(state, [topic('foo', { numPartitions: -1, replicationFactor: -1 })]).topics[0]).toMatchObject({
@@ -91,7 +91,7 @@ describe('createTopics', () => {
     })
   })
 
-  it('follows an assignment; who is not up is not in sync', () => {
+  it('uses a manual assignment, and leaves fenced brokers out of the ISR', () => {
     const state = stateWith({ id: 1, isFenced: true }, { id: 2 }, { id: 3 })
     create(state, [manual('foo', [1, [3, 2]], [0, [1, 2]])])
     expect(state.image.topicsByName.get('foo')!.partitions).toMatchObject([
@@ -120,7 +120,7 @@ describe('createTopics', () => {
     [manual('x', [0, []]), 'INVALID_REPLICA_ASSIGNMENT'],
     [manual('x', [1, [1]]), 'INVALID_REPLICA_ASSIGNMENT'],
     [manual('x', [0, [1]], [0, [1]]), 'INVALID_REPLICA_ASSIGNMENT'],
-  ])('refuses %j', (bad, errorName) => {
+  ])('rejects %j', (bad, errorName) => {
     const state = stateWith({ id: 1 })
     create(state, [topic('there'), topic('a.b')])
     const before = state.image.offset
@@ -128,7 +128,7 @@ describe('createTopics', () => {
     expect(state.image.offset).toBe(before)
   })
 
-  it('creates what can be created beside what cannot', () => {
+  it('creates the valid topics of a request that also has invalid ones', () => {
     const state = stateWith({ id: 1 })
     expect(
       outcomes(create(state, [topic('a'), topic('b/'), topic('c'), topic('a.b'), topic('a_b'), topic('c')])),
@@ -136,27 +136,27 @@ describe('createTopics', () => {
       ['a', 'NONE'],
       ['b/', 'INVALID_TOPIC_EXCEPTION'],
       ['a.b', 'NONE'],
-      // Looked for among the topics that are there, not in the request.
+      // Collisions are checked against existing topics, not within the request.
       ['a_b', 'NONE'],
       ['c', 'INVALID_REQUEST'],
     ])
     expect([...state.image.topicsByName.keys()]).toEqual(['a', 'a.b', 'a_b'])
   })
 
-  it('keeps the text of a setting as it was written', () => {
+  it('stores the value of a setting exactly as given', () => {
     const state = stateWith({ id: 1 })
     const { topics } = create(state, [topic('a', { configs: [{ name: 'retention.ms', value: ' 5 ' }] })])
     expect(topics[0]!.configs!.find(({ name }) => name === 'retention.ms')!.value).toBe(' 5 ')
     expect(state.image.configs.get(configKey(ConfigResourceType.TOPIC, 'a'))!.get('retention.ms')).toBe(' 5 ')
   })
 
-  it('only checks where that is asked for', () => {
+  it('changes nothing for a validate-only request', () => {
     const state = stateWith({ id: 1 })
     expect(outcomes(create(state, [topic('a')], { validateOnly: true }))).toEqual([['a', 'NONE']])
     expect(state.image.topicsByName.size).toBe(0)
   })
 
-  it('has no place while all brokers are fenced', () => {
+  it('cannot place replicas while all brokers are fenced', () => {
     const state = stateWith({ id: 1, isFenced: true })
     expect(outcomes(create(state, [topic('a'), manual('b', [0, [1]])]))).toEqual([
       ['a', 'INVALID_REPLICATION_FACTOR'],
@@ -164,14 +164,17 @@ describe('createTopics', () => {
     ])
   })
 
-  it.each([[[2_147_483_647]], [[10_001]], [[10_000]], [[6000, 6000]]])('refuses %j partitions at once', (counts) => {
-    const topics = counts.map((numPartitions, index) => topic(`t${index}`, { numPartitions }))
-    for (const validateOnly of [true, false]) {
-      expect(() => create(stateWith({ id: 1 }), topics, { validateOnly })).toThrow(
-        expect.objectContaining<Partial<KafkaError>>({ errorName: 'POLICY_VIOLATION' }),
-      )
-    }
-  })
+  it.each([[[2_147_483_647]], [[10_001]], [[10_000]], [[6000, 6000]]])(
+    'rejects %j partitions in one request',
+    (counts) => {
+      const topics = counts.map((numPartitions, index) => topic(`t${index}`, { numPartitions }))
+      for (const validateOnly of [true, false]) {
+        expect(() => create(stateWith({ id: 1 }), topics, { validateOnly })).toThrow(
+          expect.objectContaining<Partial<KafkaError>>({ errorName: 'POLICY_VIOLATION' }),
+        )
+      }
+    },
+  )
 })
 
 describe('deleteTopics', () => {
@@ -196,7 +199,7 @@ describe('deleteTopics', () => {
     expect(state.image.configs.has(configKey(ConfigResourceType.TOPIC, 'a'))).toBe(false)
   })
 
-  it('takes names alone, as before v6', () => {
+  it('accepts a list of names, as in versions before 6', () => {
     const { state } = setUp()
     expect(remove(state, { topicNames: ['a', 'nope'] }).responses.map(({ errorCode }) => errorCode)).toEqual([
       errorCodes.NONE,
@@ -204,7 +207,7 @@ describe('deleteTopics', () => {
     ])
   })
 
-  it('says what is wrong, topic by topic', () => {
+  it('returns an error for each invalid topic', () => {
     const { state, idOf } = setUp()
     const unknown = 'AAAAAAAAAAAAAAAAAAAABQ'
     const [a, b] = [idOf('a'), idOf('b')]
@@ -231,7 +234,7 @@ describe('deleteTopics', () => {
     expect(state.image.topicsByName.size).toBe(3)
   })
 
-  it('refuses where the node does not allow it', () => {
+  it('rejects the request if delete.topic.enable is false', () => {
     const state = new TestState(featureRecords(), testConfig({ 'delete.topic.enable': 'false' }))
     expect(() => remove(state, { topicNames: ['a'] })).toThrow(
       expect.objectContaining({ errorName: 'TOPIC_DELETION_DISABLED' }),

@@ -27,8 +27,7 @@ type CreatableTopic = CreateTopicsRequest['topics'][number]
 type CreatedTopic = CreateTopicsResponse['topics'][number]
 
 /**
- * Creates what can be created: each topic has an outcome of its own, and the records of all that
- * succeed are one batch.
+ * Creates topics. Each topic succeeds or fails independently, and the records of all successful topics form one batch.
  */
 export function createTopics(
   state: ControllerState,
@@ -59,7 +58,9 @@ export function createTopics(
   return requestOutcome(records, { throttleTimeMs: quota.finish(), topics: results }, request)
 }
 
-/** A name that comes twice is not created at all: which of the two the client meant is unknown. */
+/**
+ * Separates the topics that appear twice. These are not created, because it is unclear which entry the client meant.
+ */
 function splitDuplicates(topics: readonly CreatableTopic[]): { unique: CreatableTopic[]; duplicates: Set<string> } {
   const seen = new Set<string>()
   const duplicates = new Set<string>()
@@ -87,10 +88,16 @@ export function refuseTooManyPartitions(count: number): void {
   )
 }
 
-/** Checks names against those that are there; like Kafka not against each other. */
+/**
+ * Validates new topic names against the existing topics. As in Kafka, names within one request are not checked for
+ * collisions.
+ */
 class NewNames {
   readonly #image: MetadataImage
-  /** Made for the first name that could collide with too many others to look each of them up. */
+  /**
+   * Existing topics by collision key. Built on demand, for a name with too many possible collisions to look up
+   * individually.
+   */
   #byCollisionKey: Map<string, string> | undefined
 
   constructor(image: MetadataImage) {
@@ -121,7 +128,7 @@ class NewNames {
   }
 }
 
-/** More than that many names are not looked up one by one. */
+/** The most colliding names that are looked up individually. */
 const LOOKUPS_MAX = 256
 
 function collisionKeys(image: MetadataImage): Map<string, string> {
@@ -166,7 +173,7 @@ function createTopic(state: ControllerState, topic: CreatableTopic): Outcome<Cre
   return { records, response }
 }
 
-/** The settings that the new topic begins with. Of a name that comes twice the last value counts. */
+/** Validates and returns the settings of a new topic. If a name appears twice, the last value wins. */
 function topicConfigs({ config }: ControllerState, topic: CreatableTopic): Map<string, string> {
   const problem = newTopicConfigProblem(config, topic.configs)
   if (problem !== undefined) throw new KafkaError(problem.errorName, problem.errorMessage)
@@ -218,7 +225,9 @@ function manualAssignments(image: MetadataImage, topic: CreatableTopic): number[
   return assignments
 }
 
-/** `replicationFactor` is what the topic has already; undefined for a new one. */
+/**
+ * Validates manual replica assignments. `replicationFactor` is the topic's current one, or undefined for a new topic.
+ */
 export function checkAssignments(
   image: MetadataImage,
   assignments: readonly (readonly number[])[],
@@ -253,7 +262,10 @@ export interface NewPartition {
   readonly replicas: readonly number[]
 }
 
-/** A new partition is led by the first replica that is up; all that are up are in sync, for there is nothing yet. */
+/**
+ * Builds the record of a new partition. The first live replica leads, and all live replicas are in sync because the log
+ * is empty.
+ */
 export function newPartitionRecord(image: MetadataImage, partition: NewPartition): MetadataRecord {
   const replicas = [...partition.replicas]
   const isr = replicas.filter((id) => isActive(image, id))
@@ -270,7 +282,10 @@ export function newPartitionRecord(image: MetadataImage, partition: NewPartition
   })
 }
 
-/** Where a broker has several directories it chooses one itself, and says so later. */
+/**
+ * Returns a broker's only log directory. If it has several, the result is "unassigned": the broker chooses one and
+ * reports it later.
+ */
 export function onlyDirectory(image: MetadataImage, brokerId: number): Uuid {
   const directoryIds = image.brokers.get(brokerId)?.directoryIds ?? []
   return directoryIds.length === 1 ? directoryIds[0]! : UNASSIGNED_DIRECTORY
@@ -298,7 +313,7 @@ function failedTopic(name: string, error: KafkaError): CreatedTopic {
 
 type DeletedTopic = DeleteTopicsResponse['responses'][number]
 
-/** Deletes by name or by id (v6 and later); a topic that comes twice, by whatever, is an error for both. */
+/** Deletes topics by name or, from version 6, by id. A topic that appears twice, by name or by id, is an error. */
 export function deleteTopics(
   state: ControllerState,
   request: DeleteTopicsRequest,
@@ -325,7 +340,7 @@ export function deleteTopics(
       responses.push(repeatedTopic(found.filter((other) => other.key === key)))
       continue
     }
-    const error = absence ?? refusalByQuota(quota, topic!)
+    const error = absence ?? chargeQuota(quota, topic!)
     responses.push({
       name: absence === undefined || name !== null ? (topic?.name ?? name) : null,
       topicId: topic?.id ?? topicId,
@@ -337,7 +352,7 @@ export function deleteTopics(
   return requestOutcome(records, { throttleTimeMs: quota.finish(), responses })
 }
 
-function refusalByQuota(quota: MutationQuota, topic: TopicImage): KafkaError | undefined {
+function chargeQuota(quota: MutationQuota, topic: TopicImage): KafkaError | undefined {
   try {
     quota.take(topic.partitions.length)
     return undefined
@@ -347,14 +362,17 @@ function refusalByQuota(quota: MutationQuota, topic: TopicImage): KafkaError | u
   }
 }
 
-/** A topic that came twice is answered once, by whatever it was called in the request: name, id or both. */
+/**
+ * Builds the single error result for a topic that appears twice, with the name, the id or both, as the request gave
+ * them.
+ */
 function repeatedTopic(found: readonly FoundTopic[]): DeletedTopic {
   const error = new KafkaError('INVALID_REQUEST', 'the topic is in the request twice')
   const named = found.find(({ name }) => name !== null)
-  const told = found.find(({ topicId }) => topicId !== ZERO_UUID)
+  const withId = found.find(({ topicId }) => topicId !== ZERO_UUID)
   return {
     name: named?.name ?? null,
-    topicId: told?.topicId ?? ZERO_UUID,
+    topicId: withId?.topicId ?? ZERO_UUID,
     errorCode: error.code,
     errorMessage: error.message,
   }
@@ -366,7 +384,7 @@ interface WantedTopic {
 }
 
 interface FoundTopic extends WantedTopic {
-  /** The same for a topic whether it is named or told by its id. */
+  /** A key that is the same whether the request identifies the topic by name or by id. */
   readonly key: string
   readonly topic: TopicImage | undefined
   readonly error: KafkaError | undefined

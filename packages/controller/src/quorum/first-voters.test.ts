@@ -7,7 +7,7 @@ const listeners = 'PLAINTEXT://a:9092,CONTROLLER://a:9093'
 const endpoints = [{ name: 'CONTROLLER', host: 'a', port: 9093 }]
 const election = { epoch: 3, leaderId: 1, vote: undefined }
 
-/** What is taken for the voters with these settings, where the last process knew `lastVoterIds`. */
+/** Returns the initial voter ids for the given settings, if the previous run recorded `lastVoterIds`. */
 async function voterIds(settings: Readonly<Record<string, string>>, lastVoterIds?: readonly number[]) {
   const config = testConfig({ listeners, ...settings })
   const text = lastVoterIds && encodeQuorumState({ election, voterIds: lastVoterIds }, 0)
@@ -22,26 +22,26 @@ const bootstrap = (servers: string) => ({ 'controller.quorum.bootstrap.servers':
 it.each([
   ['without a word about a quorum', {}],
   ['where the settings name this node, as those of Apache Kafka for a single node do', bootstrap('localhost:9093')],
-])('a node votes alone %s', async (_, settings) => {
+])('a node is the only voter %s', async (_, settings) => {
   expect(await voterIds(settings)).toEqual([1])
 })
 
-it('a new node that is told of controllers elsewhere finds its quorum there', async () => {
+it('a new node with remote bootstrap servers discovers its quorum through them', async () => {
   expect(await voterIds(bootstrap('a:9093,b:9093'))).toEqual([])
 })
 
-it('a node that was the quorum stays it when it is told of its first company', async () => {
+it('a former sole voter stays the sole voter when bootstrap servers are added', async () => {
   expect(await voterIds(bootstrap('a:9093,b:9093'), [1])).toEqual([1])
 })
 
-it('one of several voters never goes on alone', async () => {
+it('one of several voters never continues as the sole voter', async () => {
   expect(await voterIds(bootstrap('a:9093,b:9093'), [1, 2, 3])).toEqual([])
   await expect(voterIds({}, [1, 2, 3])).rejects.toThrow('the voters were 1, 2, 3, as quorum-state says')
   await expect(voterIds({ 'controller.quorum.voters': '1@a:9093' }, [1, 2])).rejects.toThrow('has to name all of them')
   expect(await voterIds({ 'controller.quorum.voters': '1@a:9093,2@b:9093' }, [1, 2])).toEqual([1, 2])
 })
 
-it('a damaged quorum-state says nothing about voters', async () => {
+it('a corrupt quorum-state file yields no voters', async () => {
   const config = testConfig({ listeners })
   const quorumState: QuorumStore = { load: async () => '{', save: async () => {} }
   expect((await firstVoters({ config, endpoints, quorumState })).lastVoterIds).toEqual([])

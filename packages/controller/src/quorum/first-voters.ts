@@ -5,22 +5,23 @@ import { decodeQuorumState, type Endpoint, QuorumStateError, type QuorumStore, t
 import { serversElsewhere } from './quorum-peers.ts'
 
 export interface FirstVoters {
-  /** Empty where this node has to find its quorum. */
+  /** The initial voters. Empty if this node must discover its quorum. */
   readonly voters: readonly Voter[]
-  /** Those that the last process knew, where they did not stand in the log. */
+  /** The static voter ids that the previous run recorded in `quorum-state`. */
   readonly lastVoterIds: readonly number[]
 }
 
 export interface FirstVotersOptions {
   readonly config: BrokerConfig
-  /** Where this node is reached as a controller. */
+  /** This node's controller endpoints. */
   readonly endpoints: readonly Endpoint[]
   readonly quorumState: QuorumStore
 }
 
 /**
- * The voters of a log that names none itself: those of `controller.quorum.voters`; without the setting, this node alone. One that
- * was told of controllers elsewhere finds its quorum there, unless it is the quorum already, and has been told of its first company.
+ * Determines the voters for a metadata log that has no voters record: those of `controller.quorum.voters`, or else only
+ * this node. A node with remote bootstrap servers discovers its quorum through them instead, unless it was the sole
+ * voter in its previous run.
  */
 export async function firstVoters({ config, endpoints, quorumState }: FirstVotersOptions): Promise<FirstVoters> {
   const { controllerQuorumVoters, controllerListenerNames, nodeId, processRoles } = config
@@ -34,7 +35,7 @@ export async function firstVoters({ config, endpoints, quorumState }: FirstVoter
   return { voters: isAlone ? [{ ...UNKNOWN, id: nodeId, endpoints }] : [], lastVoterIds }
 }
 
-/** Refuses a node that would be a quorum of its own, though it was one of several voters. */
+/** Throws if this node would become the sole voter although the previous run had other voters. */
 export function checkKnownVoters({ voters, lastVoterIds }: FirstVoters, { nodeId }: BrokerConfig): void {
   const isSame = lastVoterIds.length === 0 || (lastVoterIds.length === 1 && lastVoterIds[0] === nodeId)
   if (voters.length !== 1 || voters[0]!.id !== nodeId || isSame) return
@@ -42,7 +43,7 @@ export function checkKnownVoters({ voters, lastVoterIds }: FirstVoters, { nodeId
   throw new MetadataError('inconsistent', `${detail}: controller.quorum.voters has to name all of them`)
 }
 
-/** What stands in the settings says nothing about directories. */
+/** Voters from the settings have no directory id. */
 const NO_DIRECTORY: Uuid = ZERO_UUID
 const UNKNOWN = { directoryId: NO_DIRECTORY, kraftVersions: { min: 0, max: 0 } }
 
@@ -56,7 +57,7 @@ async function lastVotersIn(quorumState: QuorumStore): Promise<readonly number[]
   try {
     return decodeQuorumState(text).voterIds
   } catch (error) {
-    // The quorum makes a new one, and says so.
+    // The Raft layer logs the corruption and writes a new file.
     if (error instanceof QuorumStateError && error.kind === 'damaged') return []
     throw error
   }

@@ -1,7 +1,10 @@
 import type { Clock, Timer } from '@ottla/platform'
 import { StorageError } from '@ottla/storage'
 
-/** Whether this node can store the metadata log. While it cannot, the cluster moves on and the image of this node goes stale. */
+/**
+ * Tracks whether this node can write its copy of the metadata log. While it cannot, the cluster continues and this
+ * node's image becomes stale.
+ */
 export class MetadataStorage {
   readonly #clock: Clock
   readonly #listeners = new Set<() => void>()
@@ -15,14 +18,14 @@ export class MetadataStorage {
     return this.#failure
   }
 
-  /** The failure without paths, for a readiness probe. */
+  /** Describes the failure without file paths, for the readiness probe. */
   get reason(): string | undefined {
     const failure = this.#failure
     if (failure === undefined) return undefined
     return `the metadata log cannot be stored${failure instanceof StorageError ? `: ${failure.told}` : ''}`
   }
 
-  /** Takes the cause of a failed write, or `undefined` after a successful one. */
+  /** Records the result of a write: its error, or `undefined` if it succeeded. */
   report(error: unknown): void {
     const wasFailing = this.#failure !== undefined
     this.#failure = error === undefined || error instanceof Error ? error : new Error(String(error))
@@ -30,8 +33,8 @@ export class MetadataStorage {
   }
 
   /**
-   * Calls `onFailure` when a failure has lasted for `afterMs`, and `onRecovery` whenever there is none any more.
-   * Returns the function that ends the watch.
+   * Calls `onFailure` when a failure has lasted for `afterMs`, and `onRecovery` whenever the storage is healthy.
+   * Returns a function that stops watching.
    */
   watch(afterMs: number, onFailure: (error: Error) => void, onRecovery?: () => void): () => void {
     let timer: Timer | undefined

@@ -6,18 +6,21 @@ import type { Peer, QuorumTransport } from '@ottla/raft'
 
 export interface QuorumConnectionsOptions {
   readonly platform: Pick<Platform, 'network' | 'clock' | 'logger'>
-  /** TLS and SASL towards the other nodes. */
+  /** The TLS and SASL settings for connections to other nodes. */
   readonly protection?: ConnectionProtection
   readonly nodeId: number
-  /** `controller.quorum.request.timeout.ms`, also for the way there. */
+  /** The timeout for connecting and for requests (`controller.quorum.request.timeout.ms`). */
   readonly timeoutMs: number
-  /** `isDenied`: the controller at this address does not take this node for one of the cluster. */
+  /**
+   * Called for each response. `isDenied` is true if the controller at that address responded with
+   * CLUSTER_AUTHORIZATION_FAILED.
+   */
   readonly onResponse?: (address: string, isDenied: boolean) => void
 }
 
 /**
- * The way from one node of the quorum to the others. It is the quorum that knows when to leave whom alone. A leader may hold a fetch
- * back, and answers in order, so fetches have a connection of their own.
+ * The network transport between Raft nodes. It does not retry: the Raft layer decides on backoffs. Fetches use a
+ * separate connection, because a leader may delay a fetch response and responds in order.
  */
 export class QuorumConnections implements QuorumTransport {
   readonly #pool: ConnectionPool

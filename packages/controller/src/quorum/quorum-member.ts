@@ -30,18 +30,21 @@ export interface QuorumMemberOptions {
   readonly platform: Pick<Platform, 'clock' | 'random' | 'logger'>
   readonly config: BrokerConfig
   readonly clusterId: string
-  /** Of the directory that has the metadata log. */
+  /** The id of the directory that holds the metadata log. */
   readonly directoryId: Uuid
-  /** Where this node is reached as a controller; none where it is not one. */
+  /** This node's controller endpoints. Empty if it is not a controller. */
   readonly endpoints: readonly Endpoint[]
   readonly files: MetadataLogParts
-  /** The log in `files`, or what stands in front of it in a test. */
+  /** Replaces the log store on `files`, so that a test can wrap it. */
   readonly store?: LogStore
   readonly transport: QuorumTransport & { close(): Promise<void> }
   readonly storage?: MetadataStorage
 }
 
-/** A node among those that agree on the metadata log, perhaps the only one, or, where it is not a voter, one that copies it. */
+/**
+ * This node's participation in the metadata quorum: as a voter, possibly the only one, or as an observer that
+ * replicates the log.
+ */
 export class QuorumMember implements MetadataQuorum {
   readonly snapshots: SnapshotStore
   readonly #driver: QuorumDriver
@@ -62,7 +65,7 @@ export class QuorumMember implements MetadataQuorum {
       self,
       config: raftConfigOf(config),
       listenerName: controllerListenerNames[0]!,
-      // Others know a static voter by the address in the settings, and it announces no other one when it leads.
+      // Other nodes know a static voter by its address in the settings, so it advertises that same address as leader.
       endpoints: known.voters.find(({ id }) => id === nodeId)?.endpoints ?? options.endpoints,
       bootstrapServers: controllerQuorumBootstrapServers,
       clusterId,
@@ -100,7 +103,7 @@ export class QuorumMember implements MetadataQuorum {
     )
   }
 
-  /** The leader, as far as this node knows. */
+  /** The quorum leader, as far as this node knows. */
   get leader(): QuorumLeader | undefined {
     return this.#leader
   }
@@ -109,7 +112,7 @@ export class QuorumMember implements MetadataQuorum {
     return this.#driver.state
   }
 
-  /** This node needs no other one to commit. */
+  /** Whether this node is the sole voter, and so commits without other nodes. */
   get isOnlyVoter(): boolean {
     return this.#driver.isOnlyVoter
   }
@@ -127,29 +130,29 @@ export class QuorumMember implements MetadataQuorum {
     return end.kind === 'committed' ? end : { ...end, error: withReason(end.error) }
   }
 
-  /** Answers another node of the quorum, or a client that asks about it. */
+  /** Handles a Raft request from another node, or a client's request about the quorum. */
   answer<Request, Response>(api: ApiSpec<Request, Response>, request: Request): Promise<MessageInput<Response>> {
     return this.#driver.answer(api, request)
   }
 
-  /** Raises `kraft.version`. Rejects with a `KafkaError` where that is not possible. */
+  /** Upgrades `kraft.version`. Rejects with a `KafkaError` if that is not possible. */
   upgrade(kraftVersion: number, options: { readonly isDryRun: boolean }): Promise<void> {
     return this.#driver.upgrade(kraftVersion, options)
   }
 
-  /** Hands the leadership over, where this node has it, and takes no part any more. */
+  /** Leaves the quorum, after handing over the leadership if this node has it. */
   async stop(): Promise<void> {
     await this.#driver.stop(HAND_OVER_MS)
     await this.#transport.close()
   }
 }
 
-const IGNORED_VOTERS = 'controller.quorum.voters has no effect any more: the voters stand in the metadata log'
+const IGNORED_VOTERS = 'controller.quorum.voters has no effect any more: the voters are stored in the metadata log'
 
-/** How long a leader that stops waits for its successor. */
+/** How long a stopping leader waits for a successor to be elected. */
 const HAND_OVER_MS = 5_000
 
-/** Clients are told what is wrong with the disk. */
+/** Appends the description of a storage error to the message, so that clients see what is wrong with the disk. */
 function withReason(error: KafkaError): KafkaError {
   const { cause } = error
   return cause instanceof StorageError
@@ -157,7 +160,7 @@ function withReason(error: KafkaError): KafkaError {
     : error
 }
 
-/** The quorum has to know what of its log is in snapshots. */
+/** Wraps the snapshot store so that the Raft driver learns of new snapshots and of log deletion. */
 function snapshotsOf(driver: QuorumDriver, log: MetadataLog, files: MetadataLogParts): SnapshotStore {
   return {
     get startOffset() {
@@ -187,5 +190,5 @@ function raftConfigOf(config: BrokerConfig): RaftConfig {
   }
 }
 
-/** As Kafka has it: the time after which an idle follower asks again. */
+/** The maximum wait of a follower's fetch, as in Kafka. */
 const FETCH_WAIT_MS = 500

@@ -1,7 +1,7 @@
 import type { BrokerConfig, ServerAddress } from '@ottla/broker-config'
 import { isLoopback } from '@ottla/platform'
 
-/** Whether the settings tell of other nodes that share the metadata log: controllers, or brokers that have none of their own. */
+/** Whether the settings imply that other nodes share the metadata log: other controllers, or separate brokers. */
 export function hasOthers(config: BrokerConfig): boolean {
   const { controllerQuorumVoters, processRoles } = config
   return (
@@ -11,7 +11,10 @@ export function hasOthers(config: BrokerConfig): boolean {
   )
 }
 
-/** Those of `controller.quorum.bootstrap.servers` that are not this node: Kafka's own file for a single node names that one. */
+/**
+ * Returns the `controller.quorum.bootstrap.servers` other than this node. Kafka's sample file for a single node lists
+ * the node itself.
+ */
 export function serversElsewhere(config: BrokerConfig): readonly ServerAddress[] {
   const { controllerQuorumBootstrapServers, advertisedControllerListeners, listeners, controllerListenerNames } = config
   const own = [

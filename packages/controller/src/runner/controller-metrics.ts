@@ -6,7 +6,7 @@ const CONTROLLER = 'kafka.controller:type=KafkaController,name='
 const EVENTS = 'kafka.controller:type=ControllerEventManager,name='
 const STATS = 'kafka.controller:type=ControllerStats,name='
 
-/** The work of a controller. */
+/** The metrics of a controller. */
 export const controllerMetrics = defineMetrics({
   queueTimeMs: histogram(
     'kafka_controller_event_queue_time_ms',
@@ -93,7 +93,7 @@ export function controllerMeter(metrics: Metrics = new MetricRegistry()) {
   }
 }
 
-/** Counts the new leaders that were not in sync before these changes. */
+/** Counts the unclean and ELR elections in a metadata change: those whose new leader was not in the previous ISR. */
 export function countElections(meter: ControllerMeter, image: MetadataImage, changes: ImageChanges): void {
   for (const [topicId, numbers] of changes.changedPartitions) {
     for (const number of numbers) {
@@ -102,7 +102,8 @@ export function countElections(meter: ControllerMeter, image: MetadataImage, cha
       if (before === undefined || after === undefined || after.leader === -1 || before.isr.includes(after.leader))
         continue
       if (before.eligibleLeaderReplicas.includes(after.leader)) meter.eligibleElections.add(1)
-      // The end of a reassignment also makes a leader of a replica that has only just caught up.
+      // Check the recovery state, because completing a reassignment can also elect a replica that has only just caught
+      // up.
       else if (after.leaderRecoveryState === LeaderRecoveryState.RECOVERING) meter.uncleanElections.add(1)
     }
   }

@@ -11,7 +11,7 @@ const set = (resourceName: string, value: string) =>
     value,
   })
 
-it('puts dynamic settings before static ones, those of this broker first', () => {
+it('ranks per-broker settings above cluster-wide defaults, and both above static settings', () => {
   const effective = new EffectiveConfig(testConfig({ 'log.retention.ms': '1' }))
   const state = new TestState(featureRecords())
   const inForce = () => effective.in(state.image).logRetentionMs
@@ -22,7 +22,7 @@ it('puts dynamic settings before static ones, those of this broker first', () =>
   expect(inForce()).toBe(3)
 })
 
-it('is the same object while no setting of a broker changes', () => {
+it('returns the same object while no broker setting changes', () => {
   const effective = new EffectiveConfig(testConfig())
   const state = new TestState([set('', '2')])
   const before = effective.in(state.image)

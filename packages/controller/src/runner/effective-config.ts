@@ -4,8 +4,8 @@ import { ConfigResourceType, configKey, type MetadataImage } from '@ottla/metada
 const NO_SETTINGS: ReadonlyMap<string, string> = new Map()
 
 /**
- * The settings of a node under an image: its own, those of all brokers and its own dynamic ones. Made anew
- * only when one of the latter changed, which shows in the identity of the image's parts.
+ * Computes a node's config for a metadata image, from its static settings, the cluster-wide defaults and its per-broker
+ * settings. The result is cached until the identity of one of the two dynamic maps changes.
  */
 export class EffectiveConfig {
   readonly #config: BrokerConfig
@@ -24,7 +24,8 @@ export class EffectiveConfig {
     const allBrokers = image.configs.get(configKey(ConfigResourceType.BROKER, '')) ?? NO_SETTINGS
     const thisBroker = image.configs.get(configKey(ConfigResourceType.BROKER, String(this.#nodeId))) ?? NO_SETTINGS
     if (allBrokers !== this.#allBrokers || thisBroker !== this.#thisBroker) {
-      // Problems were refused when the settings were made; those of another version are the broker's to log.
+      // Problems are ignored here. Invalid values are rejected when they are set, and the broker logs any that another
+      // version accepted.
       this.#effective = withDynamicConfigs(this.#config, { allBrokers, thisBroker }).config
       this.#allBrokers = allBrokers
       this.#thisBroker = thisBroker

@@ -10,22 +10,25 @@ import { unreachable } from '@ottla/platform'
 import type { AppendEnd } from '@ottla/raft'
 import type { QueuedOperation } from './operation-queue.ts'
 
-/** An operation that has run, or was too late to. */
-interface Begun {
+/** An operation that has run, failed or timed out, and whose caller awaits the end of the append. */
+interface StartedOperation {
   readonly operation: QueuedOperation
   readonly hasRecords: boolean
-  /** Tells the caller what came of it. */
+  /** Resolves or rejects the caller's promise. */
   readonly answer: () => void
 }
 
-/** Operations that are appended together: what they have made so far, and what each caller hears when the append has ended. */
+/**
+ * A group of operations whose records are appended together. It holds their batches, the resulting image and the
+ * pending responses.
+ */
 export class OperationGroup {
-  /** With the records of all operations of the group that have run. */
+  /** The image with the records of all operations in the group so far. */
   image: MetadataImage
   sizeBytes = 0
   readonly #delta: MetadataDelta
   readonly #batches: Uint8Array[] = []
-  readonly #begun: Begun[] = []
+  readonly #started: StartedOperation[] = []
 
   constructor(committed: MetadataImage, position: ImagePosition) {
     this.#delta = new MetadataDelta(committed)
@@ -37,7 +40,10 @@ export class OperationGroup {
     return { batches, image: this.image, delta: this.#delta }
   }
 
-  /** Throws `KafkaError` for more records than one change can have, and `MetadataError` for those that do not fit the image. */
+  /**
+   * Adds the records of one operation. Throws `KafkaError` if they exceed the size of one change, and `MetadataError`
+   * if they contradict the image.
+   */
   add(records: readonly MetadataRecord[], timestampMs: number): void {
     const { offset, epoch, features } = this.image
     const hasTransactions = hasMetadataTransactions(features)
@@ -49,12 +55,12 @@ export class OperationGroup {
     this.sizeBytes += bytes.length
   }
 
-  begun(operation: Begun): void {
-    this.#begun.push(operation)
+  begun(operation: StartedOperation): void {
+    this.#started.push(operation)
   }
 
   end(end: AppendEnd): void {
-    for (const { operation, hasRecords, answer } of this.#begun) {
+    for (const { operation, hasRecords, answer } of this.#started) {
       switch (end.kind) {
         case 'committed':
           answer()
@@ -63,7 +69,7 @@ export class OperationGroup {
           operation.reject(end.error)
           break
         case 'unknown':
-          // A caller whose operation has made no records may ask again, whatever became of those of the others.
+          // An operation that wrote no records is safe to retry, whatever happened to the records of the others.
           operation.reject(hasRecords ? operation.whenUnknown(end.error) : end.error)
           break
         default:

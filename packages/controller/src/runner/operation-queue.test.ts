@@ -11,7 +11,7 @@ const operation = (name: string, reject: (error: unknown) => void = () => {}): Q
 })
 const names = (operations: readonly QueuedOperation[]) => operations.map(({ name }) => name)
 
-it('gives operations back in order, those that were put back first', () => {
+it('returns operations in order, starting with those that were put back', () => {
   const queue = new OperationQueue()
   for (const name of ['a', 'b', 'c']) queue.push(operation(name))
   const taken = queue.take()
@@ -21,7 +21,7 @@ it('gives operations back in order, those that were put back first', () => {
   expect(queue.length).toBe(0)
 })
 
-it('answers at once when it is full', () => {
+it('rejects an operation immediately when it is full', () => {
   const queue = new OperationQueue()
   const errors: unknown[] = []
   for (let index = 0; index < 5000; index++) queue.push(operation('a', (error) => errors.push(error)))

@@ -1,14 +1,14 @@
 import { KafkaError } from '@ottla/protocol'
 import type { Operation } from '../operations/operation.ts'
 
-/** An operation that waits for its turn, and the caller that waits for its answer. */
+/** An operation in the queue, with the callbacks of its caller. */
 export interface QueuedOperation {
-  /** For the log. */
+  /** The name used in log messages. */
   readonly name: string
   readonly run: Operation<unknown>
-  /** On the monotonic clock. */
+  /** The deadline on the monotonic clock. */
   readonly deadlineMs: number | undefined
-  /** What the caller hears where it is unknown whether the records will be in the log. */
+  /** Maps the error returned when it is unknown whether the records were committed. */
   readonly whenUnknown: (reason: KafkaError) => KafkaError
   readonly resolve: (response: unknown) => void
   readonly reject: (error: unknown) => void
@@ -16,7 +16,9 @@ export interface QueuedOperation {
 
 const QUEUED_MAX = 4096
 
-/** Operations in the order of their arrival. A full queue answers at once: waiting longer would help no caller. */
+/**
+ * A FIFO queue of operations. When it is full, a new operation fails immediately, because it would only time out later.
+ */
 export class OperationQueue {
   #queue: QueuedOperation[] = []
 
@@ -26,20 +28,20 @@ export class OperationQueue {
 
   push(operation: QueuedOperation): void {
     if (this.#queue.length >= QUEUED_MAX) {
-      operation.reject(new KafkaError('REQUEST_TIMED_OUT', `${QUEUED_MAX} changes of metadata are waiting already`))
+      operation.reject(new KafkaError('REQUEST_TIMED_OUT', `${QUEUED_MAX} metadata changes are already queued`))
       return
     }
     this.#queue.push(operation)
   }
 
-  /** Everything that waits. */
+  /** Removes and returns all queued operations. */
   take(): QueuedOperation[] {
     const taken = this.#queue
     this.#queue = []
     return taken
   }
 
-  /** Puts operations that were taken and not begun back in front. */
+  /** Returns operations that were taken but not started to the front of the queue. */
   putBack(operations: readonly QueuedOperation[]): void {
     if (operations.length > 0) this.#queue = [...operations, ...this.#queue]
   }

@@ -12,12 +12,12 @@ import { OperationRunner } from './operation-runner.ts'
 const feature = (name: string, featureLevel = 1): MetadataRecord =>
   metadataRecord('featureLevel', 0, { name, featureLevel })
 
-/** Finalises a feature; its response is which ones there were before. */
+/** An operation that finalizes a feature and responds with the features that existed before. */
 const finalise =
   (name: string): Operation<string[]> =>
   ({ image }) => ({ records: [feature(name)], response: [...image.features.keys()] })
 
-/** A runner on a quorum of one node. */
+/** Sets up a runner on a single-node quorum. */
 async function setUp(log = new MemoryMetadataLog()) {
   const world = new World(1)
   const { clock, random, logger } = world.node('controller').platform
@@ -36,7 +36,7 @@ async function setUp(log = new MemoryMetadataLog()) {
 
 const nothing: Operation<void> = () => ({ records: [], response: undefined })
 
-/** A runner on a quorum that ends each append as the test says, and commits nothing. */
+/** Sets up a runner on a fake quorum that ends each append with the next of `ends` and commits nothing. */
 function setUpWith(activate: Operation<void>, ends: AppendEnd[]) {
   const { clock, random, logger } = new World(1).node('controller').platform
   const found = { image: EMPTY_IMAGE, openTransaction: undefined }
@@ -57,7 +57,7 @@ function setUpWith(activate: Operation<void>, ends: AppendEnd[]) {
   return { runner, appended, kinds }
 }
 
-/** Epoch, last offset and size of what is in the log, batch by batch. */
+/** Lists the epoch, last offset and record count of each batch in the log. */
 const batchesIn = (log: MemoryMetadataLog) =>
   [...decodeBatches(log.bytes)].map(({ position, records }) => [position.epoch, position.offset, records.length])
 
@@ -74,14 +74,14 @@ const settled = async () => {
 }
 
 describe('OperationRunner', () => {
-  it('shows each operation what the ones before it made, in one write and one fsync', async () => {
+  it('shows each operation the changes of earlier ones, with one write and one fsync', async () => {
     const { log, runner } = await setUp()
     const answers = await Promise.all(['a', 'b', 'c'].map((name) => runner.run(name, finalise(name))))
     expect(answers).toEqual([[], ['a'], ['a', 'b']])
     expect([log.appended.length, log.flushCount]).toEqual([1, 1])
   })
 
-  it('makes what comes during an fsync the next group', async () => {
+  it('groups the operations that arrive during an fsync', async () => {
     const { log, runner } = await setUp()
     const disk = gate()
     log.flushGate = disk.promise
@@ -95,7 +95,7 @@ describe('OperationRunner', () => {
     expect([log.appended.length, log.flushCount]).toEqual([2, 2])
   })
 
-  it('answers no caller before the records are on disk and the image is published', async () => {
+  it('does not respond before the records are on disk and the image is published', async () => {
     const { log, runner, publisher } = await setUp()
     const [disk, listener] = [gate(), gate()]
     log.flushGate = disk.promise
@@ -103,7 +103,7 @@ describe('OperationRunner', () => {
     let answered = 0
     const done = [
       runner.run('a', finalise('a')).then(() => answered++),
-      // Reads what the first one made, and may not tell of it either.
+      // This operation reads the first one's uncommitted change, so its response must wait too.
       runner.run('read', ({ image }) => ({ records: [], response: [...image.features.keys()] })).then(() => answered++),
       runner
         .run('fail', () => {
@@ -122,7 +122,7 @@ describe('OperationRunner', () => {
     expect([answered, publisher.image.features.has('a')]).toEqual([3, true])
   })
 
-  it('goes on to the next group while listeners act on the one before', async () => {
+  it('appends the next group while listeners process the previous one', async () => {
     const { log, runner, publisher } = await setUp()
     const listener = gate()
     publisher.subscribe(() => listener.promise)
@@ -135,7 +135,7 @@ describe('OperationRunner', () => {
     await Promise.all([first, second])
   })
 
-  it('tells listeners what each image changed', async () => {
+  it('passes the delta of each image to listeners', async () => {
     const { runner, publisher } = await setUp()
     const seen: number[][] = []
     publisher.subscribe((image, delta) => {
@@ -149,7 +149,7 @@ describe('OperationRunner', () => {
     ])
   })
 
-  it('rejects what an operation refuses, and goes on', async () => {
+  it('rejects an operation that throws, and continues', async () => {
     const { log, runner } = await setUp()
     const refused = runner.run('bad', () => {
       throw new KafkaError('INVALID_REQUEST')
@@ -159,7 +159,7 @@ describe('OperationRunner', () => {
     expect(batchesIn(log)).toEqual([[1, 0, 1]])
   })
 
-  it('does not begin what has waited too long', async () => {
+  it('does not start an operation after its deadline', async () => {
     const { log, runner } = await setUp()
     await expect(runner.run('late', finalise('late'), { deadlineMs: 0 })).rejects.toMatchObject({
       errorName: 'REQUEST_TIMED_OUT',
@@ -168,7 +168,7 @@ describe('OperationRunner', () => {
     await expect(runner.run('early', finalise('early'), { deadlineMs: 1 })).resolves.toEqual([])
   })
 
-  it('holds the records of a large operation together', async () => {
+  it('writes the records of a large operation atomically', async () => {
     const { log, runner } = await setUp()
     await runner.run('version', () => ({ records: [feature('metadata.version', 30)], response: undefined }))
     const text = 'x'.repeat(60_000)
@@ -185,7 +185,7 @@ describe('OperationRunner', () => {
   })
 
   describe('when a write fails', () => {
-    it('undoes the whole group, and goes on', async () => {
+    it('discards the whole group, and continues', async () => {
       const { log, runner, publisher } = await setUp()
       await runner.run('a', finalise('a'))
       log.appendFailures.push(new Error('no space'))
@@ -201,7 +201,7 @@ describe('OperationRunner', () => {
       ])
     })
 
-    it('lets those answers through that belong to what was committed before', async () => {
+    it('still sends the responses of earlier committed groups', async () => {
       const { log, runner, publisher } = await setUp()
       const listener = gate()
       publisher.subscribe(() => listener.promise)
@@ -217,7 +217,7 @@ describe('OperationRunner', () => {
     })
   })
 
-  it('takes nothing more after a failed fsync, for it is unknown what is on disk', async () => {
+  it('accepts no more operations after a failed fsync, because the disk state is unknown', async () => {
     const { log, runner, publisher } = await setUp()
     await runner.run('a', finalise('a'))
     log.flushFailures.push(new Error('io'))
@@ -227,7 +227,7 @@ describe('OperationRunner', () => {
     expect(log.appended).toHaveLength(2)
   })
 
-  it('does what is queued before it stops, and nothing that comes later', async () => {
+  it('finishes queued operations when it stops, and rejects later ones', async () => {
     const { runner } = await setUp()
     const queued = runner.run('a', finalise('a'))
     const stopped = runner.stop()
@@ -235,7 +235,7 @@ describe('OperationRunner', () => {
     await Promise.all([queued, stopped])
   })
 
-  it('answers a bug in an operation as an unknown error, says so, and keeps the state whole', async () => {
+  it('logs and rejects an unexpected exception in an operation, and keeps its state consistent', async () => {
     const { world, runner } = await setUp()
     const bug = runner.run('bug', () => {
       throw new TypeError('undefined is not a function')
@@ -245,7 +245,7 @@ describe('OperationRunner', () => {
     expect(await runner.run('a', finalise('a'))).toEqual([])
   })
 
-  it('refuses a group whole whose records do not fit the metadata, and goes on', async () => {
+  it('rejects a whole group whose records contradict the image, and continues', async () => {
     const { log, runner } = await setUp()
     const misfit = metadataRecord('partitionChange', 0, { partitionId: 3 })
     const outcomes = await Promise.allSettled([
@@ -262,13 +262,13 @@ describe('OperationRunner', () => {
     const lost = new KafkaError('NOT_CONTROLLER', 'another node leads')
     const timedOut = (reason: KafkaError) => new KafkaError('REQUEST_TIMED_OUT', undefined, { cause: reason })
 
-    it('refuses at once while another node leads', async () => {
+    it('rejects operations immediately while another node leads', async () => {
       const { runner, appended } = setUpWith(nothing, [])
       await expect(runner.run('a', finalise('a'))).rejects.toMatchObject({ errorName: 'NOT_CONTROLLER' })
       expect(appended).toEqual([])
     })
 
-    it('lets each operation say what its caller hears where the outcome is unknown', async () => {
+    it('lets each operation map its error if the outcome is unknown', async () => {
       const { runner } = setUpWith(nothing, [{ kind: 'unknown', error: lost }])
       runner.becameLeader(4)
       const outcomes = await Promise.allSettled([
@@ -281,14 +281,14 @@ describe('OperationRunner', () => {
       )
     })
 
-    it('gives the reason to all where nothing of them will ever be in the log', async () => {
+    it('returns the original error if the records are known not to be in the log', async () => {
       const { runner } = setUpWith(nothing, [{ kind: 'refused', error: lost }])
       runner.becameLeader(4)
       const refused = runner.run('once', finalise('a'), { whenUnknown: timedOut })
       await expect(refused).rejects.toBe(lost)
     })
 
-    it('activates each epoch before anything else, until that is committed', async () => {
+    it('runs the activation first in each epoch, until it is committed', async () => {
       const activate: Operation<void> = ({ image }) => ({
         records: [feature(`epoch ${image.epoch}`)],
         response: undefined,

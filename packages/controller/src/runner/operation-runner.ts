@@ -13,7 +13,7 @@ import { OperationQueue, type QueuedOperation } from './operation-queue.ts'
 export interface OperationRunnerOptions {
   readonly quorum: Pick<MetadataQuorum, 'nextOffset' | 'append'>
   readonly loader: Pick<MetadataLoader, 'image' | 'prepare' | 'whenPublished'>
-  /** Runs before all others in each epoch. */
+  /** The operation that runs first in each leader epoch. */
   readonly activate: Operation<void>
   readonly config: BrokerConfig
   readonly clock: Clock
@@ -23,24 +23,27 @@ export interface OperationRunnerOptions {
 }
 
 export interface RunOptions {
-  /** On the monotonic clock. */
+  /** The deadline on the monotonic clock. */
   readonly deadlineMs?: number | undefined
-  /** What the caller hears where it is unknown yet whether the records will be in the log; by default the reason itself. */
+  /**
+   * Maps the error returned when it is unknown whether the records were committed. By default the error is returned
+   * unchanged.
+   */
   readonly whenUnknown?: ((reason: KafkaError) => KafkaError) | undefined
 }
 
 /**
- * Runs operations while this node leads the quorum, one after another, each on the state that all earlier ones have made:
+ * Runs operations one at a time while this node leads the quorum. Each sees the changes of all earlier ones.
  *
- *   1. Everything that waits is a group. Each operation of it runs; its records become one batch and are
- *      applied to the group's image, so that the next one sees them.
- *   2. The batches of the group are one append. Operations that arrive meanwhile are the next group, so the
- *      pace of the quorum decides how many share an fsync.
- *   3. The loader publishes what is committed, in a stage of its own that does not hold up the next append.
- *   4. Only then the callers are answered; those too whose operation only read, or failed: what they saw may
- *      have been made by an earlier operation of the same group.
+ *   1. All queued operations form a group. Each one runs, and its records become one batch. They are applied to the
+ *      group's image, so that the next operation sees them.
+ *   2. The group's batches are appended together. Operations that arrive meanwhile form the next group, so the commit
+ *      latency determines how many share an fsync.
+ *   3. The loader publishes the committed records, without delaying the next append.
+ *   4. Only then are the responses sent. This includes operations that only read or that failed, because they may
+ *      have seen changes of an earlier operation in the same group.
  *
- * Each group begins with the committed image, so there is nothing to undo where an append is not committed.
+ * Each group starts from the committed image, so nothing must be rolled back if an append fails.
  */
 export class OperationRunner {
   readonly #aclIndex = new AclIndex()
@@ -48,13 +51,13 @@ export class OperationRunner {
   readonly #config: EffectiveConfig
   readonly #meter: ControllerMeter
   readonly #queue = new OperationQueue()
-  /** Undefined while this node does not lead. */
+  /** The current leader epoch, or undefined while this node is not the leader. */
   #epoch: number | undefined
   #activatedEpoch: number | undefined
-  /** What callers hear while it does not. */
-  #refusal = new KafkaError('NOT_CONTROLLER')
+  /** The error for callers while this node is not the leader. */
+  #notLeaderError = new KafkaError('NOT_CONTROLLER')
   #running: Promise<void> | undefined
-  #answering: Promise<void> = Promise.resolve()
+  #responding: Promise<void> = Promise.resolve()
   #isStopped = false
 
   constructor(options: OperationRunnerOptions) {
@@ -69,10 +72,10 @@ export class OperationRunner {
 
   resigned(reason: KafkaError): void {
     this.#epoch = undefined
-    this.#refusal = reason
+    this.#notLeaderError = reason
   }
 
-  /** Answers once everything that the operation saw and made is committed and published. */
+  /** Queues an operation. Resolves once all records that it read or wrote are committed and published. */
   run<Response>(name: string, operation: Operation<Response>, options: RunOptions = {}): Promise<Response> {
     return new Promise<Response>((resolve, reject) => {
       if (this.#isStopped) {
@@ -86,11 +89,11 @@ export class OperationRunner {
     })
   }
 
-  /** Lets what waits be done, and takes nothing new. */
+  /** Finishes the queued operations and rejects new ones. */
   async stop(): Promise<void> {
     this.#isStopped = true
     while (this.#running !== undefined) await this.#running
-    await this.#answering
+    await this.#responding
   }
 
   #timed<Response>(operation: Operation<Response>): Operation<Response> {
@@ -109,7 +112,7 @@ export class OperationRunner {
 
   async #runAll(): Promise<void> {
     try {
-      // A turn of the microtask queue first: what the same event brings in becomes one group.
+      // Yield for one microtask, so that the operations submitted by the same event form one group.
       await undefined
       while (this.#queue.length > 0) await this.#runGroup(this.#queue.take())
     } finally {
@@ -120,7 +123,7 @@ export class OperationRunner {
   async #runGroup(operations: readonly QueuedOperation[]): Promise<void> {
     const epoch = this.#epoch
     if (epoch === undefined) {
-      this.#refuse(operations, this.#refusal)
+      this.#rejectAll(operations, this.#notLeaderError)
       return
     }
     const { quorum, loader, clock, logger } = this.#options
@@ -131,9 +134,9 @@ export class OperationRunner {
       this.#runOperations(operations, group)
     } catch (error) {
       if (error instanceof AssertionError) throw error
-      logger.error({ error, epoch }, 'an operation made invalid metadata records; its group is refused')
+      logger.error({ error, epoch }, 'an operation produced invalid metadata records; its group is rejected')
       this.#meter.metadataErrors.add(1)
-      this.#refuse(operations, new KafkaError('UNKNOWN_SERVER_ERROR', undefined, { cause: error }))
+      this.#rejectAll(operations, new KafkaError('UNKNOWN_SERVER_ERROR', undefined, { cause: error }))
       return
     }
     const { prepared } = group
@@ -146,12 +149,12 @@ export class OperationRunner {
       countElections(this.#meter, prepared.image, prepared.delta)
     }
     const published = loader.whenPublished()
-    this.#answering = this.#answering.then(() => published).then(() => group.end(end))
+    this.#responding = this.#responding.then(() => published).then(() => group.end(end))
   }
 
-  /** After the answers of earlier groups, which may still be on their way. */
-  #refuse(operations: readonly QueuedOperation[], reason: KafkaError): void {
-    this.#answering = this.#answering.then(() => {
+  /** Rejects operations, but only after the pending responses of earlier groups. */
+  #rejectAll(operations: readonly QueuedOperation[], reason: KafkaError): void {
+    this.#responding = this.#responding.then(() => {
       for (const operation of operations) operation.reject(reason)
     })
   }
@@ -184,7 +187,7 @@ export class OperationRunner {
     }
   }
 
-  /** Throws `MetadataError` where the group is spoilt by it, and anything else where only this operation has failed. */
+  /** Runs one operation. A `MetadataError` invalidates the whole group; any other error fails only this operation. */
   #run<Response>(operation: Operation<Response>, group: OperationGroup): { response: Response; recordCount: number } {
     const { records, response } = operation(this.#stateOf(group))
     if (records.length > 0) group.add(records, this.#options.clock.now())

@@ -16,24 +16,27 @@ const guarded: MetadataImage = { ...EMPTY_IMAGE, acls: new Map([['n9bXvMmuSF-71I
 const listeningOn = (address: string) =>
   testConfig({ listeners: `PLAINTEXT://${address}:9092,CONTROLLER://127.0.0.1:9093`, 'advertised.listeners': '' })
 
-it.each(['127.0.0.1', '127.1.2.3', 'localhost', '[::1]'])('a folder with access rules is opened on %s', (address) => {
+it.each(['127.0.0.1', '127.1.2.3', 'localhost', '[::1]'])('starts with ACLs and no authorizer on %s', (address) => {
   expect(() => refuseUnguardedAcls(guarded, listeningOn(address))).not.toThrow()
 })
 
-it.each(['10.0.0.1', 'kafka.example.org', '127.example.org'])('and refused by name on %s', (address) => {
-  expect(() => refuseUnguardedAcls(guarded, listeningOn(address))).toThrow(
-    `1 access rules (ACLs), which would not be enforced: it is opened on loopback listeners alone, and PLAINTEXT://${address}:9092`,
-  )
-  expect(() => refuseUnguardedAcls(EMPTY_IMAGE, listeningOn(address))).not.toThrow()
-})
+it.each(['10.0.0.1', 'kafka.example.org', '127.example.org'])(
+  'refuses to start with ACLs and no authorizer on %s, and names the listener',
+  (address) => {
+    expect(() => refuseUnguardedAcls(guarded, listeningOn(address))).toThrow(
+      `1 access rules (ACLs), which would not be enforced: it is opened on loopback listeners alone, and PLAINTEXT://${address}:9092`,
+    )
+    expect(() => refuseUnguardedAcls(EMPTY_IMAGE, listeningOn(address))).not.toThrow()
+  },
+)
 
-it('counts every address of the machine as reachable from elsewhere', () => {
+it('treats a listener on all interfaces as reachable from other machines', () => {
   const config = listeningOn('127.0.0.1')
   const everywhere = { ...config, listeners: [{ ...config.listeners[0]!, host: '' }] }
   expect(() => refuseUnguardedAcls(guarded, everywhere)).toThrow('PLAINTEXT://:9092 can be reached from elsewhere')
 })
 
-it('guards the listener of a controller where there is no broker to ask', () => {
+it('checks the controller listener on a controller-only node', () => {
   const config = listeningOn('127.0.0.1')
   const open = { ...config.listeners[1]!, host: '10.0.0.1' }
   const alone = { ...config, listeners: [open], processRoles: ['controller' as const] }

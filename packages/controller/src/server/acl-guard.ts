@@ -9,9 +9,9 @@ interface Listener {
 }
 
 /**
- * A folder with access rules belonged to a cluster that kept people out. Without an authorizer
- * such a folder is only opened where this machine alone can connect. The listener of the controller is closed rather, where
- * there is a broker to ask.
+ * Throws if the metadata has ACLs, there is no authorizer, and other machines can reach a listener. ACLs show that the
+ * cluster restricted access, so without an authorizer only loopback listeners are allowed. On a node that is also a
+ * broker, the controller listener is closed instead of failing the start.
  */
 export function refuseUnguardedAcls(image: MetadataImage, config: BrokerConfig): void {
   const { listeners, processRoles, controllerListenerNames } = config
@@ -27,7 +27,7 @@ export function refuseUnguardedAcls(image: MetadataImage, config: BrokerConfig):
   )
 }
 
-/** Those that can be reached from other machines, where there are rules that would have kept users out. */
+/** Returns the listeners that other machines can reach, if the image has ACLs. */
 export function unguardedListeners<Each extends Listener>(image: MetadataImage, listeners: readonly Each[]): Each[] {
   return image.acls.size === 0 ? [] : listeners.filter(({ host }) => !isLoopback(host))
 }

@@ -25,7 +25,7 @@ export interface ActiveControllerOptions {
   readonly loader: MetadataLoader
   readonly clusterId: string
   readonly registration: ControllerRegistration
-  /** The broker in this process; -1 where there is none. */
+  /** The id of the broker in this process, or -1 if there is none. */
   readonly ownBrokerId: number
   readonly config: BrokerConfig
   readonly clock: Clock
@@ -33,13 +33,16 @@ export interface ActiveControllerOptions {
   readonly metrics?: Metrics | undefined
 }
 
-/** Runs requests as operations, and watches over the brokers as long as this node is the active controller. */
+/**
+ * Runs requests as operations, and runs the periodic tasks, such as fencing brokers, while this node is the active
+ * controller.
+ */
 export class ActiveController {
   readonly #options: ActiveControllerOptions
   readonly #quotas: MutationQuotas
   readonly #meter: ControllerMeter
   #sessions: BrokerSessions
-  #duties: readonly { cancel(): void }[] = []
+  #periodicTasks: readonly { cancel(): void }[] = []
 
   constructor(options: ActiveControllerOptions) {
     const { config, clock, metrics } = options
@@ -51,12 +54,15 @@ export class ActiveController {
     this.#sessions = this.#newSessions()
   }
 
-  /** What was known of the brokers in an earlier epoch is old: each gets a whole session to be heard of. */
+  /**
+   * Starts the periodic tasks. Sessions from an earlier epoch are stale, so every broker gets a full session timeout to
+   * send a heartbeat.
+   */
   becameLeader(epoch: number): void {
     const { runner, clock, config } = this.#options
     this.#sessions = this.#newSessions()
     this.stop()
-    this.#duties = [
+    this.#periodicTasks = [
       repeat(
         clock,
         () => this.#untilSessionCheckMs(),
@@ -71,7 +77,7 @@ export class ActiveController {
       const everyMs = config.leaderImbalanceCheckIntervalSeconds * 1_000
       const isNeeded = (image: MetadataImage) => misplacedLeaders(image).next().done !== true
       const elect = () => this.#elect('elect preferred leaders', electPreferredLeaders, isNeeded)
-      this.#duties = [...this.#duties, repeat(clock, everyMs, elect)]
+      this.#periodicTasks = [...this.#periodicTasks, repeat(clock, everyMs, elect)]
     }
     runner.becameLeader(epoch)
   }
@@ -82,8 +88,8 @@ export class ActiveController {
   }
 
   stop(): void {
-    for (const duty of this.#duties) duty.cancel()
-    this.#duties = []
+    for (const task of this.#periodicTasks) task.cancel()
+    this.#periodicTasks = []
   }
 
   readonly submit: Submit = ({ api, operation, whenUnknown }, request, context) => {
@@ -109,7 +115,7 @@ export class ActiveController {
 
   #heartbeatAges(): MetricSeries[] {
     const { loader, clock } = this.#options
-    const isActive = this.#duties.length > 0
+    const isActive = this.#periodicTasks.length > 0
     if (!isActive) return []
     return Array.from(loader.image.brokers.values(), (broker) => ({
       labels: { broker_id: String(broker.id) },
@@ -123,7 +129,7 @@ export class ActiveController {
     return new BrokerSessions({ ownBrokerId, timeoutMs, startMs: clock.monotonicMs() })
   }
 
-  /** Elections that no client asks for. */
+  /** Runs a periodic election if `isNeeded`, and repeats it while more partitions remain. */
   #elect(name: string, operation: Operation<Elected>, isNeeded: (image: MetadataImage) => boolean): void {
     const { runner, loader, logger } = this.#options
     if (!isNeeded(loader.image)) return
@@ -133,7 +139,7 @@ export class ActiveController {
       },
       (error: unknown) => {
         if (!(error instanceof KafkaError)) throw error
-        logger.warn({ error }, 'regular elections failed; retrying with the next ones')
+        logger.warn({ error }, 'periodic leader elections failed; retrying at the next interval')
       },
     )
   }
@@ -149,7 +155,10 @@ export class ActiveController {
       .catch((error: unknown) => logger.warn({ error }, 'removing expired delegation tokens failed; retrying'))
   }
 
-  /** The next check comes when a session ends. Half a session is the longest pause, because brokers may be unfenced meanwhile. */
+  /**
+   * Returns the time until the next session expires, but at most half a session timeout, because brokers may be
+   * unfenced meanwhile.
+   */
   #untilSessionCheckMs(): number {
     const { loader, clock, config } = this.#options
     return Math.min(config.brokerSessionTimeoutMs / 2, this.#sessions.untilNextEndMs(loader.image, clock.monotonicMs()))

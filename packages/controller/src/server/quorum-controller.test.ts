@@ -99,7 +99,7 @@ async function onNode(test: (scene: { node: Node; world: World }) => Promise<voi
   await world.run(() => test({ world, node: world.node('a') }))
 }
 
-/** As a controller before has left them. */
+/** Writes records to the log, as an earlier controller would have. */
 async function write({ platform }: Node, records: readonly MetadataRecord[]): Promise<void> {
   const store = logStoreOn(await open(platform))
   await store.append(encodeRecords(records, { baseOffset: 0, epoch: 1, timestampMs: 1, hasTransactions: true }).bytes)
@@ -111,11 +111,11 @@ function crashed(node: Node): Platform {
   return node.restart()
 }
 
-/** What one can tell an image by, apart from where it stands in the log. */
+/** Returns the content of an image without its log position. */
 const content = ({ offset: _offset, epoch: _epoch, timestampMs: _time, ...rest }: MetadataImage) => rest
 
 describe('a controller', () => {
-  it('begins a new cluster, registers itself and takes its broker in', () =>
+  it('bootstraps a new cluster, registers itself and accepts its broker', () =>
     onNode(async ({ node }) => {
       const { platform } = node
       const running = await start(platform)
@@ -167,7 +167,7 @@ describe('a controller', () => {
       await expect(createFoo(running)).rejects.toMatchObject({ errorName: 'NOT_CONTROLLER' })
     }))
 
-  it('finds after a clean stop what was there, and elects leaders at a higher epoch', () =>
+  it('recovers its metadata after a clean shutdown, and elects leaders with a higher epoch', () =>
     onNode(async ({ node }) => {
       const running = await start(node.platform)
       const lifecycle = await register(running, node.platform)
@@ -185,7 +185,7 @@ describe('a controller', () => {
       expect(partitions).toMatchObject(Array(2).fill({ leader: 1, isr: [1], leaderEpoch: 2, leaderRecoveryState: 0 }))
     }))
 
-  it('lets its broker in at once after a crash, without waiting for a session to run out', () =>
+  it('accepts its own broker immediately after a crash, without waiting for the session to expire', () =>
     onNode(async ({ node }) => {
       const running = await start(node.platform)
       await register(running, node.platform)
@@ -196,7 +196,7 @@ describe('a controller', () => {
       expect(partitions).toMatchObject(Array(2).fill({ leader: 1, isr: [1], leaderEpoch: 2, leaderRecoveryState: 1 }))
     }))
 
-  it('ends the transaction of a controller that is gone', () =>
+  it('aborts a metadata transaction that the previous controller left open', () =>
     onNode(async ({ node }) => {
       await write(node, [...featureRecords(), metadataRecord('beginTransaction', 0, {}), brokerRecord({ id: 7 })])
       const running = await start(node.platform)
@@ -204,7 +204,7 @@ describe('a controller', () => {
       await expect(start(node.platform)).resolves.toBeDefined()
     }))
 
-  it('leaves a folder as it was that it cannot run', () =>
+  it('leaves a directory with an unsupported feature level unchanged', () =>
     onNode(async ({ node }) => {
       await write(node, [metadataRecord('featureLevel', 0, { name: 'metadata.version', featureLevel: 99 })])
       await expect(start(node.platform)).rejects.toThrow('level 99 of metadata.version')
@@ -212,7 +212,7 @@ describe('a controller', () => {
       expect(await node.platform.disk.stat('/data/__cluster_metadata-0/quorum-state')).toBeUndefined()
     }))
 
-  it('fences a broker that fell silent, and lets it back in when it speaks again', () =>
+  it('fences a broker whose session expires, and unfences it when heartbeats resume', () =>
     onNode(async ({ node, world }) => {
       const { platform } = node
       const running = await start(platform)
@@ -241,7 +241,7 @@ describe('a controller', () => {
       await running.stop()
     }))
 
-  it('answers a request whose time is up, topic by topic as Kafka does, without doing it', () =>
+  it('rejects a request whose deadline has passed, without applying it', () =>
     onNode(async ({ node }) => {
       const { platform } = node
       const running = await start(platform)
@@ -254,14 +254,14 @@ describe('a controller', () => {
 })
 
 describe('a controller on the log engine', () => {
-  /** A snapshot every few operations, and hardly any log kept behind it. */
+  /** Settings that write a snapshot every few operations and retain almost no log before it. */
   const eagerSnapshots: Settings = {
     'internal.metadata.log.segment.bytes': '2000',
     'metadata.log.max.record.bytes.between.snapshots': '700',
     'metadata.max.retention.bytes': '3000',
   }
 
-  it('writes snapshots, removes the log behind them, and goes on from there', async () => {
+  it('writes snapshots, deletes the log before them, and restarts from them', async () => {
     const world = new World(1)
     const node = world.node('a')
     const before = await world.run(async () => {
@@ -294,18 +294,18 @@ describe('a controller on the log engine', () => {
   const crashes = Array.from({ length: 24 }, (_, seed) => ({ seed, settings: seed < 12 ? {} : eagerSnapshots }))
 
   it.each(crashes)(
-    'keeps through crashes all that it acknowledged, and nothing half (seed $seed, $settings)',
+    'keeps all acknowledged changes through crashes, and no partial ones (seed $seed, $settings)',
     async ({ seed, settings }) => {
       const world = new World(seed)
       const node = world.node('a')
-      /** Topics whose creation, or deletion, was acknowledged. */
+      /** The topics whose creation (true) or deletion (false) was acknowledged. */
       const acknowledged = new Map<string, boolean>()
       const unsure = new Set<string>()
       let nextName = 0
       let lastEpoch = 0
       for (let life = 0; life < 4; life++) {
         const platform = life === 0 ? node.platform : node.restart()
-        // The last life is long enough for something to be acknowledged in it.
+        // The last run is long enough for some change to be acknowledged.
         const crashAfterMs = (life === 3 ? 60 : 1) + world.random.integer(60)
         let isUp = true
         const work = (async () => {

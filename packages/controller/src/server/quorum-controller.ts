@@ -18,36 +18,37 @@ export interface ControllerOptions {
   readonly quorum: QuorumMember
   readonly nodeId: number
   readonly clusterId: string
-  /** Static settings, which are the defaults of new topics. */
+  /** The static settings, which supply the defaults of new topics. */
   readonly config: BrokerConfig
-  /** Where this controller can be reached; goes into its registration record. */
+  /** This controller's endpoints, for its registration record. */
   readonly endpoints: readonly EndpointImage[]
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
   readonly metrics?: Metrics | undefined
-  /** Ends the start of an only voter that waits for room on its disk. */
+  /** Aborts the startup of a sole voter that is waiting for free disk space. */
   readonly stopSignal?: AbortSignal | undefined
 }
 
 export interface RunningController {
-  /** Answers NOT_CONTROLLER while another node is the active controller. */
+  /** The local controller. It rejects with NOT_CONTROLLER while another node is active. */
   readonly controller: Controller
   readonly submit: Submit
   readonly registration: ControllerRegistration
   readonly metadata: MetadataPublisher
-  /** Finishes what is queued, refuses what comes later. Quorum and log stay open: they are their owner's to close. */
+  /** Finishes the queued operations and rejects later ones. The caller must close the quorum and the log. */
   stop(): Promise<void>
 }
 
 /**
- * A controller of a quorum. It follows what is committed, and while it leads it is the active one. The only voter has replayed its
- * log, begun an epoch and published the image when this resolves. One of several does not wait: the others may come later.
+ * Starts a controller. It replays committed records, and is the active controller while it leads the quorum. When this
+ * resolves, a sole voter has replayed its log, started an epoch and published the image. One of several voters does not
+ * wait for that, because the others may start later.
  */
 export async function startController(options: ControllerOptions): Promise<RunningController> {
   const { quorum, nodeId, clusterId, config, clock, random, logger, metrics } = options
   const isAlone = quorum.isOnlyVoter
-  const { found, bootstrap } = await (isAlone ? findAlone(options) : findAmongOthers(options))
+  const { found, bootstrap } = await (isAlone ? loadAsSoleVoter(options) : loadAsOneOfSeveral(options))
   const metadata = new QuorumMetadata({ quorum, found, config, clock, logger, metrics })
   const { loader } = metadata
   const runner = new OperationRunner({
@@ -81,7 +82,9 @@ export async function startController(options: ControllerOptions): Promise<Runni
   const firstEpoch = new Promise<KafkaError | undefined>((resolve) => {
     began = resolve
   })
-  /** An epoch begins with what an earlier one has left undone, whether a client asks for something or not. */
+  /**
+   * Runs the activation and registers this controller at the start of an epoch, without waiting for a client request.
+   */
   const begin = async (epoch: number) => {
     try {
       await runner.run('begin an epoch', (state) =>
@@ -93,7 +96,7 @@ export async function startController(options: ControllerOptions): Promise<Runni
       began()
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
-      logger.warn({ epoch, error }, 'the epoch of this controller ended before it began to act')
+      logger.warn({ epoch, error }, 'this controller lost leadership before it became active')
       began(error)
     }
   }
@@ -111,20 +114,20 @@ export async function startController(options: ControllerOptions): Promise<Runni
     await stop()
     throw error
   }
-  const questions = new QuorumRequests(quorum, active.submit)
+  const quorumRequests = new QuorumRequests(quorum, active.submit)
   const submit: Submit = (row, request, context) =>
-    isForQuorum(row, request) ? questions.answer(row, request, context) : active.submit(row, request, context)
+    isForQuorum(row, request) ? quorumRequests.answer(row, request, context) : active.submit(row, request, context)
   return { submit, controller: controllerBehind(submit), registration, metadata: loader.published, stop }
 }
 
 interface Found {
   readonly found: FoundMetadata
-  /** `undefined` where the cluster has begun. */
+  /** The bootstrap records, or `undefined` if the cluster is already bootstrapped. */
   readonly bootstrap: readonly MetadataRecord[] | undefined
 }
 
-/** What the only voter has in its log is committed. A folder that is refused stays as it was. */
-async function findAlone({ log, config, logger }: ControllerOptions): Promise<Found> {
+/** Loads the metadata of a sole voter, whose whole log counts as committed. Nothing is written if the checks fail. */
+async function loadAsSoleVoter({ log, config, logger }: ControllerOptions): Promise<Found> {
   const found = await replayLog(log)
   const { image, hasRecords } = found
   if (hasRecords) checkFeatures(image.features)
@@ -140,8 +143,11 @@ async function findAlone({ log, config, logger }: ControllerOptions): Promise<Fo
   return { found, bootstrap: hasRecords ? undefined : firstRecords(await log.readBootstrap()) }
 }
 
-/** A damaged `bootstrap.checkpoint` matters to a cluster that has not begun, and to no other. */
-async function findAmongOthers({ log, quorum, logger }: ControllerOptions): Promise<Found> {
+/**
+ * Loads the metadata of one of several voters. A corrupt `bootstrap.checkpoint` is fatal only if the log is still
+ * empty.
+ */
+async function loadAsOneOfSeveral({ log, quorum, logger }: ControllerOptions): Promise<Found> {
   const found = await stateBefore(quorum)
   try {
     return { found, bootstrap: firstRecords(await log.readBootstrap()) }

@@ -18,19 +18,25 @@ import type { QuorumMember } from '../quorum/quorum-member.ts'
 
 const aboutVoters: ReadonlySet<number> = new Set([describeQuorumApi.key, addRaftVoterApi.key, removeRaftVoterApi.key])
 
-/** Whether the quorum itself has to answer: it knows its voters, and how far they have come, and writes the records about them. */
+/**
+ * Whether the Raft layer must handle a request. It knows the voters and their progress, and writes the records about
+ * them.
+ */
 export function isForQuorum<Request>({ api }: { readonly api: { readonly key: number } }, request: Request): boolean {
   if (api.key !== updateFeaturesApi.key) return aboutVoters.has(api.key)
   const { featureUpdates } = request as UpdateFeaturesRequest
   return featureUpdates.some(({ feature }) => feature === KRAFT_VERSION)
 }
 
-/** What clients ask a controller, and its quorum answers. */
+/**
+ * Handles the client requests that the Raft layer serves: DescribeQuorum, voter changes and upgrades of
+ * `kraft.version`.
+ */
 export class QuorumRequests {
   readonly #quorum: Pick<QuorumMember, 'answer' | 'upgrade'>
   readonly #submit: Submit
 
-  /** `submit` takes what is for the controller. */
+  /** `submit` runs the parts of a request that the controller handles. */
   constructor(quorum: Pick<QuorumMember, 'answer' | 'upgrade'>, submit: Submit) {
     this.#quorum = quorum
     this.#submit = submit
@@ -56,7 +62,10 @@ export class QuorumRequests {
     )
   }
 
-  /** All changes or none: the others are tried first, since `kraft.version` never goes back. */
+  /**
+   * Applies all updates or none. The other features are validated first, because an upgrade of `kraft.version` cannot
+   * be undone.
+   */
   async #updateFeatures(
     row: ControllerApi<UpdateFeaturesRequest, UpdateFeaturesResponse>,
     request: UpdateFeaturesRequest,
@@ -85,7 +94,7 @@ export class QuorumRequests {
   }
 }
 
-/** Older versions have no fields for addresses and directory ids. */
+/** Removes the endpoints and directory ids, which older DescribeQuorum versions do not have. */
 function withoutNodes(response: MessageInput<DescribeQuorumResponse>): MessageInput<DescribeQuorumResponse> {
   const withoutIds = <Replica>(replicas: readonly Replica[] = []) =>
     replicas.map((replica) => ({ ...replica, replicaDirectoryId: ZERO_UUID }))
@@ -100,10 +109,10 @@ function withoutNodes(response: MessageInput<DescribeQuorumResponse>): MessageIn
   return { ...response, topics, nodes: [] }
 }
 
-/** From here on the response to UpdateFeatures has no results of single features. */
+/** The first UpdateFeatures version whose response has no per-feature results. */
 const VERSION_WITHOUT_RESULTS = 2
 
-/** From here on the response to DescribeQuorum tells where the nodes are. */
+/** The first DescribeQuorum version whose response includes the endpoints of the nodes. */
 const VERSION_WITH_NODES = 2
 
 function isForMetadataLog({ topics }: DescribeQuorumRequest): boolean {
@@ -112,7 +121,7 @@ function isForMetadataLog({ topics }: DescribeQuorumRequest): boolean {
   return isOne && topic!.topicName === CLUSTER_METADATA_TOPIC && topic!.partitions[0]!.partitionIndex === 0
 }
 
-/** Asked for anything but the one partition of the metadata log, a quorum knows nothing, as in Kafka. */
+/** As in Kafka, a request for anything other than the metadata partition gets UNKNOWN_TOPIC_OR_PARTITION. */
 function unknownPartitions({ topics }: DescribeQuorumRequest): MessageInput<DescribeQuorumResponse> {
   const errorCode = errorCodes.UNKNOWN_TOPIC_OR_PARTITION
   const errorMessage = errorText('UNKNOWN_TOPIC_OR_PARTITION')

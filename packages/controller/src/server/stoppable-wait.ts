@@ -1,6 +1,6 @@
 /**
- * Waits for `work`, which may never end: for other nodes, or for room on a disk. Rejects with the reason of the signal where that comes
- * first, so that an operator who does not want this start any more is not held up.
+ * Waits for `work`, which may never finish if it waits for other nodes or for disk space. Rejects with the signal's
+ * reason if that aborts first, so that an operator can cancel the startup.
  */
 export function unlessStopped<Result>(work: Promise<Result>, stopSignal: AbortSignal | undefined): Promise<Result> {
   if (stopSignal === undefined) return work

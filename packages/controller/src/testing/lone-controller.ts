@@ -5,11 +5,11 @@ import { type ControllerOptions, type RunningController, startController } from 
 
 export interface LoneControllerOptions extends Omit<ControllerOptions, 'log' | 'quorum'> {
   readonly files: MetadataLogParts
-  /** Stands in front of the log in `files`, where a test watches what is written. */
+  /** Replaces the log store on `files`, so that a test can observe the writes. */
   readonly store?: LogStore
 }
 
-/** A controller without a node around it, which no other node can reach. It owns its quorum, and stops it as well. */
+/** Starts a single-voter controller without a node or a network, for tests. Stopping it also stops its quorum. */
 export async function startLoneController({
   files,
   store,

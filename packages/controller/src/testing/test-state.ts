@@ -16,7 +16,7 @@ import { AclIndex } from '../operations/acl-index.ts'
 import type { ControllerState, Outcome } from '../operations/operation.ts'
 import { EffectiveConfig } from '../runner/effective-config.ts'
 
-/** A state for tests of operations: an image made of records, and what comes after them. */
+/** A `ControllerState` for testing operations, whose image is built from records. */
 export class TestState implements ControllerState {
   image: MetadataImage
   readonly random = new SeededRandom('operations')
@@ -47,7 +47,7 @@ export class TestState implements ControllerState {
     this.image = delta.image({ offset: this.image.offset + records.length, epoch: 1, timestampMs: 1000 })
   }
 
-  /** Runs an operation, applies its records and gives its response. */
+  /** Runs an operation, applies its records and returns its response. */
   run<Response>(operation: (state: ControllerState) => Outcome<Response>): Response {
     const { records, response } = operation(this)
     this.apply(records)
@@ -55,15 +55,15 @@ export class TestState implements ControllerState {
   }
 }
 
-/** Records in a form that one can compare: their kind, and the fields that differ from the default. */
+/** Reduces records for comparison to their kind and the fields that differ from the defaults. */
 export function summary(records: readonly MetadataRecord[]): object[] {
   return records.map(({ kind, version, value }) => {
     if (kind === 'unknown') return { kind, ...value }
     const defaults = metadataRecord(kind, version, {}).value as unknown as Record<string, unknown>
-    const told = Object.entries(value).filter(
+    const changed = Object.entries(value).filter(
       ([name, field]) => JSON.stringify(field) !== JSON.stringify(defaults[name]),
     )
-    return { kind, ...Object.fromEntries(told) }
+    return { kind, ...Object.fromEntries(changed) }
   })
 }
 
@@ -76,7 +76,7 @@ export function testConfig(settings: Readonly<Record<string, string>> = {}): Bro
 export const CLUSTER_ID = 'Lmud5b49QeChXCJKb7r0-g'
 export const DIRECTORY: Uuid = 'waBsBQCv59r5Ju7vkIKykw'
 
-/** The newest release with ELR, or 3.9 without. */
+/** Returns the feature records of Kafka 4.3, with ELR, or of Kafka 3.9, without it. */
 export function featureRecords(release: '3.9' | '4.3' = '4.3'): MetadataRecord[] {
   const level = release === '3.9' ? MetadataVersion.V3_9 : MetadataVersion.V4_3
   const records = [metadataRecord('featureLevel', 0, { name: METADATA_VERSION, featureLevel: level })]
@@ -107,7 +107,7 @@ export function brokerRecord(broker: TestBroker, release: '3.9' | '4.3' = '4.3')
   })
 }
 
-/** The only directory of a broker. */
+/** Returns the id of a test broker's only log directory. */
 export function directory(brokerId: number): Uuid {
   return `${brokerId}aBsBQCv59r5Ju7vkIKykw`
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { ChangedMap } from './changed-map.ts'
 
-it('shares the map until it changes, and never changes one that was handed out', () => {
+it('shares the base map until the first change, and never mutates a map that it has returned', () => {
   const base = new Map([['a', 1]])
   const changed = new ChangedMap(base)
   changed.delete('nothing')

@@ -1,11 +1,10 @@
 import { LayeredMap } from './layered-map.ts'
 
-/** Up to this size a whole copy costs less than the layers of a large map do at each look. */
+/** Maps up to this size are copied in full, which is cheaper than the extra cost of each lookup in a `LayeredMap`. */
 const COPIED_SIZE_MAX = 1000
 
 /**
- * A map that is copied at its first change. `current()` hands out the map as it is, which is immutable
- * from then on: a later change begins with a new copy.
+ * A copy-on-write map. The map that `current()` returns is never mutated afterwards: the next change starts a new copy.
  */
 export class ChangedMap<Key, Value> {
   #map: ReadonlyMap<Key, Value>

@@ -9,7 +9,7 @@ interface PrincipalParts {
   readonly principalName: string
 }
 
-/** The key that signs delegation tokens; undefined if they are disabled. */
+/** Returns the key that signs delegation tokens, or undefined if they are disabled. */
 export function tokenSecretOf(config: BrokerConfig): string | undefined {
   return (config.delegationTokenSecretKey ?? config.delegationTokenMasterKey)?.reveal() || undefined
 }
@@ -20,17 +20,22 @@ export function requireTokenSecret(config: BrokerConfig): string {
   return secret
 }
 
-/** A token object belongs to one node, whose secret cannot change while it runs. */
+/**
+ * Caches each token's HMAC. This is safe because a token object belongs to one node, whose secret cannot change while
+ * it runs.
+ */
 const hmacs = new WeakMap<DelegationTokenImage, Buffer>()
 
-/** The password of a token. The metadata log does not contain it: every node derives it, as Kafka does. */
+/**
+ * Computes a token's HMAC, which is its password. It is not in the metadata log: every node derives it, as in Kafka.
+ */
 export function tokenHmac(token: DelegationTokenImage, secret: string): Buffer {
   const hmac = hmacs.get(token) ?? createHmac('sha512', secret).update(token.tokenId).digest()
   hmacs.set(token, hmac)
   return hmac
 }
 
-/** The owner, the requester and the renewers may see, renew and expire a token. */
+/** Whether a principal is the token's owner, requester or a renewer. These may describe, renew and expire the token. */
 export function isPartyTo({ owner, requester, renewers }: DelegationTokenImage, principal: string): boolean {
   return principal === owner || principal === requester || renewers.includes(principal)
 }
@@ -42,7 +47,7 @@ export function ownerOf(
   return ownerPrincipalName ? `${ownerPrincipalType || 'User'}:${ownerPrincipalName}` : requester
 }
 
-/** Owner and requester as the fields of a response. Versions before 3 have no requester. */
+/** Converts a token's owner and requester to response fields. Versions before 3 have no requester. */
 export function partiesOf({ owner, requester }: Pick<DelegationTokenImage, 'owner' | 'requester'>, apiVersion: number) {
   const { principalType, principalName } = partsOf(apiVersion >= 3 ? requester : ':')
   return { ...partsOf(owner), tokenRequesterPrincipalType: principalType, tokenRequesterPrincipalName: principalName }

@@ -40,7 +40,7 @@ describe('MetadataDelta', () => {
     partition(FOO, 1),
   ]).image
 
-  it('shares what it does not touch', () => {
+  it('shares unchanged parts with the base image', () => {
     const { image } = replayed([topic('bar', BAR), partition(BAR, 0)], base)
     expect(image.topicsByName.get('foo')).toBe(base.topicsByName.get('foo'))
     expect(image.configs).toBe(base.configs)
@@ -48,19 +48,19 @@ describe('MetadataDelta', () => {
     expect(image.topicsById.get(BAR)).toBe(image.topicsByName.get('bar'))
   })
 
-  it('counts epochs: the partition epoch with each change, the leader epoch with each leader that is told', () => {
+  it('bumps the partition epoch on every change, and the leader epoch when a change names a leader', () => {
     const shrunk = replayed([change(FOO, 1, { isr: [1] })], base).image.topicsById.get(FOO)!.partitions[1]!
     expect(shrunk).toMatchObject({ isr: [1], leader: 1, leaderEpoch: 0, partitionEpoch: 1 })
     const led = replayed([change(FOO, 1, { leader: 1 })], base).image.topicsById.get(FOO)!.partitions[1]!
     expect(led).toMatchObject({ isr: [1, 2], leader: 1, leaderEpoch: 1, partitionEpoch: 1 })
   })
 
-  it('keeps the directory of a replica where the list of replicas changes', () => {
+  it('keeps the directory of a replica when the replica list changes', () => {
     const { image } = replayed([change(FOO, 0, { replicas: [2, 3] })], base)
     expect(image.topicsById.get(FOO)!.partitions[0]!.directories).toEqual([DIRECTORY, 'AAAAAAAAAAAAAAAAAAAAAA'])
   })
 
-  it('tells what changed', () => {
+  it('reports the changed partitions and configs', () => {
     const { delta } = replayed(
       [change(FOO, 1, { isr: [1] }), topic('bar', BAR), partition(BAR, 0), config('bar', 'flush.ms', '1')],
       base,
@@ -72,7 +72,7 @@ describe('MetadataDelta', () => {
     expect([...delta.changedConfigs]).toEqual([configKey(ConfigResourceType.TOPIC, 'bar')])
   })
 
-  it('forgets a removed topic with its settings, and lets its name be used again at once', () => {
+  it('removes a topic with its configs, and allows its name to be reused immediately', () => {
     const records = [
       metadataRecord('removeTopic', 0, { topicId: FOO }),
       topic('foo', BAR),
@@ -86,7 +86,7 @@ describe('MetadataDelta', () => {
     expect([...image.configs.get(configKey(ConfigResourceType.TOPIC, 'foo'))!]).toEqual([['flush.ms', '1']])
   })
 
-  it('says nothing of a topic that came and went', () => {
+  it('does not report a topic that was created and removed in the same delta', () => {
     const { delta, image } = replayed([
       topic('bar', BAR),
       partition(BAR, 0),
@@ -97,7 +97,7 @@ describe('MetadataDelta', () => {
     expect(image.topicsByName.size).toBe(0)
   })
 
-  it('goes on after an image was made, without changing that image', () => {
+  it('continues replaying after an image was built, without changing that image', () => {
     const delta = new MetadataDelta(base)
     delta.replay(change(FOO, 0, { isr: [1] }))
     const first = delta.image(AT)
@@ -110,13 +110,13 @@ describe('MetadataDelta', () => {
     expect(second.configs.size).toBe(0)
   })
 
-  it('takes partitions in any order, and no gap between them', () => {
+  it('accepts partitions in any order, but rejects a gap', () => {
     const { image } = replayed([topic('bar', BAR), partition(BAR, 1), partition(BAR, 0)])
     expect(image.topicsById.get(BAR)!.partitions).toHaveLength(2)
     expect(() => replayed([topic('bar', BAR), partition(BAR, 1)])).toThrow('bar-0 is missing')
   })
 
-  it('clears the eligible replicas of one topic or of all', () => {
+  it('clears the eligible leader replicas of one topic or of all topics', () => {
     const eligible = [change(FOO, 0, { eligibleLeaderReplicas: [2], lastKnownElr: [1] })]
     for (const topicName of ['foo', '']) {
       const { image } = replayed([...eligible, metadataRecord('clearElr', 0, { topicName })], base)
@@ -130,11 +130,11 @@ describe('MetadataDelta', () => {
     ['a partition of a topic that is not', partition(BAR, 0)],
     ['the removal of a topic that is not', metadataRecord('removeTopic', 0, { topicId: BAR })],
     ['a change of a broker that is not', metadataRecord('fenceBroker', 0, { id: 7, epoch: 1 })],
-  ])('refuses %s', (_what, record) => {
+  ])('rejects %s', (_what, record) => {
     expect(() => replayed([record], base)).toThrow(MetadataError)
   })
 
-  it('keeps what it does not act on', () => {
+  it('stores ACLs, quotas, credentials, tokens and other records in the image', () => {
     const bytes = new Uint8Array([1, 2])
     const records = [
       metadataRecord('accessControlEntry', 0, { id: FOO, resourceType: 2, resourceName: 'foo', principal: 'User:a' }),
@@ -167,7 +167,7 @@ describe('MetadataDelta', () => {
     expect(sizes.map(({ size }) => size)).toEqual([0, 0, 0, 0])
   })
 
-  it('follows a broker through its registrations', () => {
+  it('tracks a broker through registration changes', () => {
     const register = metadataRecord('registerBroker', 4, {
       brokerId: 1,
       brokerEpoch: 7,

@@ -20,7 +20,7 @@ import {
   type TopicImage,
 } from './image.ts'
 
-/** Where in the log an image stands. */
+/** The position in the metadata log that an image represents. */
 export interface ImagePosition {
   readonly offset: number
   readonly epoch: number
@@ -28,19 +28,19 @@ export interface ImagePosition {
 }
 
 /**
- * What a run of records changes in an image. Replaying is the only way in which an image changes, at a
- * start and while running alike, so that a restart finds what was there before it.
+ * The changes that a sequence of records makes to a metadata image. An image changes only by replaying records, both at
+ * startup and at run time, so a restart rebuilds the same state.
  *
- * A record that does not fit the image (a change of a partition that is not there) throws
- * `MetadataError`: the log is not one that a controller wrote.
+ * A record that contradicts the image, such as a change to a partition that does not exist, throws `MetadataError`: no
+ * controller would have written such a log.
  */
 export class MetadataDelta {
   readonly base: MetadataImage
-  /** Topics that are new or have a new or changed partition, with the numbers of those partitions. */
+  /** The new or changed partitions, by topic id. New topics are included. */
   readonly changedPartitions: ReadonlyMap<Uuid, ReadonlySet<number>>
-  /** Topics of the base image that are gone. */
+  /** The topics of the base image that were removed. */
   readonly removedTopics: ReadonlyMap<Uuid, TopicImage>
-  /** Keys (`configKey`) of resources with changed settings; of a removed topic too. */
+  /** The `configKey` of each resource whose settings changed, including removed topics. */
   readonly changedConfigs: ReadonlySet<string>
   readonly changedBrokers: ReadonlySet<number>
 
@@ -62,7 +62,7 @@ export class MetadataDelta {
   #nextProducerId: number
   #zkMigrationState: number | undefined
   #unknownRecords: readonly Uint8Array[]
-  /** Topics whose arrays of partitions are ours to change until the next image is made. */
+  /** Topics whose partition arrays this delta has copied, and may mutate until the next image is built. */
   #openTopics = new Map<Uuid, OpenTopic>()
   #openConfigs = new Map<string, Map<string, string>>()
 
@@ -88,7 +88,7 @@ export class MetadataDelta {
     this.#unknownRecords = base.unknownRecords
   }
 
-  /** The image with everything that was replayed so far. The delta may go on afterwards. */
+  /** Builds the image with all records replayed so far. More records may be replayed afterwards. */
   image(position: ImagePosition): MetadataImage {
     for (const topic of this.#openTopics.values()) this.#closeTopic(topic)
     this.#openTopics = new Map()
@@ -97,7 +97,7 @@ export class MetadataDelta {
       else this.#configs.set(key, settings)
     }
     this.#openConfigs = new Map()
-    // No spread here: V8 would add each further property on its slow path, for every batch of metadata.
+    // No object spread: V8 would add the remaining properties on its slow path, for every metadata batch.
     return {
       offset: position.offset,
       epoch: position.epoch,
@@ -195,8 +195,8 @@ export class MetadataDelta {
       case 'unknown':
         this.#unknownRecords = [...this.#unknownRecords, record.value.bytes]
         break
-      // NoOpRecord only moves the end of the log. The borders of a metadata transaction are the business of
-      // `replay.ts`, which reads the log: what comes here is to be applied.
+      // NoOpRecord only advances the log. Metadata transaction markers are handled in `replay.ts`, which passes on only
+      // the records that must be applied.
       case 'noOp':
       case 'beginTransaction':
       case 'endTransaction':
@@ -207,7 +207,7 @@ export class MetadataDelta {
     }
   }
 
-  /** A control record, of which only those that speak of the quorum are part of an image. */
+  /** Replays a control record. Only the KRaft version and the voter set are stored in the image. */
   replayQuorumRecord(type: number, value: Uint8Array): void {
     if (type === ControlType.KRAFT_VERSION || type === ControlType.KRAFT_VOTERS) {
       this.#quorumRecords.set(type, value.slice())
@@ -315,7 +315,7 @@ export class MetadataDelta {
 
   #clearElr(topicName: string): void {
     if (topicName === '') {
-      // The ids first: opening a topic writes to the map that is walked.
+      // Collect the ids first, because opening a topic writes to the map that is being iterated.
       const ids = [...this.#topicsById.entries()].map(([id]) => id)
       for (const id of ids) this.#clearElrOf(id)
       return
@@ -387,13 +387,16 @@ interface OpenTopic {
   readonly partitions: PartitionImage[]
 }
 
-/** Index of the first partition that no record told of (`indexOf` would pass over it), or -1. */
+/** Returns the index of the first missing partition, or -1. `indexOf` cannot be used because it skips array holes. */
 function firstHole(partitions: readonly PartitionImage[]): number {
   for (let index = 0; index < partitions.length; index++) if (partitions[index] === undefined) return index
   return -1
 }
 
-/** A change that leaves a field out keeps it; a leader in it, even the same one, starts a new leader epoch. */
+/**
+ * Applies a PartitionChangeRecord. Omitted fields keep their values. Naming a leader, even the same one, bumps the
+ * leader epoch.
+ */
 export function changedPartition(before: PartitionImage, change: ValueOf<'partitionChange'>): PartitionImage {
   const replicas = change.replicas ?? before.replicas
   return {
@@ -415,11 +418,13 @@ export function changedPartition(before: PartitionImage, change: ValueOf<'partit
   }
 }
 
-/** What PartitionChangeRecord says where nothing changes. */
+/** The values of PartitionChangeRecord fields that mean "no change". */
 export const NO_LEADER_CHANGE = -2
 export const NO_RECOVERY_STATE_CHANGE = -1
 
-/** A cluster from before directory ids tells none: the broker will. */
+/**
+ * Records that predate directory ids have none. Those replicas are unassigned until their broker reports a directory.
+ */
 function directoriesOf(directories: readonly Uuid[], replicaCount: number): readonly Uuid[] {
   return directories.length === replicaCount ? directories : new Array(replicaCount).fill(UNASSIGNED_DIRECTORY)
 }
@@ -451,7 +456,7 @@ function aclImage(record: ValueOf<'accessControlEntry'>): AclImage {
 
 function scramCredentialImage(record: ValueOf<'userScramCredential'>): ScramCredentialImage {
   const { name, mechanism, salt, storedKey, serverKey, iterations } = record
-  // Copies: the fields are views into a chunk of the log, which they would keep alive.
+  // Copy the byte fields: they are views into a chunk of the log, and would keep that chunk in memory.
   return {
     name,
     mechanism,
@@ -471,7 +476,7 @@ export function scramKey(mechanism: number, name: string): string {
   return `${mechanism}:${name}`
 }
 
-/** The same in whatever order the parts of the entity stand. */
+/** The map key of a quota entity. It does not depend on the order of the entity's components. */
 export function clientQuotaKey(entity: ClientQuotaImage['entity']): string {
   return JSON.stringify(entity.map(({ type, name }) => [type, name]).sort())
 }

@@ -21,7 +21,7 @@ function replay(records: readonly MetadataRecord[], base = EMPTY_IMAGE) {
   return { delta, image: delta.image({ offset: 9, epoch: 1, timestampMs: 1 }) }
 }
 
-it('finds between two images what the records between them have changed', () => {
+it('finds the same changes between two images as the delta of their records', () => {
   const base = replay([
     ...topic('kept', KEPT, 3),
     ...topic('gone', GONE, 1),
@@ -50,7 +50,7 @@ it('finds between two images what the records between them have changed', () => 
   )
 })
 
-it('finds none between images that say the same', () => {
+it('finds no changes between equal images', () => {
   const records = [...topic('kept', KEPT, 1), config('kept', 'flush.ms', '5')]
   const changes = changesBetween(replay(records).image, replay(records).image)
   expect([changes.changedPartitions.size, changes.removedTopics.size, changes.changedConfigs.size]).toEqual([0, 0, 0])
@@ -62,7 +62,7 @@ it.each([
   { resourceType: 4, resourceName: '2', isOther: false },
   { resourceType: 2, resourceName: '1', isOther: false },
 ])(
-  'broker 1 has other settings after a change of $resourceType "$resourceName": $isOther',
+  'a change of $resourceType "$resourceName" changes the settings of broker 1: $isOther',
   ({ isOther, ...resource }) => {
     const { delta } = replay([metadataRecord('config', 0, { ...resource, name: 'flush.ms', value: '5' })])
     expect(hasOtherSettings(delta, 1)).toBe(isOther)

@@ -1,19 +1,22 @@
 import type { Uuid } from '@ottla/protocol'
 import { ConfigResourceType, configKey, type MetadataImage, type TopicImage } from './image.ts'
 
-/** What differs between an image and the one that was published before, for those who act on it. */
+/** The differences between an image and the previously published one, as passed to metadata listeners. */
 export interface ImageChanges {
-  /** The image before. */
+  /** The previous image. */
   readonly base: MetadataImage
-  /** Topics that are new or have a new or changed partition, with the numbers of those partitions. */
+  /** The new or changed partitions, by topic id. New topics are included. */
   readonly changedPartitions: ReadonlyMap<Uuid, ReadonlySet<number>>
-  /** Topics of the base image that are gone. */
+  /** The topics of the base image that were removed. */
   readonly removedTopics: ReadonlyMap<Uuid, TopicImage>
-  /** Keys (`configKey`) of resources with changed settings; of a removed topic too. */
+  /** The `configKey` of each resource whose settings changed, including removed topics. */
   readonly changedConfigs: ReadonlySet<string>
 }
 
-/** The same where no records tell: a snapshot has taken the place of those between the two images. */
+/**
+ * Computes the changes by comparing two images. Used after loading a snapshot, when the records between them are not
+ * available.
+ */
 export function changesBetween(base: MetadataImage, image: MetadataImage): ImageChanges {
   const changedPartitions = new Map<Uuid, ReadonlySet<number>>()
   for (const topic of image.topicsById.values()) {
@@ -27,12 +30,12 @@ export function changesBetween(base: MetadataImage, image: MetadataImage): Image
   return { base, changedPartitions, removedTopics, changedConfigs }
 }
 
-/** Whether this broker has other settings than before: its own, or those that all brokers have. */
+/** Whether a broker's dynamic settings changed, either its own or the cluster-wide defaults. */
 export function hasOtherSettings({ changedConfigs }: ImageChanges, brokerId: number): boolean {
   return ['', String(brokerId)].some((name) => changedConfigs.has(configKey(ConfigResourceType.BROKER, name)))
 }
 
-/** Each change that a broker acts on has raised the epoch of its partition. */
+/** Finds the changed partitions of a topic. Every change that a broker acts on bumps the partition epoch. */
 function changedIn(topic: TopicImage, before: TopicImage | undefined): ReadonlySet<number> {
   const numbers = new Set<number>()
   for (const [number, { partitionEpoch }] of topic.partitions.entries()) {

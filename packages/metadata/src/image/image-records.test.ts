@@ -92,7 +92,7 @@ const others: fc.Arbitrary<MetadataRecord> = fc.oneof(
   fc
     .record({
       resourceType: fc.constantFrom(2, 4, 8, 16, 32),
-      // A name of a group may be anything, a colon too.
+      // A group name may contain any character, including a colon.
       resourceName: fc.oneof(word, fc.constant(''), fc.constant('a:b')),
       name: word,
       value: fc.option(fc.string()),
@@ -138,7 +138,7 @@ const others: fc.Arbitrary<MetadataRecord> = fc.oneof(
     })
     .map((value) => metadataRecord('delegationToken', 0, value)),
   fc.nat(3).map((zkMigrationState) => metadataRecord('zkMigrationState', 0, { zkMigrationState })),
-  // Types 99 and on, at any version, with whatever in them.
+  // Unknown record types, from 99 up, with any version and content.
   fc
     .tuple(fc.integer({ min: 99, max: 127 }), fc.nat(9), bytes)
     .map(([type, version, body]) => decodeMetadataRecord(Uint8Array.of(1, type, version, ...body))),
@@ -177,7 +177,7 @@ const throughSnapshot = (before: MetadataImage): MetadataImage =>
     epoch: before.epoch,
   })
 
-it('an image is what its snapshot gives back, whatever is in it', () => {
+it('any image survives a round trip through a snapshot', () => {
   fc.assert(
     fc.property(image, (before) => {
       expect(throughSnapshot(before)).toEqual(before)
@@ -186,7 +186,7 @@ it('an image is what its snapshot gives back, whatever is in it', () => {
   )
 })
 
-it('is written in batches of which none is large, and keeps what is', () => {
+it('writes a snapshot in small batches, and keeps an oversized record', () => {
   const delta = new MetadataDelta(EMPTY_IMAGE)
   delta.replay(metadataRecord('featureLevel', 0, { name: 'metadata.version', featureLevel: 30 }))
   const setting = (name: string, value: string) =>

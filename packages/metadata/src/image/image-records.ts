@@ -16,11 +16,10 @@ import {
 } from './image.ts'
 
 /**
- * The records that make an image out of nothing: the content of a snapshot. Replaying them gives the image
- * again, whatever is in it, also what nothing here acts on yet.
+ * Yields the records that rebuild an image from empty, that is, the content of a snapshot. This includes records that
+ * Ottla does not act on.
  *
- * They come one at a time, so that a large image can be written while the controller goes on: an image never
- * changes.
+ * The records are generated lazily. Images are immutable, so a large one can be written while the controller continues.
  */
 export function* imageRecords(image: MetadataImage): IterableIterator<MetadataRecord> {
   yield* featureRecords(image)
@@ -30,7 +29,7 @@ export function* imageRecords(image: MetadataImage): IterableIterator<MetadataRe
   yield* configRecords(image)
   yield* quotaRecords(image)
   if (image.nextProducerId > 0) {
-    // Which broker had the last block is of no interest, as in Kafka.
+    // As in Kafka, a snapshot does not record which broker got the last block.
     yield metadataRecord('producerIds', 0, {
       brokerId: -1,
       brokerEpoch: -1,
@@ -47,7 +46,7 @@ export function* imageRecords(image: MetadataImage): IterableIterator<MetadataRe
   for (const bytes of image.unknownRecords) yield decodeMetadataRecord(bytes)
 }
 
-/** `metadata.version` first: it decides how the rest is read. */
+/** Yields the feature levels. `metadata.version` comes first, because it determines how the other records are read. */
 function* featureRecords(image: MetadataImage): IterableIterator<MetadataRecord> {
   const level = image.features.get(METADATA_VERSION)
   if (level !== undefined) yield metadataRecord('featureLevel', 0, { name: METADATA_VERSION, featureLevel: level })
@@ -111,7 +110,7 @@ function partitionRecord(
     leaderEpoch: partition.leaderEpoch,
     partitionEpoch: partition.partitionEpoch,
     ...(hasDirectories(features) ? { directories: [...partition.directories] } : {}),
-    // Null for none, as in records of new partitions.
+    // An empty list is written as null, as in the record of a new partition.
     ...(eligibleLeaderReplicas.length > 0 ? { eligibleLeaderReplicas: [...eligibleLeaderReplicas] } : {}),
     ...(lastKnownElr.length > 0 ? { lastKnownElr: [...lastKnownElr] } : {}),
   })

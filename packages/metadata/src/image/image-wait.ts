@@ -8,7 +8,10 @@ export interface ImageWaitOptions {
   readonly timeoutMs: number
 }
 
-/** The first published image for which `holds` is true, from now on; `undefined` where none comes in time. */
+/**
+ * Waits for a published image, starting with the current one, for which `holds` is true. Resolves to `undefined` on
+ * timeout.
+ */
 export function imageWhere(
   { metadata, clock, timeoutMs }: ImageWaitOptions,
   holds: (image: MetadataImage) => boolean,

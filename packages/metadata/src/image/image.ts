@@ -1,12 +1,11 @@
 import type { Uuid } from '@ottla/protocol'
 
 /**
- * The cluster's metadata as of one offset of `__cluster_metadata-0`: immutable, and the only thing that
- * the broker half knows of topics, brokers and settings. A change makes a new image that shares all
- * untouched parts with the old one.
+ * An immutable view of the cluster's metadata at one offset of `__cluster_metadata-0`. It is a broker's only source for
+ * topics, brokers and dynamic settings. A change produces a new image that shares all unchanged parts with the old one.
  */
 export interface MetadataImage {
-  /** Of the last record that is in this image; -1 before the first. */
+  /** The offset of the last record in this image, or -1 if there is none. */
   readonly offset: number
   readonly epoch: number
   readonly timestampMs: number
@@ -15,23 +14,20 @@ export interface MetadataImage {
   readonly controllers: ReadonlyMap<number, ControllerImage>
   readonly topicsByName: ReadonlyMap<string, TopicImage>
   readonly topicsById: ReadonlyMap<Uuid, TopicImage>
-  /** Settings by resource; the key comes from `configKey`. Broker '' is the cluster-wide default. */
+  /** Dynamic settings by `configKey`. The broker with the empty name holds the cluster-wide defaults. */
   readonly configs: ReadonlyMap<string, ReadonlyMap<string, string>>
   /** The first producer id of the next block. */
   readonly nextProducerId: number
-  /** Kept for the features that act on them; keyed as their records are. */
+  /** ACLs by the id in their record. */
   readonly acls: ReadonlyMap<Uuid, AclImage>
   readonly clientQuotas: ReadonlyMap<string, ClientQuotaImage>
   readonly scramCredentials: ReadonlyMap<string, ScramCredentialImage>
   readonly delegationTokens: ReadonlyMap<string, DelegationTokenImage>
-  /** Of a migration from ZooKeeper, as 3.x writes it; undefined where no record told. */
+  /** The state of a migration from ZooKeeper, as Kafka 3.x writes it. Undefined if there is no such record. */
   readonly zkMigrationState: number | undefined
-  /**
-   * The newest of each type of control record that speaks of the quorum (KRaftVersionRecord, VotersRecord), as they
-   * came. There are none with static voters.
-   */
+  /** The newest KRaftVersionRecord and VotersRecord, as raw bytes by control record type. Empty with static voters. */
   readonly quorumRecords: ReadonlyMap<number, Uint8Array>
-  /** Records of unknown types, whole, in the order of the log. */
+  /** The raw bytes of records with unknown types, in log order. */
   readonly unknownRecords: readonly Uint8Array[]
 }
 
@@ -44,7 +40,7 @@ export interface BrokerImage {
   readonly isFenced: boolean
   readonly inControlledShutdown: boolean
   readonly directoryIds: readonly Uuid[]
-  /** Directories that take no new partitions. */
+  /** The log directories that accept no new partitions. */
   readonly cordonedDirectoryIds: readonly Uuid[]
   readonly features: ReadonlyMap<string, { readonly min: number; readonly max: number }>
 }
@@ -67,7 +63,7 @@ export interface EndpointImage {
 export interface TopicImage {
   readonly name: string
   readonly id: Uuid
-  /** By partition number, without gaps. */
+  /** The partitions, indexed by partition number without gaps. */
   readonly partitions: readonly PartitionImage[]
 }
 
@@ -79,7 +75,7 @@ export interface PartitionImage {
   readonly addingReplicas: readonly number[]
   readonly eligibleLeaderReplicas: readonly number[]
   readonly lastKnownElr: readonly number[]
-  /** -1: no leader. */
+  /** The leader's broker id, or -1 if there is no leader. */
   readonly leader: number
   readonly leaderRecoveryState: number
   readonly leaderEpoch: number
@@ -120,7 +116,7 @@ export interface DelegationTokenImage {
   readonly tokenId: string
 }
 
-/** What is known before the first record. */
+/** The image before the first record. */
 export const EMPTY_IMAGE: MetadataImage = Object.freeze({
   offset: -1,
   epoch: -1,

@@ -3,7 +3,7 @@ import { kRaftVersionRecord } from '@ottla/protocol/records'
 import { ControlType } from '../records/control-type.ts'
 import type { MetadataImage } from './image.ts'
 
-/** The level of `kraft.version`. It stands in a record of the quorum, unlike those of all other features. */
+/** Returns the level of `kraft.version`. Unlike other features, it is stored in a Raft control record. */
 export function kraftVersionOf({ quorumRecords }: Pick<MetadataImage, 'quorumRecords'>): number {
   const value = quorumRecords.get(ControlType.KRAFT_VERSION)
   return value === undefined ? 0 : kRaftVersionRecord.read(new Reader(value), 0).kRaftVersion

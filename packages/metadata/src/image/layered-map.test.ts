@@ -9,7 +9,7 @@ const change = fc.oneof(
   fc.record({ kind: fc.constant('copy' as const) }),
 )
 
-it('is like a Map at each moment, in the order of its keys too, and a copy changes nothing in what it was made of', () => {
+it('behaves like a Map, including key order, and a copy does not affect its source', () => {
   fc.assert(
     fc.property(fc.uniqueArray(key), fc.array(change, { maxLength: 60 }), (keys, changes) => {
       const expected = new Map(keys.map((each) => [each, each]))

@@ -1,14 +1,15 @@
-/** What a change has left of an entry. */
+/** An entry in the layer of changes above the base map. */
 interface Upper<Value> {
-  /** `undefined` where the entry is gone. */
+  /** The new value, or `undefined` if the entry was deleted. */
   readonly value: Value | undefined
-  /** It stands where the base has it, and otherwise behind all entries of the base. */
+  /** Whether the entry keeps its position in the base map. Otherwise it is iterated after all base entries. */
   readonly isInBase: boolean
 }
 
 /**
- * A large map with few changes on top, so that a copy takes as long as the changes are many and not the entries. Every so
- * many changes a copy has to make a new base. Keys are in the order in which a `Map` has them. No value may be `undefined`.
+ * A map that consists of a large shared base and a small layer of changes, so that copying it costs time proportional
+ * to the changes. When the layer grows too large, a copy merges it into a new base. Keys iterate in the same order as
+ * in a `Map`. Values must not be `undefined`.
  */
 export class LayeredMap<Key, Value> implements ReadonlyMap<Key, Value> {
   readonly #base: ReadonlyMap<Key, Value>
@@ -21,18 +22,21 @@ export class LayeredMap<Key, Value> implements ReadonlyMap<Key, Value> {
     this.#size = size
   }
 
-  /** A map of its own with the same entries. */
+  /** Returns an independent map with the same entries. */
   static copyOf<Key, Value>(map: ReadonlyMap<Key, Value>): LayeredMap<Key, Value> {
     if (!(map instanceof LayeredMap)) return new LayeredMap(map, new Map(), map.size)
     const changeCount = map.#upper.size
-    // Copies of the changes and a new base now and then cost the same then: about the root of the size for each change.
-    const isTooHigh = changeCount ** 2 > 2 * map.size
-    return isTooHigh
+    // This threshold balances copying the layer against rebuilding the base: each change then costs about sqrt(size).
+    const needsNewBase = changeCount ** 2 > 2 * map.size
+    return needsNewBase
       ? new LayeredMap(new Map(map), new Map(), map.size)
       : new LayeredMap(map.#base, new Map(map.#upper), map.size)
   }
 
-  /** The keys whose values differ. For two maps over one base it looks only at the changes. */
+  /**
+   * Returns the keys whose values differ between two maps. If they share a base, only their layers of changes are
+   * compared.
+   */
   static changedKeys<Key, Value>(before: ReadonlyMap<Key, Value>, after: ReadonlyMap<Key, Value>): Key[] {
     if (before === after) return []
     const hasOneBase = before instanceof LayeredMap && after instanceof LayeredMap && before.#base === after.#base
@@ -66,7 +70,7 @@ export class LayeredMap<Key, Value> implements ReadonlyMap<Key, Value> {
       this.#upper.set(key, { value, isInBase: upper.isInBase })
       return
     }
-    // It was removed, and comes back as the last one.
+    // A key that was deleted and is set again moves to the end, as in a `Map`.
     this.#upper.delete(key)
     this.#upper.set(key, { value, isInBase: false })
     this.#size += 1

@@ -42,7 +42,7 @@ const image: MetadataImage = {
 }
 const options = { image, live: liveBrokerIds(image, 'PLAINTEXT') }
 
-it('shows a partition with all its replicas, and which of them are offline', () => {
+it('lists all replicas of a partition and marks the offline ones', () => {
   expect(partitionView(partition, 7, options)).toEqual({
     errorCode: errorCodes.NONE,
     partitionIndex: 7,
@@ -50,14 +50,14 @@ it('shows a partition with all its replicas, and which of them are offline', () 
     leaderEpoch: 4,
     replicaNodes: [1, 2, 3],
     isrNodes: [1, 2],
-    // 2 is fenced, and the directory of 3 is not online.
+    // Broker 2 is fenced, and the log directory of broker 3 is offline.
     offlineReplicas: [2, 3],
     eligibleLeaderReplicas: [],
     lastKnownElr: [],
   })
 })
 
-it('leaves out replicas that are not up in the oldest version, and says so', () => {
+it('omits unavailable replicas in version 0 and returns REPLICA_NOT_AVAILABLE', () => {
   expect(partitionView(partition, 7, { ...options, hasLiveReplicasOnly: true })).toMatchObject({
     errorCode: errorCodes.REPLICA_NOT_AVAILABLE,
     leaderId: 1,
@@ -71,7 +71,7 @@ it.each([
   [2, false, errorCodes.LEADER_NOT_AVAILABLE],
   [2, true, errorCodes.LISTENER_NOT_FOUND],
   [4, true, errorCodes.LISTENER_NOT_FOUND],
-])('shows no leader where %s leads (newer version: %s)', (leader, saysListenerNotFound, errorCode) => {
+])('reports no leader if broker %s leads (newer version: %s)', (leader, saysListenerNotFound, errorCode) => {
   const view = partitionView({ ...partition, leader }, 0, { ...options, saysListenerNotFound })
   expect(view).toMatchObject({ errorCode, leaderId: -1, leaderEpoch: 4 })
 })

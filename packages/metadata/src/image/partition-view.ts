@@ -2,7 +2,7 @@ import { errorCodes } from '@ottla/protocol'
 import { isOnline } from './directories.ts'
 import type { BrokerImage, EndpointImage, MetadataImage, PartitionImage } from './image.ts'
 
-/** One partition as clients are told of it, in the fields of Metadata and DescribeTopicPartitions. */
+/** A partition as it appears in Metadata and DescribeTopicPartitions responses. */
 export interface PartitionView {
   readonly errorCode: number
   readonly partitionIndex: number
@@ -19,15 +19,15 @@ type KnownBrokers = Pick<MetadataImage, 'brokers'>
 
 export interface ViewOptions {
   readonly image: KnownBrokers
-  /** Brokers that are up and can be reached on the listener of the request: `liveBrokerIds`. */
+  /** The unfenced brokers that have the request's listener; see `liveBrokerIds`. */
   readonly live: ReadonlySet<number>
-  /** Metadata v0 leaves out replicas that are not up, and says so by an error. */
+  /** True for Metadata v0, which omits unavailable replicas and returns REPLICA_NOT_AVAILABLE. */
   readonly hasLiveReplicasOnly?: boolean
-  /** From Metadata v6 on a leader without that listener has an error of its own. */
+  /** True from Metadata v6, which returns LISTENER_NOT_FOUND if the leader lacks the request's listener. */
   readonly saysListenerNotFound?: boolean
 }
 
-/** Where a broker is reached on a listener; undefined while it is fenced or where it has no such listener. */
+/** Returns a broker's endpoint for a listener, or undefined if the broker is fenced or has no such listener. */
 export function liveEndpoint(image: KnownBrokers, brokerId: number, listenerName: string): EndpointImage | undefined {
   const broker = image.brokers.get(brokerId)
   return broker === undefined || broker.isFenced ? undefined : endpointOf(broker, listenerName)
@@ -69,7 +69,7 @@ function missingLeaderCode(partition: PartitionImage, { image, saysListenerNotFo
   return isKnown && saysListenerNotFound ? errorCodes.LISTENER_NOT_FOUND : errorCodes.LEADER_NOT_AVAILABLE
 }
 
-/** The brokers that clients are told of: those that are up and can be reached on their listener. */
+/** Returns the brokers that are advertised to clients: those that are unfenced and have the client's listener. */
 export function liveBrokers(
   image: KnownBrokers,
   listenerName: string,

@@ -1,17 +1,20 @@
 import type { MetadataImage } from './image.ts'
 import type { ImageChanges } from './image-changes.ts'
 
-/** Hands committed metadata to the parts of the broker, one image after the other. */
+/** Delivers committed metadata images, in order, to the components of a broker. */
 export interface MetadataPublisher {
   /** The newest published image. */
   readonly image: MetadataImage
   /**
-   * Calls `listener` for each later image, in order. Publishing waits for a listener's promise, so a
-   * change is answered only after every listener has acted on it (the log of a new topic exists).
-   * Gives the function that ends the subscription.
+   * Calls `listener` for each later image, in order. Publishing awaits the listener, so a metadata request gets its
+   * response only after every listener has acted on it, for example by creating the log of a new topic. Returns a
+   * function that unsubscribes.
    */
   subscribe(listener: MetadataListener): () => void
-  /** Calls `listener` when `image` is another one. It must not wait, nor throw. Gives the function that ends it. */
+  /**
+   * Calls `listener` after `image` has changed. The listener must not block or throw. Returns a function that
+   * unsubscribes.
+   */
   onMoved(listener: (image: MetadataImage) => void): () => void
 }
 

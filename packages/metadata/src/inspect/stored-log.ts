@@ -9,8 +9,8 @@ export interface SegmentFile {
 }
 
 /**
- * The metadata log in `folder`, of which these segments are read. A node may be appending to the last one: a batch of which the
- * end is not there yet is left out.
+ * Opens the given segments of a metadata log for reading. A running node may be appending to the last one, so an
+ * incomplete final batch is ignored.
  */
 export async function storedLog(
   disk: Disk,

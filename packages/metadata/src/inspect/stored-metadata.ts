@@ -5,7 +5,7 @@ import { MetadataError, type MetadataImage } from '../index.ts'
 import { decodeSnapshot, replayLog } from '../log/index.ts'
 import { type SegmentFile, storedLog } from './stored-log.ts'
 
-/** The path does not lead to metadata, or what is there is damaged. */
+/** Thrown if a path does not contain cluster metadata, or the metadata is corrupt. */
 export class StoredMetadataError extends Error {
   constructor(message: string, options?: ErrorOptions) {
     super(message, options)
@@ -16,14 +16,15 @@ export class StoredMetadataError extends Error {
 const METADATA_FOLDER = `${METADATA_TOPIC}-0`
 
 interface FoundFiles {
-  /** Changes when the files do. */
+  /** A fingerprint of the file names and sizes, used to detect changes. */
   readonly state: string
   readonly read: () => Promise<MetadataImage>
 }
 
 /**
- * The metadata in files that are only read: a snapshot (`.checkpoint`), a segment of the metadata log (`.log`), or the folder of
- * that log, which a node may be writing to. The last records of a live log may not be committed yet.
+ * Reads cluster metadata from a snapshot (`.checkpoint`), a metadata log segment (`.log`) or the log's directory,
+ * without changing any file. A node may be writing to the directory, in which case the last records may not be
+ * committed yet.
  */
 export class StoredMetadata {
   readonly #disk: Disk
@@ -35,7 +36,7 @@ export class StoredMetadata {
     this.#path = path
   }
 
-  /** As of now: files that have changed since the last call are read again. Throws `StoredMetadataError`. */
+  /** Returns the current image, reading the files again if they have changed. Throws `StoredMetadataError`. */
   async image(): Promise<MetadataImage> {
     try {
       const { state, read } = await this.#find()
@@ -84,14 +85,16 @@ export class StoredMetadata {
     return { state: state.join(), read }
   }
 
-  /** As it was at the end of that segment, whatever came later. */
+  /** Builds the image at the end of one segment, ignoring later snapshots. */
   async #readSegment(folder: string, segment: SegmentFile): Promise<MetadataImage> {
     const log = await storedLog(this.#disk, folder, [segment])
     const listSnapshots = async () => (await log.listSnapshots()).filter(({ offset }) => offset <= log.endOffset)
     return (await replayLog({ ...log, listSnapshots })).image
   }
 
-  /** Its name says for which records of the log a snapshot stands; `bootstrap.checkpoint` stands for none. */
+  /**
+   * Reads a snapshot. Its file name gives the log position that it covers; `bootstrap.checkpoint` covers no records.
+   */
   async #readSnapshot(name: string): Promise<MetadataImage> {
     const { offset, epoch } = parseSnapshotFileName(name) ?? { offset: 0, epoch: -1 }
     return decodeSnapshot(await this.#disk.readFile(this.#path), { offset: offset - 1, epoch })

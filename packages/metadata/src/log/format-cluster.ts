@@ -8,7 +8,7 @@ import type { MetadataRecord } from '../records/record.ts'
 import { BOOTSTRAP_CHECKPOINT } from './log-adapter.ts'
 import { encodeCheckpoint } from './snapshot.ts'
 
-/** One member of a quorum whose members stand in the metadata log. */
+/** An initial voter of a dynamic quorum, whose voters are stored in the metadata log. */
 export interface InitialVoter {
   readonly nodeId: number
   readonly directoryId: Uuid
@@ -21,25 +21,25 @@ export interface FormatClusterOptions {
   readonly disk: Disk
   readonly random: Random
   readonly nowMs: number
-  /** That of the metadata log first. */
+  /** The directories to format. The first holds the metadata log. */
   readonly directories: readonly string[]
   readonly nodeId: number
   readonly clusterId: string
   readonly formatted: 'refuse' | 'skip'
-  /** Finalised levels to begin with; a feature at level 0 has no record. */
+  /** The initial finalized feature levels. A feature at level 0 gets no record. */
   readonly features: ReadonlyMap<string, number>
-  /** What else a new cluster begins with, such as credentials. */
+  /** Additional bootstrap records, such as SCRAM credentials. */
   readonly records?: readonly MetadataRecord[]
-  /** Members of the quorum, where they shall stand in the log (kraft.version 1); without them they are static. */
+  /** The initial voters of a dynamic quorum (kraft.version 1). Without them the quorum is static. */
   readonly voters?: readonly InitialVoter[]
   readonly directoryIds?: ReadonlyMap<string, Uuid>
   readonly onDirectory?: (directory: string) => void
 }
 
 /**
- * Formats the directories of a node, as kafka-storage format does and as the first start of a broker does for itself:
- * `bootstrap.checkpoint` with the records that a new cluster begins with in each, and `meta.properties` last. The log
- * itself is begun by the controller, which copies these records into it. Answers with what was formatted.
+ * Formats a node's log directories, for `kafka-storage format` and for the first start of a broker. Each gets
+ * `bootstrap.checkpoint` with the cluster's first records, and then `meta.properties`. The controller later copies
+ * these records into the metadata log. Returns the directories that were formatted.
  */
 export function formatCluster(options: FormatClusterOptions): Promise<readonly string[]> {
   const { features, records = [], voters, nowMs, directories } = options
@@ -56,7 +56,7 @@ export const METADATA_FOLDER = '__cluster_metadata-0'
 const FIRST_SNAPSHOT = '00000000000000000000-0000000000.checkpoint'
 const KRAFT_VERSION_LEVEL = 1
 
-/** The snapshot that a quorum with members in its log begins with: who they are, and nothing else. */
+/** Encodes the first snapshot of a dynamic quorum, which contains only the KRaft version and the voters. */
 function encodeVoters(voters: readonly InitialVoter[], nowMs: number): Uint8Array {
   const place = (baseOffset: number) => ({ baseOffset, partitionLeaderEpoch: 0, timestampMs: nowMs })
   const value = (write: (writer: Writer) => void) => {

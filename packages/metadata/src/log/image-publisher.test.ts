@@ -14,7 +14,7 @@ function setUp() {
 const imageAt = (offset: number): MetadataImage => ({ ...EMPTY_IMAGE, offset })
 
 describe('ImagePublisher', () => {
-  it('shows an image when all listeners have acted on it, one image after the other', async () => {
+  it('exposes each image in order, after all listeners have processed it', async () => {
     const { publisher, publish } = setUp()
     const seen: string[] = []
     let open: () => void = () => {}
@@ -37,7 +37,7 @@ describe('ImagePublisher', () => {
     expect(publisher.image.offset).toBe(2)
   })
 
-  it('tells the others although one listener failed, and says so', async () => {
+  it('logs a failed listener and still calls the others', async () => {
     const { world, publisher, publish } = setUp()
     const seen: number[] = []
     publisher.subscribe(() => Promise.reject(new Error('no room')))
@@ -49,7 +49,7 @@ describe('ImagePublisher', () => {
     expect(world.log.lines().map(({ message }) => message)).toEqual(['a metadata listener failed'])
   })
 
-  it('tells a listener that comes while an image is published, and none that has gone', async () => {
+  it('calls a listener that subscribes during publishing, and not one that has unsubscribed', async () => {
     const { publisher, publish } = setUp()
     const seen: string[] = []
     const leave = publisher.subscribe(() => {

@@ -4,8 +4,8 @@ import type { ImageChanges } from '../image/image-changes.ts'
 import type { MetadataListener, MetadataPublisher } from '../image/publisher.ts'
 
 /**
- * Publishes one image after the other: each listener in the order of subscription, then `image` moves.
- * So a topic shows in `image` only when its logs are there.
+ * Publishes images in order. It calls each listener in subscription order and only then updates `image`, so a topic
+ * appears in `image` only once its logs exist.
  */
 export class ImagePublisher implements MetadataPublisher {
   readonly #listeners = new Set<MetadataListener>()
@@ -26,8 +26,8 @@ export class ImagePublisher implements MetadataPublisher {
   }
 
   /**
-   * A listener that subscribes while an image is being published gets that one too, for it has read the
-   * one before: a set is walked to its end, whatever is added meanwhile.
+   * Adds a listener. One that subscribes while an image is being published also receives that image, because it has
+   * read the previous one. This works because iterating a `Set` visits elements that are added meanwhile.
    */
   subscribe(listener: MetadataListener): () => void {
     this.#listeners.add(listener)
@@ -43,7 +43,7 @@ export class ImagePublisher implements MetadataPublisher {
     }
   }
 
-  /** Resolves when this image, and all before it, are published. Never rejects. */
+  /** Resolves when this image and all earlier ones are published. Never rejects. */
   publish(image: MetadataImage, changes: ImageChanges): Promise<void> {
     this.#last = this.#last.then(() => this.#publishNow(image, changes))
     return this.#last
@@ -54,7 +54,7 @@ export class ImagePublisher implements MetadataPublisher {
       try {
         await listener(image, changes)
       } catch (error) {
-        // What is committed cannot be refused. The part that failed is behind from here on, the others are not.
+        // A committed change cannot be rejected. The failed listener's component is now stale, but the others continue.
         this.#logger.error({ error, offset: image.offset }, 'a metadata listener failed')
         this.#errors?.add(1)
       }

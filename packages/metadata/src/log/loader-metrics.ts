@@ -5,7 +5,7 @@ const APPLIED = 'kafka.server:type=broker-metadata-metrics,name='
 const LISTENER = 'kafka.server:type=BrokerMetadataListener,name='
 const SNAPSHOTS = 'kafka.server:type=SnapshotEmitter,name='
 
-/** How this node loads the metadata log. */
+/** The metrics for loading the metadata log on this node. */
 export const loaderMetrics = defineMetrics({
   lagMs: gauge(
     'kafka_server_metadata_last_applied_record_lag_ms',
@@ -76,7 +76,7 @@ export function loaderMeter(clock: Clock, metrics: Metrics = new MetricRegistry(
       snapshotBytes.set(sizeBytes)
     },
 
-    /** Runs `load`, which moves the image of the loader. */
+    /** Runs `load`, which advances the loader's image, and records the metrics for it. */
     measure(loader: { readonly image: MetadataImage }, load: () => void): void {
       const before = loader.image
       const startedMs = clock.monotonicMs()

@@ -33,7 +33,7 @@ async function open({ disk, clock, random, logger }: Platform) {
 
 const feature = (name: string) => metadataRecord('featureLevel', 0, { name, featureLevel: 1 })
 
-it('keeps several batches of one append, and reads them back after a clean stop', async () => {
+it('stores several batches of one append, and reads them back after a clean shutdown', async () => {
   const world = new World(1)
   const node = world.node('a')
   await world.run(async () => {
@@ -78,7 +78,7 @@ it('reads a log of many chunks', async () => {
   })
 })
 
-it('finds the records that format wrote', async () => {
+it('reads the bootstrap records that formatting wrote', async () => {
   const world = new World(1)
   const { platform } = world.node('a')
   const { disk, random } = platform
@@ -95,7 +95,7 @@ it('finds the records that format wrote', async () => {
   })
 })
 
-/** A log of three batches, stopped cleanly. Gives the position at which each begins. */
+/** Writes a log of three batches and shuts down cleanly. Returns the file and the byte position of each batch. */
 async function stoppedLog(node: ReturnType<World['node']>): Promise<{ file: string; positions: number[] }> {
   const { logs, log, store } = await open(node.platform)
   const positions: number[] = []
@@ -110,7 +110,7 @@ async function stoppedLog(node: ReturnType<World['node']>): Promise<{ file: stri
   return { file: '/data/__cluster_metadata-0/00000000000000000000.log', positions }
 }
 
-it('is refused with the file and the position of a damaged batch, after a clean stop and after a kill', async () => {
+it('reports the file and position of a corrupt batch, after a clean shutdown and after a kill', async () => {
   const world = new World(1)
   const node = world.node('a')
   await world.run(async () => {
@@ -123,29 +123,32 @@ it('is refused with the file and the position of a damaged batch, after a clean 
   })
 })
 
-it.each([true, false])('begins at a snapshot where it is damaged below (clean stop: %s)', async (isClean) => {
-  const world = new World(1)
-  const node = world.node('a')
-  await world.run(async () => {
-    const { file, positions } = await stoppedLog(node)
-    const { log: before, logs } = await open(node.platform)
-    const { image } = await replayLog(before)
-    // As it stood before the last batch.
-    const features = new Map([...image.features].filter(([name]) => name !== 'f2'))
-    await before.writeSnapshot({ offset: 2, epoch: 1 }, snapshotBatches({ ...image, features, offset: 1 }, 1))
-    await logs.openLogs(() => DEFAULT_LOG_CONFIG)
-    await logs.shutdown({ brokerEpoch: -1 })
-    if (!isClean) await node.platform.disk.remove('/data/.kafka_cleanshutdown')
-    node.disk.volume.flipBit(file, positions[0]! + 70, 1)
-    const { log } = await open(node.restart())
-    expect([log.startOffset, log.endOffset]).toEqual([2, 3])
-    expect([...(await replayLog(log)).image.features.keys()]).toEqual(['f0', 'f1', 'f2'])
-    const said = world.log.lines().find(({ message }) => message.startsWith('metadata log is damaged below'))
-    expect(said).toMatchObject({ level: 'error', fields: { file, position: 0, offset: 0 } })
-  })
-})
+it.each([true, false])(
+  'starts from a snapshot if the log is corrupt before it (clean shutdown: %s)',
+  async (isClean) => {
+    const world = new World(1)
+    const node = world.node('a')
+    await world.run(async () => {
+      const { file, positions } = await stoppedLog(node)
+      const { log: before, logs } = await open(node.platform)
+      const { image } = await replayLog(before)
+      // Snapshot the image as it was before the last batch.
+      const features = new Map([...image.features].filter(([name]) => name !== 'f2'))
+      await before.writeSnapshot({ offset: 2, epoch: 1 }, snapshotBatches({ ...image, features, offset: 1 }, 1))
+      await logs.openLogs(() => DEFAULT_LOG_CONFIG)
+      await logs.shutdown({ brokerEpoch: -1 })
+      if (!isClean) await node.platform.disk.remove('/data/.kafka_cleanshutdown')
+      node.disk.volume.flipBit(file, positions[0]! + 70, 1)
+      const { log } = await open(node.restart())
+      expect([log.startOffset, log.endOffset]).toEqual([2, 3])
+      expect([...(await replayLog(log)).image.features.keys()]).toEqual(['f0', 'f1', 'f2'])
+      const said = world.log.lines().find(({ message }) => message.startsWith('metadata log is damaged below'))
+      expect(said).toMatchObject({ level: 'error', fields: { file, position: 0, offset: 0 } })
+    })
+  },
+)
 
-it('begins anew at a snapshot that is above its end', async () => {
+it('restarts the log at a snapshot that is beyond its end', async () => {
   const world = new World(1)
   const node = world.node('a')
   await world.run(async () => {
@@ -161,7 +164,7 @@ it('begins anew at a snapshot that is above its end', async () => {
   })
 })
 
-it('says so when the disk refuses a write, and goes on when it has room again', async () => {
+it('rejects an append while the disk is full, and continues once there is space', async () => {
   const world = new World(1)
   const node = world.node('a')
   await world.run(async () => {
@@ -176,7 +179,7 @@ it('says so when the disk refuses a write, and goes on when it has room again', 
   })
 })
 
-it('is trimmed behind a snapshot right after a start, before anything is committed anew', async () => {
+it('deletes the log before a snapshot right after startup, before anything new is committed', async () => {
   const world = new World(1)
   const node = world.node('a')
   const place = { epoch: 1, timestampMs: 1, hasTransactions: true }

@@ -16,14 +16,17 @@ import {
 import type { MetadataLog } from './metadata-log.ts'
 import { concatenated, lastOffsetIn } from './record-batch.ts'
 
-/** For `LogManager.openMetadataLog`. Nothing is removed by age or size alone: only what lies behind a snapshot is. */
+/**
+ * Builds the log config for `LogManager.openMetadataLog`. Normal retention is off: only records covered by a snapshot
+ * are deleted.
+ */
 export function metadataLogConfig(config: BrokerConfig): LogConfig {
   return Object.freeze({
     ...DEFAULT_LOG_CONFIG,
     segmentSizeBytes: config.internalMetadataLogSegmentBytes ?? config.metadataLogSegmentBytes,
     segmentMs: config.metadataLogSegmentMs,
     retentionMs: Number.POSITIVE_INFINITY,
-    // A group of operations is appended at once and may be as large as the largest batch that is read back.
+    // A group of operations is appended at once, and may be as large as the largest batch that readers accept.
     maxMessageBytes: Number.POSITIVE_INFINITY,
     timestampAfterMaxMs: Number.POSITIVE_INFINITY,
   })
@@ -32,7 +35,7 @@ export function metadataLogConfig(config: BrokerConfig): LogConfig {
 export const QUORUM_STATE = 'quorum-state'
 export const BOOTSTRAP_CHECKPOINT = 'bootstrap.checkpoint'
 const READ_BYTES = 1024 * 1024
-/** More than the header of a snapshot takes. */
+/** An upper bound on the size of a snapshot's header batch. */
 const SNAPSHOT_START_BYTES = 1024
 
 export interface MetadataLogParts {
@@ -40,7 +43,7 @@ export interface MetadataLogParts {
   readonly disk: Disk
 }
 
-/** The metadata log over a log of the storage engine. */
+/** Implements `MetadataLog` on a partition log of the storage engine. */
 export function metadataLogOn({ log, disk }: MetadataLogParts): MetadataLog {
   return {
     get startOffset() {
@@ -66,12 +69,14 @@ export function metadataLogOn({ log, disk }: MetadataLogParts): MetadataLog {
 }
 
 async function deleteBefore(log: PartitionLog, disk: Disk, id: SnapshotId): Promise<void> {
-  // What a snapshot holds was committed when it was written. After a start the quorum may not have told the log so far.
+  // A snapshot contains only committed records. Right after startup, the quorum may not have advanced the high
+  // watermark that far.
   log.advanceHighWatermark(id.offset)
   const moved = log.incrementLogStartOffset(id.offset)
   assert(moved, `metadata log: a snapshot at ${id.offset} is above the end of the log, ${log.logEndOffset}`)
   await log.removeHead()
-  // Last, and the oldest first: whatever is left of the log, there is a snapshot below it to begin with.
+  // Delete older snapshots last, oldest first, so that after a crash the remaining log still has a snapshot to start
+  // from.
   for (const older of await listSnapshots(disk, log.path)) {
     if (older.offset < id.offset) await removeSnapshot(disk, log.path, older)
   }

@@ -28,7 +28,7 @@ function setUp(
 
 const featuresOf = ({ features }: MetadataImage) => [...features.keys()]
 
-it('makes an image of each run of committed batches, and publishes one after the other', async () => {
+it('builds an image for each commit, and publishes the images in order', async () => {
   const { loader, loaded } = setUp()
   const seen: [number, number][] = []
   loader.published.subscribe((image, { base }) => {
@@ -51,7 +51,7 @@ it('makes an image of each run of committed batches, and publishes one after the
   ])
 })
 
-it('shows nothing of a metadata transaction before its end, and nothing ever of one that is aborted', async () => {
+it('hides a metadata transaction until it ends, and discards an aborted one', async () => {
   const { loader, loaded } = setUp()
   loader.committed(batch(0, begin, feature('a')))
   loader.committed(batch(2, feature('b')))
@@ -63,7 +63,7 @@ it('shows nothing of a metadata transaction before its end, and nothing ever of 
   expect(featuresOf(loader.image)).toEqual(['a', 'b', 'd'])
 })
 
-it('goes on with a transaction that was open when the node started', async () => {
+it('continues a transaction that was open when the node started', async () => {
   const log = new MemoryMetadataLog()
   await log.append(batch(0, feature('a'), begin, feature('b')))
   const { loader } = setUp(await replayLog(log))
@@ -72,12 +72,12 @@ it('goes on with a transaction that was open when the node started', async () =>
   expect(featuresOf(loader.image)).toEqual(['a', 'b', 'c'])
 })
 
-it('throws for records that no node can follow', () => {
+it('throws for records that cannot be replayed', () => {
   const { loader } = setUp()
   expect(() => loader.committed(batch(0, end))).toThrow('no transaction to end')
 })
 
-it('takes the image that a leader has prepared, where it is of what is committed next', () => {
+it('reuses the image that the leader prepared if its batches are committed next', () => {
   const { loader } = setUp()
   const batches = batch(0, feature('a'))
   const delta = new MetadataDelta(loader.image)
@@ -86,13 +86,13 @@ it('takes the image that a leader has prepared, where it is of what is committed
   loader.prepare({ batches, image, delta })
   loader.committed(batches)
   expect(loader.image).toBe(image)
-  // Another leader was quicker.
+  // A different leader's batch is committed instead of the prepared one.
   loader.prepare({ batches: batch(1, feature('b')), image, delta })
   loader.committed(batch(1, feature('c')))
   expect(featuresOf(loader.image)).toEqual(['a', 'c'])
 })
 
-it('goes on from a snapshot in the place of the log, and publishes what is different', async () => {
+it('restores a snapshot and publishes its differences from the previous image', async () => {
   const ahead = setUp().loader
   ahead.committed(batch(0, feature('a'), feature('b')))
   const snapshot = concatenated([...snapshotBatches(ahead.image, 1)])

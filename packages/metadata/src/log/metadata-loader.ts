@@ -9,14 +9,14 @@ import { Replay, type Replayed } from './replay.ts'
 import { decodeSnapshot } from './snapshot.ts'
 
 export interface MetadataLoaderOptions {
-  /** All up to the end of this image is committed; that many bytes are new. Must not throw. */
+  /** Called with each committed image and the size of its new records. Must not throw. */
   readonly onLoaded: (image: MetadataImage, sizeBytes: number) => void
   readonly logger: Logger
   /** Counts the images that a listener failed to apply. */
   readonly applyErrors?: Counter
 }
 
-/** What a leader has made of batches before they are committed. */
+/** The batches that a leader is about to append, with the image and delta that they produce. */
 export interface PreparedImage {
   readonly batches: Uint8Array
   readonly image: MetadataImage
@@ -24,8 +24,8 @@ export interface PreparedImage {
 }
 
 /**
- * Turns committed batches into images and publishes them, from the start of a node to its end. It does not know whether its
- * node leads: a leader, a standby and a broker read the same bytes, and have the same image at the same offset.
+ * Turns committed batches into images and publishes them. It works the same on the active controller, a standby and a
+ * broker, so all nodes have the same image at the same offset.
  */
 export class MetadataLoader {
   readonly #publisher: ImagePublisher
@@ -42,7 +42,7 @@ export class MetadataLoader {
     this.#onLoaded = options.onLoaded
   }
 
-  /** With all that is committed, published or not; without the records of a metadata transaction that has not ended. */
+  /** The image with all committed records, published or not, except those of an open metadata transaction. */
   get image(): MetadataImage {
     return this.#image
   }
@@ -55,20 +55,21 @@ export class MetadataLoader {
     return this.#publisher
   }
 
-  /** Resolves when all that is committed by now is published. */
+  /** Resolves when all records committed so far are published. */
   whenPublished(): Promise<void> {
     return this.#publishing
   }
 
   /**
-   * A leader has replayed its records already. Where these very bytes are committed next, its image is taken: with many topics
-   * a second replay would take as long as the first, which copies each map that changes.
+   * Offers the image that the leader built while running its operations. If the same bytes are committed next, that
+   * image is reused. This avoids a second replay, which is expensive with many topics because it copies each changed
+   * map.
    */
   prepare(prepared: PreparedImage): void {
     this.#prepared = prepared
   }
 
-  /** Takes the next committed batches. Throws `MetadataError` for records that this node cannot follow. */
+  /** Applies the next committed batches. Throws `MetadataError` for records that cannot be replayed. */
   committed(batches: Uint8Array): void {
     const prepared = this.#prepared
     this.#prepared = undefined
@@ -78,15 +79,15 @@ export class MetadataLoader {
     }
     const replay = this.#replay
     replay.add(batches)
-    // An image is whole: one that ended inside a transaction could not be gone on from.
+    // Do not build an image inside a transaction, because replay could not continue from it.
     if (replay.hasOpenTransaction) return
     const { image, bytesSinceSnapshot } = replay.result()
     this.#load(image, replay.delta, bytesSinceSnapshot)
   }
 
   /**
-   * Takes a snapshot in the place of all that came before it: this node was so far behind that the log does not reach back.
-   * Throws `MetadataError` for one that is not whole, and nothing has changed then.
+   * Replaces the image with a snapshot, for a node that is behind the start of the log. Throws `MetadataError`, and
+   * changes nothing, if the snapshot is incomplete.
    */
   restore({ offset, epoch }: SnapshotId, snapshot: Uint8Array): void {
     const image = decodeSnapshot(snapshot, { offset: offset - 1, epoch })

@@ -1,26 +1,32 @@
 import type { SnapshotFile, SnapshotId } from '@ottla/storage'
 
-/** The log `__cluster_metadata-0` as the program above its quorum needs it, with the snapshots that stand beside it. */
+/** The log `__cluster_metadata-0` and its snapshots, as seen by the code above the Raft layer. */
 export interface MetadataLog {
-  /** First offset that can be read; above 0 only behind a snapshot. */
+  /** The first offset that can be read. It is above 0 only if a snapshot covers the earlier records. */
   readonly startOffset: number
-  /** Offset of the next record. */
+  /** The offset that the next record will get. */
   readonly endOffset: number
-  /** Of the log, without snapshots. */
+  /** The size of the log, without snapshots. */
   readonly sizeBytes: number
-  /** The file that holds an offset, for an operator who has to look at it. */
+  /** Returns the path of the segment file that holds an offset, for error messages. */
   fileOf(offset: number): string
-  /** Whole batches from `offset` (the first may begin before it) to the end of the log, in order. */
+  /** Reads complete batches from `offset` to the end of the log. The first batch may start before `offset`. */
   read(offset: number): AsyncIterable<Uint8Array>
-  /** Content of `bootstrap.checkpoint`, the records that a new cluster begins with; `undefined` where there is none. */
+  /**
+   * Reads `bootstrap.checkpoint`, which holds the first records of a new cluster. Returns `undefined` if it does not
+   * exist.
+   */
   readBootstrap(): Promise<Uint8Array | undefined>
-  /** Oldest first. */
+  /** Lists the snapshots, oldest first. */
   listSnapshots(): Promise<readonly SnapshotFile[]>
   readSnapshot(id: SnapshotId): Promise<Uint8Array>
-  /** Its first bytes, with at least the first batch. */
+  /** Reads the start of a snapshot, including at least its first batch. */
   readSnapshotStart(id: SnapshotId): Promise<Uint8Array>
-  /** On disk, and proof against a crash, when it resolves; there is none where it rejects. Batches are made one by one. */
+  /**
+   * Writes a snapshot atomically: it is durable if this resolves, and absent if this rejects. `batches` is consumed
+   * lazily.
+   */
   writeSnapshot(id: SnapshotId, batches: Iterable<Uint8Array>): Promise<void>
-  /** Removes older snapshots, and of the log below this one what fills whole files. */
+  /** Deletes older snapshots, and the log segments that lie entirely before this snapshot. */
   deleteBefore(id: SnapshotId): Promise<void>
 }

@@ -3,25 +3,25 @@ import type { SnapshotId } from '@ottla/storage'
 import type { MetadataLog } from './metadata-log.ts'
 
 /**
- * The nodes that agree on the metadata log, as one of them sees it. It knows batches and offsets, and nothing of what the
- * records say.
+ * One node's interface to the Raft quorum that replicates the metadata log. It deals in batches and offsets, and does
+ * not interpret records.
  */
 export interface MetadataQuorum {
   /**
-   * Begins to take part. From now on the listener hears what happens, in order. It knows everything below `heardOffset`, which only
-   * an only voter can know to be committed.
+   * Joins the quorum and delivers its events to `listener` in order. The listener already has all records below
+   * `heardOffset`; only a sole voter can know at startup that they are committed.
    */
   start(listener: QuorumListener, heardOffset: number): void
-  /** Where the next append begins. Read it, make the batches, and append them, all in one turn of the event loop. */
+  /** The base offset of the next append. Read it, build the batches and append them in one turn of the event loop. */
   readonly nextOffset: number
   /**
-   * Appends whole batches while this node leads in `epoch`. They are written together. Without any bytes it resolves when
-   * what came before is committed. One append at a time; it rejects for a bug only.
+   * Appends complete batches in one write, provided that this node leads in `epoch`. An empty append resolves when all
+   * earlier records are committed. Only one append may be in flight. It rejects only on a bug.
    */
   append(append: QuorumAppend): Promise<AppendEnd>
-  /** Of committed images. The quorum begins with the newest one, and keeps the log behind it. */
+  /** The snapshots of committed images. The quorum starts from the newest one and keeps the log after it. */
   readonly snapshots: SnapshotStore
-  /** Snapshots that the start has found damaged. Nothing is removed on their account. */
+  /** The snapshots that were found corrupt at startup. They are never used as a reason to delete log segments. */
   readonly damagedSnapshots: readonly SnapshotId[]
 }
 

@@ -13,7 +13,7 @@ import {
 } from '@ottla/storage'
 import { type MetadataLogParts, QUORUM_STATE } from './log-adapter.ts'
 
-/** The folder of the metadata log, as the nodes of a quorum need it. */
+/** Implements the Raft layer's `LogStore` on the metadata log's directory. */
 export function logStoreOn({ log, disk }: MetadataLogParts): LogStore {
   return {
     get startOffset() {

@@ -12,7 +12,7 @@ export type FoundMetadata = Omit<Replayed, 'hasRecords' | 'damaged'>
 
 export interface QuorumMetadataOptions {
   readonly quorum: MetadataQuorum
-  /** What is known to be committed, and where it was found. */
+  /** The metadata that is known to be committed at startup, with the snapshot that it was loaded from. */
   readonly found: FoundMetadata
   readonly config: BrokerConfig
   readonly clock: Clock
@@ -20,7 +20,7 @@ export interface QuorumMetadataOptions {
   readonly metrics?: Metrics | undefined
 }
 
-/** What a node knows of the cluster before its quorum tells it what is committed: nothing. */
+/** Returns the empty initial state of a node that must learn from its quorum which records are committed. */
 export async function stateBefore({ snapshots }: Pick<MetadataQuorum, 'snapshots'>): Promise<FoundMetadata> {
   return {
     image: EMPTY_IMAGE,
@@ -31,10 +31,10 @@ export async function stateBefore({ snapshots }: Pick<MetadataQuorum, 'snapshots
   }
 }
 
-/** Of a node that never leads. */
+/** The leadership callbacks of a node that never leads. */
 const NOT_LEADING: Pick<QuorumListener, 'becameLeader' | 'resigned'> = { becameLeader() {}, resigned() {} }
 
-/** What any node makes of a quorum: images of all that is committed, and now and then a snapshot. */
+/** Connects a node to the quorum: builds images from the committed records, and periodically writes snapshots. */
 export class QuorumMetadata {
   readonly loader: MetadataLoader
   readonly #quorum: MetadataQuorum
@@ -66,7 +66,7 @@ export class QuorumMetadata {
     })
   }
 
-  /** Begins to take part in the quorum. */
+  /** Joins the quorum and starts loading committed records. */
   start(leading = NOT_LEADING): void {
     const { loader } = this
     this.#quorum.start(

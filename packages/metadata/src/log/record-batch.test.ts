@@ -12,7 +12,7 @@ const features = (count: number): MetadataRecord[] =>
 const place = { baseOffset: 100, epoch: 3, timestampMs: 1000 }
 
 describe('encodeRecords', () => {
-  it('makes one batch', () => {
+  it('encodes records as one batch', () => {
     const { bytes, recordCount } = encodeRecords(features(5), { ...place, hasTransactions: true })
     const [batch, ...others] = batches(bytes)
     expect(others).toEqual([])
@@ -20,7 +20,7 @@ describe('encodeRecords', () => {
     expect(batch).toMatchObject({ baseOffset: 100, lastOffset: 104, partitionLeaderEpoch: 3, baseTimestamp: 1000 })
   })
 
-  it('holds what needs several batches together by a transaction', () => {
+  it('wraps records that need several batches in a metadata transaction', () => {
     const { bytes, recordCount } = encodeRecords(features(50), { ...place, hasTransactions: true, batchBytesMax: 400 })
     const decoded = [...decodeBatches(bytes)]
     const records = decoded.flatMap((batch) => batch.records)
@@ -35,14 +35,14 @@ describe('encodeRecords', () => {
     for (const batch of batches(bytes)) expect(batch.sizeBytes).toBeLessThanOrEqual(400)
   })
 
-  it('refuses them where the cluster has no transactions', () => {
+  it('rejects records that need several batches if metadata transactions are not supported', () => {
     const options = { ...place, hasTransactions: false, batchBytesMax: 400 }
     expect(() => encodeRecords(features(50), options)).toThrow(KafkaError)
   })
 })
 
 describe('decodeBatches', () => {
-  it('refuses bytes after the last whole batch', () => {
+  it('rejects bytes after the last complete batch', () => {
     const { bytes } = encodeRecords(features(2), { ...place, hasTransactions: true })
     expect(() => [...decodeBatches(bytes.subarray(0, bytes.length - 1))]).toThrow('after the last whole batch')
   })

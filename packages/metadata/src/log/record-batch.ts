@@ -16,21 +16,21 @@ export interface BatchPlace {
 }
 
 export interface EncodedRecords {
-  /** One batch, or several where one would be too large. */
+  /** One batch, or several if one would be too large. */
   readonly bytes: Uint8Array
-  /** With the records that begin and end a metadata transaction, where there is one. */
+  /** The number of records, including the begin and end markers of a metadata transaction. */
   readonly recordCount: number
 }
 
 export interface EncodeOptions extends BatchPlace {
-  /** Whether records that need several batches may be held together by a metadata transaction. */
+  /** Whether records that need several batches may be wrapped in a metadata transaction. */
   readonly hasTransactions: boolean
   readonly batchBytesMax?: number
 }
 
 /**
- * Makes the bytes of one operation's records, all of which become visible at once or not at all: as one
- * batch, or, where that would be too large for a reader, as a metadata transaction over several.
+ * Encodes the records of one operation so that they become visible atomically: as one batch or, if that would be too
+ * large for readers, as a metadata transaction over several batches.
  */
 export function encodeRecords(records: readonly MetadataRecord[], options: EncodeOptions): EncodedRecords {
   const batchBytesMax = options.batchBytesMax ?? METADATA_BATCH_BYTES_MAX
@@ -46,7 +46,10 @@ export function encodeRecords(records: readonly MetadataRecord[], options: Encod
   return { bytes: concatenated(parts.map(({ bytes }) => bytes)), recordCount: values.length + 2 }
 }
 
-/** Batches of about `batchBytesMax`, for a reader that takes them all or none; made as they are asked for. */
+/**
+ * Lazily encodes records as batches of about `batchBytesMax`, without a transaction. For snapshots, which are read as a
+ * whole.
+ */
 export function* encodeBatches(
   records: Iterable<MetadataRecord>,
   place: BatchPlace,
@@ -77,14 +80,16 @@ function* encodeValues(
   yield { bytes: builder.buildSync(), recordCount: builder.recordCount }
 }
 
-/** Length, attributes, deltas, key and header count of one record, at most. */
+/**
+ * An upper bound on the bytes that a record needs beyond its value: length, attributes, deltas, key and header count.
+ */
 const RECORD_OVERHEAD_BYTES = 36
 
 function newBuilder(place: BatchPlace): RecordBatchBuilder {
   return new RecordBatchBuilder({ baseOffset: place.baseOffset, partitionLeaderEpoch: place.epoch })
 }
 
-/** The batch that begins an epoch. */
+/** Encodes the LeaderChange control batch that starts a leader epoch. */
 export function encodeLeaderChange(leaderId: number, voterIds: readonly number[], place: BatchPlace): Uint8Array {
   const voters = voterIds.map((voterId) => ({ voterId }))
   const writer = new Writer()
@@ -105,9 +110,9 @@ export function encodeControlRecord(type: number, value: Uint8Array, place: Batc
   return builder.buildSync()
 }
 
-/** One batch as it was read. */
+/** A decoded batch of the metadata log. */
 export interface DecodedBatch {
-  /** Of the last record of the batch. */
+  /** The log position of the batch's last record. */
   readonly position: ImagePosition
   readonly records: readonly MetadataRecord[]
   readonly control: readonly ControlRecord[]
@@ -119,7 +124,7 @@ export interface ControlRecord {
   readonly value: Uint8Array
 }
 
-/** Reads the batches in `bytes`, which are whole; throws `MetadataError` for what no controller wrote. */
+/** Decodes the complete batches in `bytes`. Throws `MetadataError` if they are corrupt or truncated. */
 export function* decodeBatches(bytes: Uint8Array): IterableIterator<DecodedBatch> {
   let end = 0
   try {
@@ -158,7 +163,7 @@ function controlTypeOf(key: Uint8Array | null): number {
 }
 
 export function decodeLeaderChange(value: Uint8Array): LeaderChangeMessage {
-  // The version of this message is its own first field.
+  // LeaderChangeMessage stores its version in its first field.
   const version = new Reader(value).int16()
   return leaderChangeMessage.read(new Reader(value), Math.min(version, leaderChangeMessage.highestVersion))
 }
@@ -174,7 +179,7 @@ export function concatenated(parts: readonly Uint8Array[]): Uint8Array {
   return joined
 }
 
-/** The last offset of the last batch in `bytes`. */
+/** Returns the last offset of the last batch in `bytes`. */
 export function lastOffsetIn(bytes: Uint8Array): number {
   let lastOffset = -1
   for (const batch of batches(bytes)) lastOffset = batch.lastOffset

@@ -36,7 +36,7 @@ async function replayBatches(batches: readonly (readonly MetadataRecord[])[]) {
 }
 
 describe('a log that Kafka wrote', () => {
-  it('of 4.3.1 gives its image', async () => {
+  it('replays to the expected image for Kafka 4.3.1', async () => {
     const { image, hasRecords, hasOpenTransaction } = await replayLog(logOf(goldenBytes('cluster-metadata-4.3.1.hex')))
     expect({ hasRecords, hasOpenTransaction }).toEqual({ hasRecords: true, hasOpenTransaction: false })
     expect(image).toMatchObject({ offset: 58, epoch: 3 })
@@ -74,7 +74,7 @@ describe('a log that Kafka wrote', () => {
     ])
   })
 
-  it('of 3.9.1 gives its image', async () => {
+  it('replays to the expected image for Kafka 3.9.1', async () => {
     const { image } = await replayLog(logOf(goldenBytes('cluster-metadata-3.9.1.hex')))
     expect(Object.fromEntries(image.features)).toEqual({ 'metadata.version': 21 })
     expect(
@@ -83,7 +83,7 @@ describe('a log that Kafka wrote', () => {
     expect(image.brokers.get(1)).toMatchObject({ epoch: 34, isFenced: true })
   })
 
-  it.each(['3.9.1', '4.3.1'])('of %s is made of the bytes that we make of its records', (release) => {
+  it.each(['3.9.1', '4.3.1'])('re-encodes to the same bytes for Kafka %s', (release) => {
     const bytes = goldenBytes(`cluster-metadata-${release}.hex`)
     let position = 0
     for (const batch of decodeBatches(bytes)) {
@@ -114,11 +114,11 @@ describe('metadata transactions', () => {
     })
   })
 
-  it('leave nothing when they are aborted', async () => {
+  it('have no effect if they are aborted', async () => {
     expect((await replayBatches([[begin, feature('a')], [abort], [feature('b')]])).features).toEqual(['b'])
   })
 
-  it('leave nothing when no controller ended them', async () => {
+  it('have no effect if they never end', async () => {
     const { features, hasOpenTransaction, image, hasRecords } = await replayBatches([[begin, feature('a')]])
     expect({ features, hasOpenTransaction, hasRecords }).toEqual({
       features: [],
@@ -128,19 +128,19 @@ describe('metadata transactions', () => {
     expect(image.offset).toBe(1)
   })
 
-  it.each([[[begin, begin]], [[end]], [[abort]]])('are refused where they do not fit together', async (records) => {
+  it.each([[[begin, begin]], [[end]], [[abort]]])('are rejected if their markers are unbalanced', async (records) => {
     await expect(replayBatches([records])).rejects.toThrow(MetadataError)
   })
 })
 
-describe('a damaged log', () => {
-  it('is refused where a checksum does not fit', async () => {
+describe('a corrupt log', () => {
+  it('is rejected if a checksum does not match', async () => {
     const bytes = goldenBytes('cluster-metadata-4.3.1.hex')
     bytes[300] = bytes[300]! ^ 1
     await expect(replayLog(logOf(bytes))).rejects.toThrow('damaged')
   })
 
-  it('is refused where its beginning is missing', async () => {
+  it('is rejected if its start is missing', async () => {
     const log = Object.assign(new MemoryMetadataLog(), { startOffset: 10 })
     await expect(replayLog(log)).rejects.toThrow('begins at offset 10')
   })
@@ -149,7 +149,7 @@ describe('a damaged log', () => {
 describe('snapshots', () => {
   const snapshotOf = (image: MetadataImage) => new Uint8Array(Buffer.concat([...snapshotBatches(image, 1000)]))
 
-  /** A log of three batches, with a snapshot after the first and one after the second. */
+  /** Builds a log of three batches, with a snapshot after the first and after the second. */
   async function logWithSnapshots() {
     const log = new MemoryMetadataLog()
     for (const name of ['metadata.version', 'b', 'c']) {
@@ -161,7 +161,7 @@ describe('snapshots', () => {
     return log
   }
 
-  it('are where a start begins, with what came after them', async () => {
+  it('are the starting point of a replay, followed by the later records', async () => {
     const log = await logWithSnapshots()
     const whole = await replayLog(Object.assign(new MemoryMetadataLog(), { appended: log.appended }))
     const { image, snapshot, bytesSinceSnapshot, hasRecords } = await replayLog(log)
@@ -171,14 +171,14 @@ describe('snapshots', () => {
     expect(bytesSinceSnapshot).toBe(log.appended[2]!.length)
   })
 
-  it('make up for the log before them, which is not looked at', async () => {
+  it('replace the log before them, which is not read', async () => {
     const log = await logWithSnapshots()
     const { image } = await replayLog(log)
     log.appended[0]!.fill(0xff, 70)
     expect((await replayLog(Object.assign(log, { startOffset: 2 }))).image).toEqual(image)
   })
 
-  it('are passed over when damaged, as long as the log reaches back to an older one', async () => {
+  it('are skipped if corrupt, provided that the log reaches back to an older one', async () => {
     const log = await logWithSnapshots()
     const { image } = await replayLog(log)
     log.snapshots[1]!.bytes[100]! ^= 1
@@ -190,7 +190,7 @@ describe('snapshots', () => {
     await expect(replayLog(log)).rejects.toThrow('the one at 2 cannot be used: metadata: ')
   })
 
-  it('are refused where the log ends before them', async () => {
+  it('are rejected if the log ends before them', async () => {
     const log = await logWithSnapshots()
     log.appended.length = 1
     await expect(replayLog(log)).rejects.toThrow('the log ends at offset 1, before its snapshot at 2')

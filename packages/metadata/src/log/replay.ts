@@ -9,17 +9,17 @@ import { decodeSnapshot } from './snapshot.ts'
 
 export interface Replayed {
   readonly image: MetadataImage
-  /** Some record, other than the control records that begin epochs, is in the log or was in it. */
+  /** Whether the log contains, or once contained, any metadata record. Control records do not count. */
   readonly hasRecords: boolean
-  /** A metadata transaction was begun and neither ended nor aborted; its records are not in the image. */
+  /** Whether a metadata transaction has begun but not ended or aborted. Its records are not in the image. */
   readonly hasOpenTransaction: boolean
-  /** Those records. */
+  /** The records of the open metadata transaction, if any. */
   readonly openTransaction: readonly MetadataRecord[] | undefined
-  /** The snapshot that the image began with. */
+  /** The snapshot from which the replay started. */
   readonly snapshot: SnapshotId | undefined
-  /** Of the batches of the log that came on top of it. */
+  /** The size of the log batches that were replayed after the snapshot. */
   readonly bytesSinceSnapshot: number
-  /** Newer snapshots that could not be used, and why: the image was made without them. */
+  /** Newer snapshots that were skipped because they are corrupt, with their errors. */
   readonly damaged: readonly DamagedSnapshot[]
 }
 
@@ -28,15 +28,15 @@ export interface DamagedSnapshot {
   readonly error: MetadataError
 }
 
-/** Of the log no more than it takes to read it. */
+/** The part of `MetadataLog` that a replay needs. */
 export type ReadableMetadataLog = Pick<
   MetadataLog,
   'startOffset' | 'endOffset' | 'fileOf' | 'read' | 'listSnapshots' | 'readSnapshot'
 >
 
 /**
- * Reads the metadata of a folder into an image: the newest snapshot that is whole, and the log from there on. What
- * stands in the log below a snapshot is not looked at, and need not be there.
+ * Builds an image from the newest valid snapshot and the log after it. The log before the snapshot is not read and need
+ * not exist.
  */
 export async function replayLog(log: ReadableMetadataLog): Promise<Replayed> {
   const { base, snapshot, damaged } = await newestImage(log)
@@ -46,7 +46,7 @@ export async function replayLog(log: ReadableMetadataLog): Promise<Replayed> {
     throw new MetadataError(
       'inconsistent',
       `the log begins at offset ${log.startOffset}, in ${log.fileOf(log.startOffset)}, and there is no snapshot of what ` +
-        `was before${reasons.join('')}. ${WAY_OUT}`,
+        `was before${reasons.join('')}. ${REMEDY}`,
     )
   }
   if (log.endOffset < from) {
@@ -58,18 +58,18 @@ export async function replayLog(log: ReadableMetadataLog): Promise<Replayed> {
       replay.add(bytes)
     } catch (cause) {
       if (!(cause instanceof MetadataError) || cause.kind !== 'damaged') throw cause
-      throw new MetadataError('damaged', damageIn(log.fileOf(replay.nextOffset), cause), { cause })
+      throw new MetadataError('damaged', describeDamage(log.fileOf(replay.nextOffset), cause), { cause })
     }
   }
   return { ...replay.result(), snapshot, damaged }
 }
 
-const WAY_OUT = 'Put a copy of its folder in its place, or that of another node'
+const REMEDY = 'Put a copy of its folder in its place, or that of another node'
 
-/** An operator has to find the place, and a way out. */
-function damageIn(file: string, { detail }: MetadataError): string {
+/** Describes a corruption for the operator: the file, and how to inspect and repair it. */
+function describeDamage(file: string, { detail }: MetadataError): string {
   return (
-    `${detail} in ${file}. ${WAY_OUT}; ` +
+    `${detail} in ${file}. ${REMEDY}; ` +
     `"ottla dump-log --cluster-metadata-decoder --files ${file}" shows what is in it`
   )
 }
@@ -80,13 +80,14 @@ async function newestImage(
   const damaged: DamagedSnapshot[] = []
   const newestFirst = [...(await log.listSnapshots())].reverse()
   for (const id of newestFirst) {
-    // Behind an older one the log has a gap.
+    // An older snapshot is useless, because there is a gap between it and the log start offset.
     if (id.offset < log.startOffset) break
     const bytes = await log.readSnapshot(id)
     try {
       return { base: decodeSnapshot(bytes, { offset: id.offset - 1, epoch: id.epoch }), snapshot: id, damaged }
     } catch (error) {
-      // A type or version that is not known was written by a later release: what is older is no better then.
+      // An unknown record type or version comes from a newer release. An older snapshot would not help, because the log
+      // has the same records.
       if (!(error instanceof MetadataError) || error.kind === 'unknown') throw error
       damaged.push({ id, error })
     }
@@ -94,7 +95,7 @@ async function newestImage(
   return { base: EMPTY_IMAGE, snapshot: undefined, damaged }
 }
 
-/** Applies batches to a delta, keeping back the records of a metadata transaction until it ends. */
+/** Applies batches to a delta, and holds back the records of a metadata transaction until it ends. */
 export class Replay {
   readonly delta: MetadataDelta
   #position: ImagePosition
@@ -102,7 +103,7 @@ export class Replay {
   #transaction: MetadataRecord[] | undefined
   #sizeBytes = 0
 
-  /** `openTransaction` has the records of a transaction that began before the end of `base`. */
+  /** `openTransaction` holds the records of a transaction that was still open at the end of `base`. */
   constructor(base: MetadataImage, openTransaction?: readonly MetadataRecord[]) {
     this.delta = new MetadataDelta(base)
     this.#position = base
@@ -120,7 +121,7 @@ export class Replay {
 
   add(bytes: Uint8Array): void {
     for (const { position, records, control, sizeBytes } of decodeBatches(bytes)) {
-      // A read may begin in the middle of a batch that is applied already only by its offset, never by its records.
+      // A read may start with a batch that was already applied. Batches are always applied in full, so skip it.
       if (position.offset <= this.#position.offset) continue
       for (const { type, value } of control) this.delta.replayQuorumRecord(type, value)
       for (const record of records) this.#apply(record, position.offset)

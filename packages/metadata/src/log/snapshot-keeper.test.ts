@@ -38,7 +38,7 @@ function setUp(options: Partial<SnapshotKeeperOptions> = {}, found: Partial<Kept
   return { world, log, keeper, offsets: () => log.snapshots.map(({ offset }) => offset) }
 }
 
-it('writes a snapshot after so many bytes, and again after as many more', async () => {
+it('writes a snapshot each time the byte threshold is reached', async () => {
   const { world, keeper, log, offsets } = setUp()
   keeper.committed(imageAt(3, world), 999)
   await world.advance(100)
@@ -56,14 +56,14 @@ it('writes a snapshot after so many bytes, and again after as many more', async 
   expect(offsets()).toEqual([6, 12])
 })
 
-it('counts what the start has read on top of the last snapshot', async () => {
+it('counts the bytes that were replayed after the last snapshot at startup', async () => {
   const { world, keeper, offsets } = setUp({}, { snapshot: { offset: 4, epoch: 1 }, bytesSinceSnapshot: 900 })
   keeper.committed(imageAt(7, world), 100)
   await keeper.stop()
   expect(offsets()).toEqual([8])
 })
 
-it('writes one after some time where there is something new, and none where there is not', async () => {
+it('writes a snapshot after the interval, but only if there are new records', async () => {
   const { world, keeper, offsets } = setUp()
   keeper.committed(imageAt(3, world), 10)
   await world.advance(HOUR_MS - 1)
@@ -75,7 +75,7 @@ it('writes one after some time where there is something new, and none where ther
   await keeper.stop()
 })
 
-it('has no interval where it is 0', async () => {
+it('writes no time-based snapshots if the interval is 0', async () => {
   const { world, keeper, offsets } = setUp({ intervalMs: 0 })
   keeper.committed(imageAt(3, world), 10)
   await world.advance(100 * HOUR_MS)
@@ -83,7 +83,7 @@ it('has no interval where it is 0', async () => {
   await keeper.stop()
 })
 
-it('removes the oldest beyond a size, and never the newest', async () => {
+it('deletes the oldest snapshots above the retention size, but never the newest', async () => {
   const { world, keeper, log, offsets } = setUp({ retentionBytes: 0 })
   keeper.committed(imageAt(3, world), 1000)
   await world.advance(100)
@@ -94,7 +94,7 @@ it('removes the oldest beyond a size, and never the newest', async () => {
   await keeper.stop()
 })
 
-it('removes those beyond an age, which is that of their last record', async () => {
+it('deletes snapshots whose last record is older than the retention time', async () => {
   const { world, keeper, offsets } = setUp({ retentionMs: 2 * HOUR_MS })
   keeper.committed(imageAt(3, world), 1000)
   await world.advance(HOUR_MS)
@@ -108,7 +108,7 @@ it('removes those beyond an age, which is that of their last record', async () =
   await keeper.stop()
 })
 
-it('removes nothing on account of one that is damaged, until another has taken its place', async () => {
+it('does not delete older data because of a corrupt snapshot', async () => {
   const { world, keeper, log, offsets } = setUp({ retentionBytes: 0 }, { damaged: [{ offset: 4, epoch: 2 }] })
   log.snapshots.push({ offset: 2, epoch: 1, bytes: new Uint8Array(1) })
   log.snapshots.push({ offset: 4, epoch: 2, bytes: new Uint8Array(1) })
@@ -119,7 +119,7 @@ it('removes nothing on account of one that is damaged, until another has taken i
   expect(offsets()).toEqual([6])
 })
 
-it('removes an old one whose age cannot be read', async () => {
+it('deletes an old snapshot whose timestamp cannot be read', async () => {
   const { world, keeper, log, offsets } = setUp({ retentionMs: 1 })
   log.snapshots.push({ offset: 2, epoch: 1, bytes: new Uint8Array(100).fill(7) })
   keeper.committed(imageAt(3, world), 1000)
@@ -128,7 +128,7 @@ it('removes an old one whose age cannot be read', async () => {
   await keeper.stop()
 })
 
-it('tries again later when the disk is full, and not with every change', async () => {
+it('retries after a backoff when the disk is full, and not on every change', async () => {
   const { world, keeper, log, offsets } = setUp()
   log.snapshotFailures.push(new Error('full'), new Error('full'))
   keeper.committed(imageAt(3, world), 1000)
@@ -141,7 +141,7 @@ it('tries again later when the disk is full, and not with every change', async (
   await keeper.stop()
 })
 
-it('writes none of an image that ends inside a metadata transaction', async () => {
+it('does not snapshot an image that ends inside a metadata transaction', async () => {
   const world = new World(1)
   const image = imageAt(3, world)
   const { world: ticking, keeper, offsets } = setUp({}, { image, hasOpenTransaction: true, bytesSinceSnapshot: 5000 })

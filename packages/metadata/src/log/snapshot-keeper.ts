@@ -9,44 +9,44 @@ export interface SnapshotKeeperOptions {
   readonly log: SnapshotStore
   readonly clock: Clock
   readonly logger: Logger
-  /** `metadata.log.max.record.bytes.between.snapshots` */
+  /** The bytes of new records that trigger a snapshot (`metadata.log.max.record.bytes.between.snapshots`). */
   readonly recordBytesMax: number
-  /** `metadata.log.max.snapshot.interval.ms`; 0 leaves it to the bytes alone. */
+  /** The longest time between snapshots (`metadata.log.max.snapshot.interval.ms`); 0 disables time-based snapshots. */
   readonly intervalMs: number
-  /** `metadata.max.retention.bytes` and `.ms`; below 0 there is no limit. */
+  /** `metadata.max.retention.bytes` and `metadata.max.retention.ms`. A negative value means no limit. */
   readonly retentionBytes: number
   readonly retentionMs: number
   readonly onWritten?: (sizeBytes: number) => void
 }
 
-/** What the start has found. */
+/** The state of the metadata log at startup. */
 export interface KeptSoFar {
   readonly image: MetadataImage
   readonly snapshot: SnapshotId | undefined
   readonly bytesSinceSnapshot: number
-  /** A snapshot of this image would lose the records of a metadata transaction that began before its end. */
+  /** If true, the image must not be snapshotted: the records of the open metadata transaction would be lost. */
   readonly hasOpenTransaction: boolean
-  /** Nothing may be removed on their account. */
+  /** Corrupt snapshots, which must not be used as a reason to delete older data. */
   readonly damaged: readonly SnapshotId[]
 }
 
-/** How often it is looked whether something became old enough to go. */
+/** How often snapshot retention is checked. */
 const RETENTION_CHECK_MS = 60_000
-/** After a snapshot that could not be written, most likely because the disk is full. */
+/** The backoff after a snapshot could not be written, most likely because the disk is full. */
 const RETRY_MS = 10_000
 
 /**
- * Writes snapshots of committed images beside the metadata log, and removes what no start needs any more: old snapshots,
- * and the log before the oldest one that is left. The newest snapshot always stays.
+ * Writes snapshots of committed images, and applies retention: it deletes old snapshots and the log before the oldest
+ * remaining one. The newest snapshot is always kept.
  *
- * All of it happens in the background, one thing at a time. An image never changes, so the controller goes on while
- * one is written. Nothing depends on a snapshot: without any, a start reads the whole log.
+ * The work runs in the background, one step at a time. Images are immutable, so the controller continues while one is
+ * written. Snapshots are only an optimization: without one, startup replays the whole log.
  */
 export class SnapshotKeeper {
   readonly #options: SnapshotKeeperOptions
   #image: MetadataImage
   #isImageWhole: boolean
-  /** Offset of the newest snapshot. */
+  /** The end offset of the newest snapshot. */
   #snapshotOffset: number
   #bytesSinceSnapshot: number
   #dueMs: number
@@ -67,7 +67,7 @@ export class SnapshotKeeper {
     this.#wait()
   }
 
-  /** The log is committed up to the end of this image, which took that many bytes more. */
+  /** Reports a newly committed image and the size of the records that led to it. */
   committed(image: MetadataImage, sizeBytes: number): void {
     this.#image = image
     this.#isImageWhole = true
@@ -75,19 +75,19 @@ export class SnapshotKeeper {
     if (this.#isDue()) this.#work()
   }
 
-  /** Lets what is being written come to its end. */
+  /** Stops, after waiting for a snapshot that is being written. */
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#timer?.cancel()
     await this.#working
   }
 
-  get #hasNews(): boolean {
+  get #hasNewRecords(): boolean {
     return this.#isImageWhole && this.#image.offset >= this.#snapshotOffset
   }
 
   #isDue(): boolean {
-    if (!this.#hasNews) return false
+    if (!this.#hasNewRecords) return false
     const nowMs = this.#options.clock.monotonicMs()
     if (nowMs < this.#retryMs) return false
     return this.#bytesSinceSnapshot >= this.#options.recordBytesMax || nowMs >= this.#dueMs
@@ -120,12 +120,12 @@ export class SnapshotKeeper {
       if (this.#isDue()) await this.#write()
       await this.#removeOld()
     } catch (error) {
-      logger.error({ error, offset: this.#image.offset }, 'snapshots of the metadata are behind; it is tried again')
+      logger.error({ error, offset: this.#image.offset }, 'writing or deleting metadata snapshots failed; retrying')
       delayMs = RETRY_MS
       this.#retryMs = this.#options.clock.monotonicMs() + RETRY_MS
     }
-    // With nothing new there is nothing to write, however long it takes.
-    if (!this.#hasNews) this.#dueMs = this.#nextDueMs()
+    // Without new records there is nothing to snapshot, so restart the interval.
+    if (!this.#hasNewRecords) this.#dueMs = this.#nextDueMs()
     this.#wait(delayMs)
   }
 
@@ -139,7 +139,7 @@ export class SnapshotKeeper {
     await log.writeSnapshot(id, counted(snapshotBatches(image, clock.now()), written))
     this.#options.onWritten?.(written.sizeBytes)
     this.#snapshotOffset = id.offset
-    // One of the same name has taken its place.
+    // The new snapshot has overwritten a corrupt one with the same name.
     this.#damaged = this.#damaged.filter((damaged) => !isSame(damaged, id))
     this.#bytesSinceSnapshot -= bytes
     this.#dueMs = this.#nextDueMs()
@@ -154,17 +154,17 @@ export class SnapshotKeeper {
     let totalBytes = log.sizeBytes
     for (const { sizeBytes } of snapshots) totalBytes += sizeBytes
     let oldestKept = 0
-    while (oldestKept < snapshots.length - 1 && (await this.#isTooMuch(totalBytes, snapshots[oldestKept]!))) {
+    while (oldestKept < snapshots.length - 1 && (await this.#exceedsRetention(totalBytes, snapshots[oldestKept]!))) {
       totalBytes -= snapshots[oldestKept]!.sizeBytes
       oldestKept += 1
     }
     if (oldestKept === 0) return
     const id = snapshots[oldestKept]!
     await log.deleteBefore(id)
-    logger.info({ offset: id.offset, logStartOffset: log.startOffset }, 'removed metadata behind a snapshot')
+    logger.info({ offset: id.offset, logStartOffset: log.startOffset }, 'deleted metadata before a snapshot')
   }
 
-  async #isTooMuch(totalBytes: number, oldest: SnapshotId): Promise<boolean> {
+  async #exceedsRetention(totalBytes: number, oldest: SnapshotId): Promise<boolean> {
     const { log, clock, logger, retentionBytes, retentionMs } = this.#options
     if (retentionBytes >= 0 && totalBytes > retentionBytes) return true
     if (retentionMs < 0 || retentionMs === Number.POSITIVE_INFINITY) return false
@@ -173,7 +173,7 @@ export class SnapshotKeeper {
       return clock.now() - snapshotTimestampMs(start) > retentionMs
     } catch (error) {
       if (!(error instanceof MetadataError) || error.kind !== 'damaged') throw error
-      // No start can begin with it, and there is a newer one.
+      // A corrupt snapshot is useless, and a newer one exists, so delete it.
       logger.warn({ offset: oldest.offset, epoch: oldest.epoch, error }, 'an old snapshot of the metadata is damaged')
       return true
     }

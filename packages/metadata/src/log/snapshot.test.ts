@@ -35,7 +35,7 @@ it.each([
   expect(Object.fromEntries(levels)).toEqual(features)
 })
 
-it('writes what it reads, and in the form that Kafka writes', () => {
+it("round-trips a checkpoint, with the same size as Kafka's", () => {
   const records = [metadataRecord('featureLevel', 0, { name: 'metadata.version', featureLevel: 21 })]
   const bytes = encodeCheckpoint(records, 1000)
   expect(decodeCheckpoint(bytes)).toEqual(records)
@@ -45,7 +45,7 @@ it('writes what it reads, and in the form that Kafka writes', () => {
 it.each([
   ['3.9.1', { offset: 338, epoch: 4 }],
   ['4.3.1', { offset: 503, epoch: 4 }],
-])('a snapshot of %s is made of the bytes that we make of its image', (release, position) => {
+])('re-encodes the image of a Kafka %s snapshot to the same bytes', (release, position) => {
   const bytes = goldenBytes(`snapshot-${release}.hex`)
   const image = decodeSnapshot(bytes, position)
   expect([...image.topicsByName.keys()]).toEqual(['foo', 'bar'])
@@ -55,7 +55,7 @@ it.each([
   expect(untimed(ours)).toEqual(untimed(bytes))
 })
 
-/** The batches without the time at which each was made, and what follows from it. */
+/** Returns the batches as hex, with their timestamps and CRCs zeroed. */
 function untimed(bytes: Uint8Array): string[] {
   return [...batches(bytes)].map((batch) => {
     const copy = bytes.slice(batch.position, batch.position + batch.sizeBytes)
@@ -65,7 +65,7 @@ function untimed(bytes: Uint8Array): string[] {
   })
 }
 
-it('refuses a checkpoint that was not written to its end', () => {
+it('rejects a truncated checkpoint', () => {
   const bytes = encodeCheckpoint([metadataRecord('noOp', 0, {})], 1000)
   const footerBytes = 75
   expect(() => decodeCheckpoint(bytes.subarray(0, bytes.length - footerBytes))).toThrow('no footer')

@@ -16,21 +16,21 @@ import { type ControlRecord, concatenated, decodeBatches, encodeBatches, encodeC
  *                 batch(metadata records)*
  *                 batch(control: SnapshotFooter)
  *
- * `bootstrap.checkpoint` in a log directory is one: the records that a new cluster begins with. Those in the folder
- * of the metadata log are snapshots, each a whole image.
+ * `bootstrap.checkpoint` in a log directory holds the first records of a new cluster. The checkpoints in the
+ * metadata log's directory are snapshots, each of a complete image.
  */
 export interface CheckpointOptions {
-  /** Of the last record of the log that it stands for. */
+  /** The leader epoch of the last log record that the checkpoint covers. */
   readonly epoch: number
-  /** When that record was appended; 0 for `bootstrap.checkpoint`, which stands for none. */
+  /** The timestamp of the last log record that the checkpoint covers; 0 for `bootstrap.checkpoint`. */
   readonly lastContainedLogTimestampMs: number
   readonly nowMs: number
 }
 
-/** Small enough to encode between two turns of the event loop without a client noticing. */
+/** The batch size in checkpoints. It is small enough that encoding one does not noticeably block the event loop. */
 const CHECKPOINT_BATCH_BYTES = 128 * 1024
 
-/** The batches of a checkpoint, one at a time. */
+/** Lazily encodes the batches of a checkpoint. */
 export function* checkpointBatches(
   records: Iterable<MetadataRecord>,
   options: CheckpointOptions,
@@ -55,7 +55,7 @@ export function* checkpointBatches(
   yield encodeControlRecord(ControlType.SNAPSHOT_FOOTER, footer.finish(), place(nextOffset))
 }
 
-/** Content of `bootstrap.checkpoint`. */
+/** Encodes records as the content of `bootstrap.checkpoint`. */
 export function encodeCheckpoint(records: readonly MetadataRecord[], nowMs: number): Uint8Array {
   return concatenated([...checkpointBatches(records, { epoch: 0, lastContainedLogTimestampMs: 0, nowMs })])
 }
@@ -66,7 +66,7 @@ export function decodeCheckpoint(bytes: Uint8Array): MetadataRecord[] {
   return records
 }
 
-/** The batches of the snapshot of an image: all that it takes to go on from there without the log before it. */
+/** Lazily encodes an image as a snapshot, which replaces the log up to the image's offset. */
 export function snapshotBatches(image: MetadataImage, nowMs: number): IterableIterator<Uint8Array> {
   return checkpointBatches(
     imageRecords(image),
@@ -75,7 +75,7 @@ export function snapshotBatches(image: MetadataImage, nowMs: number): IterableIt
   )
 }
 
-/** The image that a snapshot holds. Throws `MetadataError` for one that is not whole. */
+/** Decodes a snapshot into an image. Throws `MetadataError` if it is corrupt or truncated. */
 export function decodeSnapshot(bytes: Uint8Array, position: Omit<ImagePosition, 'timestampMs'>): MetadataImage {
   const delta = new MetadataDelta(EMPTY_IMAGE)
   const { lastContainedLogTimestampMs } = readCheckpoint(bytes, {
@@ -85,7 +85,7 @@ export function decodeSnapshot(bytes: Uint8Array, position: Omit<ImagePosition, 
   return delta.image({ ...position, timestampMs: lastContainedLogTimestampMs })
 }
 
-/** When the last record that a snapshot stands for was appended; needs no more of the file than its first batch. */
+/** Returns the timestamp of the last record that a snapshot covers. Needs only the first batch of the file. */
 export function snapshotTimestampMs(start: Uint8Array): number {
   try {
     for (const batch of batches(start)) {
@@ -106,7 +106,10 @@ interface CheckpointReader {
   control(control: ControlRecord): void
 }
 
-/** Where it throws, the file is not whole, and what was handed out by then is to be forgotten. */
+/**
+ * Passes the records of a checkpoint to `reader`. If this throws, the file is corrupt and the caller must discard the
+ * records passed so far.
+ */
 function readCheckpoint(bytes: Uint8Array, reader: CheckpointReader): { lastContainedLogTimestampMs: number } {
   let lastContainedLogTimestampMs: number | undefined
   let hasFooter = false

@@ -7,7 +7,7 @@ export interface ClientQuotasOptions extends QuotaAccountsOptions {
 }
 
 export interface FetchCharge {
-  /** False where the response has to leave without its records, which are not counted then. */
+  /** False if the fetch response must be sent without its records, which then do not count against the quota. */
   readonly isAllowed: boolean
   readonly throttleMs: number
 }
@@ -15,10 +15,12 @@ export interface FetchCharge {
 type BrokerQuotaKind = Exclude<QuotaKind, 'ControllerMutation'>
 
 const WITHIN_QUOTA: FetchCharge = { isAllowed: true, throttleMs: 0 }
-/** Ten milliseconds of work in a second are one percent. */
+/** Ten milliseconds of request time per second are one percent. */
 const PERCENT_PER_MS = 0.1
 
-/** The byte and request quotas of one broker. Each `charge` returns how long the connection is to be muted. */
+/**
+ * The byte rate and request time quotas of one broker. Each `charge` method returns how long to mute the connection.
+ */
 export class ClientQuotas {
   readonly #options: ClientQuotasOptions
   readonly #accounts: Readonly<Record<BrokerQuotaKind, QuotaAccounts>>
@@ -32,7 +34,7 @@ export class ClientQuotas {
     }
   }
 
-  /** Whether any client has a quota of this kind. A cluster without quotas pays for this question and no more. */
+  /** Whether any client has a quota of this kind. In a cluster without quotas, this check is the only cost. */
   has(kind: QuotaKind): boolean {
     const { image } = this.#options.metadata
     return image.clientQuotas.size > 0 && quotaTableOf(image).has(kind)
@@ -42,17 +44,20 @@ export class ClientQuotas {
     return this.#charge(this.#accountOf('Produce', caller), sizeBytes, Number.POSITIVE_INFINITY)
   }
 
-  /** At most one window: a pause of the garbage collector must not lock a client out (KIP-124). */
+  /**
+   * Charges request time (KIP-124). The throttle is capped at one window, so that a garbage collection pause cannot
+   * lock a client out.
+   */
   chargeRequestTime(caller: QuotaCaller, timeMs: number): number {
     return this.#charge(this.#accountOf('Request', caller), timeMs * PERCENT_PER_MS, this.#options.windows.sizeMs)
   }
 
-  /** Counts time without throttling for it yet. */
+  /** Records request time without throttling for it yet. */
   recordRequestTime(caller: QuotaCaller, timeMs: number): void {
     this.#charge(this.#accountOf('Request', caller), timeMs * PERCENT_PER_MS, 0)
   }
 
-  /** A larger response would be over the quota even after any pause. */
+  /** Returns the largest fetch response that the client's quota can ever allow. */
   fetchBytesMax(caller: QuotaCaller): number {
     const account = this.#accountOf('Fetch', caller)
     if (account === undefined) return Number.POSITIVE_INFINITY
@@ -66,13 +71,14 @@ export class ClientQuotas {
     const { used, quota } = account
     const nowMs = this.#options.clock.monotonicMs()
     const throttleMs = used.throttleMs(quota.limit, nowMs, sizeBytes)
-    // A batch that is larger than all windows allow goes out when they are empty. Otherwise it would stop its consumer for ever.
+    // A batch larger than the allowance of all windows is sent when they are empty. Otherwise it would block its
+    // consumer forever.
     const isAllowed = throttleMs === 0 || used.perSecond(nowMs) === 0
     if (isAllowed) used.record(sizeBytes, nowMs)
     return { isAllowed, throttleMs: account.throttle(throttleMs, nowMs) }
   }
 
-  /** For records that go out whatever the quota says. */
+  /** Charges the fetch quota for records that are sent even if they exceed it. */
   chargeSent(caller: QuotaCaller, sizeBytes: number): number {
     return this.#charge(this.#accountOf('Fetch', caller), sizeBytes, Number.POSITIVE_INFINITY)
   }

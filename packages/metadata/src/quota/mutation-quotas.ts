@@ -4,9 +4,12 @@ import { type QuotaAccount, QuotaAccounts, type QuotaAccountsOptions } from './q
 import { type QuotaCaller, quotaTableOf } from './quota-table.ts'
 import { THROTTLE_MS_MAX } from './windowed-rate.ts'
 
-/** What one request may create and delete. */
+/** The controller mutation quota as applied to one request. */
 export interface MutationQuota {
-  /** Counts the partitions of one topic. Throws THROTTLING_QUOTA_EXCEEDED where the topic is refused. */
+  /**
+   * Charges the partitions of one created or deleted topic. Throws THROTTLING_QUOTA_EXCEEDED if the topic must be
+   * rejected.
+   */
   take(partitionCount: number): void
   /** Ends the request and returns its throttle time. */
   finish(): number
@@ -20,8 +23,8 @@ interface Bucket {
 }
 
 /**
- * Limits how many partitions a client creates and deletes in a second (KIP-599). Each account has a token bucket.
- * A topic of any size passes while the bucket is not in debt.
+ * Limits how many partitions a client creates and deletes per second (KIP-599). Each account has a token bucket. A
+ * topic of any size is accepted while the bucket is not negative.
  */
 export class MutationQuotas {
   readonly #options: QuotaAccountsOptions
@@ -33,7 +36,10 @@ export class MutationQuotas {
     this.#accounts = new QuotaAccounts('ControllerMutation', options)
   }
 
-  /** `isStrict`: the client knows THROTTLING_QUOTA_EXCEEDED. Requests of older clients are carried out and then throttled. */
+  /**
+   * Returns the quota for one request. `isStrict` means that the client understands THROTTLING_QUOTA_EXCEEDED. Requests
+   * of older clients are applied and then throttled.
+   */
   forRequest(image: MetadataImage, caller: QuotaCaller, isStrict: boolean): MutationQuota {
     const quota = quotaTableOf(image).find('ControllerMutation', caller)
     if (quota === undefined) return NO_MUTATION_QUOTA

@@ -44,7 +44,7 @@ export const quotaMetrics = defineMetrics({
   ),
 })
 
-/** What the clients that share a quota have used of it. */
+/** The usage of one quota by the clients that share it. */
 export class QuotaAccount {
   quota: Quota
   readonly used: WindowedRate
@@ -60,7 +60,7 @@ export class QuotaAccount {
     this.#throttles = new WindowedRate(windows)
   }
 
-  /** Notes a throttle time for the metrics, and returns it. */
+  /** Records a throttle time for the metrics, and returns it. */
   throttle(throttleMs: number, nowMs: number): number {
     if (throttleMs === 0) return 0
     this.throttleMsTotal += throttleMs
@@ -83,11 +83,14 @@ export interface QuotaAccountsOptions {
 }
 
 export const ACCOUNT_LIMITS = { sizeMax: 50_000, idleMsMax: 3_600_000 }
-/** Clients choose their ids, and a default quota has an account for each. */
+/**
+ * The most accounts that get their own metric series. Clients choose their ids, and a default quota has an account for
+ * each id.
+ */
 export const REPORTED_ACCOUNTS_MAX = 1_000
 const RANKING_MS = 1_000
 
-/** The accounts of one kind of quota. */
+/** The usage accounts of one quota type, by user and client id. */
 export class QuotaAccounts {
   readonly #kind: QuotaKind
   readonly #options: QuotaAccountsOptions
@@ -120,7 +123,10 @@ export class QuotaAccounts {
     return this.#accounts.values(nowMs).filter(({ throttledUntilMs }) => throttledUntilMs > nowMs).length
   }
 
-  /** The ranking is kept for a moment, so that all metrics of one scrape report the same accounts. */
+  /**
+   * Selects the accounts to report. The ranking is cached briefly, so that all metrics of one scrape cover the same
+   * accounts.
+   */
   #reported(nowMs: number): readonly QuotaAccount[] {
     const all = this.#accounts.values(nowMs)
     if (all.length <= REPORTED_ACCOUNTS_MAX) return all

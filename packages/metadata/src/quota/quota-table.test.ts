@@ -23,17 +23,20 @@ const levels: readonly Entity[] = [
 ]
 const ann = { principal: 'User:ann', clientId: 'web' }
 
-it.each([...levels.entries()])('level %i wins over all later ones, and is shared by what it names', (index, level) => {
-  const table = tableOf('producer_byte_rate', levels.map((entity, limit) => [entity, limit] as const).slice(index))
-  expect(table.find('Produce', ann)).toEqual({
-    limit: index,
-    user: 'user' in level ? 'ann' : '',
-    clientId: 'client-id' in level ? 'web' : '',
-  })
-  expect(table.find('Fetch', ann)).toBeUndefined()
-})
+it.each([...levels.entries()])(
+  'precedence level %i wins over all later ones, and is shared by the entity that it names',
+  (index, level) => {
+    const table = tableOf('producer_byte_rate', levels.map((entity, limit) => [entity, limit] as const).slice(index))
+    expect(table.find('Produce', ann)).toEqual({
+      limit: index,
+      user: 'user' in level ? 'ann' : '',
+      clientId: 'client-id' in level ? 'web' : '',
+    })
+    expect(table.find('Fetch', ann)).toBeUndefined()
+  },
+)
 
-it('takes NaN as no limit, and applies the default to a client without an id', () => {
+it('treats NaN as no limit, and applies the default to a client without an id', () => {
   const table = tableOf('producer_byte_rate', [
     [{ user: 'ann' }, Number.NaN],
     [{ 'client-id': null }, 5],
@@ -42,7 +45,7 @@ it('takes NaN as no limit, and applies the default to a client without an id', (
   expect(table.find('Produce', { principal: 'User:bo', clientId: null })?.limit).toBe(5)
 })
 
-it('finds an address however it is written', () => {
+it('matches an IP address in any notation', () => {
   const table = tableOf('connection_creation_rate', [
     [{ ip: '167772161' }, 1],
     [{ ip: null }, 2],

@@ -2,7 +2,7 @@ import { ipAddress } from '@ottla/broker-config'
 import { boundedName } from '@ottla/platform'
 import type { MetadataImage } from '../image/image.ts'
 
-/** Kafka's names for the kinds of quota, with the key that sets each. */
+/** Kafka's quota types, with the quota key that configures each. */
 export const quotaKeys = {
   Produce: 'producer_byte_rate',
   Fetch: 'consumer_byte_rate',
@@ -13,26 +13,34 @@ export const quotaKeys = {
 export type QuotaKind = keyof typeof quotaKeys
 
 export interface QuotaCaller {
-  /** Type and name, such as `User:ann`. */
+  /** The principal, such as `User:ann`. */
   readonly principal: string
   readonly clientId?: string | null
 }
 
-/** A limit and the clients that share it: a name is empty where the limit does not depend on it. */
+/**
+ * A quota limit and the clients that share it. `user` or `clientId` is empty if the limit is shared across its values.
+ */
 export interface Quota {
   readonly limit: number
   readonly user: string
   readonly clientId: string
 }
 
-/** `null` is the default entity, and `undefined` a type that the entity does not have. */
+/**
+ * The name of a quota entity component. `null` is the default entity, and `undefined` means that the component is
+ * absent.
+ */
 type Name = string | null | undefined
 type Limits = Map<Name, Map<Name, number>>
 type StoredQuotas = MetadataImage['clientQuotas']
 
 const tables = new WeakMap<StoredQuotas, QuotaTable>()
 
-/** Images share their quotas until one changes, so the table is built once for each change. */
+/**
+ * Returns the quota index of an image. Images share their quota map until it changes, so the index is built once per
+ * change.
+ */
 export function quotaTableOf({ clientQuotas }: Pick<MetadataImage, 'clientQuotas'>): QuotaTable {
   let table = tables.get(clientQuotas)
   if (table === undefined) {
@@ -42,9 +50,9 @@ export function quotaTableOf({ clientQuotas }: Pick<MetadataImage, 'clientQuotas
   return table
 }
 
-/** The quotas of the metadata, indexed for the question which one applies to a client. */
+/** An index of the quotas in the metadata, for finding the one that applies to a client. */
 export class QuotaTable {
-  /** By quota key, user and client id. */
+  /** The limits by quota key, then user, then client id. */
   readonly #limits = new Map<string, Limits>()
   readonly #connectionRates = new Map<Name, number>()
 
@@ -63,7 +71,10 @@ export class QuotaTable {
     return this.#limits.has(quotaKeys[kind])
   }
 
-  /** The most specific user wins, then the most specific client id (KIP-55). NaN and infinity mean no limit. */
+  /**
+   * Finds the quota for a client. The most specific user wins, then the most specific client id (KIP-55). NaN and
+   * infinity mean no limit.
+   */
   find(kind: QuotaKind, caller: QuotaCaller): Quota | undefined {
     const limits = this.#limits.get(quotaKeys[kind])
     if (limits === undefined) return undefined
@@ -76,7 +87,7 @@ export class QuotaTable {
     return Number.isFinite(quota?.limit) ? quota : undefined
   }
 
-  /** Connections a second from this address. */
+  /** Returns the limit on new connections per second from an address. */
   connectionRateOf(host: string): number | undefined {
     if (this.#connectionRates.size === 0) return undefined
     return this.#connectionRates.get(ipAddress(host) ?? host) ?? this.#connectionRates.get(null)

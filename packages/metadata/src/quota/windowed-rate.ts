@@ -1,4 +1,4 @@
-/** `quota.window.num` and `quota.window.size.seconds`, or their counterparts for the controller. */
+/** The number and length of a quota's sample windows, such as `quota.window.num` and `quota.window.size.seconds`. */
 export interface Windows {
   readonly count: number
   readonly sizeMs: number
@@ -14,16 +14,16 @@ interface Window {
   amount: number
 }
 
-/** `throttle_time_ms` is an int32. */
+/** The largest throttle time, because `throttle_time_ms` is an int32. */
 export const THROTTLE_MS_MAX = 2 ** 31 - 1
 
 /**
- * A rate over the last few windows of time (KIP-13). A window opens with the first use after the previous one is over.
- * Windows that have not passed yet count as empty, so a new client may use the allowance of all but one at once.
+ * A rate measured over the last few sample windows (KIP-13). A window opens at the first use after the previous one
+ * ends. Missing windows count as empty, so a new client may burst up to the allowance of all windows but one.
  */
 export class WindowedRate {
   readonly #windows: Windows
-  /** The oldest first. */
+  /** The windows that have not expired, oldest first. */
   readonly #open: Window[] = []
 
   constructor(windows: Windows) {
@@ -45,7 +45,10 @@ export class WindowedRate {
     return (this.#amount(nowMs) / this.#spanMs(nowMs)) * 1_000
   }
 
-  /** How long a pause brings the rate down to `limit` a second, if `extra` were recorded now. 0 within the limit. */
+  /**
+   * Returns the delay that would bring the rate down to `limit` per second if `extra` were recorded now, or 0 if it is
+   * within the limit.
+   */
   throttleMs(limit: number, nowMs: number, extra = 0): number {
     const neededMs = ((this.#amount(nowMs) + extra) / limit) * 1_000
     const excessMs = Math.round(neededMs - this.#spanMs(nowMs))

@@ -1,6 +1,6 @@
 import { type MetadataRecord, metadataRecord } from './record.ts'
 
-/** What `bootstrap.checkpoint` says of features. One at level 0 has no record: that is what absence means. */
+/** Builds the feature records of `bootstrap.checkpoint`. A feature at level 0 has no record. */
 export function bootstrapRecords(features: ReadonlyMap<string, number>): MetadataRecord[] {
   return [...features]
     .filter(([, featureLevel]) => featureLevel !== 0)

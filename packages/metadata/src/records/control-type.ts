@@ -1,4 +1,4 @@
-/** Types of control records, the second number of their key. */
+/** The types of control records, stored as the second int16 of the key. */
 export const ControlType = {
   LEADER_CHANGE: 2,
   SNAPSHOT_HEADER: 3,

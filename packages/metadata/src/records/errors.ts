@@ -1,15 +1,15 @@
 /**
- * Metadata on disk that cannot be used. It stops a start: going on would mean to guess.
- *  - `unknown`       a record that we do not know: a later release wrote it
- *  - `unsupported`   a feature level that this version cannot run at
- *  - `damaged`       bytes that no controller wrote: a checksum that does not fit, a file cut short
- *  - `inconsistent`  records that do not fit together, such as a change of a topic that is not there
+ * Why stored metadata cannot be used. Each of these prevents the node from starting.
+ *  - `unknown`       a record version that a newer release wrote
+ *  - `unsupported`   a feature level that this release does not support
+ *  - `damaged`       corrupt bytes, such as a checksum mismatch or a truncated file
+ *  - `inconsistent`  contradictory records, such as a change to a topic that does not exist
  */
 export type MetadataErrorKind = 'unknown' | 'unsupported' | 'damaged' | 'inconsistent'
 
 export class MetadataError extends Error {
   readonly kind: MetadataErrorKind
-  /** The message without what all of them begin with. */
+  /** The message without its `metadata: ` prefix. */
   readonly detail: string
 
   constructor(kind: MetadataErrorKind, detail: string, options?: { cause?: unknown }) {

@@ -12,7 +12,7 @@ import {
 
 const at = (level: number) => new Map([[METADATA_VERSION, level]])
 
-it('gives the record versions of each release', () => {
+it('selects the record versions for each metadata version', () => {
   const versions = [7, 8, 14, 17, 21, 23, 29, 30].map((level) => [
     level,
     recordVersions.registerBroker(at(level)),
@@ -30,13 +30,13 @@ it('gives the record versions of each release', () => {
   ])
 })
 
-it('begins a cluster at levels that it can run at', () => {
+it('bootstraps a cluster at the highest supported levels', () => {
   for (const [name, level] of newestFeatures) {
     expect(supportedFeatures.get(name)!.max).toBe(level)
   }
 })
 
-it('takes a feature without a record as level 0', () => {
+it('treats a feature without a record as level 0', () => {
   expect(isElrEnabled(at(30))).toBe(false)
   expect(isElrEnabled(new Map([[ELR_VERSION, 1]]))).toBe(true)
 })
@@ -44,7 +44,7 @@ it('takes a feature without a record as level 0', () => {
 describe.each([
   ['3.9.1', 21, { registerBroker: [3], partition: [1], partitionChange: [1], brokerRegistrationChange: [0, 1] }],
   ['4.3.1', 30, { registerBroker: [4], partition: [2], partitionChange: [2], brokerRegistrationChange: [0, 1, 3] }],
-])('the versions of records that %s writes', (release, level, written) => {
+])('the record versions that Kafka %s writes', (release, level, written) => {
   const features = new Map([[METADATA_VERSION, level]])
   const kinds = Object.keys(written)
   const found = new Map<string, Set<number>>()
@@ -54,7 +54,7 @@ describe.each([
     }
   }
 
-  it('are these, and 0 for all other kinds', () => {
+  it('are the listed ones, and 0 for all other record types', () => {
     const several = [...found]
       .filter(([kind]) => kinds.includes(kind))
       .map(([kind, versions]) => [kind, [...versions].sort()])
@@ -62,7 +62,7 @@ describe.each([
     for (const [kind, versions] of found) if (!kinds.includes(kind)) expect([kind, ...versions]).toEqual([kind, 0])
   })
 
-  it('are those of our table', () => {
+  it('match recordVersions', () => {
     expect([recordVersions.registerBroker(features)]).toEqual(written.registerBroker)
     expect([recordVersions.partition(features)]).toEqual(written.partition)
     expect([recordVersions.partition(features)]).toEqual(written.partitionChange)

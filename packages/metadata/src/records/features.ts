@@ -1,39 +1,39 @@
 /**
- * Feature levels: which there are, which this version can act on, and what they decide. The level of
- * `metadata.version` decides the version of every record that is written; this file is the only table.
+ * The feature levels that Ottla supports and the behaviour that depends on them. `metadata.version` determines the
+ * version of every record that is written, and this file is the only place that maps one to the other.
  */
 
 export const METADATA_VERSION = 'metadata.version'
 export const ELR_VERSION = 'eligible.leader.replicas.version'
 export const TRANSACTION_VERSION = 'transaction.version'
 export const GROUP_VERSION = 'group.version'
-/** From 1 on there are share groups (KIP-932). */
+/** Level 1 enables share groups (KIP-932). */
 export const SHARE_VERSION = 'share.version'
-/** From 1 on there are streams groups (KIP-1071). */
+/** Level 1 enables streams groups (KIP-1071). */
 export const STREAMS_VERSION = 'streams.version'
-/** From 1 on the voters of the quorum stand in its log, and may change (KIP-853). */
+/** Level 1 stores the quorum's voters in the metadata log, so that they can change (KIP-853). */
 export const KRAFT_VERSION = 'kraft.version'
 
-/** Levels of metadata.version that decide something here, by the release that brought them. */
+/** The levels of metadata.version that Ottla's behaviour depends on, named after the Kafka release that added them. */
 export const MetadataVersion = {
-  /** 3.3, the lowest that a 4.x cluster can run at. */
+  /** Kafka 3.3, the lowest level that a 4.x cluster supports. */
   V3_3: 7,
-  /** Migration from ZooKeeper: RegisterBrokerRecord version 2. */
+  /** Adds migration from ZooKeeper and RegisterBrokerRecord version 2. */
   V3_4: 8,
-  /** UserScramCredentialRecord. */
+  /** Adds UserScramCredentialRecord. */
   V3_5_SCRAM: 11,
-  /** Begin, End and AbortTransactionRecord. */
+  /** Adds the records that begin, end and abort metadata transactions. */
   V3_6_TRANSACTIONS: 13,
-  /** DelegationTokenRecord. */
+  /** Adds DelegationTokenRecord. */
   V3_6_TOKENS: 14,
-  /** RegisterControllerRecord. */
+  /** Adds RegisterControllerRecord. */
   V3_7_CONTROLLERS: 15,
-  /** Directory ids of replicas (KIP-858). */
+  /** Adds the log directory ids of replicas (KIP-858). */
   V3_7_DIRECTORIES: 17,
   V3_9: 21,
-  /** Eligible leader replicas (KIP-966). */
+  /** Adds eligible leader replicas (KIP-966). */
   V4_0_ELR: 23,
-  /** Cordoned log directories. */
+  /** Adds cordoned log directories. */
   V4_3: 30,
 } as const
 
@@ -42,7 +42,9 @@ export interface FeatureRange {
   readonly max: number
 }
 
-/** What this version acts on; ApiVersions tells it to clients. A folder at any other level is refused. */
+/**
+ * The feature levels that this release supports, as advertised in ApiVersions. Metadata at any other level is rejected.
+ */
 export const supportedFeatures: ReadonlyMap<string, FeatureRange> = new Map([
   [METADATA_VERSION, { min: MetadataVersion.V3_3, max: MetadataVersion.V4_3 }],
   [ELR_VERSION, { min: 0, max: 1 }],
@@ -53,7 +55,7 @@ export const supportedFeatures: ReadonlyMap<string, FeatureRange> = new Map([
   [STREAMS_VERSION, { min: 0, max: 1 }],
 ])
 
-/** What a new cluster begins with: the newest release's levels of everything that is served here. */
+/** The feature levels of a new cluster: those of the newest Kafka release. */
 export const newestFeatures: ReadonlyMap<string, number> = new Map([
   [METADATA_VERSION, MetadataVersion.V4_3],
   [ELR_VERSION, 1],
@@ -63,7 +65,7 @@ export const newestFeatures: ReadonlyMap<string, number> = new Map([
   [STREAMS_VERSION, 1],
 ])
 
-/** Finalised levels; a feature without a record stands at 0. */
+/** The finalized feature levels. A feature that is absent is at level 0. */
 export type Features = ReadonlyMap<string, number>
 
 export function metadataVersionOf(features: Features): number {
@@ -74,12 +76,15 @@ export function isElrEnabled(features: Features): boolean {
   return (features.get(ELR_VERSION) ?? 0) >= 1
 }
 
-/** 1: the log of transactions has tagged fields; 2: each transaction has an epoch of its own (KIP-890). */
+/**
+ * Returns `transaction.version`. Level 1 adds tagged fields to the transaction log; level 2 bumps the producer epoch
+ * for each transaction (KIP-890).
+ */
 export function transactionVersionOf(features: Features): number {
   return features.get(TRANSACTION_VERSION) ?? 0
 }
 
-/** 1: groups of the consumer protocol (KIP-848) may be made. */
+/** Returns `group.version`. Level 1 enables the consumer group protocol (KIP-848). */
 export function groupVersionOf(features: Features): number {
   return features.get(GROUP_VERSION) ?? 0
 }
@@ -100,14 +105,14 @@ export function hasDirectories(features: Features): boolean {
   return metadataVersionOf(features) >= MetadataVersion.V3_7_DIRECTORIES
 }
 
-/** From 4.3 on a broker without cordoned directories says so in its registration. */
+/** Whether broker registrations list cordoned log directories, as they do from Kafka 4.3. */
 export function hasCordonedDirectories(features: Features): boolean {
   return metadataVersionOf(features) >= MetadataVersion.V4_3
 }
 
 /**
- * The version of each kind of record that has more than one; all others are at version 0. Nothing else decides about
- * versions, in the log and in snapshots alike.
+ * Selects the version of each record type that has more than one; all other types are at version 0. Both the log and
+ * snapshots use only this table.
  */
 export const recordVersions = {
   registerBroker(features: Features): number {
@@ -117,14 +122,17 @@ export const recordVersions = {
     if (level >= MetadataVersion.V3_4) return 2
     return 1
   },
-  /** For PartitionRecord and PartitionChangeRecord alike. */
+  /** The version of both PartitionRecord and PartitionChangeRecord. */
   partition(features: Features): number {
     const level = metadataVersionOf(features)
     if (level >= MetadataVersion.V4_0_ELR) return 2
     if (level >= MetadataVersion.V3_7_DIRECTORIES) return 1
     return 0
   },
-  /** The lowest that has all the fields of the change. Which fields there are follows the level already. */
+  /**
+   * The lowest version that has all fields of the change. The caller includes only fields that the metadata version
+   * supports.
+   */
   brokerRegistrationChange(change: {
     readonly inControlledShutdown?: unknown
     readonly logDirs?: unknown

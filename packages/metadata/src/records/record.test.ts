@@ -29,7 +29,7 @@ describe('metadata records', () => {
     return writer.finish()
   }
 
-  it('keeps a record of a type that it does not know, byte for byte', () => {
+  it('keeps a record of an unknown type byte for byte', () => {
     const bytes = framed(1, 99, 3, 7, 8)
     const record = decodeMetadataRecord(bytes)
     expect(record).toEqual({ kind: 'unknown', version: 3, value: { apiKey: 99, bytes } })
@@ -42,7 +42,7 @@ describe('metadata records', () => {
     ['bytes too many', framed(1, 20, 0, 0, 5)],
     ['bytes wanted', framed(1, 2, 0)],
     ['bytes wanted', new Uint8Array(0)],
-  ])('refuses by name what it does not know: %s', (name, bytes) => {
+  ])('rejects an unknown %s and names it', (name, bytes) => {
     expect(() => decodeMetadataRecord(bytes)).toThrow(MetadataError)
     expect(() => decodeMetadataRecord(bytes)).toThrow(name)
   })

@@ -30,14 +30,14 @@ import {
 import { MetadataError } from './errors.ts'
 
 /**
- * One record of the metadata log: which kind, at which version, with which fields.
+ * One record of the metadata log: its type, version and fields.
  *
  *   value := frameVersion: unsigned varint   always 1
- *            apiKey:       unsigned varint   the kind
- *            version:      unsigned varint   of the body
+ *            apiKey:       unsigned varint   the record type
+ *            version:      unsigned varint   the version of the body
  *            body                            the record's own schema
  *
- * docs/formats/metadata-record.md tells what each kind means. A record has no key.
+ * docs/formats/metadata-record.md describes each type. Metadata records have no key.
  */
 export type MetadataRecord = { [Kind in RecordKind]: RecordOf<Kind> }[RecordKind] | UnknownRecord
 
@@ -48,15 +48,15 @@ export interface RecordOf<Kind extends RecordKind> {
 }
 
 /**
- * A record of a type that came after this version. What it means is not known, and what it says must not be lost:
- * it is kept byte for byte, in the order of the log, for the next program that reads the folder.
+ * A record of a type that is newer than this release. Ottla cannot interpret it, but keeps it byte for byte and in log
+ * order, so that a newer release can still read it.
  */
 export interface UnknownRecord {
   readonly kind: 'unknown'
   readonly version: number
   readonly value: {
     readonly apiKey: number
-    /** The whole value of the record, with its frame. */
+    /** The complete record value, including its frame. */
     readonly bytes: Uint8Array
   }
 }
@@ -97,7 +97,7 @@ const FRAME_VERSION = 1
 
 const kindsByApiKey = new Map((Object.keys(codecs) as RecordKind[]).map((kind) => [codecs[kind].apiKey, kind] as const))
 
-/** Makes a record with defaults for what `value` leaves out. */
+/** Creates a metadata record, with defaults for the fields that `value` omits. */
 export function metadataRecord<Kind extends RecordKind>(
   kind: Kind,
   version: number,
@@ -127,7 +127,7 @@ export function decodeMetadataRecord(bytes: Uint8Array): MetadataRecord {
     const apiKey = reader.unsignedVarint()
     const version = reader.unsignedVarint()
     const kind = kindsByApiKey.get(apiKey)
-    // A copy: the bytes are a view into a chunk of the log, which they would keep alive.
+    // Copy the bytes: they are a view into a chunk of the log, and would keep that chunk in memory.
     if (kind === undefined) return { kind: 'unknown', version, value: { apiKey, bytes: bytes.slice() } }
     const codec = codecs[kind] as MessageCodec<unknown>
     if (version < codec.lowestVersion || version > codec.highestVersion) {

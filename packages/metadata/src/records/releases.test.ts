@@ -15,7 +15,7 @@ describe('releases', () => {
     expect(releaseByLevel(30)).toEqual(newestRelease)
   })
 
-  it('that are unknown are refused with a list', () => {
+  it('are listed in the error for an unknown release', () => {
     for (const name of ['9.9', '3.2', '4', '', '3.9-IV7', '3']) {
       expect(() => releaseByName(name)).toThrow(
         `Unknown metadata.version '${name}'. Supported metadata.version are: 3.3-IV3`,
@@ -32,7 +32,7 @@ describe('features', () => {
     ['4.0', { 'transaction.version': 2, 'group.version': 1, 'eligible.leader.replicas.version': 0 }],
     ['4.1', { 'eligible.leader.replicas.version': 1, 'share.version': 0, 'streams.version': 0 }],
     ['4.2', { 'share.version': 1, 'streams.version': 1 }],
-  ])('of %s are those that a cluster of Kafka begins with', (release, expected) => {
+  ])('of %s match the defaults of a new Kafka cluster', (release, expected) => {
     expect(Object.fromEntries(featuresOf(releaseByName(release)))).toMatchObject(expected)
   })
 
@@ -66,7 +66,7 @@ describe('features', () => {
     expect(chosen('4.3', { 'share.version': 0 })).not.toHaveProperty('share.version')
   })
 
-  it('that cannot be are refused', () => {
+  it('are rejected if they are unknown or invalid', () => {
     expect(() => chosen('4.0', { 'metadata.version': 25 })).toThrow('Use --release-version instead')
     expect(() => chosen(undefined, { 'foo.version': 1 })).toThrow(
       'Unsupported feature: foo.version. Supported features are: ',
@@ -79,7 +79,7 @@ describe('features', () => {
     expect(neededRelease('metadata.version', 21)).toBeUndefined()
   })
 
-  it('of every release can be opened, and those of a self-made cluster are the newest', () => {
+  it('of every release are supported, and default to the newest', () => {
     for (const level of [21, 25, 27, 29, 30]) {
       for (const [name, chosenLevel] of chooseFeatures({ release: releaseByLevel(level), features: new Map() })
         .levels) {

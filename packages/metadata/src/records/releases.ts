@@ -10,13 +10,15 @@ import {
 } from './features.ts'
 
 /**
- * Which releases there are, and at which levels of features a cluster of each begins. `metadata/src/records/features.ts` says what
- * of it this broker acts on; these are the facts about Kafka's releases from 3.3 to 4.3.
+ * A level of `metadata.version`. This file lists those of Kafka 3.3 to 4.3 and the default feature levels of each;
+ * `features.ts` says which levels Ottla supports.
  */
 export interface Release {
-  /** `3.9-IV0`: the release, and which change of the metadata format in it, counted from 0. */
+  /**
+   * The name, such as `3.9-IV0`: the Kafka release and the number of the metadata version within it, counted from 0.
+   */
   readonly name: string
-  /** Of metadata.version. */
+  /** The level of `metadata.version`. */
   readonly level: number
 }
 
@@ -49,10 +51,12 @@ const releaseNames = [
 
 const LOWEST_LEVEL = 7
 
-/** The levels that brought something that a record says; all others only changed what nodes do. */
+/** The levels that changed the metadata records. All other levels changed only behaviour. */
 const metadataChanges: readonly number[] = [8, 11, 13, 14, 15, 17, 23, 30]
 
-/** Whether records of one level of metadata.version may say what another does not know. */
+/**
+ * Whether the metadata records changed between two levels of `metadata.version`, so that a downgrade could lose data.
+ */
 export function changesMetadataBetween(lower: number, higher: number): boolean {
   return metadataChanges.some((level) => level > lower && level <= higher)
 }
@@ -65,16 +69,16 @@ interface FeatureFacts {
   readonly name: string
   readonly levels: readonly {
     readonly level: number
-    /** The metadata.version from which on a new cluster begins with it. */
+    /** The lowest `metadata.version` at which this level is the default of a new cluster. */
     readonly from: number
-    /** The metadata.version that it needs. */
+    /** The `metadata.version` that this level requires. */
     readonly needs?: number
   }[]
 }
 
 const levelOf = (name: (typeof releaseNames)[number]) => LOWEST_LEVEL + releaseNames.indexOf(name)
 
-/** Every feature beside metadata.version, in the order in which Kafka's tools list them. */
+/** All features other than `metadata.version`, in the order in which Kafka's tools list them. */
 const features: readonly FeatureFacts[] = [
   { name: KRAFT_VERSION, levels: [{ level: 1, from: levelOf('3.9-IV0') }] },
   {
@@ -90,7 +94,7 @@ const features: readonly FeatureFacts[] = [
   { name: STREAMS_VERSION, levels: [{ level: 1, from: levelOf('4.2-IV1') }] },
 ]
 
-/** Something about features that was asked for and that cannot be. */
+/** Thrown for an unknown release or an invalid choice of feature levels. */
 export class FeatureError extends Error {
   constructor(message: string) {
     super(message)
@@ -98,7 +102,7 @@ export class FeatureError extends Error {
   }
 }
 
-/** `3.9`, `3.9.1` and `3.9-IV0` are all the same release. */
+/** Finds a release by name. `3.9`, `3.9.1` and `3.9-IV0` all name the same release. */
 export function releaseByName(text: string): Release {
   const isExact = text.includes('-IV')
   const wanted = isExact ? text : `${text.split('.').slice(0, 2).join('.')}-IV`
@@ -117,7 +121,7 @@ export function releaseByLevel(level: number): Release {
   )
 }
 
-/** All features at a release, level 0 too, without metadata.version. */
+/** Returns the default level of every feature at a release, including level 0, but without `metadata.version`. */
 export function featuresOf({ level }: Release): ReadonlyMap<string, number> {
   const levels = features.map(({ name, levels: known }) => {
     const highest = known.findLast(({ from }) => from <= level)
@@ -126,7 +130,7 @@ export function featuresOf({ level }: Release): ReadonlyMap<string, number> {
   return new Map(levels)
 }
 
-/** Which metadata.version a level of a feature needs; undefined where any will do. */
+/** Returns the `metadata.version` that a feature level requires, or undefined if it has no requirement. */
 export function neededRelease(name: string, level: number): Release | undefined {
   if (name === METADATA_VERSION) {
     releaseByLevel(level)
@@ -146,23 +150,26 @@ function isServed(name: string): boolean {
 }
 
 export interface FeatureRequest {
-  /** `--release-version`; the newest where absent. */
+  /** The value of `--release-version`. The default is the newest release. */
   readonly release: Release | undefined
-  /** `--feature name=level`. */
+  /** The levels given with `--feature name=level`. */
   readonly features: ReadonlyMap<string, number>
 }
 
 export interface ChosenFeatures {
   readonly release: Release
-  /** metadata.version first, the others by name, level 0 left out; without kraft.version, which no record carries. */
+  /**
+   * The levels to record: `metadata.version` first, then the others by name. Omits level 0, and `kraft.version`, which
+   * has no feature record.
+   */
   readonly levels: ReadonlyMap<string, number>
-  /** What was asked of kraft.version. */
+  /** The requested level of `kraft.version`, if any. */
   readonly kraftVersion: number | undefined
 }
 
 /**
- * What a cluster begins with: the levels of the release, and those that were asked for one by one. A feature that is
- * not served here begins at 0 unless it was asked for: a finalised level is a promise to clients.
+ * Chooses the feature levels of a new cluster: the defaults of the release, plus explicit overrides. A feature that
+ * Ottla does not support starts at 0 unless it is requested, because clients rely on finalized levels.
  */
 export function chooseFeatures({ release: asked, features: wanted }: FeatureRequest): ChosenFeatures {
   const askedLevel = wanted.get(METADATA_VERSION)

@@ -1,7 +1,7 @@
 import { createHash, createHmac } from 'node:crypto'
 import { type MetadataRecord, metadataRecord } from './record.ts'
 
-/** As records and requests have the mechanisms. */
+/** The SCRAM mechanisms, by their code in records and requests. */
 export const scramMechanisms: ReadonlyMap<number, { readonly name: string; readonly hash: 'sha256' | 'sha512' }> =
   new Map([
     [1, { name: 'SCRAM-SHA-256', hash: 'sha256' }],
@@ -9,20 +9,20 @@ export const scramMechanisms: ReadonlyMap<number, { readonly name: string; reado
   ])
 
 export const SCRAM_ITERATIONS_MIN = 4096
-/** More would let each login cost the broker seconds. */
+/** The highest iteration count. More would make each login too expensive. */
 export const SCRAM_ITERATIONS_MAX = 16_384
 
 export interface ScramSecret {
   readonly name: string
-  /** One of `scramMechanisms`. */
+  /** A key of `scramMechanisms`. */
   readonly mechanism: number
   readonly iterations: number
   readonly salt: Uint8Array
-  /** Not the password: what a hash of that many iterations has made of it and the salt. */
+  /** The password hashed with the salt and the iteration count. */
   readonly saltedPassword: Uint8Array
 }
 
-/** Only keys that are derived from the password are kept (RFC 5802), and no user can log in with those. */
+/** Builds the record of a SCRAM credential. It stores only derived keys (RFC 5802), which are not enough to log in. */
 export function scramCredentialRecord({ saltedPassword, ...known }: ScramSecret): MetadataRecord {
   const { hash } = scramMechanisms.get(known.mechanism)!
   const clientKey = createHmac(hash, saltedPassword).update('Client Key').digest()

@@ -3,20 +3,20 @@ import type { SnapshotFile, SnapshotId } from '@ottla/storage'
 import type { MetadataLog } from '../log/metadata-log.ts'
 import { concatenated } from '../log/record-batch.ts'
 
-/** A metadata log in memory, for tests: it can lose what was not flushed, and fail when told to. */
+/** An in-memory metadata log for tests. It can lose unflushed appends and inject failures. */
 export class MemoryMetadataLog implements MetadataLog {
   startOffset = 0
-  /** Each append, in order. */
+  /** The bytes of each append, in order. */
   readonly appended: Uint8Array[] = []
   bootstrap: Uint8Array | undefined
   readonly snapshots: (SnapshotId & { readonly bytes: Uint8Array })[] = []
-  /** Errors that the next snapshots fail with, one each. */
+  /** Errors for the next snapshot writes to throw, one each. */
   readonly snapshotFailures: Error[] = []
   flushCount = 0
-  /** Errors that the next calls throw, one each. */
+  /** Errors for the next appends and flushes to throw, one each. */
   readonly appendFailures: Error[] = []
   readonly flushFailures: Error[] = []
-  /** Held back until it resolves; a disk that takes its time. */
+  /** If set, flushes wait for this promise, to simulate a slow disk. */
   flushGate: Promise<void> | undefined
   #flushedCount = 0
 
@@ -108,7 +108,7 @@ export class MemoryMetadataLog implements MetadataLog {
     )
   }
 
-  /** What another process finds after the machine went down. */
+  /** Returns the log as it would be after a power failure, without its unflushed appends. */
   crashed(): MemoryMetadataLog {
     const log = new MemoryMetadataLog()
     log.appended.push(...this.appended.slice(0, this.#flushedCount))

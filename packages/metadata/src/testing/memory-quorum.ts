@@ -5,7 +5,7 @@ import type { MemoryMetadataLog } from './memory-metadata-log.ts'
 
 const COMMITTED: AppendEnd = { kind: 'committed' }
 
-/** A quorum of one node on a log in memory, for tests: a record is committed when the log has taken and flushed it. */
+/** A single-node quorum on an in-memory log, for tests. A record is committed once it is appended and flushed. */
 export class MemoryQuorum {
   readonly epoch: number
   readonly #log: MemoryMetadataLog
