@@ -1,6 +1,6 @@
 /**
- * What the group coordinator can do by itself, on a log in memory; `pnpm bench` after a build. What disks, sockets and
- * codecs cost comes on top of it.
+ * Benchmarks the group coordinator on an in-memory log, without the cost of disks, sockets and codecs. Run `pnpm bench`
+ * after a build.
  */
 import { GroupShard, PartitionRuntime } from '@ottla/coordinator'
 import { joinGroupRequest, offsetCommitRequest, syncGroupRequest } from '@ottla/protocol/messages'
@@ -114,7 +114,7 @@ async function settle(runtime) {
   const member = { sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 30_000, protocolType: 'consumer' }
   const protocols = [{ name: 'range', metadata: new Uint8Array(1_000) }]
   const join = joinGroupRequest.create({ ...member, groupId: 'settle', protocols })
-  // The first is alone in its generation and joins again when it learns of the others, as clients do.
+  // The first member is alone in its generation, and rejoins when the others arrive, as a real client would.
   const first = await runtime.run((shard) => shard.joinGroup(join, context))
   const startedMs = performance.now()
   const others = Array.from({ length: MEMBERS - 1 }, () => runtime.run((shard) => shard.joinGroup(join, context)))

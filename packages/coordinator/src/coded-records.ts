@@ -1,7 +1,9 @@
 import { encodeCoordinatorKey, encodeCoordinatorValue, type MessageCodec, type MessageInput } from '@ottla/protocol'
 import type { CoordinatorRecord } from './shard.ts'
 
-/** Newer kinds of records stay at version 0: what later releases add to them is tagged. */
+/**
+ * Encodes a coordinator record. Newer record types stay at version 0, because later releases add only tagged fields.
+ */
 export function codedRecord<Key, Value>(
   keyCodec: MessageCodec<Key>,
   key: MessageInput<Key>,

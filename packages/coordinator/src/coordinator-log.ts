@@ -1,21 +1,21 @@
 import type { ErrorName } from '@ottla/protocol'
 import type { LoggedProducer } from './transactional-producers.ts'
 
-/** The log of one partition of an internal topic, as a coordinator needs it. */
+/** A coordinator's interface to the log of one partition of its internal topic. */
 export interface CoordinatorLog {
   /**
-   * Whole batches from `offset` on, as they lie in the log, up to what is committed; empty at the end. The bytes are
-   * the caller's until its next call. Rejects where the log cannot be read.
+   * Reads complete, committed batches starting at `offset`; the result is empty at the end of the log. The bytes are
+   * valid only until the next call. Rejects if the log cannot be read.
    */
   read(offset: number): Promise<readonly Uint8Array[]>
   startOffset(): Promise<number>
-  /** The producers that it remembers, once all of it is read. */
+  /** Returns the log's producer state. Call it after the whole log has been read. */
   producers(): Promise<readonly LoggedProducer[]>
-  /** What the next record gets. Behind the last that can be read, where the end was compacted away. */
+  /** Returns the log end offset. It may be beyond the last readable record if compaction removed the tail. */
   nextOffset(): Promise<number>
-  /** Appends whole batches, and resolves once they are committed. Offsets are set by the log. */
+  /** Appends complete batches, and resolves once they are committed. The log assigns the offsets. */
   append(batches: Uint8Array): Promise<AppendOutcome>
-  /** `max.message.bytes` of the topic. */
+  /** Returns the topic's `max.message.bytes`. */
   batchBytesMax(): number
 }
 

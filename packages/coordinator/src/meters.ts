@@ -1,25 +1,25 @@
 import type { Counter, Histogram } from '@ottla/platform'
 
-/** What a runtime tells of its partition. */
+/** The metrics of a `PartitionRuntime`. */
 export interface RuntimeMeter {
-  /** From the start of reading the log until requests are taken. */
+  /** The time from the start of loading until requests are accepted. */
   readonly loadTimeMs: Pick<Histogram, 'record'>
-  /** From handing records over to the log until they are committed. */
+  /** The time from appending records until they are committed. */
   readonly flushTimeMs: Pick<Histogram, 'record'>
 }
 
-/** What the group coordinator counts, over all of its partitions. */
+/** The group coordinator's counters, over all of its partitions. */
 export interface GroupMeter {
   readonly offsetCommits: Pick<Counter, 'add'>
   readonly offsetExpirations: Pick<Counter, 'add'>
   readonly offsetDeletions: Pick<Counter, 'add'>
-  /** Changes of share groups that called for a new assignment. */
+  /** Share group changes that required a new assignment. */
   readonly shareRebalances: Pick<Counter, 'add'>
-  /** Rounds of classic groups that ended with an assignment. */
+  /** Classic group rebalances that completed with an assignment. */
   readonly classicRebalances: Pick<Counter, 'add'>
-  /** Changes of consumer groups that called for a new assignment. */
+  /** Consumer group changes that required a new assignment. */
   readonly consumerRebalances: Pick<Counter, 'add'>
-  /** The same of streams groups. */
+  /** Streams group changes that required a new assignment. */
   readonly streamsRebalances: Pick<Counter, 'add'>
 }
 

@@ -6,7 +6,7 @@ import type { Outcome, ReplayedRecord, Shard, TransactionalProducer } from './sh
 import type { ShardTimers } from './shard-timers.ts'
 import { MemoryCoordinatorLog } from './testing/memory-coordinator-log.ts'
 
-/** Words by name; those of a transaction count when it ends. */
+/** A test shard that maps names to words. Transactional writes take effect when the transaction commits. */
 class Words implements Shard {
   readonly words = new Map<string, string>()
   readonly pending = new Map<number, Map<string, string>>()
@@ -92,7 +92,7 @@ function scene(
 }
 
 describe('an operation', () => {
-  it('is answered when its records are in the log, and a reading one when what it saw is', () =>
+  it('responds once its records are committed, and a read once the records that it saw are', () =>
     scene(async ({ log, runtime, turn }) => {
       log.isHeld = true
       const answers: unknown[] = []
@@ -110,7 +110,7 @@ describe('an operation', () => {
       expect(log.appendCount).toBe(2)
     }))
 
-  it('goes to the log with all that came in the same turn', () =>
+  it('is appended together with all operations of the same event loop turn', () =>
     scene(async ({ log, runtime }) => {
       await Promise.all(Array.from({ length: 100 }, (_, index) => runtime.run(put(`${index}`, 'x'))))
       expect(log.appendCount).toBe(1)
@@ -118,7 +118,7 @@ describe('an operation', () => {
       expect(log.endOffset).toBe(100)
     }))
 
-  it('decides otherwise where its records do not fit into a batch, if it knows how', () =>
+  it('uses its fallback if its records do not fit into a batch', () =>
     scene(async ({ log, runtime, shards }) => {
       log.batchesMax = 300
       const large = put('large', 'x'.repeat(400))
@@ -128,7 +128,7 @@ describe('an operation', () => {
       expect([...shards[0]!.words]).toEqual([['small', 'y']])
     }))
 
-  it('may answer later than its records are there, and not before', () =>
+  it('may respond later than its commit, but not earlier', () =>
     scene(async ({ log, runtime, turn }) => {
       log.isHeld = true
       const answers: unknown[] = []
@@ -145,7 +145,7 @@ describe('an operation', () => {
       expect(answers).toEqual(['late'])
     }))
 
-  it('that does not fit into a batch is refused, and leaves nothing', () =>
+  it('that does not fit into a batch is rejected and changes nothing', () =>
     scene(async ({ log, runtime }) => {
       log.batchesMax = 1_000
       await expect(runtime.run(put('a', 'x'.repeat(1_000)))).rejects.toMatchObject({
@@ -161,7 +161,7 @@ describe('an operation', () => {
       for (const batch of log.batches) expect(batch.length).toBeLessThanOrEqual(1_000)
     }))
 
-  it('whose record cannot be read again is not written', () =>
+  it('whose record cannot be replayed is not written', () =>
     scene(async ({ log, runtime, shards, turn }) => {
       await runtime.run(put('a', 'one'))
       await expect(runtime.run(put('poison', 'x'))).rejects.toMatchObject({ errorName: 'UNKNOWN_SERVER_ERROR' })
@@ -172,8 +172,8 @@ describe('an operation', () => {
     }))
 })
 
-describe('what follows a commit', () => {
-  it('may fail without harm to those who wait for the same write', () =>
+describe('a post-commit callback', () => {
+  it('may fail without affecting other operations of the same write', () =>
     scene(async ({ runtime, shards }) => {
       const failing = runtime.run(
         put('a', 'one', {
@@ -191,7 +191,7 @@ describe('what follows a commit', () => {
 })
 
 describe('a timed operation that fails', () => {
-  it('is told of, also where it has set its next time before', () =>
+  it('is logged, even if it had already scheduled its next run', () =>
     scene(async ({ world, shards, turn }) => {
       const [{ timers }] = shards as [Words]
       const tick = (): Outcome<void> => {
@@ -206,7 +206,7 @@ describe('a timed operation that fails', () => {
 })
 
 describe('a write that fails', () => {
-  it('takes along all that rested on it, and the shard is rebuilt from the log', () =>
+  it('fails all dependent operations, and the shard is rebuilt from the log', () =>
     scene(async ({ log, runtime, shards, turn }) => {
       await runtime.run(put('a', 'one'))
       log.isHeld = true
@@ -229,7 +229,7 @@ describe('a write that fails', () => {
       expect(await runtime.run(put('a', 'three'))).toBe('three')
     }))
 
-  it('leaves no timer of the shard that is gone', () =>
+  it('cancels the timers of the discarded shard', () =>
     scene(async ({ log, runtime, shards, world, turn }) => {
       let fired = 0
       shards[0]!.timers.set('t', 1_000, () => {
@@ -250,7 +250,7 @@ describe('a write that fails', () => {
 describe('records of a transaction', () => {
   const transaction = { producerId: 7, producerEpoch: 0 }
 
-  it.each(['COMMIT', 'ABORT'] as const)('count or go at its end (%s), also after a restart', (result) =>
+  it.each(['COMMIT', 'ABORT'] as const)('are applied or discarded by its marker (%s), also after a restart', (result) =>
     scene(async ({ runtime, log }) => {
       await runtime.run(put('a', 'one'))
       await Promise.all([
@@ -273,7 +273,7 @@ describe('records of a transaction', () => {
 
   const end = { producerId: 7, coordinatorEpoch: 3, result: 'ABORT' } as const
 
-  it('and ends that come too late are refused, and harm no other request of the same time', () =>
+  it('and markers with stale epochs are rejected, without affecting concurrent requests', () =>
     scene(async ({ runtime, shards, log }) => {
       await runtime.run(put('a', 'one', { transaction: { producerId: 7, producerEpoch: 4 } }))
       await runtime.endTransaction({ ...end, producerEpoch: 5 })
@@ -292,7 +292,7 @@ describe('records of a transaction', () => {
       expect(log.endOffset).toBe(3)
     }))
 
-  it('are judged by what is gathered before them, and by what the log knew when it was read', () =>
+  it('are validated against both pending writes and the producer state of the loaded log', () =>
     scene(async ({ runtime, shards }) => {
       const late = () => runtime.run(put('a', 'late', { transaction: { producerId: 7, producerEpoch: 4 } }))
       const [ended, stale] = await Promise.allSettled([runtime.endTransaction({ ...end, producerEpoch: 5 }), late()])
@@ -304,7 +304,7 @@ describe('records of a transaction', () => {
       expect(shards).toHaveLength(2)
     }))
 
-  it('are not ended by a marker with the epoch that they bear, where ends raise it', () =>
+  it('are not ended by a marker with their own epoch if markers bump the epoch', () =>
     scene(async ({ runtime }) => {
       await runtime.run(put('a', 'one', { transaction: { producerId: 7, producerEpoch: 5 } }))
       const ofEpoch = (producerEpoch: number) =>
@@ -313,27 +313,27 @@ describe('records of a transaction', () => {
       expect(await runtime.run(get('a'))).toBeUndefined()
       await ofEpoch(6)
       expect(await runtime.run(get('a'))).toBe('one')
-      // The same marker again, whose answer was lost.
+      // A retry of the same marker after a lost response.
       await ofEpoch(6)
     }))
 
-  it('are refused where the transaction has ended since its coordinator was asked', () =>
+  it('are rejected if the transaction has ended since its verification began', () =>
     scene(async ({ runtime, shards }) => {
       const write = (guard = runtime.beginVerification()) => runtime.run(put('a', 'one', { transaction, guard }))
       const [before, ofOther] = [runtime.beginVerification(), runtime.beginVerification()]
       await runtime.endTransaction({ ...end, producerId: 8, producerEpoch: 0 })
       expect(await write(before)).toBe('one')
-      // One that is gathered and not written yet counts too.
+      // A marker that is queued but not written yet counts too.
       const ending = runtime.endTransaction({ ...end, producerEpoch: 0 })
       await expect(write(before)).rejects.toMatchObject({ errorName: 'TRANSACTION_ABORTABLE' })
       await ending
       expect(await write()).toBe('one')
-      // The next transaction is open, and this is still of the one before.
+      // The next transaction is open, but this guard still belongs to the previous one.
       await expect(write(ofOther)).rejects.toMatchObject({ errorName: 'TRANSACTION_ABORTABLE' })
       expect(shards).toHaveLength(1)
     }))
 
-  it('are verified again where the log was read since', () =>
+  it('must be verified again if the log was reloaded', () =>
     scene(async ({ runtime }) => {
       const guard = runtime.beginVerification()
       runtime.close()
@@ -343,7 +343,7 @@ describe('records of a transaction', () => {
     }))
 })
 
-it('gives records the offsets that they have in the log', () =>
+it('replays records with the offsets that they get in the log', () =>
   scene(async ({ runtime, shards, log }) => {
     await runtime.run(put('a', '1'))
     await Promise.all([runtime.run(put('b', '1')), runtime.run(put('c', '1'))])
@@ -354,7 +354,7 @@ it('gives records the offsets that they have in the log', () =>
     expect(log.endOffset).toBe(3)
   }))
 
-it('goes on behind records at the end of the log that were compacted away', () =>
+it('continues at the log end offset if compaction removed the last records', () =>
   scene(async ({ runtime, shards, log, world }) => {
     await runtime.run(put('a', '1'))
     await runtime.run(put('b', '1'))
@@ -366,7 +366,7 @@ it('goes on behind records at the end of the log that were compacted away', () =
     expect(world.log.lines().filter(({ level }) => level === 'error')).toEqual([])
   }))
 
-it('says which record it cannot read, tries again, and refuses requests meanwhile', () =>
+it('logs a record that it cannot read, retries the load, and rejects requests meanwhile', () =>
   scene(async ({ runtime, log, world }) => {
     await runtime.run(put('a', '1'))
     const poison = new PendingBatch(undefined)

@@ -16,7 +16,7 @@ import { ShardTimers } from './shard-timers.ts'
 import { TransactionalProducers, type TransactionEnd } from './transactional-producers.ts'
 
 export interface PartitionRuntimeOptions<State extends Shard> {
-  /** For the log: which coordinator, and which partition of its topic. */
+  /** The name of the coordinator partition, for log messages. */
   readonly name: string
   readonly clock: Clock
   readonly logger: Logger
@@ -31,30 +31,31 @@ interface Waiter {
   readonly fail: (error: KafkaError) => void
 }
 
-/** What goes into one append, and who waits for it. */
+/** The batches of one append, and the operations that wait for it. */
 interface Write {
   readonly batches: Uint8Array[]
   open: PendingBatch | undefined
-  /** Offset that the first record has to get. */
+  /** The offset that the first record must get. */
   readonly baseOffset: number
   readonly waiters: Waiter[]
 }
 
-/** `failed`: the log could not be read, and is tried again. */
+/** The state of a coordinator partition. `failed` means that loading failed and will be retried. */
 export type RuntimeStatus = 'loading' | 'active' | 'failed' | 'closed'
 
-/** A shard that could not be read is tried again after this. */
+/** The backoff before a failed load is retried. */
 const RELOAD_MS = 1_000
 
 /**
- * One partition of a coordinator: its shard, and the way of operations to the log.
+ * Runs one partition of a coordinator: it loads the shard, runs operations on it and writes their records to the log.
  *
- * An operation runs at once. What it decides is replayed into the shard at once too, so that the next one stands on it,
- * and is written with all that comes in the same turn, and all that comes while a write is under way. A caller is
- * answered once everything that the answer may rest on is committed: reading operations wait as well.
+ * An operation runs synchronously, and its records are replayed into the shard immediately, so that the next operation
+ * sees them. They are appended together with the records of the same event loop turn, or with those that arrive while a
+ * write is in flight. The response is sent once all records that it may depend on are committed, so read-only
+ * operations wait too.
  *
- * When a write fails, the shard holds state that was never committed. It is discarded and rebuilt from the log, as
- * after a change of leader: rare enough to be simple.
+ * If a write fails, the shard contains uncommitted state. It is discarded and reloaded from the log, as after a leader
+ * change. This is rare enough that no rollback is needed.
  */
 export class PartitionRuntime<State extends Shard> {
   readonly #options: PartitionRuntimeOptions<State>
@@ -63,14 +64,14 @@ export class PartitionRuntime<State extends Shard> {
   #shard: State | undefined
   #timers: ShardTimers<State> | undefined
   #producers = new TransactionalProducers()
-  /** Offset of the next record. There is no other writer to the partition. */
+  /** The offset of the next record. This runtime is the partition's only writer. */
   #nextOffset = 0
   #gathering: Write | undefined
   #writing: Write | undefined
-  /** The last append that was begun. A load waits for it: it might still come to the log. */
+  /** The most recent append. A load waits for it, because its records may still reach the log. */
   #appending: Promise<unknown> = Promise.resolve()
-  /** Counts the lives of the shard: what began in an earlier one is of no concern. */
-  #life = 0
+  /** Incremented on each load and close, so that callbacks of an earlier incarnation of the shard are ignored. */
+  #incarnation = 0
 
   constructor(options: PartitionRuntimeOptions<State>) {
     this.#options = options
@@ -86,22 +87,22 @@ export class PartitionRuntime<State extends Shard> {
   }
 
   /**
-   * Reads the log. Resolves when the shard is there, with the number of its records; with `undefined` where that failed,
-   * or this life of it has ended.
+   * Loads the shard from the log. Resolves with the number of records read, or with `undefined` if loading failed or
+   * was superseded.
    */
   async load(): Promise<number | undefined> {
     const { clock, logger, name, makeShard } = this.#options
-    this.#life += 1
-    const life = this.#life
+    this.#incarnation += 1
+    const incarnation = this.#incarnation
     this.#status = 'loading'
     const startedMs = clock.monotonicMs()
     const timers = new ShardTimers<State>(clock, logger, (operation) => this.run(operation))
     const shard = makeShard(timers)
     try {
       await this.#appending
-      const { endOffset, records } = await this.#replayLog(shard, life)
+      const { endOffset, records } = await this.#replayLog(shard, incarnation)
       const producers = new TransactionalProducers(await this.#options.log.producers())
-      if (life !== this.#life) {
+      if (incarnation !== this.#incarnation) {
         timers.close()
         return undefined
       }
@@ -113,33 +114,36 @@ export class PartitionRuntime<State extends Shard> {
       shard.loaded()
       const durationMs = Math.round(clock.monotonicMs() - startedMs)
       this.#meter.loadTimeMs.record(durationMs)
-      // Many partitions load for the first time together, and the caller logs one line for all of them.
-      logger[life === 1 ? 'debug' : 'info']({ coordinator: name, endOffset, records, durationMs }, 'coordinator loaded')
+      // Many partitions load for the first time together, so the caller logs one line for all of them.
+      logger[incarnation === 1 ? 'debug' : 'info'](
+        { coordinator: name, endOffset, records, durationMs },
+        'coordinator loaded',
+      )
       return records
     } catch (error) {
       timers.close()
-      if (life !== this.#life) return undefined
+      if (incarnation !== this.#incarnation) return undefined
       this.#status = 'failed'
-      // Another broker may lead the partition by now, which this one is about to hear.
+      // A retriable error often means that another broker now leads the partition, which this broker will soon learn.
       const level = error instanceof KafkaError && error.retriable ? 'warn' : 'error'
       logger[level]({ coordinator: name, error }, 'coordinator failed to load; retrying')
       clock.setTimer(RELOAD_MS, () => {
-        if (life === this.#life) void this.load()
+        if (incarnation === this.#incarnation) void this.load()
       })
       return undefined
     }
   }
 
-  /** Another node has the partition now, or this node stops. */
+  /** Unloads the shard because another broker now leads the partition, or this broker is shutting down. */
   close(): void {
-    this.#life += 1
+    this.#incarnation += 1
     this.#status = 'closed'
     this.#dropShard('NOT_COORDINATOR')
   }
 
   /**
-   * Runs an operation, and resolves with its response once that and all that it rests on is committed. Rejects with a
-   * `KafkaError`: what the operation throws, COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR, or what became of the write.
+   * Runs an operation, and resolves with its response once its records and all earlier ones are committed. Rejects with
+   * a `KafkaError`: the operation's own, COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR, or the error of the write.
    */
   run<Response>(operation: Operation<State, Response>): Promise<Response> {
     return new Promise((resolve, reject) => {
@@ -152,7 +156,7 @@ export class PartitionRuntime<State extends Shard> {
             committed?.()
             resolve(response)
           } catch (error) {
-            // It is in the log all the same, and others wait for the same write.
+            // The records are committed regardless, and other operations wait for the same write.
             this.#options.logger.error({ coordinator: this.#options.name, error }, 'post-commit callback failed')
             reject(new KafkaError('UNKNOWN_SERVER_ERROR', undefined, { cause: error }))
           }
@@ -163,29 +167,29 @@ export class PartitionRuntime<State extends Shard> {
   }
 
   /**
-   * Called before the coordinator of a transaction is asked about records for this partition. An outcome that bears the
-   * guard is refused with TRANSACTION_ABORTABLE where that transaction has ended here in between.
+   * Call this before verifying a transaction with its coordinator. An outcome with the returned guard is rejected with
+   * TRANSACTION_ABORTABLE if that transaction has ended in this partition meanwhile.
    */
   beginVerification(options?: Pick<TransactionGuard, 'raisesEpoch'>): TransactionGuard {
     return this.#producers.beginVerification(options)
   }
 
   /**
-   * Looks at the shard as it is now, with what is decided and not committed yet: for what has to happen in this very
-   * turn. `undefined` where no shard is there.
+   * Calls `look` synchronously with the current shard, including its uncommitted changes. Returns `undefined` if no
+   * shard is loaded.
    */
   peek<Result>(look: (shard: State) => Result): Result | undefined {
     return this.#shard === undefined ? undefined : look(this.#shard)
   }
 
   /**
-   * Writes the end of a transaction; the records of that producer count, or are gone, when this resolves. Rejects with a
-   * `KafkaError`: INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED for one that comes too late, or as `run` does.
+   * Writes a transaction marker. When this resolves, the producer's pending records are committed or discarded. Rejects
+   * with INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED for a stale marker, or with the same errors as `run`.
    */
   endTransaction(end: TransactionEnd): Promise<void> {
     return new Promise((resolve, reject) => {
       const shard = this.#activeShard()
-      const refusal = this.#producers.refusalOfEnd(end)
+      const refusal = this.#producers.validateMarker(end)
       if (refusal !== undefined) throw new KafkaError(refusal)
       const { producerId, producerEpoch, coordinatorEpoch, result } = end
       const write = this.#gather()
@@ -207,7 +211,7 @@ export class PartitionRuntime<State extends Shard> {
     })
   }
 
-  // ---- deciding ----
+  // ---- running operations ----
 
   #activeShard(): State {
     if (this.#status === 'loading' || this.#status === 'failed') throw new KafkaError('COORDINATOR_LOAD_IN_PROGRESS')
@@ -219,7 +223,7 @@ export class PartitionRuntime<State extends Shard> {
     const outcome = operation(this.#activeShard())
     const { records, isDivisible, insteadIfTooLarge, transaction, guard } = outcome
     if (records.length === 0) return outcome
-    const refusal = transaction && this.#producers.refusalOfRecords(transaction, guard)
+    const refusal = transaction && this.#producers.validateRecords(transaction, guard)
     if (refusal !== undefined) throw new KafkaError(refusal)
     const roomBytes = this.#options.log.batchBytesMax() - BATCH_HEADER_BYTES
     const parts = isDivisible === true ? records.map((record) => [record]) : [records]
@@ -253,8 +257,8 @@ export class PartitionRuntime<State extends Shard> {
         this.#nextOffset += 1
       }
     } catch (error) {
-      // A record that the shard cannot read must not get into the log, where it would stop every load.
-      this.#startAgain('UNKNOWN_SERVER_ERROR', error)
+      // A record that cannot be replayed must not reach the log, where it would make every load fail.
+      this.#discardAndReload('UNKNOWN_SERVER_ERROR', error)
       throw new KafkaError('UNKNOWN_SERVER_ERROR', undefined, { cause: error })
     }
   }
@@ -279,14 +283,14 @@ export class PartitionRuntime<State extends Shard> {
     write.batches.push(bytes)
   }
 
-  /** The write that records may still be added to. */
+  /** Returns the write that is still accepting records, and starts one if needed. */
   #gather(): Write {
     if (this.#gathering === undefined) {
       this.#gathering = { batches: [], open: undefined, baseOffset: this.#nextOffset, waiters: [] }
-      const life = this.#life
+      const incarnation = this.#incarnation
       if (this.#writing === undefined) {
         this.#options.clock.afterTurn(() => {
-          if (life === this.#life) this.#startWriting()
+          if (incarnation === this.#incarnation) this.#startWriting()
         })
       }
     }
@@ -299,23 +303,23 @@ export class PartitionRuntime<State extends Shard> {
     this.#seal(write)
     this.#gathering = undefined
     this.#writing = write
-    const life = this.#life
+    const incarnation = this.#incarnation
     const appending = this.#append(write)
     this.#appending = appending.catch(() => undefined)
     appending.then(
       (errorName) => {
-        if (life !== this.#life) return
+        if (incarnation !== this.#incarnation) return
         this.#writing = undefined
         if (errorName !== 'NONE') {
-          for (const waiter of write.waiters) waiter.fail(new KafkaError(answerTo(errorName)))
-          this.#startAgain(answerTo(errorName), new KafkaError(errorName))
+          for (const waiter of write.waiters) waiter.fail(new KafkaError(toClientError(errorName)))
+          this.#discardAndReload(toClientError(errorName), new KafkaError(errorName))
           return
         }
         this.#startWriting()
         for (const waiter of write.waiters) waiter.settle()
       },
       (error: unknown) => {
-        if (life === this.#life) this.#startAgain('UNKNOWN_SERVER_ERROR', error)
+        if (incarnation === this.#incarnation) this.#discardAndReload('UNKNOWN_SERVER_ERROR', error)
       },
     )
   }
@@ -326,7 +330,7 @@ export class PartitionRuntime<State extends Shard> {
     const outcome = await log.append(joinBytes(batches))
     this.#meter.flushTimeMs.record(clock.monotonicMs() - startedMs)
     if (outcome.errorName === 'NONE' && outcome.baseOffset !== baseOffset) {
-      // Another writer has appended to the partition: the shard does not know all of its records.
+      // Another writer has appended to the partition, so the shard is missing records.
       this.#options.logger.error(
         { coordinator: this.#options.name, expected: baseOffset, found: outcome.baseOffset },
         'unexpected offset: another writer appended to this partition',
@@ -342,8 +346,8 @@ export class PartitionRuntime<State extends Shard> {
     else write.waiters.push(waiter)
   }
 
-  /** The shard knows what never happened. */
-  #startAgain(answer: ErrorName, error: unknown): void {
+  /** Discards the shard, which contains changes that were never committed, and reloads it from the log. */
+  #discardAndReload(answer: ErrorName, error: unknown): void {
     const { logger, name } = this.#options
     logger.warn({ coordinator: name, error }, 'coordinator failed to write and reloads its log')
     this.#status = 'loading'
@@ -365,11 +369,11 @@ export class PartitionRuntime<State extends Shard> {
 
   // ---- loading ----
 
-  async #replayLog(shard: State, life: number): Promise<{ endOffset: number; records: number }> {
+  async #replayLog(shard: State, incarnation: number): Promise<{ endOffset: number; records: number }> {
     const { log } = this.#options
     let offset = await log.startOffset()
     let records = 0
-    while (life === this.#life) {
+    while (incarnation === this.#incarnation) {
       const chunks = await log.read(offset)
       if (chunks.length === 0) break
       for (const chunk of chunks) {
@@ -382,7 +386,7 @@ export class PartitionRuntime<State extends Shard> {
         }
       }
     }
-    // The last records may have been compacted away: the next ones get no offset of theirs for all that.
+    // Compaction may have removed the last records, but their offsets are not reused.
     return { endOffset: Math.max(offset, await log.nextOffset()), records }
   }
 
@@ -411,8 +415,8 @@ export class PartitionRuntime<State extends Shard> {
   }
 }
 
-/** What a client is told of an append that failed. */
-function answerTo(errorName: ErrorName): ErrorName {
+/** Maps the error of a failed append to the error that clients of a coordinator expect. */
+function toClientError(errorName: ErrorName): ErrorName {
   switch (errorName) {
     case 'UNKNOWN_TOPIC_OR_PARTITION':
     case 'NOT_ENOUGH_REPLICAS':

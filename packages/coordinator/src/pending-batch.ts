@@ -1,17 +1,17 @@
 import { NO_SEQUENCE, RecordBatchBuilder } from '@ottla/protocol/record'
 import type { CoordinatorRecord, TransactionalProducer } from './shard.ts'
 
-/** A record's own fields take no more than this beside its key and value. */
+/** An upper bound on the bytes that a record needs beyond its key and value. */
 const RECORD_OVERHEAD_BYTES = 36
 
-/** Whether these records, and nothing else, would fit into a batch. The bound is on the safe side. */
+/** Returns an upper bound on the size of the records in a batch, without the batch header. */
 export function sizeBoundOf(records: readonly CoordinatorRecord[]): number {
   let sizeBytes = 0
   for (const { key, value } of records) sizeBytes += key.length + (value?.length ?? 0) + RECORD_OVERHEAD_BYTES
   return sizeBytes
 }
 
-/** A batch that records are still added to. */
+/** A record batch that is still being filled. */
 export class PendingBatch {
   readonly transaction: TransactionalProducer | undefined
   readonly #builder: RecordBatchBuilder
@@ -27,7 +27,9 @@ export class PendingBatch {
     return this.#builder.sizeBytes
   }
 
-  /** Records of this producer, or of none, may stand in it. */
+  /**
+   * Whether the batch accepts records of this transactional producer or, for `undefined`, non-transactional records.
+   */
   takes(transaction: TransactionalProducer | undefined): boolean {
     return (
       this.transaction?.producerId === transaction?.producerId &&

@@ -2,12 +2,12 @@ import type { Clock, Logger, Timer } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import type { Operation } from './shard.ts'
 
-/** How long an operation that could not be written waits before its next try. */
+/** The backoff before a failed timed operation is retried. */
 const RETRY_MS = 500
 
 /**
- * Timers of one shard, by name: each runs an operation at its time, as if a client had asked for it. They end
- * with the shard, so none ever reaches a state that it was not set for.
+ * The named timers of one shard. Each runs an operation, like a client request. They are cancelled when the shard is
+ * unloaded, so a timer never acts on a reloaded shard.
  */
 export class ShardTimers<State> {
   readonly #clock: Clock
@@ -30,10 +30,10 @@ export class ShardTimers<State> {
     return this.#timers.has(name)
   }
 
-  /** One of the same name is replaced. */
+  /** Sets a timer, replacing any with the same name. */
   set(name: string, delayMs: number, operation: Operation<State, void>): void {
     if (this.#isClosed) return
-    // A heartbeat is nothing but this: what is replaced need not be taken out first.
+    // This runs on every heartbeat, so the map entry is overwritten instead of deleted first.
     this.#timers.get(name)?.cancel()
     const timer = this.#clock.setTimer(Math.max(delayMs, 0), () => {
       this.#timers.delete(name)
@@ -59,7 +59,7 @@ export class ShardTimers<State> {
     if (this.#isClosed) return
     if (error instanceof KafkaError) this.#logger.warn({ timer: name, error }, 'timed operation failed; retrying')
     else this.#logger.error({ timer: name, error }, 'timed operation failed; retrying')
-    // It may have set its next time before it failed.
+    // The operation may have rescheduled itself before it failed.
     if (!this.#timers.has(name)) this.set(name, RETRY_MS, operation)
   }
 }

@@ -1,34 +1,34 @@
 /**
- * A coordinator keeps its state as records in a partition of an internal topic, and a shard is that state in memory.
+ * A coordinator stores its state as records in a partition of an internal topic. A shard is that state in memory.
  *
- *   operation(shard)  ->  records + response        decides; changes nothing
- *   shard.replay(record)                            changes; decides nothing
+ *   operation(shard)  ->  records + response        reads the state and does not change it
+ *   shard.replay(record)                            changes the state and makes no decisions
  *
- * A restart is a replay of the log, and so nothing may be in a shard that matters and is not in its records. What only
- * concerns this life of it (who waits for a response, when a member was last heard of) may be.
+ * A restart replays the log, so all state that must survive has to be in records. Only transient state, such as pending
+ * requests and the time of a member's last heartbeat, may exist in memory alone.
  */
 export interface CoordinatorRecord {
-  /** With the record's type before it, see `encodeCoordinatorKey`. */
+  /** The record key, prefixed with the record type; see `encodeCoordinatorKey`. */
   readonly key: Uint8Array
-  /** `null`: what the key names is gone. */
+  /** `null` for a tombstone. */
   readonly value: Uint8Array | null
 }
 
-/** What an operation has decided. */
+/** The result of an operation: the records to write and the response. */
 export interface Outcome<Response> {
-  /** Written all in one batch, or not at all. */
+  /** The records, written atomically as one batch. */
   readonly records: readonly CoordinatorRecord[]
-  /** Given when the records are in the log and committed, as all is that was decided before. */
+  /** The response, sent once these records and all earlier ones are committed. */
   readonly response: Response | Promise<Response>
-  /** The records may be spread over several batches: each of them holds on its own. */
+  /** Whether the records are independent of each other, and so may be split over several batches. */
   readonly isDivisible?: boolean
-  /** The records belong to a transaction of this producer, and count when it is committed. */
+  /** The producer whose transaction the records belong to. They take effect when it commits. */
   readonly transaction?: TransactionalProducer
-  /** From `PartitionRuntime.beginVerification`: the records are refused where that transaction has ended since. */
+  /** From `PartitionRuntime.beginVerification`. The records are rejected if the transaction has ended since. */
   readonly guard?: TransactionGuard
-  /** What is to happen besides, once the records are committed: requests of others are answered, timers set. */
+  /** Called once the records are committed, for example to respond to other requests or set timers. */
   readonly committed?: () => void
-  /** What is decided where the records do not fit into a batch. Otherwise the operation fails as a whole. */
+  /** The fallback if the records do not fit into a batch. Without it, the operation fails. */
   readonly insteadIfTooLarge?: () => Outcome<Response>
 }
 
@@ -37,33 +37,33 @@ export interface TransactionalProducer {
   readonly producerEpoch: number
 }
 
-/** How many transactions had ended in a partition when the coordinator of one was asked about it. */
+/** A snapshot of how many transactions had ended in a partition when a verification began. */
 export interface TransactionGuard {
-  /** The life of the partition's state that counted them. */
+  /** Identifies the incarnation of the shard that made the count. */
   readonly owner: object
   readonly endCount: number
-  /** The marker of the guarded transaction will carry a higher epoch (transaction version 2). */
+  /** Whether the guarded transaction's marker will have a higher producer epoch (transaction version 2). */
   readonly raisesEpoch?: boolean
 }
 
 export type Operation<State, Response> = (shard: State) => Outcome<Response>
 
-/** A record as it stands in the log. */
+/** A record with its position in the log. */
 export interface ReplayedRecord extends CoordinatorRecord {
-  /** -1 for one that is on its way there. */
+  /** The record's offset. For a new record, this is the offset that it will get. */
   readonly offset: number
   readonly timestampMs: number
-  /** Where it belongs to a transaction. */
+  /** The producer, if the record belongs to a transaction. */
   readonly transaction: TransactionalProducer | undefined
 }
 
 export interface Shard {
-  /** Changes the state as the record says. Throws for a record that cannot be read: the shard is then of no use. */
+  /** Applies a record to the state. Throws if it cannot be decoded, after which the shard must be discarded. */
   replay(record: ReplayedRecord): void
-  /** The records of this producer's transaction count from now on, or go. */
+  /** Commits or discards the records of a producer's transaction. */
   replayTransactionEnd(producer: TransactionalProducer, result: 'COMMIT' | 'ABORT'): void
-  /** Everything is replayed: timers may be set. */
+  /** Called after the whole log has been replayed. The shard may now set timers. */
   loaded(): void
-  /** Another node has it now, or this life of it ends: answers all waiting requests, and leaves no timer. */
+  /** Called when the shard is unloaded. It must respond to all pending requests and leave no timers. */
   unloaded(): void
 }

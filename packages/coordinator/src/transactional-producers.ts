@@ -1,43 +1,43 @@
 import type { ErrorName } from '@ottla/protocol'
 import type { TransactionalProducer, TransactionGuard } from './shard.ts'
 
-/** What a log knows of a producer that has written to it as part of transactions. */
+/** A log's state for a producer that has written transactional records to it. */
 export interface LoggedProducer extends TransactionalProducer {
-  /** Of the last marker; -1 before the first. */
+  /** The coordinator epoch of the producer's last marker, or -1 if there is none. */
   readonly coordinatorEpoch: number
   readonly isOpen: boolean
 }
 
-/** The end of a transaction, as the transaction coordinator wants it written. */
+/** A transaction marker that the transaction coordinator asks to write. */
 export interface TransactionEnd extends TransactionalProducer {
   readonly coordinatorEpoch: number
   readonly result: 'COMMIT' | 'ABORT'
-  /** It bears an epoch that no record of the transaction bears (KIP-890). */
+  /** Whether the marker has a higher producer epoch than the transaction's records (KIP-890). */
   readonly raisesEpoch?: boolean
 }
 
 interface KnownProducer extends LoggedProducer {
-  /** How many transactions had ended here with its last one; 0 where none has in this life. */
+  /** The partition's marker count at this producer's last marker, or 0 if it has had none since the load. */
   readonly endCount: number
-  /** The same for its last marker that is known not to have raised the epoch. */
+  /** The partition's marker count at this producer's last marker that is known not to have bumped the epoch. */
   readonly unraisedEndCount?: number | undefined
 }
 
-/** As many as a log remembers. */
+/** The most producers that are tracked, the same limit as in a partition log. */
 const PRODUCERS_MAX = 100_000
 const PRODUCERS_FORGOTTEN = PRODUCERS_MAX / 10
 
 /**
- * The producers of one log that only a coordinator writes to, and what that log would say of their next batch. A batch
- * that the log refuses fails all that is written with it, so it must be known before: what is noted here is what the log
- * will know when everything that is gathered so far has come to it.
+ * Mirrors the producer state of a coordinator's log, to predict whether the log will accept a transactional batch. A
+ * batch that the log rejects would fail the whole append, so it must be rejected beforehand. The state includes the
+ * batches that are queued but not written yet.
  */
 export class TransactionalProducers {
   readonly #producersMax: number
-  /** In the order in which they were last heard of. */
+  /** The producers, least recently active first. */
   readonly #byId = new Map<number, KnownProducer>()
   #endCount = 0
-  /** The largest count of a producer that was forgotten. */
+  /** The highest `endCount` of any evicted producer. */
   #forgottenEndCount = 0
 
   constructor(known: Iterable<LoggedProducer> = [], producersMax = PRODUCERS_MAX) {
@@ -50,31 +50,32 @@ export class TransactionalProducers {
   }
 
   /**
-   * For records whose transaction coordinator is about to be asked about them. It is elsewhere, so the marker of that
-   * transaction may be here before the records, which would then begin one that never ends.
+   * Returns a guard for records that are about to be verified with their transaction coordinator. That may be on
+   * another broker, so the transaction's marker can arrive before the records, which would then start a hanging
+   * transaction.
    */
   beginVerification({ raisesEpoch = false } = {}): TransactionGuard {
     return { owner: this, endCount: this.#endCount, raisesEpoch }
   }
 
-  refusalOfRecords(
+  validateRecords(
     { producerId, producerEpoch }: TransactionalProducer,
     guard?: TransactionGuard,
   ): ErrorName | undefined {
     const known = this.#byId.get(producerId)
     if (known !== undefined && producerEpoch < known.producerEpoch) return 'INVALID_PRODUCER_EPOCH'
     if (guard === undefined) return undefined
-    // The log was read again since: which ends came in between is not known.
+    // The log has been reloaded since the guard was taken, so it is unknown which markers arrived in between.
     if (guard.owner !== this) return 'COORDINATOR_LOAD_IN_PROGRESS'
-    // The epoch check above detects a marker that ends the guarded transaction by raising the epoch.
+    // The epoch check above already detects a marker that ends the guarded transaction by bumping the epoch.
     const endCount = guard.raisesEpoch === true && known !== undefined ? (known.unraisedEndCount ?? 0) : known?.endCount
     return (endCount ?? this.#forgottenEndCount) > guard.endCount ? 'TRANSACTION_ABORTABLE' : undefined
   }
 
-  refusalOfEnd({ producerId, producerEpoch, coordinatorEpoch, raisesEpoch }: TransactionEnd): ErrorName | undefined {
+  validateMarker({ producerId, producerEpoch, coordinatorEpoch, raisesEpoch }: TransactionEnd): ErrorName | undefined {
     const known = this.#byId.get(producerId)
     if (known === undefined) return undefined
-    // A marker of the epoch that is open came late: it was for the transaction before.
+    // A marker with the epoch of the open transaction is a late one for the previous transaction.
     const isLate = raisesEpoch === true && known.isOpen && producerEpoch === known.producerEpoch
     if (producerEpoch < known.producerEpoch || isLate) return 'INVALID_PRODUCER_EPOCH'
     return coordinatorEpoch < known.coordinatorEpoch ? 'TRANSACTION_COORDINATOR_FENCED' : undefined
@@ -105,11 +106,11 @@ export class TransactionalProducers {
   #set(producer: KnownProducer): void {
     this.#byId.delete(producer.producerId)
     this.#byId.set(producer.producerId, producer)
-    if (this.#byId.size > this.#producersMax) this.#forgetSilent()
+    if (this.#byId.size > this.#producersMax) this.#evictIdle()
   }
 
-  /** The log still knows them, and refuses by itself what it must. */
-  #forgetSilent(): void {
+  /** Evicts the least recently active producers. The log still tracks them, and rejects their stale batches itself. */
+  #evictIdle(): void {
     let left = Math.max(1, Math.min(PRODUCERS_FORGOTTEN, this.#producersMax / 10))
     for (const { producerId, isOpen, endCount } of this.#byId.values()) {
       if (left <= 0) return

@@ -1,13 +1,13 @@
 import type { CoordinatorRecord, Outcome } from '../shard.ts'
 
-/** What an operation gathers while it decides. */
+/** Collects the records and the post-commit actions of one group operation. */
 export class Decision {
   readonly records: CoordinatorRecord[] = []
   readonly #afterCommit: (() => void)[] = []
-  /** What to do where the records of the decision are too large to be written. */
+  /** The fallback operation if the records are too large for one batch. */
   #instead: (() => Decision) | undefined
 
-  /** Requests of others are answered when all that the answer rests on is committed. */
+  /** Runs `action` once the records are committed. Used to respond to other members' pending requests. */
   afterCommit(action: () => void): void {
     this.#afterCommit.push(action)
   }

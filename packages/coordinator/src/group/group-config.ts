@@ -2,28 +2,33 @@ import type { ConsumerConfig } from './consumer/consumer-config.ts'
 import type { ShareConfig } from './share/share-config.ts'
 import type { StreamsConfig } from './streams/streams-config.ts'
 
-/** What `group.*` and `offsets.*` settings say. Read for each decision, since some change while the broker runs. */
+/**
+ * The broker's `group.*` and `offsets.*` settings. They are read again for each operation, because some are dynamic.
+ */
 export interface GroupConfig {
-  /** `group.initial.rebalance.delay.ms` */
+  /** How long an empty classic group waits for more members (`group.initial.rebalance.delay.ms`). */
   readonly initialRebalanceDelayMs: number
-  /** `group.min.session.timeout.ms` */
+  /** The lowest session timeout of a classic member (`group.min.session.timeout.ms`). */
   readonly sessionTimeoutMinMs: number
-  /** `group.max.session.timeout.ms` */
+  /** The highest session timeout of a classic member (`group.max.session.timeout.ms`). */
   readonly sessionTimeoutMaxMs: number
-  /** `group.max.size` */
+  /** The maximum number of members in a classic group (`group.max.size`). */
   readonly groupSizeMax: number
-  /** `offset.metadata.max.bytes`: compared with characters, as in Kafka. */
+  /**
+   * The longest offset metadata (`offset.metadata.max.bytes`). As in Kafka, it is compared with the number of
+   * characters.
+   */
   readonly offsetMetadataMax: number
-  /** `offsets.retention.minutes` */
+  /** `offsets.retention.minutes`, converted to milliseconds. */
   readonly offsetsRetentionMs: number
-  /** `offsets.retention.check.interval.ms` */
+  /** How often expired offsets are removed (`offsets.retention.check.interval.ms`). */
   readonly offsetsRetentionCheckIntervalMs: number
-  /** Finalised level of `group.version`; from 1 on there are groups of the consumer protocol (KIP-848). */
+  /** The finalized level of `group.version`. Level 1 enables the consumer protocol (KIP-848). */
   readonly groupVersion: number
-  /** `group.share.*` */
+  /** The `group.share.*` settings. */
   readonly share: ShareConfig
-  /** `group.consumer.*` */
+  /** The `group.consumer.*` settings. */
   readonly consumer: ConsumerConfig
-  /** `group.streams.*` */
+  /** The `group.streams.*` settings. */
   readonly streams: StreamsConfig
 }

@@ -1,10 +1,10 @@
 import type { CommittedOffset } from './offsets/committed-offset.ts'
 
-/** How far a group has come, for measuring its lag. */
+/** A group's committed offsets, for measuring its lag. */
 export interface GroupProgress {
   readonly groupId: string
   readonly memberCount: number
-  /** A share group has no offsets here: the share coordinator keeps them. */
+  /** Whether this is a share group. Its offsets are kept by the share coordinator, so `offsets` is empty. */
   readonly isShare: boolean
   readonly offsets: readonly OffsetProgress[]
 }
@@ -13,7 +13,7 @@ interface OffsetProgress {
   readonly topic: string
   readonly partition: number
   readonly offset: number
-  /** False where the group has members and none of them subscribes to the topic. */
+  /** False if the group has members and none of them subscribes to the topic. */
   readonly isRead: boolean
 }
 

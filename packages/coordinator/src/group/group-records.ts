@@ -15,12 +15,12 @@ import {
 } from '@ottla/protocol/records'
 import { codedRecord, tombstone } from '../coded-records.ts'
 import type { CoordinatorRecord } from '../shard.ts'
-import type { CommittedOffset, OffsetPlace } from './offsets/committed-offset.ts'
+import type { CommittedOffset, OffsetKey } from './offsets/committed-offset.ts'
 
-/** The version that Kafka 4.3 writes. */
+/** The version of the group metadata record that Kafka 4.3 writes. */
 const GROUP_METADATA_VERSION = 3
 const OFFSET_COMMIT_VERSION = 4
-/** The only version with a time after which the offset is not to be kept. */
+/** The only version of the offset commit record that has an expiration timestamp. */
 const EXPIRING_OFFSET_COMMIT_VERSION = 1
 
 const NONE = -1
@@ -41,7 +41,7 @@ export function readGroupMetadata(value: Uint8Array): GroupMetadataValue {
   return decodeCoordinatorValue(groupMetadataValue, value).value
 }
 
-export function offsetRecord(place: OffsetPlace, committed: CommittedOffset): CoordinatorRecord {
+export function offsetRecord(place: OffsetKey, committed: CommittedOffset): CoordinatorRecord {
   const { offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, topicId } = committed
   const version = expireTimestampMs === undefined ? OFFSET_COMMIT_VERSION : EXPIRING_OFFSET_COMMIT_VERSION
   const value = {
@@ -55,20 +55,23 @@ export function offsetRecord(place: OffsetPlace, committed: CommittedOffset): Co
   return { key: offsetKey(place), value: encodeCoordinatorValue(offsetCommitValue, value, version) }
 }
 
-export function offsetTombstone(place: OffsetPlace): CoordinatorRecord {
+export function offsetTombstone(place: OffsetKey): CoordinatorRecord {
   return { key: offsetKey(place), value: null }
 }
 
-function offsetKey({ groupId, topic, partition }: OffsetPlace): Uint8Array {
+function offsetKey({ groupId, topic, partition }: OffsetKey): Uint8Array {
   return encodeCoordinatorKey(offsetCommitKey, { group: groupId, topic, partition })
 }
 
-export function readOffsetKey(key: Uint8Array, isLegacy: boolean): OffsetPlace {
+export function readOffsetKey(key: Uint8Array, isLegacy: boolean): OffsetKey {
   const read = isLegacy ? decodeCoordinatorKey(legacyOffsetCommitKey, key) : decodeCoordinatorKey(offsetCommitKey, key)
   return { groupId: read.group, topic: read.topic, partition: read.partition }
 }
 
-/** Keys of both kinds were written with values of either: the version in the value tells how it is to be read. */
+/**
+ * Decodes a committed offset. Either key type may appear with any value version, so only the value's own version
+ * matters.
+ */
 export function readOffset(value: Uint8Array, recordOffset: number): CommittedOffset {
   const read = decodeCoordinatorValue(offsetCommitValue, value).value
   return {

@@ -1,9 +1,9 @@
-/** Who asks, and at which version of the API. */
+/** The client that sent a group request, and the request's API version. */
 export interface GroupRequestContext {
   readonly apiVersion: number
   readonly clientId: string
-  /** As it goes into records and descriptions: `/127.0.0.1`. */
+  /** The client's address as it appears in records and descriptions, such as `/127.0.0.1`. */
   readonly clientHost: string
-  /** Whether the client may know of a topic that it has not named; absent where it may know of all. */
+  /** Whether the client may describe a topic, for regex subscriptions. If absent, it may describe all topics. */
   readonly maySee?: (topicName: string) => boolean
 }

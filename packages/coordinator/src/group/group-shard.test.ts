@@ -57,7 +57,7 @@ function stored<Key, Value>(
   return { key: encodeCoordinatorKey(codecs.key, key), value: encoded }
 }
 
-/** Puts records into the log as another broker has written them, and loads. */
+/** Appends records to the log as another broker would have, and reloads the coordinator. */
 async function load(scene: GroupScene, records: readonly Stored[], timestampMs = scene.node.platform.clock.now()) {
   const builder = new RecordBatchBuilder({})
   for (const { key, value } of records) builder.append(timestampMs, key, value)
@@ -75,7 +75,7 @@ function subscriptions(topics: readonly string[]) {
 const names = (errors: readonly { errorCode?: number }[]) => errors.map(({ errorCode }) => errorNameOf(errorCode ?? 0))
 
 describe('a classic group', () => {
-  it('gathers members, lets one assign, and hands out what that one assigned', () =>
+  it("collects members, elects a leader, and distributes the leader's assignment", () =>
     scene(async (scene) => {
       const [one, two] = await Promise.all([
         scene.joinInTwoSteps({ protocols: [{ name: 'range', metadata: Uint8Array.of(1) }] }),
@@ -103,7 +103,7 @@ describe('a classic group', () => {
       expect((await scene.describe()).groupState).toBe('Stable')
     }))
 
-  it('takes members of old versions in one step, whose rebalance timeout is their session', () =>
+  it('lets old clients join in one step, with the session timeout as rebalance timeout', () =>
     scene(async (scene) => {
       const joined = await scene.join({ rebalanceTimeoutMs: -1 }, { apiVersion: 0 })
       expect(names([joined])).toEqual(['NONE'])
@@ -119,14 +119,14 @@ describe('a classic group', () => {
       expect(names([await scene.leave({ memberId: joined.memberId! }, { apiVersion: 2 })])).toEqual(['NONE'])
     }))
 
-  it('counts a protocol once that a member names twice', () =>
+  it('counts a protocol once if a member lists it twice', () =>
     scene(async (scene) => {
       const range = { name: 'range', metadata: Uint8Array.of(1) }
       const joined = await scene.joinInTwoSteps({ protocols: [range, { ...range, metadata: Uint8Array.of(2) }] })
       expect([joined.protocolName, joined.members![0]!.metadata]).toEqual(['range', Uint8Array.of(1)])
     }))
 
-  it('is not made by requests that are refused', () =>
+  it('is not created by rejected requests', () =>
     scene(async (scene) => {
       const refused = [
         await scene.join({ groupId: '' }),
@@ -152,7 +152,7 @@ describe('a classic group', () => {
       expect(scene.log.endOffset).toBe(0)
     }))
 
-  it('that is a consumer group answers old versions in words that they have', () =>
+  it('that is a consumer group encodes errors in a form that old JoinGroup versions support', () =>
     scene(async (scene) => {
       const joining = { memberEpoch: 0, rebalanceTimeoutMs: 1_000, subscribedTopicNames: ['t'], topicPartitions: [] }
       const request = consumerGroupHeartbeatRequest.create({ groupId: 'g', memberId: 'm', ...joining })
@@ -170,7 +170,7 @@ describe('a classic group', () => {
       }
     }))
 
-  it('is forgotten when no member has joined it after all', () =>
+  it('is removed if no member completes its join', () =>
     scene(async (scene) => {
       await scene.join({})
       expect(await scene.list()).toHaveLength(1)
@@ -181,7 +181,7 @@ describe('a classic group', () => {
       expect(await scene.list()).toEqual([])
     }))
 
-  it('is described as dead before version 6 where it is not there, and as missing from then on', () =>
+  it('that does not exist is described as Dead before version 6, and as not found from then on', () =>
     scene(async (scene) => {
       expect(await scene.describe('x', 5)).toEqual({ errorCode: 0, groupId: 'x', groupState: 'Dead' })
       const errorMessage = 'Group x not found.'
@@ -189,7 +189,7 @@ describe('a classic group', () => {
       expect(await scene.describe('x', 6)).toEqual({ errorCode, errorMessage, groupId: 'x', groupState: 'Dead' })
     }))
 
-  it('is listed by state and type, whatever the case', () =>
+  it('is listed by state and type, ignoring case', () =>
     scene(async (scene) => {
       await scene.commit({ groupId: 'simple', topics: [{ name: 't', partitions: [{ committedOffset: 1 }] }] })
       await scene.joinInTwoSteps({ groupId: 'busy' })
@@ -213,8 +213,8 @@ describe('a classic group', () => {
     }))
 })
 
-describe('sizes without measure', () => {
-  it('end with an error for the group that has them, and others are served', () =>
+describe('oversized state', () => {
+  it('fails only the group that has it, and other groups are served', () =>
     scene(
       async (scene) => {
         const metadata = new Uint8Array(10 * 1024 * 1024)
@@ -234,7 +234,7 @@ describe('sizes without measure', () => {
     ))
 
   it(
-    'of a group of 100,000 members are gone when its sessions have ended',
+    'of a group with 100,000 members is released when the sessions expire',
     () =>
       scene(async (scene) => {
         const joins: Promise<unknown>[] = []
@@ -259,8 +259,8 @@ describe('sizes without measure', () => {
   )
 })
 
-describe('members that ask for much, or never come back', () => {
-  it('subscribe to 50,000 topics, whose offsets stay, and those of others do not', () =>
+describe('members that make extreme requests or disappear', () => {
+  it('subscribe to 50,000 topics and keep their offsets, while offsets of other topics expire', () =>
     scene(
       async (scene) => {
         const topics = Array.from({ length: 50_000 }, (_, index) => `t${index}`)
@@ -297,7 +297,7 @@ describe('members that ask for much, or never come back', () => {
       { config: { initialRebalanceDelayMs: 0, offsetsRetentionMs: 300_000, offsetsRetentionCheckIntervalMs: 50_000 } },
     ))
 
-  it('subscribe with large expressions, which are applied a little in each turn', () =>
+  it('subscribe with large expressions, which are matched over many event loop turns', () =>
     scene(async (scene) => {
       const topics = Array.from({ length: 60 }, (_, index) => `${'a'.repeat(200)}${index}`)
       for (const name of topics) scene.setTopic(name, 1)
@@ -312,11 +312,11 @@ describe('members that ask for much, or never come back', () => {
       await scene.consumerHeartbeat({ memberId: 'm0', memberEpoch: 1 })
       const assigned = (await scene.describeConsumer()).members!.map((member) => member.targetAssignment!)
       expect(assigned.map(({ topicPartitions }) => topicPartitions!.length)).toEqual([0, 60])
-      // Two names make a turn full, or three.
+      // Two or three topic names use up the budget of one turn.
       expect(turns.mock.calls.filter(([name]) => name === 'resolve g').length).toBeGreaterThan(40)
     }))
 
-  it('offer more protocols to a consumer group than could be compared pair by pair', () =>
+  it('offer a consumer group too many protocols to compare pairwise', () =>
     scene(async (scene) => {
       const joining = { memberEpoch: 0, rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'], topicPartitions: [] }
       await scene.consumerHeartbeat({ ...joining, memberId: 'c' })
@@ -329,7 +329,7 @@ describe('members that ask for much, or never come back', () => {
       expect(names([await join([...offering(1, 'q'), ...offering(1, 'p')])])).toEqual(['NONE'])
     }))
 
-  it('give reasons as long as can be said, of which the log of a consumer group has the beginning', () =>
+  it('give reasons of the maximum length, which a consumer group truncates in its log messages', () =>
     scene(async (scene) => {
       const joining = { memberEpoch: 0, rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'], topicPartitions: [] }
       await scene.consumerHeartbeat({ ...joining, memberId: 'c' })
@@ -341,7 +341,7 @@ describe('members that ask for much, or never come back', () => {
       expect(reasons.map((text) => text.length)).toEqual([255, 255])
     }))
 
-  it('join groups of a name as long as can be said', () =>
+  it('join a group whose name has the maximum length', () =>
     scene(
       async (scene) => {
         const groupId = 'g'.repeat(32_767)
@@ -356,11 +356,11 @@ describe('members that ask for much, or never come back', () => {
       { config: { initialRebalanceDelayMs: 0 } },
     ))
 
-  it('take an id in one of thousands of groups and are never seen again: as in Kafka, the groups stay for a look', () =>
+  it('get a member id in thousands of groups and never join; as in Kafka, the groups stay until the next expiration check', () =>
     scene(async (scene) => {
       const joins = Array.from({ length: 5_000 }, (_, index) => scene.join({ groupId: `g${index}` }))
       for (const answer of await Promise.all(joins)) expect(names([answer])).toEqual(['MEMBER_ID_REQUIRED'])
-      // One for each id, and the one that looks after offsets.
+      // One timer for each pending member id, and one for offset expiration.
       expect([(await scene.list()).length, scene.timers!.count]).toEqual([5_000, 5_001])
       await scene.sleep(10_001)
       expect([(await scene.list()).length, scene.timers!.count]).toEqual([5_000, 1])
@@ -370,7 +370,7 @@ describe('members that ask for much, or never come back', () => {
       expect(await scene.list()).toEqual([])
     }))
 
-  it('join again and again without waiting: one request waits for each member', () =>
+  it('rejoin repeatedly without waiting, and have only one pending request each', () =>
     scene(async (scene) => {
       const first = await scene.join({})
       const again = Array.from({ length: 1_000 }, () => scene.join({ memberId: first.memberId! }))
@@ -384,7 +384,7 @@ describe('members that ask for much, or never come back', () => {
     }))
 })
 
-describe('the log of others', () => {
+describe('a log written by another broker', () => {
   const group = { key: groupMetadataKey, value: groupMetadataValue }
   const offset = { key: offsetCommitKey, value: offsetCommitValue }
   const member = {
@@ -398,7 +398,7 @@ describe('the log of others', () => {
   }
   const lively = { protocolType: 'consumer', generation: 7, protocol: 'range', leader: 'm', members: [member] }
 
-  it('brings groups of every version of the record, whose members go on', async () => {
+  it('loads groups from every record version, and their members continue', async () => {
     for (let version = 0; version <= 4; version += 1) {
       await scene(async (scene) => {
         await load(scene, [stored({ ...group, version }, { group: 'g' }, lively)])
@@ -422,7 +422,7 @@ describe('the log of others', () => {
     }
   })
 
-  it('brings offsets of every version of the record, under keys of both kinds', async () => {
+  it('loads offsets from every record version, with both key types', async () => {
     for (let version = 0; version <= 4; version += 1) {
       await scene(async (scene) => {
         const commitTimestamp = scene.node.platform.clock.now()
@@ -441,8 +441,8 @@ describe('the log of others', () => {
     }
   })
 
-  // KAFKA-8069: no time was read as the year 1970, and all offsets went right after the start.
-  it('does not lose offsets of groups whose old records do not say since when they are empty', () =>
+  // KAFKA-8069: a missing timestamp was read as 1970, so all offsets expired right after startup.
+  it('keeps the offsets of groups whose old records have no state timestamp', () =>
     scene(async (scene) => {
       const nowMs = scene.node.platform.clock.now()
       const empty = { protocolType: 'consumer', generation: 3, protocol: null, leader: null, members: [] }
@@ -475,8 +475,8 @@ describe('the log of others', () => {
       expect(await count()).toBe(0)
     }))
 
-  // KAFKA-5600: what came later in the log than a tombstone was lost, or what came before it was back.
-  it('is the order of things: what was deleted and written again is there as it was written last', () =>
+  // KAFKA-5600: records after a tombstone were lost, or records before it came back.
+  it('is replayed in order, so that the last record of a key wins over earlier tombstones', () =>
     scene(async (scene) => {
       const committed = (value?: number): Stored => {
         const place = { group: 'g', topic: 't', partition: 0 }
@@ -496,14 +496,14 @@ describe('the log of others', () => {
       expect([await scene.list(), await fetched()]).toEqual([[], []])
       await load(scene, [committed(2), committed(), committed(3), committed(4)])
       expect([(await scene.list()).length, await fetched()]).toEqual([1, [4]])
-      // The cleaner has left the tombstones alone.
+      // Simulate compaction that removed the first records and kept the tombstones.
       scene.log.batches.splice(0, 1)
       await load(scene, [committed(), stored(group, { group: 'g' }), stored(group, { group: 'never there' })])
       expect(await fetched()).toEqual([])
       expect(scene.runtime.isActive).toBe(true)
     }))
 
-  it('may hold records of unknown types, which stay there', () =>
+  it('may contain records of unknown types, which are ignored', () =>
     scene(async (scene) => {
       await load(scene, [{ key: Uint8Array.of(0, 99, 1, 2, 3), value: Uint8Array.of(0, 0) }])
       expect(scene.runtime.isActive).toBe(true)
@@ -546,7 +546,7 @@ describe('a log with groups of other protocols', () => {
       expect(names(await scene.operate((shard) => shard.deleteGroups(['c'])))).toEqual(['NON_EMPTY_GROUP'])
     }))
 
-  it('lets the members go on, and those go that do not, but keeps what is not served', () =>
+  it('keeps live members, expires silent ones, and retains a share group', () =>
     scene(async (scene) => {
       await load(scene, [...consumer, share])
       const alive = await scene.consumerHeartbeat({ groupId: 'c', memberId: 'm', memberEpoch: 4 }, { clientId: 'x' })
@@ -557,7 +557,7 @@ describe('a log with groups of other protocols', () => {
       expect(await list(scene)).toEqual(['s Empty share share'])
     }))
 
-  it('assigns and looks for topics at once where the log has times that are still to come', () =>
+  it('assigns and resolves regexes immediately if the log has timestamps in the future', () =>
     scene(
       async (scene) => {
         scene.setTopic('logs-a', 1)
@@ -585,7 +585,7 @@ describe('a log with groups of other protocols', () => {
       { config: { consumer: { ...defaultGroupConfig.consumer, ofGroup: () => SPACED } } },
     ))
 
-  it('lets members of consumer groups alone commit', () =>
+  it('lets only members commit to a consumer group', () =>
     scene(async (scene) => {
       await load(scene, consumer)
       const commit = async (memberId: string, generationIdOrMemberEpoch: number, apiVersion = 9) => {
@@ -599,7 +599,7 @@ describe('a log with groups of other protocols', () => {
       expect(await commit('m', 4)).toBe('NONE')
     }))
 
-  it('is rid of all records of a group that is deleted, or whose id a classic member takes', async () => {
+  it('deletes all records of a group that is deleted, or whose id a classic member takes', async () => {
     const empty = consumer.filter((_, index) => index === 0 || index === 4)
     await scene(async (scene) => {
       await load(scene, empty)

@@ -78,11 +78,11 @@ export interface GroupShardOptions {
   readonly meter?: GroupMeter
 }
 
-/** How many groups and offsets there are, for the metrics. */
+/** Counts of groups and offsets, for the metrics. */
 export interface GroupTally {
-  /** By type and state. */
+  /** The number of groups, by type and then state. */
   readonly groups: Map<string, Map<string, number>>
-  /** That are committed. */
+  /** The number of committed offsets. */
   offsets: number
 }
 
@@ -91,15 +91,14 @@ type Group = ClassicGroup | ConsumerGroup | ShareGroup | StreamsGroup
 const EXPIRY_TIMER = 'expire offsets'
 
 /**
- * The groups of one partition of `__consumer_offsets`. Each method is an operation of `PartitionRuntime`. Refusals are
- * in the response, at each API's own place.
+ * The state machine for the groups of one `__consumer_offsets` partition. Each method is an operation that
+ * `PartitionRuntime` runs. Errors are returned in each API's response, not thrown.
  *
- * Members of classic groups, their generations and who waits for whom are changed by the operations themselves: what the
- * log has of a group is written when its leader has assigned, and replayed only at the next start. Offsets and groups of
- * the consumer protocol are changed by replay alone.
+ * Operations change classic groups directly: their record is written when the leader sends its assignment, and replayed
+ * only when the partition is loaded. Offsets and the other group types change only by replaying records.
  */
 export class GroupShard implements Shard {
-  /** The operations of share groups. */
+  /** The operations on share groups. */
   readonly share: ShareProtocol
   readonly #groups = new Map<string, Group>()
   readonly #store = new OffsetStore()
@@ -189,7 +188,7 @@ export class GroupShard implements Shard {
     this.#offsets = new OffsetOperations({ store: this.#store, clock, config, topics, rulesOf })
   }
 
-  /** Requests that are answered when others have come. */
+  /** The number of JoinGroup and SyncGroup requests that are waiting for other members. */
   get waitingCount(): number {
     return this.#waiters.count
   }
@@ -235,7 +234,7 @@ export class GroupShard implements Shard {
     return this.#streams.heartbeat(request, context)
   }
 
-  /** Changes nothing that is written: members find the change with their next heartbeats. */
+  /** Notes that topics have changed. Nothing is written now: the members' next heartbeats pick up the change. */
   topicsChanged(names: readonly string[], hasNew: boolean): void {
     const groups = [...this.#groups.values()].filter((group) => group instanceof ConsumerGroup)
     this.#consumer.topicsChanged(names, hasNew, groups)
@@ -244,7 +243,7 @@ export class GroupShard implements Shard {
 
   // ---- offsets ----
 
-  /** The topics of the request exist: names and ids are resolved, and access is checked, by the caller. */
+  /** Handles OffsetCommit. The caller has already resolved the topic names and ids, and authorized the request. */
   commitOffsets(
     request: OffsetCommitRequest,
     context: GroupRequestContext,
@@ -253,7 +252,7 @@ export class GroupShard implements Shard {
     const outcome = this.#offsets.commit(request, context)
     const member = group?.members.get(request.memberId)
     this.#meter.offsetCommits.add(outcome.records.length)
-    // A member that commits is alive.
+    // A commit counts as a heartbeat.
     if (group !== undefined && member !== undefined && outcome.records.length > 0) {
       this.#rebalancing.resetSession(group, member)
     }
@@ -267,8 +266,8 @@ export class GroupShard implements Shard {
   }
 
   /**
-   * Answers in names, and ids where the topic is known: the caller brings the answer into the form of its version.
-   * `topics: null` asks for all.
+   * Handles OffsetFetch for one group; `topics: null` fetches all offsets. The result has topic names, and ids if
+   * known, and the caller converts it to the request's version.
    */
   fetchOffsets(wanted: OffsetsWanted): Outcome<MessageInput<OffsetFetchResponseGroup>> {
     return { records: [], response: this.#offsets.fetch(wanted) }
@@ -280,7 +279,7 @@ export class GroupShard implements Shard {
     return outcome
   }
 
-  /** Tombstones for expired offsets, and for groups that are left with nothing. */
+  /** Writes tombstones for expired offsets, and for empty groups that have no offsets left. */
   expireOffsets(): Outcome<void> {
     const records: CoordinatorRecord[] = []
     for (const [groupId, group] of this.#groups) {
@@ -292,20 +291,20 @@ export class GroupShard implements Shard {
     return { records, isDivisible: true, response: undefined }
   }
 
-  /** The offsets of topics that are gone go too. */
+  /** Deletes the committed offsets of deleted topics. */
   deleteTopics(topicNames: readonly string[]): Outcome<void> {
     return { records: this.#offsets.ofTopics(topicNames), isDivisible: true, response: undefined }
   }
 
   // ---- groups ----
 
-  /** Of these groups alone that belong to this partition. */
+  /** Handles DeleteGroups. The caller passes only the groups that belong to this partition. */
   deleteGroups(groupIds: readonly string[]): Outcome<MessageInput<DeleteGroupsResponseDeletableGroupResult>[]> {
     const records: CoordinatorRecord[] = []
     const deleted = new Set<string>()
     const response = groupIds.map((groupId) => {
       const group = deleted.has(groupId) ? undefined : this.#groups.get(groupId)
-      const refusal = refusalOfDeletion(group)
+      const refusal = validateGroupDeletion(group)
       if (group !== undefined && refusal === undefined) {
         deleted.add(groupId)
         for (const record of [...this.#offsets.tombstonesOf(groupId), ...tombstonesOf(group)]) records.push(record)
@@ -359,7 +358,7 @@ export class GroupShard implements Shard {
     return { records: [], response }
   }
 
-  /** Adds the groups and offsets of this partition to a count over all of them. */
+  /** Adds this partition's groups and offsets to a broker-wide count. */
   tally(tally: GroupTally): void {
     for (const group of this.#groups.values()) {
       const type = typeOf(group)
@@ -369,7 +368,7 @@ export class GroupShard implements Shard {
     tally.offsets += this.#store.count()
   }
 
-  /** The committed offsets of each group of this partition. */
+  /** Returns the committed offsets of each group in this partition. */
   progress(): GroupProgress[] {
     return Array.from(this.#groups, ([groupId, group]) => {
       const isShare = group instanceof ShareGroup
@@ -379,7 +378,7 @@ export class GroupShard implements Shard {
     })
   }
 
-  // ---- the log ----
+  // ---- replay ----
 
   replay(record: ReplayedRecord): void {
     const recordType = coordinatorRecordType(record.key)
@@ -394,7 +393,7 @@ export class GroupShard implements Shard {
     } else if (isStreamsRecord(recordType)) {
       this.#replayStreams(record, recordType)
     }
-    // A record of an unknown type is of a later release, and stays in the log.
+    // A record of an unknown type comes from a newer release. It is skipped and stays in the log.
   }
 
   replayTransactionEnd(producer: TransactionalProducer, result: 'COMMIT' | 'ABORT'): void {
@@ -482,7 +481,7 @@ export class GroupShard implements Shard {
     this.#groups.set(group.groupId, group)
   }
 
-  // ---- finding and making ----
+  // ---- lookup and creation ----
 
   #classicGroup(groupId: string): ClassicGroup | undefined {
     const group = this.#groups.get(groupId)
@@ -494,7 +493,10 @@ export class GroupShard implements Shard {
     return group instanceof ConsumerGroup ? group : undefined
   }
 
-  /** An empty classic group makes room, and one with members is changed, where that is allowed. */
+  /**
+   * Returns the consumer group for a joining member. An empty classic group is replaced, and one with members is
+   * upgraded if that is allowed.
+   */
   #prepareConsumer(groupId: string, decision: Decision): ConsumerGroup {
     const before = this.#groups.get(groupId)
     if (before instanceof ConsumerGroup) return before
@@ -507,14 +509,14 @@ export class GroupShard implements Shard {
     return new ConsumerGroup(groupId)
   }
 
-  /** Returns whether the id is free: only an empty classic group gives it up. Its offsets stay. */
+  /** Frees a group id by deleting an empty classic group, whose offsets are kept. Returns whether the id is free. */
   #makeRoom(groupId: string, decision: Decision): boolean {
     if (this.#classicGroup(groupId)?.state !== 'Empty') return !this.#groups.has(groupId)
     decision.records.push(groupTombstone(groupId))
     return true
   }
 
-  /** An empty group of another protocol makes room. */
+  /** Creates a classic group, replacing an empty group of another type. */
   #create(groupId: string, decision: Decision): ClassicGroup {
     const before = this.#groups.get(groupId)
     if (before !== undefined && !(before instanceof ClassicGroup)) {
@@ -546,20 +548,20 @@ function typeOf(group: Group): 'classic' | 'consumer' | 'share' | 'streams' {
   return group instanceof ConsumerGroup ? 'consumer' : group.type
 }
 
-/** A share group never expires, as in Kafka. */
+/** Whether a group may be removed once it has no offsets. A share group never expires, as in Kafka. */
 function isUnused(group: Group): boolean {
   if (group instanceof ClassicGroup) return group.state === 'Empty' && group.pendingJoins.size === 0
   return !(group instanceof ShareGroup) && group.isEmpty
 }
 
-/** Without its offsets. */
+/** Returns the tombstones that delete a group, but not its offsets. */
 function tombstonesOf(group: Group): CoordinatorRecord[] {
   return group instanceof ClassicGroup ? [groupTombstone(group.groupId)] : group.tombstones()
 }
 
-function refusalOfDeletion(group: Group | undefined): ErrorName | undefined {
+function validateGroupDeletion(group: Group | undefined): ErrorName | undefined {
   if (group === undefined) return 'GROUP_ID_NOT_FOUND'
-  // Its state is deleted first. A member may have come and gone since.
+  // A share group's partition state is deleted first. If some remains, a member has joined and left since then.
   if (group instanceof ShareGroup && group.hasState) return 'NON_EMPTY_GROUP'
   return group.state === 'Empty' ? undefined : 'NON_EMPTY_GROUP'
 }

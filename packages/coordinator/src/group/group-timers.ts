@@ -1,6 +1,6 @@
 import type { Outcome } from '../shard.ts'
 
-/** The timers of a shard, to those that are part of it. */
+/** The shard's named timers, as its components use them. */
 export interface GroupTimers {
   set(name: string, delayMs: number, operation: () => Outcome<void>): void
   cancel(name: string): void

@@ -1,6 +1,6 @@
 import { KafkaError } from '@ottla/protocol'
 
-/** Fails a request with INVALID_REQUEST. */
+/** Throws INVALID_REQUEST if `isInvalid` is true. */
 export function rejectIf(isInvalid: boolean, detail: string): void {
   if (isInvalid) throw new KafkaError('INVALID_REQUEST', detail)
 }

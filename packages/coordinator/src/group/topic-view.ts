@@ -1,12 +1,12 @@
 import type { Uuid } from '@ottla/protocol'
 
-/** What a group coordinator has to know of the topics of the cluster. */
+/** The group coordinator's view of the cluster's topics. */
 export interface TopicView {
-  /** Grows with the metadata. */
+  /** A number that increases with each metadata change. */
   readonly version: number
   byName(name: string): { readonly id: Uuid; readonly partitionCount: number } | undefined
   nameOf(id: Uuid): string | undefined
   names(): Iterable<string>
-  /** Of those replicas of a partition whose broker has one; by the number of the partition. */
+  /** Returns the racks of each partition's replicas, indexed by partition. Brokers without a rack are omitted. */
   racksOf(name: string): readonly (readonly string[])[]
 }

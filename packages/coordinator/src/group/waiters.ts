@@ -1,11 +1,11 @@
-/** A request that waits for a response that others decide. */
+/** A pending request whose response depends on other members, such as a JoinGroup. */
 export interface Waiter<Response> {
   readonly response: Promise<Response>
-  /** The first answer counts. */
+  /** Sends the response. Only the first call has an effect. */
   settle(response: Response): void
 }
 
-/** The requests that wait within one life of a shard: all must be answered when it ends. */
+/** The pending requests of a loaded shard. All must get a response when the shard is unloaded. */
 export class Waiters {
   readonly #abandon = new Set<() => void>()
 
@@ -13,7 +13,7 @@ export class Waiters {
     return this.#abandon.size
   }
 
-  /** `whenAbandoned` is the answer where this life of the shard ends before there is another. */
+  /** Adds a pending request. `whenAbandoned` is its response if the shard is unloaded first. */
   add<Response>(whenAbandoned: Response): Waiter<Response> {
     let resolve!: (response: Response) => void
     const response = new Promise<Response>((settled) => {

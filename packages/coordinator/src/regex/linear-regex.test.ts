@@ -33,7 +33,7 @@ describe('compileLinearRegex', () => {
     ['[[:alpha:]]+', 'orders', true],
     ['\\Qa.c\\E', 'abc', false],
     ['.', '\u{1f600}', true],
-  ])('matches whole texts: %s against %s is %s', (pattern, text, expected) => {
+  ])('matches entire strings: %s against %s is %s', (pattern, text, expected) => {
     expect(compileLinearRegex(pattern, 'Pattern').matches(text)).toBe(expected)
   })
 
@@ -50,11 +50,12 @@ describe('compileLinearRegex', () => {
     ['(a)\\1', 'invalid escape sequence'],
     ['\\p{Klingon}', 'invalid character class range'],
     [`${'('.repeat(2000)}a${')'.repeat(2000)}`, 'expression nests too deeply'],
-  ])('refuses %s and says why', (pattern, reason) => {
+  ])('rejects %s with a reason', (pattern, reason) => {
     expect(refusal(pattern).endsWith(` is not a valid regular expression: ${reason}.`)).toBe(true)
   })
 
-  // Backtracking takes more than the age of the universe for the first ones. Ending at all is what the test asks for.
+  // A backtracking engine would practically never finish the first patterns. The test only checks that matching
+  // terminates.
   it.each([
     '((((a+)+)+)+)+b',
     '(a|aa)+b',
@@ -65,7 +66,7 @@ describe('compileLinearRegex', () => {
     `${'(a*)*'.repeat(300)}b`,
     '(?:a|b)*a(?:a|b){1000}',
     '(?:.?.{999})'.repeat(4),
-  ])('ends in time on %s', (pattern) => {
+  ])('terminates quickly on %s', (pattern) => {
     expect(compileLinearRegex(pattern, 'Pattern').matches(LONGEST_NAME)).toBe(false)
   })
 
@@ -76,11 +77,11 @@ describe('compileLinearRegex', () => {
     '\\pL{1000}'.repeat(1000),
     `(?i)${'\\pL'.repeat(3_300)}`,
     '(((a{100}){100}){100}){100}',
-  ])('refuses a short text that is a huge program, before it compiles it', (pattern) => {
+  ])('rejects a short pattern that expands to a huge program, before compiling it', (pattern) => {
     expect(refusal(pattern)).not.toBe('none')
   })
 
-  it('lets in what is as large as may be, and nothing larger', () => {
+  it('accepts patterns up to the size limits, and nothing larger', () => {
     expect(compileLinearRegex('a{999}'.repeat(5), 'Pattern').programSize).toBeLessThanOrEqual(MAX_PROGRAM_SIZE)
     expect(refusal('a{1000}'.repeat(5))).toContain('it takes more than 5000 instructions')
     const names = Array.from({ length: 450 }, (_, index) => `topic-${index}`).join('|')

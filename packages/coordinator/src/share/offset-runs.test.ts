@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { LAST_OFFSET, OffsetRuns } from './offset-runs.ts'
 
 describe('OffsetRuns', () => {
-  it.each([1, 2, 3])('agrees with an array, in as few runs as there can be (seed %i)', (seed) => {
+  it.each([1, 2, 3])('matches an array model, with the minimal number of runs (seed %i)', (seed) => {
     const { random } = new World(seed)
     const runs = new OffsetRuns()
     const model = new Array<number | undefined>(6_000).fill(undefined)
@@ -24,11 +24,11 @@ describe('OffsetRuns', () => {
       expect(runs.runCount).toBe(model.filter((each, at) => each !== undefined && each !== model[at - 1]).length)
       expect(runs.lowest).toBe(model.findIndex((each) => each !== undefined))
     }
-    // More than one page holds.
+    // The runs must have filled more than one page.
     expect(runCountMax).toBeGreaterThan(512)
   })
 
-  it('cuts a run that is open towards the future', () => {
+  it('splits a run that has no upper end', () => {
     const runs = new OffsetRuns()
     runs.set(5, LAST_OFFSET, 0)
     runs.delete(7, 2 ** 40)

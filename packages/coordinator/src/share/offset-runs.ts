@@ -1,4 +1,4 @@
-/** Consecutive offsets, both ends included. */
+/** A range of offsets, inclusive at both ends. */
 export interface OffsetRange {
   readonly first: number
   readonly last: number
@@ -8,16 +8,16 @@ export interface OffsetRun extends OffsetRange {
   readonly value: number
 }
 
-/** The end of a run that is open towards the future. */
+/** The `last` of a run that has no upper end. */
 export const LAST_OFFSET = Number.MAX_SAFE_INTEGER - 1
 
-/** A run takes three numbers of a page: first, last, value. */
+/** Each run takes three numbers in a page: first, last and value. */
 const WIDTH = 3
 const PAGE_LENGTH_MAX = 128 * WIDTH
 
 /**
- * A map from offsets to numbers, stored as runs: neighbours with the same value are one run. Runs lie in short sorted pages,
- * so a change stays cheap among a million of them, and a run costs no object.
+ * A run-length encoded map from offsets to numbers: adjacent offsets with the same value form one run. Runs are stored
+ * in short sorted pages of numbers, so a change stays cheap even with a million runs, and a run needs no object.
  */
 export class OffsetRuns {
   readonly #pages: number[][] = []
@@ -32,12 +32,12 @@ export class OffsetRuns {
     return this.#runCount
   }
 
-  /** The lowest offset; infinite if there is none. */
+  /** The lowest offset, or infinity if the map is empty. */
   get lowest(): number {
     return this.#pages[0]?.[0] ?? Number.POSITIVE_INFINITY
   }
 
-  /** The whole run that holds `offset`, or else the next one above it. */
+  /** Returns the run that contains `offset`, or else the next run above it. */
   from(offset: number): OffsetRun | undefined {
     const page = this.#pages[this.#pageFrom(offset)]
     if (page === undefined) return undefined
@@ -45,7 +45,7 @@ export class OffsetRuns {
     return { first: page[at]!, last: page[at + 1]!, value: page[at + 2]! }
   }
 
-  /** The runs between two offsets, cut to them. The caller may change the map while it iterates. */
+  /** Yields the runs between two offsets, clipped to that range. The caller may change the map while iterating. */
   *within(first = 0, last = LAST_OFFSET): Generator<OffsetRun> {
     for (let next = first; next <= last; ) {
       const run = this.from(next)
@@ -92,7 +92,7 @@ export class OffsetRuns {
     if (page.length === 0) this.#pages.splice(index, 1)
   }
 
-  /** The offsets must be absent. They join the neighbours that have their value. */
+  /** Inserts offsets that are not in the map, merging them with adjacent runs of the same value. */
   #insert(first: number, last: number, value: number): void {
     this.#offsetCount += last - first + 1
     if (this.#pages.length === 0) {
@@ -122,7 +122,7 @@ export class OffsetRuns {
     this.#pages.splice(index + 1, 0, page.splice(half))
   }
 
-  /** The index of the first page that ends at or above `offset`. */
+  /** Returns the index of the first page that ends at or above `offset`. */
   #pageFrom(offset: number): number {
     let low = 0
     let high = this.#pages.length
@@ -136,7 +136,7 @@ export class OffsetRuns {
   }
 }
 
-/** The place of the first run that ends at or above `offset`. */
+/** Returns the position in a page of the first run that ends at or above `offset`. */
 function placeFrom(page: readonly number[], offset: number): number {
   let low = 0
   let high = page.length / WIDTH

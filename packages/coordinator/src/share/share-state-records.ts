@@ -4,14 +4,14 @@ import { codedRecord, tombstone } from '../coded-records.ts'
 import type { CoordinatorRecord } from '../shard.ts'
 import type { StateBatch } from './stored-deliveries.ts'
 
-/** One partition as one share group reads it. */
+/** Identifies a share partition: one topic partition as consumed by one share group. */
 export interface SharePartitionId {
   readonly groupId: string
   readonly topicId: Uuid
   readonly partition: number
 }
 
-/** What snapshots and updates have in common, beside their batches. */
+/** The fields that share snapshot and update records have in common, other than their state batches. */
 export interface StateHead {
   readonly snapshotEpoch: number
   readonly leaderEpoch: number
@@ -19,20 +19,20 @@ export interface StateHead {
   readonly deliveryCompleteCount: number
 }
 
-/** Batches in one record. They take 20 bytes each, so a record fits the smallest batch limit that is in use. */
+/** The most state batches in one record. At 20 bytes each, a record then fits the smallest batch size limit in use. */
 const RECORD_BATCHES_MAX = 10_000
 
-/** The text whose hash chooses the partition of `__share_group_state`; FindCoordinator takes the same. */
+/** Returns the key whose hash selects the `__share_group_state` partition. FindCoordinator uses the same key. */
 export function sharePartitionKey({ groupId, topicId, partition }: SharePartitionId): string {
   return `${groupId}:${topicId}:${partition}`
 }
 
-/** Whether a snapshot of so many batches is one record. */
+/** Whether a snapshot with this many state batches fits into one record. */
 export function fitsOneRecord(batchCount: number): boolean {
   return batchCount <= RECORD_BATCHES_MAX
 }
 
-/** A snapshot, and updates behind it for the batches that it has no room for. */
+/** Encodes a snapshot record, followed by update records for the state batches that do not fit into it. */
 export function snapshotRecords(
   id: SharePartitionId,
   head: StateHead & { readonly stateEpoch: number },
@@ -67,7 +67,7 @@ function updateRecord(id: SharePartitionId, head: StateHead, stateBatches: reado
   return codedRecord(shareUpdateKey, id, shareUpdateValue, { ...head, stateBatches })
 }
 
-/** At least one part, even if it is empty. */
+/** Splits state batches into parts that each fit a record. Always yields at least one part, possibly empty. */
 function* inParts(batches: Iterable<StateBatch>): Generator<StateBatch[]> {
   let part: StateBatch[] = []
   for (const batch of batches) {

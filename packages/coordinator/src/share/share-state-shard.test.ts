@@ -16,7 +16,7 @@ const batch = (firstOffset: number, lastOffset: number, deliveryState: number, d
   deliveryCount,
 })
 
-/** A share coordinator on a log in memory that it really prunes. */
+/** A test fixture: a share coordinator on an in-memory log that supports pruning. */
 class Scene {
   readonly world = new World('share state')
   readonly log = new MemoryCoordinatorLog()
@@ -64,12 +64,12 @@ class Scene {
   }
 }
 
-/** Every other offset, so that no two batches join. */
+/** Builds state batches for every other offset, so that none can be merged. */
 const scattered = (count: number, from = 1) =>
   Array.from({ length: count }, (_, at) => batch(from + at * 2, from + at * 2, 4, 5))
 
 describe('the share coordinator', () => {
-  it('is not set back by a write or an initialization that arrives late', () =>
+  it('does not lose progress through a late write or initialization', () =>
     Scene.play(async (scene) => {
       await scene.write([batch(3, 6, 2, 2)], { startOffset: 2 })
       await scene.write([batch(0, 4, 0, 1), batch(6, 7, 0, 2)])
@@ -79,7 +79,7 @@ describe('the share coordinator', () => {
       expect(await scene.read()).toEqual({ stateEpoch: 2, startOffset: 2, stateBatches })
     }))
 
-  it('fences the leaders before the last reader, and the writers before a reset, also after a load', () =>
+  it('fences old leader epochs after a read and old state epochs after a reset, also after a reload', () =>
     Scene.play(async (scene) => {
       await scene.read(5)
       await scene.write([batch(3, 6, 2, 2)], { leaderEpoch: 5, startOffset: 2 })
@@ -93,7 +93,7 @@ describe('the share coordinator', () => {
       expect(await scene.read(5)).toEqual({ stateEpoch: 3, startOffset: 1, stateBatches: [] })
     }))
 
-  it('prunes only what no share partition needs', () =>
+  it('prunes only records that no share partition needs', () =>
     Scene.play(async (scene) => {
       const idle = { ...id, partition: 1 }
       await scene.run((shard) => shard.initialize(idle, 2, 7))
@@ -105,7 +105,7 @@ describe('the share coordinator', () => {
       expect((await scene.read()).stateBatches).toEqual(scattered(6))
     }))
 
-  it('forgets the state of a topic that was deleted unnoticed', () =>
+  it('removes the state of a topic whose deletion it missed', () =>
     Scene.play(async (scene) => {
       scene.hasTopic = false
       await scene.world.sleep(PRUNE_MS * 2 + 100)
@@ -116,14 +116,14 @@ describe('the share coordinator', () => {
     const COUNT = 25_000
     const snapshotInParts = async (scene: Scene) => {
       scene.log.batchesMax = 250_000
-      // The snapshot waits for four changes of each batch.
+      // A snapshot is written only after four changes per state batch.
       for (let count = 0; count < 4; count += 1) await scene.write(scattered(COUNT))
       const batchCount = scene.log.batches.length
       await scene.write([])
       expect(scene.log.batches.length).toBe(batchCount + 3)
     }
 
-    it('writes the snapshot in parts, and prunes what came before', () =>
+    it('writes the snapshot in parts, and prunes the earlier records', () =>
       Scene.play(async (scene) => {
         await snapshotInParts(scene)
         await scene.world.sleep(PRUNE_MS)
@@ -132,7 +132,7 @@ describe('the share coordinator', () => {
         expect((await scene.read()).stateBatches.length).toBe(COUNT)
       }))
 
-    it('loses nothing when a crash cuts the parts off', () =>
+    it('loses nothing if a crash truncates the parts', () =>
       Scene.play(async (scene) => {
         await snapshotInParts(scene)
         scene.log.batches.splice(-2)

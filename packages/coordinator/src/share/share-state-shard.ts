@@ -20,7 +20,7 @@ import {
 } from './share-state-records.ts'
 import { type StateBatch, StoredDeliveries } from './stored-deliveries.ts'
 
-/** What `share.coordinator.*` settings say. */
+/** The `share.coordinator.*` settings that the shard uses. */
 export interface ShareStateConfig {
   readonly updatesPerSnapshot: number
   readonly coldSnapshotIntervalMs: number
@@ -31,9 +31,9 @@ export interface ShareStateShardOptions {
   readonly timers: ShardTimers<ShareStateShard>
   readonly clock: Clock
   readonly config: () => ShareStateConfig
-  /** `undefined` for a topic that does not exist. */
+  /** Returns a topic's partition count, or `undefined` if it does not exist. */
   readonly partitionCountOf: (topicId: Uuid) => number | undefined
-  /** The records below this offset are no longer needed. */
+  /** Deletes the log's records below `offset`, which are no longer needed. */
   readonly prune: (offset: number) => void
 }
 
@@ -41,11 +41,11 @@ export interface StateSummary {
   readonly stateEpoch: number
   readonly leaderEpoch: number
   readonly startOffset: number
-  /** Records from the start offset on that are acknowledged or archived; -1 if unknown. */
+  /** The number of acknowledged or archived records at or after the start offset, or -1 if unknown. */
   readonly deliveryCompleteCount: number
 }
 
-/** -1 in an epoch or in the start offset means that the writer does not give it. */
+/** A write of share partition state. An epoch or start offset of -1 means "not specified". */
 export interface StateChange extends StateSummary {
   readonly stateBatches: readonly StateBatch[]
 }
@@ -63,25 +63,29 @@ interface State {
   leaderEpoch: number
   snapshotEpoch: number
   deliveryCompleteCount: number
-  /** Since the last snapshot. */
+  /** The number of update records since the last snapshot. */
   updateCount: number
   updatedBatchCount: number
   snapshotAtMs: number
-  /** The offset of the first record that a load needs. */
+  /** The offset of the oldest log record that is needed to load this state. */
   neededFrom: number
 }
 
 const NO_STATE: StateSummary = { stateEpoch: 0, leaderEpoch: 0, startOffset: -1, deliveryCompleteCount: -1 }
-/** A snapshot of a large state holds up the broker, so it waits for this many changed batches for each that it has. */
+/**
+ * Writing a large snapshot stalls the broker, so it waits until this many state batches have changed for each one in
+ * the state.
+ */
 const LARGE_SNAPSHOT_AFTER = 4
 const NOTHING: Outcome<void> = { records: [], response: undefined }
 
 /**
- * The share coordinator of one partition of `__share_group_state`: for each share partition a snapshot and the updates since.
- * Operations throw a `KafkaError` to refuse.
+ * The share coordinator of one `__share_group_state` partition. It stores each share partition as a snapshot followed
+ * by updates. Operations throw a `KafkaError` to reject a request.
  *
- * A snapshot that is too large for one record goes on in updates, and a crash may cut them off. Such a snapshot keeps the
- * snapshot epoch, and is merged into what came before instead of replacing it. The older records stay until all parts are committed.
+ * A snapshot that is too large for one record continues in update records, which a crash may truncate. Such a snapshot
+ * keeps the snapshot epoch, and is merged into the previous state instead of replacing it. The older records are kept
+ * until all parts are committed.
  */
 export class ShareStateShard implements Shard {
   readonly #options: ShareStateShardOptions
@@ -93,7 +97,10 @@ export class ShareStateShard implements Shard {
     this.#options = options
   }
 
-  /** Without a start offset an existing state stays: the request may be a late retry, and workers may have begun. */
+  /**
+   * Initializes a share partition. Without a start offset, existing state is kept, because the request may be a late
+   * retry and consumers may have started.
+   */
   initialize(id: SharePartitionId, stateEpoch: number, startOffset: number): Outcome<void> {
     this.#checkPartition(id)
     const state = this.#states.get(sharePartitionKey(id))
@@ -111,7 +118,7 @@ export class ShareStateShard implements Shard {
     return { records: snapshotRecords(id, head, [], this.#options.clock.now()), response: undefined }
   }
 
-  /** A leader that has read the state fences the leaders before it. */
+  /** Reads a share partition's state. The reader's leader epoch fences earlier leaders. */
   read(id: SharePartitionId, leaderEpoch: number): Outcome<StoredState> {
     const state = this.#existing(id, 'Read')
     if (leaderEpoch !== -1 && leaderEpoch < state.leaderEpoch) throw new KafkaError('FENCED_LEADER_EPOCH')
@@ -152,23 +159,23 @@ export class ShareStateShard implements Shard {
     return { records: this.#states.has(sharePartitionKey(id)) ? [stateTombstone(id)] : [], response: undefined }
   }
 
-  /** Deletes the states of topics that are gone. */
+  /** Deletes the share partition state of deleted topics. */
   deleteTopics(isGone: (topicId: Uuid) => boolean): Outcome<void> {
     const gone = [...this.#states.values()].filter(({ id }) => isGone(id.topicId))
     return { records: gone.map(({ id }) => stateTombstone(id)), isDivisible: true, response: undefined }
   }
 
-  // ---- the log ----
+  // ---- replay ----
 
   replay(record: ReplayedRecord): void {
     const recordType = coordinatorRecordType(record.key)
     this.#lastOffset = record.offset
-    // A record of an unknown type is of a later release.
+    // A record of an unknown type comes from a newer release, and is skipped.
     if (recordType === shareSnapshotKey.apiKey) this.#replaySnapshot(record)
     else if (recordType === shareUpdateKey.apiKey) this.#replayUpdate(record)
   }
 
-  /** This log has no transactions. */
+  /** Does nothing, because this log has no transactional records. */
   replayTransactionEnd(): void {}
 
   loaded(): void {
@@ -181,7 +188,7 @@ export class ShareStateShard implements Shard {
     )
   }
 
-  /** No request waits in this shard. */
+  /** Does nothing, because this shard has no pending requests. */
   unloaded(): void {}
 
   #replaySnapshot({ key, value, offset }: ReplayedRecord): void {
@@ -201,7 +208,10 @@ export class ShareStateShard implements Shard {
     state.updatedBatchCount = 0
   }
 
-  /** Pruning may leave updates without their snapshot; a later snapshot or tombstone replaces them. */
+  /**
+   * Replays an update. Pruning may leave updates without their snapshot; a later snapshot or tombstone then replaces
+   * them.
+   */
   #replayUpdate({ key, value, offset }: ReplayedRecord): void {
     if (value === null) return
     const id = decodeCoordinatorKey(shareUpdateKey, key)
@@ -231,7 +241,7 @@ export class ShareStateShard implements Shard {
 
   // ---- snapshots and pruning ----
 
-  /** Snapshots of these states as they are now, and then `updates`. */
+  /** Builds an outcome with snapshots of the given states, followed by `updates`. */
   #withSnapshots(states: readonly State[], updates: readonly CoordinatorRecord[]): Outcome<void> {
     const nowMs = this.#options.clock.now()
     const inParts = states.filter(({ deliveries }) => !fitsOneRecord(deliveries.batchCount))
@@ -249,7 +259,10 @@ export class ShareStateShard implements Shard {
     return { records: [...snapshots, ...updates], isDivisible: true, response: undefined, committed }
   }
 
-  /** An idle share partition would keep the log from being pruned. While all of them are idle, the log does not grow. */
+  /**
+   * Snapshots idle share partitions, whose old records would otherwise block pruning. Nothing is written while all of
+   * them are idle.
+   */
   #snapshotCold(): Outcome<void> {
     const { clock, config } = this.#options
     const states = [...this.#states.values()]
@@ -282,7 +295,7 @@ export class ShareStateShard implements Shard {
     })
   }
 
-  // ---- finding ----
+  // ---- lookup ----
 
   #existing(id: SharePartitionId, operation: 'Read' | 'Write'): State {
     const state = this.#states.get(sharePartitionKey(id))

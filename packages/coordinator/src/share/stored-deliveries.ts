@@ -1,9 +1,9 @@
 import { LAST_OFFSET, OffsetRuns } from './offset-runs.ts'
 
-/** Kafka's numbers for the states of a record that are stored. An acquisition is never stored. */
+/** Kafka's codes for the persistent delivery states of a record. The acquired state is never stored. */
 export const DeliveryState = { AVAILABLE: 0, ACKNOWLEDGED: 2, ARCHIVED: 4 } as const
 
-/** Records that are in one state and were delivered equally often. */
+/** A range of records with the same delivery state and delivery count. */
 export interface StateBatch {
   readonly firstOffset: number
   readonly lastOffset: number
@@ -11,12 +11,12 @@ export interface StateBatch {
   readonly deliveryCount: number
 }
 
-/** Both fields of a batch are one number, which orders by the count first. */
+/** A batch is packed as `deliveryCount * STATES + deliveryState`, so that values order by delivery count first. */
 const STATES = 256
 
-/** What is stored of the records from the start offset of a share partition on. */
+/** The stored delivery states of a share partition's records, from its start offset onward. */
 export class StoredDeliveries {
-  /** -1 until the leader of the partition has chosen where to begin. */
+  /** -1 until the partition's leader has chosen where to start. */
   startOffset = -1
   readonly #runs = new OffsetRuns()
 
@@ -25,8 +25,8 @@ export class StoredDeliveries {
   }
 
   /**
-   * The start offset only grows, and of two states of a record the one with more deliveries wins, then the higher one. So a
-   * write that arrives late or twice changes nothing.
+   * Merges a write into the state. The start offset only grows. For each record, the higher delivery count wins, and
+   * then the higher state. A late or duplicate write therefore changes nothing.
    */
   merge(startOffset: number, batches: Iterable<StateBatch>): void {
     this.startOffset = Math.max(this.startOffset, startOffset)
@@ -37,7 +37,7 @@ export class StoredDeliveries {
       if (first > last) continue
       const value = deliveryCount * STATES + deliveryState
       const known = this.#runs.from(first)
-      // A snapshot in parts repeats all that is known, which may be hundreds of thousands of batches.
+      // Fast path for a multi-part snapshot, which may repeat hundreds of thousands of known batches.
       if (known !== undefined && known.first <= first && known.last >= last && known.value >= value) continue
       const overlaps = known !== undefined && known.first <= last
       const newer = overlaps ? [...this.#runs.within(first, last)].filter((run) => run.value > value) : []

@@ -3,13 +3,13 @@ import { BatchCursor, type BatchView, controlRecordType, decodeEndTransactionMar
 import type { AppendOutcome, CoordinatorLog } from '../coordinator-log.ts'
 import { type LoggedProducer, TransactionalProducers, type TransactionEnd } from '../transactional-producers.ts'
 
-/** A log in memory, whose appends wait until the test lets them through, or fail as the test says. */
+/** An in-memory coordinator log for tests, whose appends can be held back or made to fail. */
 export class MemoryCoordinatorLog implements CoordinatorLog {
   batchesMax = 1_048_588
-  /** Each is a whole batch. */
+  /** The log's contents, one complete batch per element. */
   readonly batches: Uint8Array[] = []
   endOffset = 0
-  /** Appends do not end before `release` is called. */
+  /** While true, appends wait until `release` is called. */
   isHeld = false
   readonly #held: (() => void)[] = []
   readonly #producers = new TransactionalProducers()
@@ -67,14 +67,14 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
     return { errorName: 'NONE', baseOffset }
   }
 
-  /** Refuses what comes too late, as a log does. */
+  /** Rejects a transactional batch or marker with a stale epoch, as a real log does. */
   #take(view: BatchView): ErrorName | undefined {
     const end = endOf(view)
     const { producerId, producerEpoch } = view
     const refusal =
       end === undefined
-        ? this.#producers.refusalOfRecords({ producerId, producerEpoch })
-        : this.#producers.refusalOfEnd(end)
+        ? this.#producers.validateRecords({ producerId, producerEpoch })
+        : this.#producers.validateMarker(end)
     if (refusal !== undefined) return refusal
     if (end === undefined) this.#producers.noteRecords({ producerId, producerEpoch })
     else this.#producers.noteEnd(end)

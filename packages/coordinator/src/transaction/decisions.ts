@@ -9,11 +9,11 @@ import {
   type Transaction,
 } from './transaction.ts'
 
-/** A step to take, or why there is none. */
+/** The result of validating a transaction request: a state transition, or a response without one. */
 export type Decision =
   | { readonly kind: 'step'; readonly to: Transaction }
   | { readonly kind: 'answer'; readonly errorName: ErrorName }
-  /** The epochs of this producer id are used up: ask again with a new one. */
+  /** The producer id's epochs are exhausted, so the caller must retry with a new id. */
   | { readonly kind: 'needs producer id' }
 
 export interface ProducerIdAndEpoch {
@@ -24,18 +24,18 @@ export interface ProducerIdAndEpoch {
 export interface EndRequest extends ProducerIdAndEpoch {
   readonly transactionalId: string
   readonly result: 'COMMIT' | 'ABORT'
-  /** Of the client: 2 where it expects the epoch to be raised. */
+  /** The client's transaction version. With 2, it expects the end of a transaction to bump the epoch. */
   readonly clientVersion: number
 }
 
 const refuse = (errorName: ErrorName): Decision => ({ kind: 'answer', errorName })
 
-/** Which id and epoch a producer begins with. There is no transaction under way. */
+/** Chooses the producer id and epoch for InitProducerId, when no transaction is ongoing. */
 export function decideBegin(
   before: Transaction,
   asked: {
     readonly timeoutMs: number
-    /** Of a producer that goes on after an error (KIP-360). */
+    /** The current id and epoch of a producer that bumps its epoch after an error (KIP-360). */
     readonly expected: ProducerIdAndEpoch | undefined
     readonly newProducerId: number | undefined
   },
@@ -61,13 +61,14 @@ export function decideBegin(
     return { kind: 'step', to: initialized(before, { ...next, lastProducerEpoch: producerEpoch }, nowMs) }
   }
   if (!isRetry) return refuse('PRODUCER_FENCED')
-  // The answer to the first try was lost. Another producer would have made this one's last epoch unknown.
+  // This is a retry after a lost response. If another producer had initialized since, the last epoch would have been
+  // cleared.
   return { kind: 'step', to: initialized(before, { ...next, producerEpoch, lastProducerEpoch }, nowMs) }
 }
 
 /**
- * Whether a producer may go on with this transactional id at all: the id must be its own, or the one before where that
- * one's epochs were used up, and this is the retry of a request whose answer was lost.
+ * Whether a producer may initialize this transactional id. Its producer id must be the current one, or the previous one
+ * if that was exhausted and the request is a retry after a lost response.
  */
 export function mayBegin(before: Transaction, expected: ProducerIdAndEpoch | undefined): boolean {
   if (expected === undefined || before.producerEpoch === NO_EPOCH) return true
@@ -75,7 +76,7 @@ export function mayBegin(before: Transaction, expected: ProducerIdAndEpoch | und
   return expected.producerId === before.previousProducerId && isEpochExhausted(expected.producerEpoch)
 }
 
-/** The end that a client asks for, of a transaction that no end is decided for yet. */
+/** Validates an EndTxn request for a transaction whose outcome is not decided yet. */
 export function decideEnd(
   before: Transaction,
   request: EndRequest,
@@ -87,7 +88,10 @@ export function decideEnd(
     : decidePlainEnd(before, request, nowMs)
 }
 
-/** With epochs that stay, a second request for the same end cannot be told from a retry of the first. */
+/**
+ * EndTxn before transaction version 2. The epoch does not change, so a new request cannot be distinguished from a
+ * retry.
+ */
 function decidePlainEnd(before: Transaction, request: EndRequest, nowMs: number): Decision {
   const { result, clientVersion } = request
   if (before.producerId !== request.producerId) return refuse('INVALID_PRODUCER_ID_MAPPING')
@@ -110,8 +114,8 @@ function decidePlainEnd(before: Transaction, request: EndRequest, nowMs: number)
 }
 
 /**
- * With an epoch for each transaction, a request that comes late bears one that is over: it is a retry of the last end
- * or nothing at all, and never hits a transaction that was begun since.
+ * EndTxn with transaction version 2, where each transaction has its own epoch. A late request has an old epoch, so it
+ * is either a retry of the last EndTxn or rejected, and never ends a newer transaction.
  */
 function decideRaisingEnd(
   before: Transaction,

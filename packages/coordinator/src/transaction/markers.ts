@@ -1,8 +1,8 @@
 import type { TopicPartitions } from './partition-set.ts'
 
 /**
- * The end of a transaction that is decided and in the log: a marker has to get to each of the partitions. What has to
- * be done elsewhere is plain data; the host of the shard does it, and says so with `TransactionShard.complete`.
+ * A committed decision to commit or abort a transaction, whose markers must be written to its partitions. The broker
+ * writes them and then calls `TransactionShard.complete`.
  */
 export interface DecidedEnd {
   readonly transactionalId: string
@@ -10,14 +10,16 @@ export interface DecidedEnd {
   readonly producerEpoch: number
   readonly result: 'COMMIT' | 'ABORT'
   readonly partitions: readonly TopicPartitions[]
-  /** The markers bear an epoch that no record of the transaction bears (KIP-890). */
+  /** Whether the markers have a higher producer epoch than the transaction's records (KIP-890). */
   readonly raisesEpoch: boolean
 }
 
-/** What a shard wants done outside. It asks when the decision is committed, and after each load again. */
+/**
+ * The side effects that a transaction shard asks of the broker, once a decision is committed and again after each load.
+ */
 export interface TransactionEffects {
-  /** Goes on until all markers are written, or `abandon` is called. */
+  /** Writes the markers, retrying until all are written or `abandon` is called. */
   writeMarkers(end: DecidedEnd): void
-  /** This life of the shard ends. The next one asks for what is left, so nothing more may be done for this one. */
+  /** Stops all marker writes, because the shard is being unloaded. The next load requests the remaining ones again. */
   abandon(): void
 }

@@ -1,4 +1,4 @@
-/** Partitions by the name of their topic. */
+/** Partition numbers by topic name. */
 export type PartitionSet = ReadonlyMap<string, ReadonlySet<number>>
 
 export interface TopicPartitions {

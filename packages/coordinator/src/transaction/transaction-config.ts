@@ -1,13 +1,13 @@
-/** What transactions live by. */
+/** The settings of the transaction coordinator. */
 export interface TransactionConfig {
-  /** `transaction.max.timeout.ms` */
+  /** The highest transaction timeout (`transaction.max.timeout.ms`). */
   readonly timeoutMaxMs: number
-  /** `transactional.id.expiration.ms` */
+  /** How long an unused transactional id is kept (`transactional.id.expiration.ms`). */
   readonly idExpirationMs: number
-  /** `transaction.abort.timed.out.transaction.cleanup.interval.ms` */
+  /** How often timed-out transactions are aborted (`transaction.abort.timed.out.transaction.cleanup.interval.ms`). */
   readonly abortIntervalMs: number
-  /** `transaction.remove.expired.transaction.cleanup.interval.ms` */
+  /** How often expired transactional ids are removed (`transaction.remove.expired.transaction.cleanup.interval.ms`). */
   readonly expiryIntervalMs: number
-  /** The finalised level of `transaction.version`. */
+  /** The finalized level of `transaction.version`. */
   readonly transactionVersion: number
 }

@@ -6,10 +6,10 @@ const NOW_MS = 1_700_000_000_000
 const empty = { ...newTransaction('t', 7, 60_000), producerEpoch: 3, updateMs: NOW_MS }
 const ongoing = withAdded(empty, [{ topic: 'orders', partitions: [0, 2] }], 2, NOW_MS)
 
-describe('records of transactions', () => {
-  it('are of the bytes that Kafka writes', () => {
+describe('transaction log records', () => {
+  it('have the same bytes as those of Kafka', () => {
     const { key, value } = transactionRecord(ongoing, 0)
-    // Type 0, and the id with its length.
+    // Record type 0, then the length-prefixed transactional id.
     expect(Buffer.from(key).toString('hex')).toBe('0000000174')
     const fields = [
       '0000', // version
@@ -26,12 +26,12 @@ describe('records of transactions', () => {
     expect(Buffer.from(value!).toString('hex')).toBe(fields.join(''))
   })
 
-  it('have no list of partitions where nothing is begun', () => {
+  it('have a null partition list in the Empty state', () => {
     const { value } = transactionRecord(empty, 0)
     expect(Buffer.from(value!).subarray(17, 21).toString('hex')).toBe('ffffffff')
   })
 
-  it('keep from version 1 on what a retry after a change of ids needs', () => {
+  it('store the previous and next producer ids from version 1', () => {
     const end = prepared(ongoing, { result: 'COMMIT', clientVersion: 2, nextProducerId: 9 }, NOW_MS + 5)
     const { key, value } = transactionRecord(end, 2)
     expect(readTransactionalId(key)).toBe('t')
@@ -41,12 +41,12 @@ describe('records of transactions', () => {
     expect(read).toMatchObject({ previousProducerId: 7, nextProducerId: 9, producerEpoch: 4, clientVersion: 2 })
   })
 
-  it('read what the first version does not have as nothing', () => {
+  it('use defaults for the fields that version 0 lacks', () => {
     const { value } = transactionRecord(ongoing, 0)
     expect(readTransaction('t', value!)).toMatchObject({ previousProducerId: -1, nextProducerId: -1, clientVersion: 0 })
   })
 
-  it('have at any level the id that a producer was told to go on with', () => {
+  it('store the next producer id at any transaction version', () => {
     const end = prepared(ongoing, { result: 'COMMIT', clientVersion: 2, nextProducerId: 9 }, NOW_MS)
     expect(readTransaction('t', transactionRecord(end, 0).value!)).toMatchObject({ nextProducerId: 9 })
     const done = readTransaction('t', transactionRecord(completed(end, NOW_MS), 0).value!)
@@ -54,11 +54,11 @@ describe('records of transactions', () => {
     expect(transactionRecord({ ...end, nextProducerId: -1 }, 0).value![1]).toBe(0)
   })
 
-  it('say with a tombstone that an id is forgotten', () => {
+  it('delete a transactional id with a tombstone', () => {
     expect(transactionTombstone('t').value).toBeNull()
   })
 
-  it('refuse a state that is of a later release', () => {
+  it('reject a state from a newer release', () => {
     const { value } = transactionRecord(ongoing, 0)
     const changed = value!.slice()
     changed[16] = 99

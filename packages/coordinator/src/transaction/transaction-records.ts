@@ -10,7 +10,7 @@ import { listed, withPartitions } from './partition-set.ts'
 import { EPOCH_RAISING_VERSION, NO_EPOCH, NO_PRODUCER_ID, type Transaction } from './transaction.ts'
 import { statesById } from './transaction-state.ts'
 
-/** Version 1 came with transaction version 1. */
+/** Record version 1 is used from transaction version 1. */
 const OLD_VALUE_VERSION = 0
 const VALUE_VERSION = 1
 
@@ -25,7 +25,7 @@ export function transactionRecord(transaction: Transaction, transactionVersion: 
     producerEpoch,
     transactionTimeoutMs: timeoutMs,
     transactionStatus: statesById.indexOf(state),
-    // As Kafka has it: no list where nothing is begun, an empty one where all is done.
+    // As in Kafka, the list is null in the Empty state and empty after a completed transaction.
     transactionPartitions: state === 'Empty' ? null : topics,
     transactionLastUpdateTimestampMs: updateMs,
     transactionStartTimestampMs: startMs,
@@ -35,8 +35,8 @@ export function transactionRecord(transaction: Transaction, transactionVersion: 
 }
 
 /**
- * The producer already knows the id that it goes on with, which only later record versions hold. Epochs are raised at
- * an end only under a transaction version that has these fields. So all brokers could read them once, and this one can.
+ * Whether the record needs version 1 to store a producer id change that the producer already knows of. Such a change
+ * happens only under transaction version 2, so all brokers can read version 1 even after a downgrade.
  */
 function needsLaterFields({ clientVersion, producerId, previousProducerId, nextProducerId }: Transaction): boolean {
   if (clientVersion < EPOCH_RAISING_VERSION) return false

@@ -8,8 +8,8 @@ const failed = (errorName: string) => ({ kind: 'failed', errorName })
 const done = (producerId: number, producerEpoch: number) => ({ kind: 'done', producerId, producerEpoch })
 const scene = (body: (scene: TransactionScene) => Promise<void>, config = {}) => new TransactionScene(config).run(body)
 
-describe('a producer that begins', () => {
-  it('gets an id and an epoch, and the next one the next epoch', () =>
+describe('InitProducerId', () => {
+  it('returns a producer id, and a higher epoch each time', () =>
     scene(async (on) => {
       expect(await on.begin()).toEqual(done(1000, 0))
       expect(await on.begin()).toEqual(done(1000, 1))
@@ -18,7 +18,7 @@ describe('a producer that begins', () => {
       expect(await on.begin({ transactionalId: 'other' })).toEqual(done(1001, 0))
     }))
 
-  it('must name an id, and a timeout that the broker allows', () =>
+  it('requires a transactional id and a timeout that the broker allows', () =>
     scene(async (on) => {
       expect(await on.begin({ transactionalId: '' })).toEqual(failed('INVALID_REQUEST'))
       for (const timeoutMs of [0, -1, 900_001]) {
@@ -27,7 +27,7 @@ describe('a producer that begins', () => {
       expect(await on.begin({ timeoutMs: 900_000 })).toEqual(done(1000, 0))
     }))
 
-  it('waits for a step that is under way', () =>
+  it('returns CONCURRENT_TRANSACTIONS while a transition is uncommitted', () =>
     scene(async (on) => {
       await on.begin()
       on.log.isHeld = true
@@ -37,28 +37,28 @@ describe('a producer that begins', () => {
       expect(await Promise.all([first, second])).toEqual([done(1000, 1), failed('CONCURRENT_TRANSACTIONS')])
     }))
 
-  it('raises its own epoch after an error, and may ask again when the answer was lost', () =>
+  it('bumps the epoch of a producer after an error, and allows a retry after a lost response', () =>
     scene(async (on) => {
       const expected = await on.producer()
       expect(await on.begin({ expected })).toEqual(done(1000, 1))
       expect(await on.begin({ expected })).toEqual(done(1000, 1))
-      // Another producer has it now.
+      // Another producer takes over the transactional id.
       expect(await on.begin()).toEqual(done(1000, 2))
       expect(await on.begin({ expected })).toEqual(failed('PRODUCER_FENCED'))
       expect(await on.begin({ expected: { producerId: 5, producerEpoch: 2 } })).toEqual(failed('PRODUCER_FENCED'))
     }))
 
-  it('gets another id when the epochs are used up', () =>
+  it('returns a new producer id when the epochs are exhausted', () =>
     scene(async (on) => {
       await exhaust(on)
       const expected = { producerId: 1000, producerEpoch: 32_766 }
       expect(await on.begin({ expected })).toEqual(done(1001, 0))
-      // The retry bears the old id, and its last epoch.
+      // The retry has the old producer id and its last epoch.
       expect(await on.begin({ expected })).toEqual(done(1001, 0))
       expect(await on.begin()).toEqual(done(1001, 1))
     }))
 
-  it.each([1, 2])('takes over an open transaction in two steps, with transaction version %i', (transactionVersion) =>
+  it.each([1, 2])('aborts an open transaction before it succeeds, with transaction version %i', (transactionVersion) =>
     scene(
       async (on) => {
         const old = await on.producer()
@@ -79,7 +79,7 @@ describe('a producer that begins', () => {
 })
 
 describe('a transaction', () => {
-  it('is committed, and the next one has an epoch of its own', () =>
+  it('commits, and the next one has a new epoch', () =>
     scene(async (on) => {
       const one = await on.producer()
       expect(await on.add(one)).toBe('NONE')
@@ -103,7 +103,7 @@ describe('a transaction', () => {
       expect(await on.add({ producerId: 1000, producerEpoch: 1 })).toBe('NONE')
     }))
 
-  it('keeps its epoch for a client of before, whose retry is answered as the first try', () =>
+  it('keeps its epoch for an older client, whose retry gets the same response', () =>
     scene(async (on) => {
       const producer = await on.producer()
       await on.add(producer, ORDERS, 0)
@@ -115,7 +115,7 @@ describe('a transaction', () => {
       expect(await on.end(producer, 'ABORT', 0)).toEqual(failed('INVALID_TXN_STATE'))
     }))
 
-  it.each(['COMMIT', 'ABORT'] as const)('answers the retry of %s, and not the contrary', (result) =>
+  it.each(['COMMIT', 'ABORT'] as const)('accepts a retry of %s, but not the opposite result', (result) =>
     scene(async (on) => {
       const producer = await on.producer()
       await on.add(producer)
@@ -128,7 +128,7 @@ describe('a transaction', () => {
     }),
   )
 
-  it('may be aborted before it is begun, but not committed', () =>
+  it('may be aborted before it has begun, but not committed', () =>
     scene(async (on) => {
       const producer = await on.producer()
       expect(await on.end(producer, 'COMMIT')).toEqual(failed('INVALID_TXN_STATE'))
@@ -141,7 +141,7 @@ describe('a transaction', () => {
       expect(await on.describe()).toMatchObject({ state: 'CompleteAbort', producerEpoch: 2 })
     }))
 
-  it('is not known to others', () =>
+  it('rejects other producer ids and epochs', () =>
     scene(async (on) => {
       const producer = await on.producer()
       const other = { producerId: 5, producerEpoch: 0 }
@@ -154,7 +154,7 @@ describe('a transaction', () => {
       expect(await on.end(later)).toEqual(failed('PRODUCER_FENCED'))
     }))
 
-  it('goes on with another id where its epochs are used up', () =>
+  it('continues with a new producer id when its epochs are exhausted', () =>
     scene(async (on) => {
       await exhaust(on)
       const last = { producerId: 1000, producerEpoch: 32_766 }
@@ -167,7 +167,7 @@ describe('a transaction', () => {
       expect(await on.add({ producerId: 1001, producerEpoch: 0 })).toBe('NONE')
     }))
 
-  it('shows which partitions belong to it', () =>
+  it('verifies which partitions belong to it', () =>
     scene(async (on) => {
       const producer = await on.producer()
       await on.add(producer)
@@ -188,7 +188,7 @@ describe('a transaction', () => {
       expect(await verify(0, [0])).toEqual([['TRANSACTION_ABORTABLE']])
     }))
 
-  it('is open for writing when that is committed, and until its end is asked for', () =>
+  it('is open for writes from its commit to the log until EndTxn', () =>
     scene(async (on) => {
       const producer = await on.producer()
       const request = { transactionalId: 't', ...producer, partitions: ORDERS }
@@ -206,8 +206,8 @@ describe('a transaction', () => {
     }))
 })
 
-describe('time', () => {
-  it('aborts what takes too long, and lets the producer go on with a new epoch', () =>
+describe('timeouts', () => {
+  it('abort a slow transaction, and let the producer continue with a new epoch', () =>
     scene(async (on) => {
       const slow = await on.producer({ timeoutMs: 5_000 })
       await on.add(slow)
@@ -221,7 +221,7 @@ describe('time', () => {
       expect(await on.begin({ expected: slow })).toMatchObject({ kind: 'done', producerId: 1000 })
     }))
 
-  it('has no say where another system decides on the end', () =>
+  it('do not apply to a two-phase commit transaction', () =>
     scene(async (on) => {
       const producer = await on.producer({ timeoutMs: 'unlimited' })
       await on.add(producer)
@@ -231,7 +231,7 @@ describe('time', () => {
       expect(await on.end(producer)).toMatchObject({ kind: 'done' })
     }))
 
-  it('forgets ids that no producer uses', () =>
+  it('expire unused transactional ids', () =>
     scene(async (on) => {
       await on.begin()
       await on.world.sleep(8 * 86_400_000)
@@ -242,8 +242,8 @@ describe('time', () => {
     }))
 })
 
-describe('a coordinator that loads again', () => {
-  it.each(['COMMIT', 'ABORT'] as const)('finishes what was decided: %s', (result) =>
+describe('a reloaded coordinator', () => {
+  it.each(['COMMIT', 'ABORT'] as const)('completes a prepared transaction: %s', (result) =>
     scene(async (on) => {
       const producer = await on.producer()
       await on.add(producer)
@@ -259,7 +259,7 @@ describe('a coordinator that loads again', () => {
     }),
   )
 
-  it('leaves a transaction open that no end was decided for', () =>
+  it('leaves an undecided transaction open', () =>
     scene(async (on) => {
       const producer = await on.producer()
       await on.add(producer)
@@ -269,8 +269,8 @@ describe('a coordinator that loads again', () => {
     }))
 })
 
-describe('what went wrong elsewhere', () => {
-  it('an end that was delayed does not hit the next transaction', () =>
+describe('races and failed writes', () => {
+  it('a delayed EndTxn does not end the next transaction', () =>
     scene(async (on) => {
       const one = await on.producer()
       await on.add(one)
@@ -301,7 +301,7 @@ describe('what went wrong elsewhere', () => {
       expect(await on.state()).toBe('PrepareCommit')
     }))
 
-  it.each([1, 2])('an epoch is not raised by a write that failed, with transaction version %i', (transactionVersion) =>
+  it.each([1, 2])('a failed write does not bump the epoch, with transaction version %i', (transactionVersion) =>
     scene(
       async (on) => {
         const producer = await on.producer()
@@ -319,7 +319,7 @@ describe('what went wrong elsewhere', () => {
     ),
   )
 
-  it('an end whose write failed asks for no markers, and can be asked for again', () =>
+  it('an EndTxn whose write failed requests no markers, and can be retried', () =>
     scene(async (on) => {
       const producer = await on.producer()
       await on.add(producer)
@@ -331,7 +331,7 @@ describe('what went wrong elsewhere', () => {
       expect(await on.end(producer, 'ABORT')).toEqual(done(1000, 1))
     }))
 
-  it('a transaction of more partitions than fit into a record is refused, and the one before stays usable', () =>
+  it('adding more partitions than fit into a record is rejected, and the transaction stays usable', () =>
     scene(async (on) => {
       const producer = await on.producer()
       on.log.batchesMax = 1_000
@@ -341,8 +341,8 @@ describe('what went wrong elsewhere', () => {
     }))
 })
 
-describe('tools', () => {
-  it('see transactions by state, producer and age', () =>
+describe('ListTransactions', () => {
+  it('filters by state, producer id and duration', () =>
     scene(async (on) => {
       const list = (states: string[], producerIds: number[] = [], durationMs = -1) =>
         on
@@ -360,7 +360,7 @@ describe('tools', () => {
     }))
 })
 
-/** A producer that is at the last epoch that clients get. */
+/** Sets up a producer with the highest epoch that a client can get. */
 async function exhaust(on: TransactionScene): Promise<void> {
   const transaction = { ...newTransaction('t', (await on.producer()).producerId, 60_000), producerEpoch: 32_766 }
   await on.operate(() => ({ records: [transactionRecord(transaction, 2)], response: undefined }))

@@ -43,7 +43,7 @@ export interface TransactionShardOptions {
 
 export interface BeginRequest {
   readonly transactionalId: string
-  /** Unlimited where another system decides on the end (KIP-939): only its producer, or the next one, ends it. */
+  /** Unlimited for two-phase commit (KIP-939). Only the producer or its successor then ends the transaction. */
   readonly timeoutMs: number | 'unlimited'
   readonly expected: ProducerIdAndEpoch | undefined
 }
@@ -57,32 +57,38 @@ export interface AddRequest extends ProducerIdAndEpoch {
 export type ProducerAnswer =
   | { readonly kind: 'done'; readonly producerId: number; readonly producerEpoch: number }
   | { readonly kind: 'failed'; readonly errorName: ErrorName }
-  /** The caller gets one, and asks again with it. */
+  /** The caller must allocate a producer id and retry with it. */
   | { readonly kind: 'needs producer id' }
 
 export interface TransactionFilter {
   readonly states: readonly string[]
   readonly producerIds: readonly number[]
-  /** Those that have been going on for longer than this; below 0: all. */
+  /** Selects transactions that have been running for longer than this. A negative value selects all. */
   readonly durationMs: number
 }
 
-interface Kept {
+interface Entry {
   readonly transaction: Transaction
-  /** Steps that are not committed yet. The next one waits for them, as in Kafka: who asks too early asks again. */
-  readonly stepsUnderWay: number
+  /**
+   * The number of uncommitted state transitions. As in Kafka, requests get CONCURRENT_TRANSACTIONS until they are
+   * committed.
+   */
+  readonly pendingTransitions: number
 }
 
 const ABORT_TIMER = 'abort timed out'
 const EXPIRY_TIMER = 'forget expired'
 
 /**
- * The transactions of one partition of `__transaction_state`. Each method is an operation of `PartitionRuntime`, but for
- * `isOpenFor`, which looks.
+ * The state machine for the transactions of one `__transaction_state` partition. Each method is an operation that
+ * `PartitionRuntime` runs, except `isOpenFor`, which only reads.
  */
 export class TransactionShard implements Shard {
-  readonly #kept = new Map<string, Kept>()
-  /** What operations of this life have decided, by the key of its record: the log does not have all of it. */
+  readonly #entries = new Map<string, Entry>()
+  /**
+   * The transaction state behind each record that this shard wrote, by the record's key object. The record does not
+   * hold all fields.
+   */
   readonly #decided = new WeakMap<Uint8Array, Transaction>()
   readonly #timers: ShardTimers<TransactionShard>
   readonly #clock: Clock
@@ -99,16 +105,16 @@ export class TransactionShard implements Shard {
     this.#effects = effects
   }
 
-  /** Adds the transactional ids of this partition to a count by state. */
+  /** Adds this partition's transactional ids to a broker-wide count by state. */
   tally(states: Map<string, number>): void {
-    for (const { transaction } of this.#kept.values()) {
+    for (const { transaction } of this.#entries.values()) {
       states.set(transaction.state, (states.get(transaction.state) ?? 0) + 1)
     }
   }
 
-  // ---- what producers ask ----
+  // ---- producer requests ----
 
-  /** InitProducerId. `newProducerId` is used where the transactional id is new, or epochs have run out. */
+  /** Handles InitProducerId. `newProducerId` is used if the transactional id is new or its epochs are exhausted. */
   begin(request: BeginRequest, newProducerId: number | undefined): Outcome<ProducerAnswer> {
     const { transactionalId, expected } = request
     const { timeoutMaxMs, transactionVersion } = this.#config()
@@ -116,40 +122,43 @@ export class TransactionShard implements Shard {
     const isUnlimited = request.timeoutMs === 'unlimited'
     const timeoutMs = request.timeoutMs === 'unlimited' ? UNLIMITED_TIMEOUT_MS : request.timeoutMs
     if (!isUnlimited && (timeoutMs <= 0 || timeoutMs > timeoutMaxMs)) return failed('INVALID_TRANSACTION_TIMEOUT')
-    const known = this.#kept.get(transactionalId)
+    const known = this.#entries.get(transactionalId)
     if (known === undefined && newProducerId === undefined) return answered({ kind: 'needs producer id' })
     if (known !== undefined && isBusy(known)) return failed('CONCURRENT_TRANSACTIONS')
     const before = known?.transaction ?? newTransaction(transactionalId, newProducerId!, timeoutMs)
     if (!mayBegin(before, expected)) return failed('PRODUCER_FENCED')
     const nowMs = this.#clock.now()
     if (before.state === 'Ongoing') {
-      // Fences the old producer first. The new one asks again when the transaction is aborted, for an epoch of its own.
+      // Fence the old producer and abort its transaction first. The new producer retries, and then gets its own epoch.
       const to = fenced(before, transactionVersion, nowMs)
       return this.#step(to, { kind: 'failed', errorName: 'CONCURRENT_TRANSACTIONS' }, () => this.#writeMarkers(to))
     }
     return this.#outcomeOf(decideBegin(before, { timeoutMs, expected, newProducerId }, nowMs), before)
   }
 
-  /** AddPartitionsToTxn and AddOffsetsToTxn, and what later clients leave to Produce and TxnOffsetCommit. */
+  /**
+   * Adds partitions to a transaction, for AddPartitionsToTxn and AddOffsetsToTxn or, with newer clients, implicitly for
+   * Produce and TxnOffsetCommit.
+   */
   addPartitions(request: AddRequest): Outcome<ErrorName> {
     const { transactionalId, producerId, producerEpoch, partitions, clientVersion } = request
     if (transactionalId === '') return answered('INVALID_REQUEST')
-    const known = this.#kept.get(transactionalId)
+    const known = this.#entries.get(transactionalId)
     if (known === undefined) return answered('INVALID_PRODUCER_ID_MAPPING')
     if (isBusy(known)) return answered('CONCURRENT_TRANSACTIONS')
     const { transaction } = known
-    const refusal = refusalOfProducer(transaction, producerId, producerEpoch)
+    const refusal = validateProducer(transaction, producerId, producerEpoch)
     if (refusal !== undefined) return answered(refusal)
     if (transaction.state === 'Ongoing' && hasAll(transaction.partitions, partitions)) return answered('NONE')
     const to = withAdded(transaction, partitions, clientVersion, this.#clock.now())
     return this.#step<ErrorName>(to, 'NONE', undefined, 'UNKNOWN_SERVER_ERROR')
   }
 
-  /** Whether these partitions belong to the transaction that this producer has open; an error for each. */
+  /** Checks whether partitions belong to the producer's open transaction. Returns an error name for each. */
   verifyPartitions(request: Omit<AddRequest, 'clientVersion'>): Outcome<ErrorName[][]> {
     const { transactionalId, producerId, producerEpoch, partitions } = request
-    const known = this.#kept.get(transactionalId)?.transaction
-    const refusal = this.#refusalOfVerification(transactionalId, known, producerId, producerEpoch)
+    const known = this.#entries.get(transactionalId)?.transaction
+    const refusal = this.#validateVerification(transactionalId, known, producerId, producerEpoch)
     return answered(
       partitions.map(({ topic, partitions: asked }) => {
         const added = known?.partitions.get(topic)
@@ -158,58 +167,62 @@ export class TransactionShard implements Shard {
     )
   }
 
-  /** EndTxn. Answered when the decision is in the log: markers follow, and the next transaction waits for them. */
+  /**
+   * Handles EndTxn. It responds once the decision is committed; the markers follow, and the next transaction waits for
+   * them.
+   */
   end(request: EndRequest, newProducerId: number | undefined): Outcome<ProducerAnswer> {
     const { transactionalId, producerId, producerEpoch, clientVersion } = request
     if (transactionalId === '') return failed('INVALID_REQUEST')
-    const known = this.#kept.get(transactionalId)
+    const known = this.#entries.get(transactionalId)
     if (known === undefined) return failed('INVALID_PRODUCER_ID_MAPPING')
     const { transaction } = known
-    // The epoch of a later client may be on its way from one to the next: it is looked at when it has come to rest.
+    // With transaction version 2 the epoch may be changing, so it is validated only once the transaction is no longer
+    // busy.
     const isOfOther =
-      clientVersion < EPOCH_RAISING_VERSION && refusalOfProducer(transaction, producerId, producerEpoch) !== undefined
+      clientVersion < EPOCH_RAISING_VERSION && validateProducer(transaction, producerId, producerEpoch) !== undefined
     if (isBusy(known) && !isOfOther) return failed('CONCURRENT_TRANSACTIONS')
     return this.#outcomeOf(decideEnd(transaction, request, newProducerId, this.#clock.now()), transaction)
   }
 
-  /** Whether a transaction of this producer is open, with these partitions in it, and all of that committed. */
+  /** Whether the producer has an open transaction that includes these partitions, according to committed state. */
   isOpenFor(request: Omit<AddRequest, 'clientVersion'>): boolean {
     const { transactionalId, producerId, producerEpoch, partitions } = request
-    const known = this.#kept.get(transactionalId)
-    if (known === undefined || known.stepsUnderWay > 0) return false
+    const known = this.#entries.get(transactionalId)
+    if (known === undefined || known.pendingTransitions > 0) return false
     const { transaction } = known
     if (transaction.state !== 'Ongoing') return false
-    if (refusalOfProducer(transaction, producerId, producerEpoch) !== undefined) return false
+    if (validateProducer(transaction, producerId, producerEpoch) !== undefined) return false
     return hasAll(transaction.partitions, partitions)
   }
 
-  // ---- what follows a decision ----
+  // ---- completion ----
 
-  /** All markers of this end are written. */
+  /** Completes a transaction after all its markers are written. */
   complete({ transactionalId, producerId, producerEpoch, result }: DecidedEnd): Outcome<void> {
-    const known = this.#kept.get(transactionalId)
+    const known = this.#entries.get(transactionalId)
     const transaction = known?.transaction
     const state: TransactionState = result === 'COMMIT' ? 'PrepareCommit' : 'PrepareAbort'
     const isThatEnd =
       transaction?.state === state &&
-      refusalOfProducer(transaction, producerId, producerEpoch) === undefined &&
-      known?.stepsUnderWay === 0
-    // A transaction is completed once: an earlier call may have done it.
+      validateProducer(transaction, producerId, producerEpoch) === undefined &&
+      known?.pendingTransitions === 0
+    // An earlier call may already have completed the transaction.
     if (!isThatEnd) return answered(undefined)
     return this.#step(completed(transaction, this.#clock.now()), undefined)
   }
 
-  // ---- what time brings ----
+  // ---- timeouts ----
 
-  /** Producers that have taken too long lose their epoch, and their transactions are aborted. */
+  /** Aborts the transactions that have timed out, and fences their producers. */
   abortTimedOut(): Outcome<void> {
     const nowMs = this.#clock.now()
     const { transactionVersion } = this.#config()
     const aborted: Transaction[] = []
-    for (const kept of this.#kept.values()) {
-      const { transaction } = kept
+    for (const entry of this.#entries.values()) {
+      const { transaction } = entry
       const { transactionalId, state, startMs, timeoutMs } = transaction
-      if (isBusy(kept) || state !== 'Ongoing' || startMs + timeoutMs >= nowMs) continue
+      if (isBusy(entry) || state !== 'Ongoing' || startMs + timeoutMs >= nowMs) continue
       if (timeoutMs === UNLIMITED_TIMEOUT_MS) continue
       this.#logger.info({ transactionalId, timeoutMs }, 'transaction timed out; aborting it')
       aborted.push(fenced(transaction, transactionVersion, nowMs))
@@ -227,24 +240,24 @@ export class TransactionShard implements Shard {
     }
   }
 
-  /** Forgets transactional ids that no producer uses any more. */
+  /** Deletes the transactional ids that have expired. */
   forgetExpired(): Outcome<void> {
     const nowMs = this.#clock.now()
     const { idExpirationMs } = this.#config()
     const records: CoordinatorRecord[] = []
-    for (const kept of this.#kept.values()) {
-      const { transactionalId, state, updateMs } = kept.transaction
-      if (isBusy(kept) || state === 'Ongoing' || nowMs - updateMs <= idExpirationMs) continue
+    for (const entry of this.#entries.values()) {
+      const { transactionalId, state, updateMs } = entry.transaction
+      if (isBusy(entry) || state === 'Ongoing' || nowMs - updateMs <= idExpirationMs) continue
       nextState(state, 'expired')
       records.push(transactionTombstone(transactionalId))
     }
     return { records, isDivisible: true, response: undefined }
   }
 
-  // ---- what tools ask ----
+  // ---- admin requests ----
 
   describe(transactionalId: string): Outcome<Transaction | undefined> {
-    return answered(this.#kept.get(transactionalId)?.transaction)
+    return answered(this.#entries.get(transactionalId)?.transaction)
   }
 
   list({ states, producerIds, durationMs }: TransactionFilter): Outcome<Transaction[]> {
@@ -252,7 +265,7 @@ export class TransactionShard implements Shard {
     const wantedStates = new Set(states)
     const wantedIds = new Set(producerIds)
     const found: Transaction[] = []
-    for (const { transaction } of this.#kept.values()) {
+    for (const { transaction } of this.#entries.values()) {
       if (wantedStates.size > 0 && !wantedStates.has(transaction.state)) continue
       if (wantedIds.size > 0 && !wantedIds.has(transaction.producerId)) continue
       if (durationMs >= 0 && nowMs - transaction.startMs <= durationMs) continue
@@ -261,28 +274,28 @@ export class TransactionShard implements Shard {
     return answered(found)
   }
 
-  // ---- the log ----
+  // ---- replay ----
 
   replay({ key, value }: ReplayedRecord): void {
-    // A record of an unknown type is of a later release, and stays in the log.
+    // A record of an unknown type comes from a newer release. It is skipped and stays in the log.
     if (!isTransactionKey(coordinatorRecordType(key))) return
     const decided = this.#decided.get(key)
     const transactionalId = decided?.transactionalId ?? readTransactionalId(key)
     if (value === null) {
-      this.#kept.delete(transactionalId)
+      this.#entries.delete(transactionalId)
       return
     }
     const transaction = decided ?? readTransaction(transactionalId, value)
-    const stepsBefore = this.#kept.get(transactionalId)?.stepsUnderWay ?? 0
-    this.#kept.set(transactionalId, { transaction, stepsUnderWay: this.#isLoaded ? stepsBefore + 1 : 0 })
+    const stepsBefore = this.#entries.get(transactionalId)?.pendingTransitions ?? 0
+    this.#entries.set(transactionalId, { transaction, pendingTransitions: this.#isLoaded ? stepsBefore + 1 : 0 })
   }
 
-  /** Nothing in this log belongs to a transaction itself. */
+  /** Does nothing, because this log has no transactional records. */
   replayTransactionEnd(): void {}
 
   loaded(): void {
     this.#isLoaded = true
-    for (const { transaction } of this.#kept.values())
+    for (const { transaction } of this.#entries.values())
       if (isPrepared(transaction.state)) this.#writeMarkers(transaction)
     this.#repeat(
       ABORT_TIMER,
@@ -307,7 +320,7 @@ export class TransactionShard implements Shard {
     })
   }
 
-  // ---- steps ----
+  // ---- state transitions ----
 
   #outcomeOf(decision: Decision, before: Transaction): Outcome<ProducerAnswer> {
     switch (decision.kind) {
@@ -318,7 +331,7 @@ export class TransactionShard implements Shard {
       case 'step': {
         const { to } = decision
         if (!isPrepared(to.state)) return this.#step<ProducerAnswer>(to, producerOf(to), undefined, tooLarge)
-        // What the producer goes on with is settled, though it may not yet.
+        // Respond with the id and epoch that the producer will have once the transaction completes.
         const after = producerOf(completed(to, to.updateMs))
         return this.#step<ProducerAnswer>(to, after, () => this.#writeMarkers(to), tooLarge)
       }
@@ -349,9 +362,9 @@ export class TransactionShard implements Shard {
   }
 
   #settled(transactionalId: string): void {
-    const kept = this.#kept.get(transactionalId)
-    if (kept === undefined) return
-    this.#kept.set(transactionalId, { ...kept, stepsUnderWay: kept.stepsUnderWay - 1 })
+    const entry = this.#entries.get(transactionalId)
+    if (entry === undefined) return
+    this.#entries.set(transactionalId, { ...entry, pendingTransitions: entry.pendingTransitions - 1 })
   }
 
   #writeMarkers(transaction: Transaction): void {
@@ -366,7 +379,7 @@ export class TransactionShard implements Shard {
     })
   }
 
-  #refusalOfVerification(
+  #validateVerification(
     transactionalId: string,
     transaction: Transaction | undefined,
     producerId: number,
@@ -374,26 +387,26 @@ export class TransactionShard implements Shard {
   ): ErrorName | undefined {
     if (transactionalId === '') return 'INVALID_REQUEST'
     if (transaction === undefined) return 'INVALID_PRODUCER_ID_MAPPING'
-    const refusal = refusalOfProducer(transaction, producerId, producerEpoch)
+    const refusal = validateProducer(transaction, producerId, producerEpoch)
     return refusal ?? (isPrepared(transaction.state) ? 'CONCURRENT_TRANSACTIONS' : undefined)
   }
 }
 
-/** The producer that is told of an error has no id and no epoch. */
+/** The producer id and epoch of an error response. */
 export const NO_PRODUCER = { producerId: NO_PRODUCER_ID, producerEpoch: NO_EPOCH } as const
 
-/** A state by the name that clients give it. */
+/** Whether a string is the name of a transaction state. */
 export function isState(name: string): name is TransactionState {
   return (statesById as readonly string[]).includes(name)
 }
 
 const tooLarge: ProducerAnswer = { kind: 'failed', errorName: 'UNKNOWN_SERVER_ERROR' }
 
-function isBusy({ transaction, stepsUnderWay }: Kept): boolean {
-  return stepsUnderWay > 0 || isPrepared(transaction.state)
+function isBusy({ transaction, pendingTransitions }: Entry): boolean {
+  return pendingTransitions > 0 || isPrepared(transaction.state)
 }
 
-function refusalOfProducer(transaction: Transaction, producerId: number, producerEpoch: number): ErrorName | undefined {
+function validateProducer(transaction: Transaction, producerId: number, producerEpoch: number): ErrorName | undefined {
   if (transaction.producerId !== producerId) return 'INVALID_PRODUCER_ID_MAPPING'
   return transaction.producerEpoch === producerEpoch ? undefined : 'PRODUCER_FENCED'
 }

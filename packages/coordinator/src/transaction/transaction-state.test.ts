@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { nextState, statesById, type TransactionState, transactionTransitions } from './transaction-state.ts'
 
-/** From which states each one is reached, as Apache Kafka has it. */
+/** The valid previous states of each state, as in Apache Kafka. */
 const reachedFrom: Record<TransactionState, TransactionState[]> = {
   Empty: ['Empty', 'CompleteCommit', 'CompleteAbort'],
   Ongoing: ['Ongoing', 'Empty', 'CompleteCommit', 'CompleteAbort'],
@@ -19,7 +19,7 @@ describe('the states of a transaction', () => {
     expect(new Set(found)).toEqual(new Set(expected))
   })
 
-  it('end the process where a step cannot be', () => {
+  it('assert on an invalid transition', () => {
     expect(() => nextState('PrepareCommit', 'partitions added')).toThrow('partitions added in a transaction')
   })
 })

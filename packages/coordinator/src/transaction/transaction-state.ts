@@ -1,29 +1,29 @@
 import { assert } from '@ottla/platform'
 
-/** Kafka's words, as clients are shown them. */
+/** The states of a transaction, with Kafka's names as clients see them. */
 export type TransactionState =
-  /** The producer has an id and an epoch, and nothing is begun. */
+  /** The producer has an id and an epoch, and no transaction has begun. */
   | 'Empty'
   | 'Ongoing'
-  /** It is decided; markers are on their way to the partitions. */
+  /** The outcome is decided, and markers are being written to the partitions. */
   | 'PrepareCommit'
   | 'PrepareAbort'
   | 'CompleteCommit'
   | 'CompleteAbort'
-  /** The id is about to be forgotten. */
+  /** The transactional id is about to be deleted. */
   | 'Dead'
-  /** Its producer loses the epoch. It never gets into the log: what is written is PrepareAbort. */
+  /** The producer is being fenced. This state is never written to the log; PrepareAbort is written instead. */
   | 'PrepareEpochFence'
 
 export type TransactionEvent =
-  /** A producer asks for an id and an epoch. */
+  /** A producer sends InitProducerId. */
   | 'producer begins'
   | 'partitions added'
   | 'commit decided'
   | 'abort decided'
-  /** All markers of the decision are in the logs of the partitions. */
+  /** All markers of the transaction are in the partitions' logs. */
   | 'markers written'
-  /** Another producer is to have the epoch, or the transaction has timed out. */
+  /** Another producer takes over the transactional id, or the transaction has timed out. */
   | 'producer fenced'
   | 'expired'
 
@@ -33,7 +33,7 @@ const done = {
   'producer begins': 'Empty',
   'partitions added': 'Ongoing',
   'commit decided': 'never',
-  // From transaction version 2 on, a producer aborts without knowing whether it has begun anything.
+  // From transaction version 2, a producer may abort without knowing whether a transaction has begun.
   'abort decided': 'PrepareAbort',
   'markers written': 'never',
   'producer fenced': 'never',
@@ -50,7 +50,7 @@ const never = {
   expired: 'never',
 } as const
 
-/** `never`: a caller that asks for it has a bug. */
+/** The state transitions of a transaction. `never` marks a transition that only a bug can request. */
 export const transactionTransitions: Transitions = {
   Empty: done,
   CompleteCommit: done,
@@ -76,7 +76,7 @@ export function nextState(state: TransactionState, event: TransactionEvent): Tra
   return next
 }
 
-/** By the number that stands in the log. */
+/** The states, indexed by their code in the log. */
 export const statesById: readonly TransactionState[] = [
   'Empty',
   'Ongoing',

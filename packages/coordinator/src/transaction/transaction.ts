@@ -4,32 +4,34 @@ import { nextState, type TransactionState } from './transaction-state.ts'
 
 export const NO_PRODUCER_ID = -1
 export const NO_EPOCH = -1
-/** The last epoch that there is. Producers are never given it: it is left for fencing the one before. */
+/** The highest producer epoch. It is never given to a producer, but is reserved for fencing the previous epoch. */
 export const EPOCH_MAX = 32_767
-/** From this version on, the end of a transaction raises the producer's epoch (KIP-890). */
+/** The transaction version from which the end of a transaction bumps the producer epoch (KIP-890). */
 export const EPOCH_RAISING_VERSION = 2
 
-/** As Kafka writes it down that no time is set for a transaction (KIP-939). */
+/** The timeout value with which Kafka marks a transaction that never times out (KIP-939). */
 export const UNLIMITED_TIMEOUT_MS = 2_147_483_647
 
-/** What is known of a transactional id. A value: each step makes a new one, which is what is written. */
+/**
+ * The state of a transactional id. It is immutable: each transition creates a new value, which is written to the log.
+ */
 export interface Transaction {
   readonly transactionalId: string
   readonly producerId: number
-  /** The one that it had before the last step: a retry may still bear it. */
+  /** The producer id before the last transition, which a retry may still use. */
   readonly previousProducerId: number
-  /** The one that the producer goes on with when the transaction is complete, where its epochs are used up. */
+  /** The producer id that takes over when the transaction completes, if the current id's epochs are exhausted. */
   readonly nextProducerId: number
   readonly producerEpoch: number
-  /** The one before, of a producer that raised its epoch itself. It is not in the log. */
+  /** The previous epoch of a producer that bumped its own epoch. Not persisted. */
   readonly lastProducerEpoch: number
   readonly timeoutMs: number
   readonly state: TransactionState
   readonly partitions: PartitionSet
-  /** -1 before the first partition. */
+  /** When the transaction started, or -1 before its first partition is added. */
   readonly startMs: number
   readonly updateMs: number
-  /** Transaction version of the client that did the last step. */
+  /** The transaction version of the client that caused the last transition. */
   readonly clientVersion: number
 }
 
@@ -54,7 +56,7 @@ export function newTransaction(transactionalId: string, producerId: number, time
   }
 }
 
-/** A producer begins with this epoch. */
+/** Returns the state after InitProducerId. */
 export function initialized(
   before: Transaction,
   given: { producerId: number; producerEpoch: number; lastProducerEpoch: number; timeoutMs: number },
@@ -101,7 +103,7 @@ export function prepared(
     nextProducerId,
     producerEpoch: raises ? Math.min(before.producerEpoch + 1, EPOCH_MAX) : before.producerEpoch,
     lastProducerEpoch: raises ? before.producerEpoch : before.lastProducerEpoch,
-    // Nothing was begun where there is no partition; the time is needed all the same.
+    // A transaction that is aborted before it began still needs a start time.
     startMs: before.state === 'Ongoing' ? before.startMs : nowMs,
     updateMs: nowMs,
     clientVersion,
@@ -115,8 +117,8 @@ export interface EndDecision {
 }
 
 /**
- * Fences the producer and aborts the transaction. No producer gets the next epoch: it only keeps the
- * old one out. With epochs that every end raises, the end itself does that.
+ * Fences the producer and aborts its transaction. The bumped epoch is given to no producer, and only excludes the old
+ * one. With transaction version 2, the abort itself bumps the epoch.
  */
 export function fenced(before: Transaction, transactionVersion: number, nowMs: number): Transaction {
   const fencing: Transaction = { ...before, state: nextState(before.state, 'producer fenced') }

@@ -5,38 +5,38 @@ import type { JoinResponse } from './responses.ts'
 import { type ClassicGroupEvent, type ClassicGroupState, nextState } from './state.ts'
 import { subscribedTopics } from './subscription.ts'
 
-/** The protocol type of groups whose members share partitions of topics. Only these can be looked into. */
+/** The protocol type of ordinary consumers. The coordinator can decode member metadata only for this type. */
 export const CONSUMER_PROTOCOL_TYPE = 'consumer'
 
 /**
- * A group whose members assign among themselves: the coordinator gathers them, lets a leader assign, and hands out what
- * it has assigned, without understanding it. This class holds a group together and decides nothing about time.
+ * The state of a group that uses the classic protocol, in which the group leader computes the assignment and the
+ * coordinator distributes it without interpreting it. Timers are handled in `Rebalancing`.
  */
 export class ClassicGroup {
   readonly groupId: string
   state: ClassicGroupState
-  /** What it was before: an empty group waits for more members than a lively one. */
+  /** The state before the last transition. A rebalance that starts from Empty waits for the initial rebalance delay. */
   previousState: ClassicGroupState = 'Empty'
-  /** Wall clock; `undefined` where an old log does not say. */
+  /** The wall-clock time of the last transition, or `undefined` if it was loaded from an old record without one. */
   stateSinceMs: number | undefined
   generation = 0
-  /** `null`: a simple group that only keeps offsets. */
+  /** `null` for a simple group, which only stores offsets. */
   protocolType: string | null = null
   protocolName: string | null = null
   leaderId: string | null = null
-  /** In the order in which they came. */
+  /** The members, in the order in which they joined. */
   readonly members = new Map<string, ClassicMember>()
   readonly #memberIdByInstance = new Map<string, string>()
-  /** Ids that were given out and have not joined yet. */
+  /** Member ids that were issued with MEMBER_ID_REQUIRED and have not joined yet. */
   readonly pendingJoins = new Set<string>()
-  /** Those that were told the generation and have not asked for their assignment. */
+  /** Members that have received their JoinGroup response and have not sent SyncGroup yet. */
   readonly pendingSyncs = new Set<string>()
-  /** How many members have a protocol. */
+  /** The number of members that support each protocol. */
   readonly #supporters = new Map<string, number>()
   #joiningCount = 0
-  /** More have come while an empty group was waiting for members. */
+  /** Whether more members joined during the current initial rebalance delay. */
   hasNewMembers = false
-  /** The leader's assignment is on its way to the log. */
+  /** Whether the leader's assignment is being written to the log. */
   isStoringAssignment = false
 
   constructor(groupId: string, state: ClassicGroupState, stateSinceMs: number | undefined) {
@@ -49,7 +49,7 @@ export class ClassicGroup {
     return this.protocolType === CONSUMER_PROTOCOL_TYPE
   }
 
-  /** Offsets alone have brought it about: there is no record of the group itself. */
+  /** Whether the group exists only because of offset commits, and has no group metadata record. */
   get isSimple(): boolean {
     return this.state === 'Empty' && this.protocolType === null && this.pendingJoins.size === 0
   }
@@ -75,7 +75,7 @@ export class ClassicGroup {
     this.pendingJoins.delete(member.memberId)
   }
 
-  /** Another member leads when the leader goes. */
+  /** Removes a member. If it was the leader, another member becomes the leader. */
   remove(memberId: string): ClassicMember | undefined {
     const member = this.members.get(memberId)
     if (member !== undefined) {
@@ -93,7 +93,7 @@ export class ClassicGroup {
     return member
   }
 
-  /** Another process has come with the same instance id: it is the same member by another id. */
+  /** Replaces a static member with a new process that has the same instance id and a new member id. */
   replace(old: ClassicMember, by: ClassicMember): void {
     assert(old.joining === undefined, 'cannot replace a member whose JoinGroup is unanswered')
     const isLeader = this.leaderId === old.memberId
@@ -131,14 +131,14 @@ export class ClassicGroup {
 
   // ---- protocols ----
 
-  /** Whether a member with these protocols fits in with all others. */
+  /** Whether a joining member supports at least one protocol that all current members support. */
   accepts(protocolType: string, protocols: readonly MemberProtocol[]): boolean {
     if (this.state === 'Empty') return protocolType !== '' && protocols.length > 0
     if (protocolType !== this.protocolType) return false
     return protocols.some(({ name }) => (this.#supporters.get(name) ?? 0) === this.members.size)
   }
 
-  /** The protocol that most members like best among those that all have. */
+  /** Selects the protocol that most members prefer, among those that all members support. */
   selectProtocol(): string | null {
     const candidates = new Set<string>()
     for (const [name, count] of this.#supporters) if (count === this.members.size) candidates.add(name)
@@ -152,7 +152,7 @@ export class ClassicGroup {
     return winner
   }
 
-  // ---- a round of joining ----
+  // ---- the join phase ----
 
   get rebalanceTimeoutMs(): number {
     let longest = 0
@@ -160,7 +160,7 @@ export class ClassicGroup {
     return longest
   }
 
-  /** How many members wait for the round of joining to end. */
+  /** The number of members that are waiting for a JoinGroup response. */
   get joiningCount(): number {
     return this.#joiningCount
   }
@@ -169,7 +169,7 @@ export class ClassicGroup {
     return this.#joiningCount === this.members.size && this.pendingJoins.size === 0
   }
 
-  /** Gives back who has waited for the same member before. */
+  /** Registers a member's pending JoinGroup. Returns the member's previous pending request, if any. */
   awaitJoin(member: ClassicMember, waiter: Waiter<JoinResponse>): Waiter<JoinResponse> | undefined {
     const before = this.takeJoin(member)
     member.joining = waiter
@@ -185,7 +185,7 @@ export class ClassicGroup {
     return waiter
   }
 
-  /** The leader has to be among the members that have joined. `false`: none has. */
+  /** Ensures that the leader is a member that has rejoined. Returns `false` if no member has. */
   electLeader(): boolean {
     if (this.leaderId !== null && this.members.get(this.leaderId)?.joining !== undefined) return true
     for (const { memberId, joining } of this.members.values()) {
@@ -209,7 +209,7 @@ export class ClassicGroup {
 
   // ---- topics ----
 
-  /** `undefined` where that cannot be known. */
+  /** Returns the topics that the members subscribe to, or `undefined` if they cannot be determined. */
   subscribedTopics(): ReadonlySet<string> | undefined {
     if (!this.usesConsumerProtocol) return undefined
     if (this.members.size === 0) return new Set()

@@ -15,7 +15,10 @@ export interface MemberIdentity {
 
 export const NO_ASSIGNMENT = new Uint8Array(0)
 
-/** A member of a classic group. What is below the line is of this life of the coordinator alone. */
+/**
+ * A member of a classic group. `isNew`, `joining` and `syncing` exist only in memory and are lost when the coordinator
+ * moves.
+ */
 export class ClassicMember {
   readonly memberId: string
   readonly instanceId: string | null
@@ -23,11 +26,11 @@ export class ClassicMember {
   readonly clientHost: string
   sessionTimeoutMs: number
   rebalanceTimeoutMs: number
-  /** In the order in which the member likes them. */
+  /** The supported protocols, in order of preference. */
   protocols: readonly MemberProtocol[]
   assignment: Uint8Array = NO_ASSIGNMENT
 
-  /** Has never been answered a join, so that it knows no id to send heartbeats with. */
+  /** Whether the member has never received a JoinGroup response, and so cannot send heartbeats yet. */
   isNew = false
   joining: Waiter<JoinResponse> | undefined
   syncing: Waiter<SyncResponse> | undefined
@@ -49,17 +52,20 @@ export class ClassicMember {
     return this.instanceId !== null
   }
 
-  /** A member that waits for us cannot send heartbeats, and is not taken for dead; a new one may have given up. */
+  /**
+   * A member that is waiting for a JoinGroup or SyncGroup response cannot send heartbeats, so its session does not
+   * expire. A new member is not excused, because it may have given up.
+   */
   get isExcusedFromHeartbeats(): boolean {
     return !this.isNew && (this.joining !== undefined || this.syncing !== undefined)
   }
 
-  /** Empty for a protocol that it does not have. */
+  /** Returns the member's metadata for a protocol, or empty bytes if it does not support it. */
   metadataFor(protocol: string | null): Uint8Array {
     return this.protocols.find(({ name }) => name === protocol)?.metadata ?? NO_ASSIGNMENT
   }
 
-  offersTheSame(protocols: readonly MemberProtocol[]): boolean {
+  hasSameProtocols(protocols: readonly MemberProtocol[]): boolean {
     return (
       protocols.length === this.protocols.length &&
       protocols.every(({ name, metadata }, index) => {
@@ -69,7 +75,7 @@ export class ClassicMember {
     )
   }
 
-  /** Its first among those that all members have. */
+  /** Returns the member's most preferred protocol among the candidates. */
   voteAmong(candidates: ReadonlySet<string>): string | undefined {
     return this.protocols.find(({ name }) => candidates.has(name))?.name
   }

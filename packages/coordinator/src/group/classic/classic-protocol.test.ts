@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { failureOf, GroupScene } from '../testing/group-scene.ts'
 
-/** A member as clients are: joins, syncs, beats, and does as it is told, with pauses that are now and then too long. */
+/** A simulated client that joins, syncs and sends heartbeats, with random pauses that sometimes exceed its timeouts. */
 class RandomMember {
   readonly scene: GroupScene
   readonly pauses: readonly number[]
@@ -20,7 +20,10 @@ class RandomMember {
     this.seen = seen
   }
 
-  /** A coordinator that is not there is asked again later, by a member that knows nothing any more. */
+  /**
+   * Runs the member for some rounds. If the coordinator is unavailable, the member retries later with no memory of its
+   * state.
+   */
   async live(rounds: number): Promise<void> {
     for (let round = 0; round < rounds; round += 1) {
       try {
@@ -87,7 +90,7 @@ interface MemberPlan {
   readonly instance: string | null
 }
 
-/** What all members were told. */
+/** Records the JoinGroup responses that all members received. */
 class Generations {
   readonly leaders = new Map<number, Set<string>>()
   readonly byMember = new Map<string, number>()
@@ -99,7 +102,7 @@ class Generations {
     const before = this.byMember.get(memberId) ?? 0
     if (generationId < before) this.wrong.push(`${memberId} went back from ${before} to ${generationId}`)
     this.byMember.set(memberId, generationId)
-    // A static leader that has come back leads on under a new id, and is told not to assign.
+    // A static leader that rejoins stays the leader under a new member id, and is told to skip the assignment.
     if (memberId !== leader || skipAssignment) return
     const leaders = this.leaders.get(generationId) ?? new Set()
     this.leaders.set(generationId, leaders.add(leader))
@@ -120,8 +123,8 @@ const plans = fc.tuple(
   fc.array(fc.constantFrom('one', 'two'), { maxLength: 3 }).chain((names) => fc.tuple(...names.map(planOf))),
 )
 
-describe('members that come, pause and go at random', () => {
-  it('have one leader in each generation, are all answered, and leave nothing behind', async () => {
+describe('members that join, pause and leave at random', () => {
+  it('have one leader per generation, all get responses, and leave no state behind', async () => {
     await fc.assert(
       fc.asyncProperty(plans, fc.constantFrom(0, 3_000), fc.integer({ min: 2, max: 5 }), async (all, delay, rounds) => {
         const scene = new GroupScene({ config: { initialRebalanceDelayMs: delay } })
@@ -132,11 +135,11 @@ describe('members that come, pause and go at random', () => {
           expect(seen.wrong).toEqual([])
           expect([seen.waiting, seen.refused]).toEqual([0, 0])
           for (const leaders of seen.leaders.values()) expect(leaders.size).toBe(1)
-          // Dropped members, and replaced ones that left under their old id, go when their sessions end.
+          // Members that were dropped, or that left under a replaced id, are removed when their sessions expire.
           await scene.sleep(60_000)
           expect(scene.shard!.waitingCount).toBe(0)
           expect((await scene.describe()).groupState).toBe('Empty')
-          // What is left looks after offsets.
+          // The only remaining timer is the one for offset expiration.
           expect(scene.timers!.count).toBe(1)
         })
       }),
@@ -144,7 +147,7 @@ describe('members that come, pause and go at random', () => {
     )
   }, 60_000)
 
-  it('are all answered by a coordinator that fails to write, and that moves', async () => {
+  it('all get responses from a coordinator that has write failures and moves', async () => {
     const fault = fc.record({
       delayMs: fc.nat(8_000),
       kind: fc.constantFrom('reload', 'slow', 'NOT_ENOUGH_REPLICAS', 'NOT_LEADER_OR_FOLLOWER'),

@@ -16,27 +16,27 @@ import type { Waiters } from '../waiters.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { ClassicMember, type MemberProtocol, NO_ASSIGNMENT } from './classic-member.ts'
 import { storedGroup } from './classic-records.ts'
-import { refusalOfMember } from './member-check.ts'
+import { validateMember } from './member-check.ts'
 import { randomUuid } from './random-uuid.ts'
-import { memberProfiles, NEW_MEMBER_TIMEOUT_MS, type Rebalancing } from './rebalancing.ts'
+import { membersForLeader, NEW_MEMBER_TIMEOUT_MS, type Rebalancing } from './rebalancing.ts'
 import {
   fitJoin,
   type JoinResponse,
-  joinRefused,
+  joinError,
   type LeaveResponse,
   type SyncResponse,
-  syncRefused,
+  syncError,
   UNKNOWN_MEMBER_ID,
 } from './responses.ts'
 import type { ClassicGroupState } from './state.ts'
 
-/** Where groups are found and made. */
+/** Looks up and creates classic groups. */
 export interface ClassicGroups {
-  /** `undefined` where there is none, or one of another kind. */
+  /** Returns the classic group, or `undefined` if it does not exist or has another type. */
   find(groupId: string): ClassicGroup | undefined
-  /** Whether the id belongs to a group of another kind that is in use. */
+  /** Whether the id belongs to an active group of another type. */
   isTaken(groupId: string): boolean
-  /** With the records of its making. */
+  /** Creates a group, and adds the records for its creation to `decision`. */
   create(groupId: string, decision: Decision): ClassicGroup
 }
 
@@ -49,13 +49,13 @@ export interface ClassicProtocolOptions {
   readonly config: () => GroupConfig
 }
 
-/** From this version of JoinGroup on, a member gets its id before it joins (KIP-394). */
+/** The first JoinGroup version in which a new member gets its id before it joins (KIP-394). */
 export const TWO_STEP_VERSION = 4
-/** From this version on, a static leader that comes back may be told to leave the assignment as it is (KIP-814). */
+/** The first JoinGroup version in which a rejoining static leader can be told to skip the assignment (KIP-814). */
 const SKIP_ASSIGNMENT_VERSION = 9
-/** SyncGroup names the protocol from this version on. */
+/** The first SyncGroup version that includes the protocol type and name. */
 export const NAMED_PROTOCOL_VERSION = 5
-/** LeaveGroup names many members from this version on. */
+/** The first LeaveGroup version that lists several members. */
 export const LEAVE_BATCH_VERSION = 3
 
 const heartbeatAnswers: Record<ClassicGroupState, ErrorName> = {
@@ -66,7 +66,7 @@ const heartbeatAnswers: Record<ClassicGroupState, ErrorName> = {
   Dead: 'COORDINATOR_NOT_AVAILABLE',
 }
 
-/** What members of classic groups ask for. */
+/** Handles JoinGroup, SyncGroup, Heartbeat and LeaveGroup for classic groups. */
 export class ClassicProtocol {
   readonly #groups: ClassicGroups
   readonly #rebalancing: Rebalancing
@@ -97,16 +97,16 @@ export class ClassicProtocol {
     const { request, decision } = joining
     const { groupId, memberId, sessionTimeoutMs } = request
     const { sessionTimeoutMinMs, sessionTimeoutMaxMs } = this.#config()
-    if (groupId === '') return joinRefused('INVALID_GROUP_ID', memberId)
+    if (groupId === '') return joinError('INVALID_GROUP_ID', memberId)
     if (sessionTimeoutMs < sessionTimeoutMinMs || sessionTimeoutMs > sessionTimeoutMaxMs) {
-      return joinRefused('INVALID_SESSION_TIMEOUT', memberId)
+      return joinError('INVALID_SESSION_TIMEOUT', memberId)
     }
-    if (this.#groups.isTaken(groupId)) return joinRefused('INCONSISTENT_GROUP_PROTOCOL')
+    if (this.#groups.isTaken(groupId)) return joinError('INCONSISTENT_GROUP_PROTOCOL')
     let group = this.#groups.find(groupId)
     if (group === undefined) {
-      if (memberId !== UNKNOWN_MEMBER_ID) return joinRefused('UNKNOWN_MEMBER_ID', memberId)
+      if (memberId !== UNKNOWN_MEMBER_ID) return joinError('UNKNOWN_MEMBER_ID', memberId)
       if (request.protocolType === '' || request.protocols.length === 0) {
-        return joinRefused('INCONSISTENT_GROUP_PROTOCOL')
+        return joinError('INCONSISTENT_GROUP_PROTOCOL')
       }
       group = this.#groups.create(groupId, decision)
     }
@@ -114,7 +114,7 @@ export class ClassicProtocol {
       const isMember = group.members.has(memberId)
       this.#rebalancing.remove(group, memberId, decision)
       if (isMember) this.#rebalancing.completeIfAllJoined(group, decision)
-      return joinRefused('GROUP_MAX_SIZE_REACHED')
+      return joinError('GROUP_MAX_SIZE_REACHED')
     }
     return memberId === UNKNOWN_MEMBER_ID ? this.#joinAsNew(group, joining) : this.#joinAgain(group, joining)
   }
@@ -126,7 +126,7 @@ export class ClassicProtocol {
       case 'Dead':
         return true
       case 'PreparingRebalance':
-        // Counting those that have joined lets a group shrink to a limit that has become lower.
+        // Count only the members that have rejoined, so that a group can shrink after `group.max.size` is lowered.
         return group.members.get(memberId)?.joining !== undefined || group.joiningCount < groupSizeMax
       case 'CompletingRebalance':
       case 'Stable':
@@ -137,7 +137,7 @@ export class ClassicProtocol {
   #joinAsNew(group: ClassicGroup, joining: Joining): JoinResponse | Promise<JoinResponse> {
     const { request, context } = joining
     const { groupInstanceId } = request
-    if (!group.accepts(request.protocolType, request.protocols)) return joinRefused('INCONSISTENT_GROUP_PROTOCOL')
+    if (!group.accepts(request.protocolType, request.protocols)) return joinError('INCONSISTENT_GROUP_PROTOCOL')
     const newId = `${groupInstanceId ?? context.clientId}-${randomUuid(this.#random)}`
     if (groupInstanceId !== null) {
       const knownId = group.memberIdOf(groupInstanceId)
@@ -147,37 +147,38 @@ export class ClassicProtocol {
     }
     if (context.apiVersion < TWO_STEP_VERSION) return this.#addMember(group, newId, joining)
     this.#rebalancing.holdId(group, newId, request.sessionTimeoutMs)
-    return joinRefused('MEMBER_ID_REQUIRED', newId)
+    return joinError('MEMBER_ID_REQUIRED', newId)
   }
 
   #joinAgain(group: ClassicGroup, joining: Joining): JoinResponse | Promise<JoinResponse> {
     const { request } = joining
     const { memberId, groupInstanceId, protocols } = request
-    if (!group.accepts(request.protocolType, protocols)) return joinRefused('INCONSISTENT_GROUP_PROTOCOL', memberId)
+    if (!group.accepts(request.protocolType, protocols)) return joinError('INCONSISTENT_GROUP_PROTOCOL', memberId)
     if (group.pendingJoins.has(memberId)) {
-      // Ids are only held for members that are not static.
-      if (groupInstanceId !== null) return joinRefused('UNKNOWN_MEMBER_ID', memberId)
+      // Only dynamic members get a pending member id.
+      if (groupInstanceId !== null) return joinError('UNKNOWN_MEMBER_ID', memberId)
       return this.#addMember(group, memberId, joining)
     }
-    const refusal = refusalOfMember(group, memberId, groupInstanceId)
-    if (refusal !== undefined) return joinRefused(refusal, memberId)
+    const refusal = validateMember(group, memberId, groupInstanceId)
+    if (refusal !== undefined) return joinError(refusal, memberId)
     const member = group.members.get(memberId)!
     switch (group.state) {
       case 'PreparingRebalance':
         return this.#updateMember(group, member, joining)
       case 'CompletingRebalance':
-        // It has not got the answer, most likely.
-        if (member.offersTheSame(protocols)) return currentGeneration(group, memberId, group.leaderId === memberId)
+        // The member most likely missed its JoinGroup response, so send it again.
+        if (member.hasSameProtocols(protocols)) return currentGeneration(group, memberId, group.leaderId === memberId)
         return this.#updateMember(group, member, joining)
       case 'Stable':
-        // The leader knows of changes that are not in its metadata, such as more partitions.
-        if (group.leaderId === memberId || !member.offersTheSame(protocols)) {
+        // A rejoining leader always triggers a rebalance: it may know of changes that are not in its metadata, such as
+        // new partitions.
+        if (group.leaderId === memberId || !member.hasSameProtocols(protocols)) {
           return this.#updateMember(group, member, joining)
         }
         return currentGeneration(group, memberId, false)
       case 'Empty':
       case 'Dead':
-        return joinRefused('UNKNOWN_MEMBER_ID', memberId)
+        return joinError('UNKNOWN_MEMBER_ID', memberId)
     }
   }
 
@@ -185,12 +186,12 @@ export class ClassicProtocol {
     const { request, context, decision } = joining
     const { groupInstanceId: instanceId } = request
     const { clientId, clientHost } = context
-    const member = new ClassicMember({ memberId, instanceId, clientId, clientHost }, termsOf(joining))
+    const member = new ClassicMember({ memberId, instanceId, clientId, clientHost }, memberSettingsOf(joining))
     member.isNew = true
     if (group.state === 'PreparingRebalance' && group.previousState === 'Empty') group.hasNewMembers = true
     group.add(member, request.protocolType)
     const response = this.#wait(group, member, joining)
-    // The session cannot end in the usual way: the member does not know its id yet.
+    // Use a separate timeout, because the member does not know its id yet and cannot send heartbeats.
     this.#rebalancing.resetSession(group, member, NEW_MEMBER_TIMEOUT_MS)
     const reason = `new member ${memberId} joins: ${request.reason ?? NO_REASON}`
     this.#rebalancing.prepareOrComplete(group, reason, decision)
@@ -198,7 +199,7 @@ export class ClassicProtocol {
   }
 
   #updateMember(group: ClassicGroup, member: ClassicMember, joining: Joining): Promise<JoinResponse> {
-    group.change(member, termsOf(joining))
+    group.change(member, memberSettingsOf(joining))
     const response = this.#wait(group, member, joining)
     const reason = `member ${member.memberId} joins again: ${joining.request.reason ?? NO_REASON}`
     this.#rebalancing.prepareOrComplete(group, reason, joining.decision)
@@ -216,7 +217,7 @@ export class ClassicProtocol {
     const { clientId, clientHost } = old
     const by = new ClassicMember(
       { memberId: ids.newId, instanceId: request.groupInstanceId, clientId, clientHost },
-      termsOf(joining),
+      memberSettingsOf(joining),
     )
     by.assignment = old.assignment
     this.#rebalancing.replace(group, old, by, decision)
@@ -226,7 +227,7 @@ export class ClassicProtocol {
     )
     if (group.state !== 'Stable') {
       const response = this.#wait(group, by, joining)
-      this.#rebalancing.prepareOrComplete(group, `static member ${by.memberId} has come back`, decision)
+      this.#rebalancing.prepareOrComplete(group, `static member ${by.memberId} has rejoined`, decision)
       return response
     }
     if (group.selectProtocol() !== group.protocolName) {
@@ -234,25 +235,25 @@ export class ClassicProtocol {
       this.#rebalancing.prepare(group, `static member ${by.memberId} changes the protocol`, decision)
       return response
     }
-    // Nothing changes for the group, except the id that one of its members goes by.
-    const waiter = this.#waiters.add<JoinResponse>(joinRefused('NOT_COORDINATOR', by.memberId))
-    const response = staticReturn(group, by.memberId, { leaderBefore, version: context.apiVersion })
+    // Only the member id changes, so no rebalance is needed.
+    const waiter = this.#waiters.add<JoinResponse>(joinError('NOT_COORDINATOR', by.memberId))
+    const response = staticRejoinResponse(group, by.memberId, { leaderBefore, version: context.apiVersion })
     decision.records.push(groupMetadataRecord(group.groupId, storedGroup(group)))
     decision.afterCommit(() => waiter.settle(response))
     decision.insteadIfTooLarge(() => {
       const other = new Decision()
       this.#rebalancing.prepareOrComplete(group, 'a static member rejoined and could not be stored', other)
-      other.afterCommit(() => waiter.settle(joinRefused('UNKNOWN_SERVER_ERROR')))
+      other.afterCommit(() => waiter.settle(joinError('UNKNOWN_SERVER_ERROR')))
       return other
     })
     return waiter.response
   }
 
   #wait(group: ClassicGroup, member: ClassicMember, { decision }: Joining): Promise<JoinResponse> {
-    const waiter = this.#waiters.add<JoinResponse>(joinRefused('NOT_COORDINATOR', member.memberId))
+    const waiter = this.#waiters.add<JoinResponse>(joinError('NOT_COORDINATOR', member.memberId))
     const before = group.awaitJoin(member, waiter)
     if (before !== undefined) {
-      decision.afterCommit(() => before.settle(joinRefused('REBALANCE_IN_PROGRESS', member.memberId)))
+      decision.afterCommit(() => before.settle(joinError('REBALANCE_IN_PROGRESS', member.memberId)))
     }
     return waiter.response
   }
@@ -271,22 +272,22 @@ export class ClassicProtocol {
     decision: Decision,
   ): SyncResponse | Promise<SyncResponse> {
     const { groupId, memberId, groupInstanceId, protocolType, protocolName } = request
-    if (groupId === '') return syncRefused('INVALID_GROUP_ID')
+    if (groupId === '') return syncError('INVALID_GROUP_ID')
     if (context.apiVersion >= NAMED_PROTOCOL_VERSION && (protocolType === null || protocolName === null)) {
-      return syncRefused('INCONSISTENT_GROUP_PROTOCOL')
+      return syncError('INCONSISTENT_GROUP_PROTOCOL')
     }
     const group = this.#groups.find(groupId)
-    if (group === undefined) return syncRefused('UNKNOWN_MEMBER_ID')
-    const refusal = refusalOfMember(group, memberId, groupInstanceId)
-    if (refusal !== undefined) return syncRefused(refusal)
-    if (request.generationId !== group.generation) return syncRefused('ILLEGAL_GENERATION')
+    if (group === undefined) return syncError('UNKNOWN_MEMBER_ID')
+    const refusal = validateMember(group, memberId, groupInstanceId)
+    if (refusal !== undefined) return syncError(refusal)
+    if (request.generationId !== group.generation) return syncError('ILLEGAL_GENERATION')
     if (differ(protocolType, group.protocolType) || differ(protocolName, group.protocolName)) {
-      return syncRefused('INCONSISTENT_GROUP_PROTOCOL')
+      return syncError('INCONSISTENT_GROUP_PROTOCOL')
     }
     const member = group.members.get(memberId)!
     switch (group.state) {
       case 'PreparingRebalance':
-        return syncRefused('REBALANCE_IN_PROGRESS')
+        return syncError('REBALANCE_IN_PROGRESS')
       case 'CompletingRebalance':
         return this.#awaitAssignment(group, member, request, decision)
       case 'Stable': {
@@ -297,7 +298,7 @@ export class ClassicProtocol {
       }
       case 'Empty':
       case 'Dead':
-        return syncRefused('UNKNOWN_MEMBER_ID')
+        return syncError('UNKNOWN_MEMBER_ID')
     }
   }
 
@@ -307,9 +308,9 @@ export class ClassicProtocol {
     request: SyncGroupRequest,
     decision: Decision,
   ): Promise<SyncResponse> {
-    const waiter = this.#waiters.add<SyncResponse>(syncRefused('NOT_COORDINATOR'))
+    const waiter = this.#waiters.add<SyncResponse>(syncError('NOT_COORDINATOR'))
     const before = member.syncing
-    if (before !== undefined) decision.afterCommit(() => before.settle(syncRefused('REBALANCE_IN_PROGRESS')))
+    if (before !== undefined) decision.afterCommit(() => before.settle(syncError('REBALANCE_IN_PROGRESS')))
     member.syncing = waiter
     this.#rebalancing.synced(group, member.memberId)
     if (group.leaderId === member.memberId && !group.isStoringAssignment) {
@@ -322,7 +323,7 @@ export class ClassicProtocol {
     const { groupId, generation } = group
     const assignments = new Map<string, Uint8Array>()
     for (const memberId of group.members.keys()) assignments.set(memberId, NO_ASSIGNMENT)
-    // The bytes of the request are not ours to keep.
+    // Copy the assignments, because they are views of the request buffer.
     for (const { memberId, assignment } of given) {
       if (assignments.has(memberId)) assignments.set(memberId, assignment.slice())
     }
@@ -347,7 +348,7 @@ export class ClassicProtocol {
     if (groupId === '') return 'INVALID_GROUP_ID'
     const group = this.#groups.find(groupId)
     if (group === undefined) return 'UNKNOWN_MEMBER_ID'
-    const refusal = refusalOfMember(group, memberId, groupInstanceId)
+    const refusal = validateMember(group, memberId, groupInstanceId)
     if (refusal !== undefined) return refusal
     if (generationId !== group.generation) return 'ILLEGAL_GENERATION'
     this.#rebalancing.resetSession(group, group.members.get(memberId)!)
@@ -380,12 +381,12 @@ export class ClassicProtocol {
     const { memberId, groupInstanceId, reason } = identity
     let leavingId = memberId
     if (memberId === UNKNOWN_MEMBER_ID) {
-      // An operator who wants a static member gone does not know the id that it goes by.
+      // An admin client removes a static member by instance id, without knowing its member id.
       const staticId = groupInstanceId === null ? undefined : group.memberIdOf(groupInstanceId)
       if (staticId === undefined) return 'UNKNOWN_MEMBER_ID'
       leavingId = staticId
     } else if (!group.pendingJoins.has(memberId)) {
-      const refusal = refusalOfMember(group, memberId, groupInstanceId)
+      const refusal = validateMember(group, memberId, groupInstanceId)
       if (refusal !== undefined) return refusal
     }
     this.#rebalancing.remove(group, leavingId, decision)
@@ -394,7 +395,7 @@ export class ClassicProtocol {
         groupId: group.groupId,
         memberId: leavingId,
         instanceId: groupInstanceId,
-        reason: toldReason(reason),
+        reason: reasonForLog(reason),
       },
       'member has left',
     )
@@ -411,22 +412,22 @@ interface Joining {
 const NO_REASON = 'not provided'
 const REASON_LENGTH_MAX = 255
 
-/** What a client gives as its reason, as the log has it. */
-export function toldReason(reason: string | null): string {
+/** Returns a client's join or leave reason, truncated for the log. */
+export function reasonForLog(reason: string | null): string {
   return (reason ?? NO_REASON).slice(0, REASON_LENGTH_MAX)
 }
 
-function termsOf({ request, context }: Joining) {
+function memberSettingsOf({ request, context }: Joining) {
   const { sessionTimeoutMs, protocols } = request
   return {
     sessionTimeoutMs,
     rebalanceTimeoutMs: context.apiVersion === 0 ? sessionTimeoutMs : request.rebalanceTimeoutMs,
-    protocols: keptProtocols(protocols),
+    protocols: copyProtocols(protocols),
   }
 }
 
-/** The bytes of the request are not ours to keep. A protocol that is named twice would be counted twice. */
-export function keptProtocols(protocols: JoinGroupRequest['protocols']): MemberProtocol[] {
+/** Copies the protocols out of the request buffer. Drops duplicate names, which would be counted twice. */
+export function copyProtocols(protocols: JoinGroupRequest['protocols']): MemberProtocol[] {
   const kept = new Map<string, MemberProtocol>()
   for (const { name, metadata } of protocols) {
     if (!kept.has(name)) kept.set(name, { name, metadata: metadata.slice() })
@@ -443,20 +444,20 @@ function currentGeneration(group: ClassicGroup, memberId: string, withMembers: b
     protocolType,
     protocolName,
     leader: leaderId ?? '',
-    members: withMembers ? memberProfiles(group) : [],
+    members: withMembers ? membersForLeader(group) : [],
   }
 }
 
-function staticReturn(
+function staticRejoinResponse(
   group: ClassicGroup,
   memberId: string,
   { leaderBefore, version }: { leaderBefore: string | null; version: number },
 ): JoinResponse {
   const response = currentGeneration(group, memberId, false)
-  // A leader that cannot leave an assignment as it is must not learn that it leads.
+  // A client that cannot skip the assignment gets the old leader id, so that it does not act as the leader.
   if (version < SKIP_ASSIGNMENT_VERSION) return { ...response, leader: leaderBefore ?? '' }
   const isLeader = group.leaderId === memberId
-  return { ...response, members: isLeader ? memberProfiles(group) : [], skipAssignment: isLeader }
+  return { ...response, members: isLeader ? membersForLeader(group) : [], skipAssignment: isLeader }
 }
 
 function differ(asked: string | null, found: string | null): boolean {

@@ -3,7 +3,7 @@ import type { GroupMetadataValue } from '@ottla/protocol/records'
 import { ClassicGroup } from './classic-group.ts'
 import { ClassicMember } from './classic-member.ts'
 
-/** A group as its record has it, with other assignments where given. */
+/** Builds the group metadata record value of a group. `assignments`, if given, replace the members' current ones. */
 export function storedGroup(
   group: ClassicGroup,
   assignments?: ReadonlyMap<string, Uint8Array>,
@@ -28,10 +28,13 @@ export function storedGroup(
   }
 }
 
-/** A group as its record tells of it: with members it is stable, whatever went on when the record was written. */
+/**
+ * Restores a group from its metadata record. A group with members is Stable, whatever its state was when the record was
+ * written.
+ */
 export function restoredGroup(groupId: string, value: GroupMetadataValue): ClassicGroup {
   const { members, generation, protocol, protocolType, leader, currentStateTimestamp } = value
-  // Old versions do not tell: taking that for the year 1970 would let all offsets expire at once.
+  // Old record versions have no timestamp. Treating -1 as a time in 1970 would expire all offsets immediately.
   const stateSinceMs = currentStateTimestamp === -1 ? undefined : currentStateTimestamp
   const group = new ClassicGroup(groupId, members.length === 0 ? 'Empty' : 'Stable', stateSinceMs)
   for (const stored of members) {

@@ -3,10 +3,10 @@ import type { DescribeGroupsResponseDescribedGroup } from '@ottla/protocol/messa
 import type { ClassicGroup } from './classic-group.ts'
 import { NO_ASSIGNMENT } from './classic-member.ts'
 
-/** From this version on, a group that is not there is an error and not a dead one. */
+/** The first DescribeGroups version that returns an error for an unknown group, instead of the state Dead. */
 const NOT_FOUND_VERSION = 6
 
-/** While a group rebalances, its members have what they had before, and no protocol is shown. */
+/** Describes a classic group. During a rebalance, the protocol and the member metadata are omitted. */
 export function describeClassic(group: ClassicGroup): MessageInput<DescribeGroupsResponseDescribedGroup> {
   const { groupId, state, protocolType, protocolName } = group
   const isStable = state === 'Stable'

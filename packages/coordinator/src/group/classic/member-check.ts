@@ -1,8 +1,10 @@
 import type { ErrorName } from '@ottla/protocol'
 import type { ClassicGroup } from './classic-group.ts'
 
-/** Why a request is not one of a member of the group; `undefined` where it is. */
-export function refusalOfMember(
+/**
+ * Validates the member id and instance id of a request. Returns the error, or `undefined` if they identify a member.
+ */
+export function validateMember(
   group: ClassicGroup,
   memberId: string,
   instanceId: string | null,

@@ -1,6 +1,6 @@
 import type { Random } from '@ottla/platform'
 
-/** A random uuid in its usual form of 36 characters. */
+/** Returns a random version 4 UUID in the 36-character form. */
 export function randomUuid(random: Random): string {
   const bytes = random.bytes(16)
   bytes[6] = (bytes[6]! & 0x0f) | 0x40

@@ -8,7 +8,7 @@ import { groupMetadataRecord } from '../group-records.ts'
 import type { GroupTimers } from '../group-timers.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
-import { type JoinResponse, joinRefused, syncRefused } from './responses.ts'
+import { type JoinResponse, joinError, syncError } from './responses.ts'
 
 export interface RebalancingOptions {
   readonly timers: GroupTimers
@@ -18,16 +18,19 @@ export interface RebalancingOptions {
   readonly meter: GroupMeter
 }
 
-/** A new member that waits this long has given up, most likely: it does not know its id and cannot say so. */
+/**
+ * The timeout of a new member's first JoinGroup. Such a member has no id to send heartbeats or leave with, so after
+ * this time it is assumed to have given up.
+ */
 export const NEW_MEMBER_TIMEOUT_MS = 5 * 60_000
 
 /**
- * Rounds of a classic group: all members join, the leader assigns, all ask for what they got. A member that
- * does not come in time is removed.
+ * Runs the rebalances of classic groups: all members join, the leader computes the assignment, and all members fetch
+ * it with SyncGroup. A member that misses a deadline is removed.
  *
- *   prepare ---- all have joined, or time is up ----> completeJoin ---- leader's SyncGroup ----> Stable
+ *   prepare ---- all have joined, or timeout ----> completeJoin ---- leader's SyncGroup ----> Stable
  *
- * Everything here changes the group at once and answers others after the commit.
+ * The methods change the group immediately, but respond to waiting members only after the records are committed.
  */
 export class Rebalancing {
   readonly #timers: GroupTimers
@@ -44,11 +47,11 @@ export class Rebalancing {
     this.#meter = meter
   }
 
-  /** A group that was loaded from the log: the sessions of its members start over. */
+  /** Starts the session timers of a group that was loaded from the log. */
   resume(group: ClassicGroup): void {
     for (const member of group.members.values()) this.resetSession(group, member)
     if (group.members.size <= this.#config().groupSizeMax) return
-    // Most likely the limit is lower than it was. Some will not be accepted again.
+    // `group.max.size` was probably lowered. Rebalance, so that the excess members are rejected.
     this.#timers.set(joinTimer(group), 0, () => {
       const decision = new Decision()
       if (canRebalance(group)) this.prepare(group, 'more members than group.max.size', decision)
@@ -57,31 +60,34 @@ export class Rebalancing {
   }
 
   /**
-   * A group of the consumer protocol has become this one: its members get their sessions, and a round begins where
-   * something has changed with that, of which `reason` tells.
+   * Starts the session timers of a group that was downgraded from the consumer protocol. Starts a rebalance if `reason`
+   * is given.
    */
   takeOver(group: ClassicGroup, reason: string | undefined): void {
     if (group.state === 'Dead') return
     for (const member of group.members.values()) this.resetSession(group, member)
-    // A member may have joined since then, and begun the rebalance already.
+    // A member may have joined since the downgrade, and already started the rebalance.
     if (reason === undefined || group.state !== 'Stable') return
     const decision = new Decision()
     this.prepare(group, reason, decision)
-    assert(decision.records.length === 0, 'a round of members that are not there yet was ended')
+    assert(decision.records.length === 0, 'a rebalance completed before any member had rejoined')
   }
 
-  /** The group has changed to the consumer protocol: waiting members have to join again. */
+  /** Fails the pending requests of a group that was upgraded to the consumer protocol, so that its members rejoin. */
   refuseWaiters(group: ClassicGroup): void {
     for (const member of group.members.values()) {
-      group.takeJoin(member)?.settle(joinRefused('REBALANCE_IN_PROGRESS', member.memberId))
-      member.syncing?.settle(syncRefused('REBALANCE_IN_PROGRESS'))
+      group.takeJoin(member)?.settle(joinError('REBALANCE_IN_PROGRESS', member.memberId))
+      member.syncing?.settle(syncError('REBALANCE_IN_PROGRESS'))
       member.syncing = undefined
     }
   }
 
-  // ---- rounds ----
+  // ---- the join phase ----
 
-  /** Something has changed: begins a round, or ends the one under way if it was all that was waited for. */
+  /**
+   * Starts a rebalance after a membership change or, if one is in progress, completes its join phase when all members
+   * have joined.
+   */
   prepareOrComplete(group: ClassicGroup, reason: string, decision: Decision): void {
     if (canRebalance(group)) this.prepare(group, reason, decision)
     else this.completeIfAllJoined(group, decision)
@@ -98,19 +104,19 @@ export class Rebalancing {
     )
     group.transition('rebalance begins', this.#clock.now())
     if (isInitial) {
-      // Members of a new group seldom come alone. A round for each of them would keep all of them from working.
+      // The members of a new group usually start together. The initial delay avoids one rebalance for each of them.
       const delayMs = this.#config().initialRebalanceDelayMs
       group.hasNewMembers = false
       this.#waitForMore(group, delayMs, Math.max(group.rebalanceTimeoutMs - delayMs, 0))
     } else if (group.haveAllJoined) {
       this.completeJoin(group, decision)
     } else {
-      this.#timers.set(joinTimer(group), group.rebalanceTimeoutMs, () => this.#timeIsUp(group))
+      this.#timers.set(joinTimer(group), group.rebalanceTimeoutMs, () => this.#onJoinTimeout(group))
     }
   }
 
   completeIfAllJoined(group: ClassicGroup, decision: Decision): void {
-    // An empty group waits for its time to be up, however many have come.
+    // The first rebalance of an empty group always waits for the initial delay.
     if (group.state !== 'PreparingRebalance' || group.previousState === 'Empty' || !group.haveAllJoined) return
     this.completeJoin(group, decision)
   }
@@ -118,11 +124,11 @@ export class Rebalancing {
   completeJoin(group: ClassicGroup, decision: Decision): void {
     this.#timers.cancel(joinTimer(group))
     for (const member of [...group.members.values()]) {
-      // A static member keeps its place until its session ends.
+      // A static member that has not rejoined stays in the group until its session expires.
       if (member.joining === undefined && !member.isStatic) this.#drop(group, member)
     }
     if (group.members.size > 0 && !group.electLeader()) {
-      this.#timers.set(joinTimer(group), group.rebalanceTimeoutMs, () => this.#timeIsUp(group))
+      this.#timers.set(joinTimer(group), group.rebalanceTimeoutMs, () => this.#onJoinTimeout(group))
       return
     }
     const nowMs = this.#clock.now()
@@ -134,7 +140,7 @@ export class Rebalancing {
       decision.records.push(groupMetadataRecord(groupId, { ...value, currentStateTimestamp: nowMs }))
       return
     }
-    const profiles = memberProfiles(group)
+    const profiles = membersForLeader(group)
     for (const member of members.values()) {
       this.#answerJoin(group, member, decision, {
         errorCode: errorCodes.NONE,
@@ -149,13 +155,13 @@ export class Rebalancing {
       member.isNew = false
       group.pendingSyncs.add(member.memberId)
     }
-    this.#timers.set(syncTimer(group), group.rebalanceTimeoutMs, () => this.#syncTimeIsUp(group, generation))
+    this.#timers.set(syncTimer(group), group.rebalanceTimeoutMs, () => this.#onSyncTimeout(group, generation))
   }
 
   #waitForMore(group: ClassicGroup, delayMs: number, remainingMs: number): void {
     this.#timers.set(joinTimer(group), delayMs, () => {
       if (group.state !== 'PreparingRebalance') return new Decision().outcome(undefined)
-      if (!group.hasNewMembers || remainingMs === 0) return this.#timeIsUp(group)
+      if (!group.hasNewMembers || remainingMs === 0) return this.#onJoinTimeout(group)
       group.hasNewMembers = false
       const nextMs = Math.min(this.#config().initialRebalanceDelayMs, remainingMs)
       this.#waitForMore(group, nextMs, Math.max(remainingMs - nextMs, 0))
@@ -163,26 +169,26 @@ export class Rebalancing {
     })
   }
 
-  #timeIsUp(group: ClassicGroup): Outcome<void> {
+  #onJoinTimeout(group: ClassicGroup): Outcome<void> {
     const decision = new Decision()
     if (group.state === 'PreparingRebalance') this.completeJoin(group, decision)
     return decision.outcome(undefined)
   }
 
-  #syncTimeIsUp(group: ClassicGroup, generation: number): Outcome<void> {
+  #onSyncTimeout(group: ClassicGroup, generation: number): Outcome<void> {
     const decision = new Decision()
     const isWaiting = group.state === 'CompletingRebalance' || group.state === 'Stable'
     if (isWaiting && group.generation === generation && group.pendingSyncs.size > 0) {
       const late = [...group.pendingSyncs]
       for (const memberId of late) this.remove(group, memberId, decision)
-      this.prepare(group, `${late.length} members have not asked for their assignment`, decision)
+      this.prepare(group, `${late.length} members did not send SyncGroup in time`, decision)
     }
     return decision.outcome(undefined)
   }
 
   // ---- assignments ----
 
-  /** The member has asked for its assignment. */
+  /** Records that a member has sent its SyncGroup request. */
   synced(group: ClassicGroup, memberId: string): void {
     group.pendingSyncs.delete(memberId)
     if (group.pendingSyncs.size === 0) this.#timers.cancel(syncTimer(group))
@@ -197,14 +203,14 @@ export class Rebalancing {
       const waiter = member.syncing
       if (waiter === undefined) continue
       member.syncing = undefined
-      // The time that it waited here does not count against its session.
+      // The time that the member waited for its assignment does not count against its session.
       this.resetSession(group, member)
       const { assignment } = member
       waiter.settle({ errorCode: errorCodes.NONE, protocolType, protocolName, assignment })
     }
   }
 
-  /** The assignment of the leader could not be stored. */
+  /** Fails the pending SyncGroup requests and rebalances, because the leader's assignment could not be written. */
   assignmentFailed(group: ClassicGroup, errorName: ErrorName, decision: Decision): void {
     this.#refuseSyncs(group, errorName, decision)
     this.prepareOrComplete(group, `the assignment could not be stored: ${errorName}`, decision)
@@ -220,10 +226,10 @@ export class Rebalancing {
   // ---- members ----
 
   resetSession(group: ClassicGroup, member: ClassicMember, timeoutMs = member.sessionTimeoutMs): void {
-    this.#timers.set(sessionTimer(group, member.memberId), timeoutMs, () => this.#sessionEnded(group, member))
+    this.#timers.set(sessionTimer(group, member.memberId), timeoutMs, () => this.#onSessionTimeout(group, member))
   }
 
-  /** An id that was given out is kept for this long. */
+  /** Reserves a member id that was issued with MEMBER_ID_REQUIRED for `timeoutMs`. */
   holdId(group: ClassicGroup, memberId: string, timeoutMs: number): void {
     group.pendingJoins.add(memberId)
     this.#timers.set(sessionTimer(group, memberId), timeoutMs, () => {
@@ -236,7 +242,7 @@ export class Rebalancing {
     })
   }
 
-  /** Answers its waiting requests with UNKNOWN_MEMBER_ID. The caller handles what that means for the group. */
+  /** Removes a member and fails its pending requests with UNKNOWN_MEMBER_ID. The caller starts any rebalance. */
   remove(group: ClassicGroup, memberId: string, decision: Decision): void {
     const member = group.members.get(memberId)
     if (member === undefined) {
@@ -244,21 +250,21 @@ export class Rebalancing {
       group.remove(memberId)
       return
     }
-    this.#answerJoin(group, member, decision, joinRefused('UNKNOWN_MEMBER_ID'))
+    this.#answerJoin(group, member, decision, joinError('UNKNOWN_MEMBER_ID'))
     this.#answerSync(member, 'UNKNOWN_MEMBER_ID', decision)
     this.#drop(group, member)
   }
 
-  /** Its place is taken by another process with the same instance id. */
+  /** Fences a static member and replaces it with a new process that has the same instance id. */
   replace(group: ClassicGroup, old: ClassicMember, by: ClassicMember, decision: Decision): void {
-    this.#answerJoin(group, old, decision, joinRefused('FENCED_INSTANCE_ID', old.memberId))
+    this.#answerJoin(group, old, decision, joinError('FENCED_INSTANCE_ID', old.memberId))
     this.#answerSync(old, 'FENCED_INSTANCE_ID', decision)
     this.#timers.cancel(sessionTimer(group, old.memberId))
     group.replace(old, by)
     this.resetSession(group, by)
   }
 
-  /** The group is gone. */
+  /** Marks a deleted group as Dead and cancels its timers. */
   forget(group: ClassicGroup): void {
     group.transition('deleted', this.#clock.now())
     for (const memberId of group.pendingJoins) this.#timers.cancel(sessionTimer(group, memberId))
@@ -267,7 +273,7 @@ export class Rebalancing {
     this.#timers.cancel(syncTimer(group))
   }
 
-  #sessionEnded(group: ClassicGroup, member: ClassicMember): Outcome<void> {
+  #onSessionTimeout(group: ClassicGroup, member: ClassicMember): Outcome<void> {
     const decision = new Decision()
     const isMember = group.members.get(member.memberId) === member
     if (isMember && !member.isExcusedFromHeartbeats) {
@@ -275,7 +281,7 @@ export class Rebalancing {
       const { memberId, instanceId } = member
       this.#logger.info({ groupId, generation, memberId, instanceId }, 'member session timed out')
       this.remove(group, memberId, decision)
-      this.prepareOrComplete(group, `session of ${memberId} has ended`, decision)
+      this.prepareOrComplete(group, `the session of ${memberId} has expired`, decision)
     }
     return decision.outcome(undefined)
   }
@@ -294,7 +300,7 @@ export class Rebalancing {
     const waiter = member.syncing
     if (waiter === undefined) return false
     member.syncing = undefined
-    decision.afterCommit(() => waiter.settle(syncRefused(errorName)))
+    decision.afterCommit(() => waiter.settle(syncError(errorName)))
     return true
   }
 }
@@ -303,8 +309,8 @@ function canRebalance({ state }: ClassicGroup): boolean {
   return state === 'Stable' || state === 'CompletingRebalance' || state === 'Empty'
 }
 
-/** What the leader is told of all members. */
-export function memberProfiles(group: ClassicGroup): NonNullable<JoinResponse['members']> {
+/** Lists the members and their metadata for the leader's JoinGroup response. */
+export function membersForLeader(group: ClassicGroup): NonNullable<JoinResponse['members']> {
   return [...group.members.values()].map((member) => ({
     memberId: member.memberId,
     groupInstanceId: member.instanceId,
@@ -314,5 +320,5 @@ export function memberProfiles(group: ClassicGroup): NonNullable<JoinResponse['m
 
 const joinTimer = ({ groupId }: ClassicGroup) => `join ${groupId}`
 const syncTimer = ({ groupId }: ClassicGroup) => `sync ${groupId}`
-/** With the length, since both ids may hold anything. */
+/** The key of a session timer. It includes the length of the group id, because both ids may contain any character. */
 const sessionTimer = ({ groupId }: ClassicGroup, memberId: string) => `session ${groupId.length} ${groupId} ${memberId}`

@@ -5,21 +5,21 @@ export type JoinResponse = MessageInput<JoinGroupResponse>
 export type SyncResponse = MessageInput<SyncGroupResponse>
 export type LeaveResponse = MessageInput<LeaveGroupResponse>
 
-/** How a joining request says that it has no id yet. */
+/** The member id in the JoinGroup request of a new member. */
 export const UNKNOWN_MEMBER_ID = ''
 
-export function joinRefused(errorName: ErrorName, memberId = UNKNOWN_MEMBER_ID): JoinResponse {
+export function joinError(errorName: ErrorName, memberId = UNKNOWN_MEMBER_ID): JoinResponse {
   return { errorCode: errorCodes[errorName], memberId, protocolName: null }
 }
 
-export function syncRefused(errorName: ErrorName): SyncResponse {
+export function syncError(errorName: ErrorName): SyncResponse {
   return { errorCode: errorCodes[errorName] }
 }
 
-/** From this version on, a response may be without a protocol. */
+/** The first JoinGroup version in which the response's protocol name may be null. */
 const NULLABLE_PROTOCOL_VERSION = 7
 
-/** The response as the version can carry it. */
+/** Adapts a JoinGroup response to a version in which the protocol name cannot be null. */
 export function fitJoin(response: JoinResponse, version: number): JoinResponse {
   if (version >= NULLABLE_PROTOCOL_VERSION || response.protocolName !== null) return response
   return { ...response, protocolName: '' }

@@ -2,7 +2,7 @@ import { AssertionError } from '@ottla/platform'
 import { expect, it } from 'vitest'
 import { type ClassicGroupState, classicTransitions, nextState } from './state.ts'
 
-it('leads from every state to every other, and never out of the last', () => {
+it('reaches every state from Empty, and never leaves Dead', () => {
   const reached = new Set<ClassicGroupState>(['Empty'])
   for (const state of reached) {
     for (const next of Object.values(classicTransitions[state])) if (next !== 'never') reached.add(next)
@@ -11,7 +11,7 @@ it('leads from every state to every other, and never out of the last', () => {
   expect(new Set(Object.values(classicTransitions.Dead))).toEqual(new Set(['never', 'Dead']))
 })
 
-it('takes what cannot be for a bug', () => {
+it('asserts on an invalid transition', () => {
   expect(nextState('Stable', 'rebalance begins')).toBe('PreparingRebalance')
   expect(() => nextState('Empty', 'assignment stored')).toThrow(AssertionError)
 })

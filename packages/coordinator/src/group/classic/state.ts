@@ -1,22 +1,22 @@
 import { assert } from '@ottla/platform'
 
-/** Kafka's words, as clients are shown them. */
+/** The states of a classic group, with Kafka's names as clients see them. */
 export type ClassicGroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead'
 
 export type ClassicGroupEvent =
-  /** A member has come, gone or changed: all members have to join again. */
+  /** A member has joined, left or changed its metadata, so all members must rejoin. */
   | 'rebalance begins'
-  /** The round of joining is over, and there are members. The leader assigns. */
+  /** The join phase ended with members. The leader now computes the assignment. */
   | 'members joined'
-  /** The round of joining is over, and no member is left. */
+  /** The join phase ended without members. */
   | 'no member joined'
-  /** What the leader has assigned is in the log. */
+  /** The leader's assignment is committed to the log. */
   | 'assignment stored'
   | 'deleted'
 
 type Transitions = Readonly<Record<ClassicGroupState, Readonly<Record<ClassicGroupEvent, ClassicGroupState | 'never'>>>>
 
-/** `never`: a caller that asks for it has a bug. */
+/** The state transitions of a classic group. `never` marks a transition that only a bug can request. */
 export const classicTransitions: Transitions = {
   Empty: {
     'rebalance begins': 'PreparingRebalance',

@@ -1,10 +1,13 @@
 import { DecodeError, Reader } from '@ottla/protocol'
 import { consumerProtocolSubscription } from '@ottla/protocol/records'
 
-/** Two bytes of metadata become an object of a hundred: what has more elements than this is not looked into. */
+/**
+ * The most elements decoded from member metadata. Two bytes can become an object of a hundred bytes, so memory use must
+ * be bounded.
+ */
 const ELEMENTS_MAX = 500_000
 
-/** Reads what members tell each other, which is not counted among the elements of a request. */
+/** Creates a reader for embedded member metadata, with its own element limit separate from the request's. */
 export function embeddedReader(bytes: Uint8Array): Reader {
   const reader = new Reader(bytes)
   reader.elementsLeft = ELEMENTS_MAX
@@ -12,8 +15,8 @@ export function embeddedReader(bytes: Uint8Array): Reader {
 }
 
 /**
- * The topics that a member of a consumer group has subscribed to; `undefined` for bytes that are something else. Every
- * version begins as version 0 does, so versions to come can be read too.
+ * Decodes the topics of a consumer's subscription, or returns `undefined` if the bytes are not one. Every version
+ * starts with the fields of version 0, so future versions can be read too.
  */
 export function subscribedTopics(metadata: Uint8Array): readonly string[] | undefined {
   try {

@@ -1,26 +1,26 @@
-/** What `group.consumer.*` settings say of groups of the consumer protocol (KIP-848). Read for each decision. */
+/** The broker's `group.consumer.*` settings (KIP-848). They are read again for each operation. */
 export interface ConsumerConfig {
-  /** `group.consumer.max.size` */
+  /** The maximum number of members (`group.consumer.max.size`). */
   readonly groupSizeMax: number
-  /** `group.consumer.assignors`, by name; the first is for members that name none. */
+  /** The names of the enabled assignors (`group.consumer.assignors`). The first is the default. */
   readonly assignors: readonly string[]
-  /** `group.consumer.migration.policy` */
+  /** The allowed protocol migrations (`group.consumer.migration.policy`). */
   readonly migrationPolicy: MigrationPolicy
-  /** `group.consumer.regex.refresh.interval.ms` */
+  /** How often subscribed regular expressions are resolved again (`group.consumer.regex.refresh.interval.ms`). */
   readonly regexRefreshIntervalMs: number
-  /** With the settings that the group has of its own, within the limits that the broker sets. The group need not exist. */
+  /** Returns a group's effective settings: its overrides, clamped to the broker's limits. The group need not exist. */
   ofGroup(groupId: string): ConsumerGroupConfig
 }
 
-/** In which direction groups may change between the classic and the consumer protocol while they have members. */
+/** The directions in which a non-empty group may migrate between the classic and the consumer protocol. */
 export type MigrationPolicy = 'disabled' | 'upgrade' | 'downgrade' | 'bidirectional'
 
-/** What each group may have of its own. */
+/** The settings that a consumer group can override. */
 export interface ConsumerGroupConfig {
-  /** `consumer.session.timeout.ms` */
+  /** The group's `consumer.session.timeout.ms`. */
   readonly sessionTimeoutMs: number
-  /** `consumer.heartbeat.interval.ms` */
+  /** The group's `consumer.heartbeat.interval.ms`. */
   readonly heartbeatIntervalMs: number
-  /** `consumer.assignment.interval.ms` */
+  /** The group's `consumer.assignment.interval.ms`. */
   readonly assignmentIntervalMs: number
 }

@@ -19,41 +19,41 @@ import {
 import { count, GroupSubscription } from './group-subscription.ts'
 import { NO_PARTITION_EPOCHS, NO_PARTITIONS, type PartitionEpochs, type TopicPartitions } from './partitions.ts'
 
-/** Kafka's words, as clients are shown them. */
+/** The states of a consumer group, with Kafka's names as clients see them. */
 export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable' | 'Dead'
 
-/** Before anything was written of the group. */
+/** The group epoch before any record of the group is written. */
 const FIRST_EPOCH = 1
 const NO_EPOCH = -1
 
 /**
- * A group whose partitions the coordinator shares out (KIP-848). All that it is comes from replaying records, also while
- * it lives: operations look at it, decide on records, and the replay of these changes it.
+ * A group whose partitions the coordinator assigns (KIP-848). Its state changes only by replaying records, also at run
+ * time: an operation reads the group and returns records, which are then replayed.
  *
- *   epoch            grows whenever something changes that the assignment is made from
- *   assignmentEpoch  the epoch that the target assignment was made at
- *   member epoch     the assignment epoch that the member has come to
+ *   epoch            the group epoch, bumped whenever an input of the assignment changes
+ *   assignmentEpoch  the group epoch for which the target assignment was computed
+ *   member epoch     the assignment epoch that a member has reached
  */
 export class ConsumerGroup {
   readonly groupId: string
   epoch = FIRST_EPOCH
-  /** Of the subscribed topics when the epoch was last raised. */
+  /** The hash of the subscribed topics' metadata when the group epoch was last bumped. */
   metadataHash = 0n
   assignmentEpoch = 0
   assignedAtMs = 0
   readonly members = new Map<string, ConsumerMember>()
   readonly target = new Map<string, TopicPartitions>()
   readonly subscription = new GroupSubscription()
-  /** Of this life alone: when the subscribed topics are to be checked again, unless the epoch is below that one. */
+  /** When to check the subscribed topics again. A group epoch below `epoch` forces an earlier check. Not persisted. */
   topicsDue = { atMs: Number.NEGATIVE_INFINITY, epoch: 0 }
-  /** Of this life alone: when its regular expressions were last looked up, be it in vain. */
+  /** When the group's regular expressions were last resolved, successfully or not. Not persisted. */
   regexesTriedMs = Number.NEGATIVE_INFINITY
-  /** Of this life alone: when a target assignment was found not to fit into a batch. */
+  /** When a target assignment last turned out to be too large for a batch. Not persisted. */
   targetTooLargeMs = Number.NEGATIVE_INFINITY
-  /** Releases up to 4.0 left a record of the subscribed topics. */
+  /** Whether the log has a ConsumerGroupPartitionMetadata record, which Kafka wrote up to 4.0. */
   hasPartitionMetadata = false
   readonly #memberIdByInstance = new Map<string, string>()
-  /** How many members want an assignor. */
+  /** The number of members that prefer each assignor. */
   readonly #assignors = new Map<string, number>()
   readonly #ownerByPartition = new Map<Uuid, Map<number, string>>()
 
@@ -74,14 +74,14 @@ export class ConsumerGroup {
     return 'Stable'
   }
 
-  // ---- looking ----
+  // ---- queries ----
 
   staticMember(instanceId: string): ConsumerMember | undefined {
     const memberId = this.#memberIdByInstance.get(instanceId)
     return memberId === undefined ? undefined : this.members.get(memberId)
   }
 
-  /** A static member that comes back under a new id goes on with what the old one was to have. */
+  /** Returns a member's target assignment. A static member with a new member id inherits the target of its old id. */
   targetOf({ memberId, instanceId }: Pick<ConsumerMember, 'memberId' | 'instanceId'>): TopicPartitions {
     const knownId = instanceId === null ? undefined : this.#memberIdByInstance.get(instanceId)
     return this.target.get(knownId ?? memberId) ?? NO_PARTITIONS
@@ -91,13 +91,13 @@ export class ConsumerGroup {
     return this.#ownerByPartition.get(topicId)?.has(partition) === true
   }
 
-  /** What most members want, if the member were changed like that. */
+  /** Returns the assignor that most members would prefer if member `before` were replaced by `after`. */
   preferredAssignor(before?: ConsumerMember, after?: ConsumerMember): string | undefined {
     const votes = new Map(this.#assignors)
     count(votes, before?.serverAssignor, -1)
     count(votes, after?.serverAssignor, 1)
     let winner: string | undefined
-    // Kafka counts in the order of its hash table, in which `uniform` comes before `range`.
+    // Break ties as Kafka does, by the order of its hash table, in which `uniform` comes before `range`.
     for (const name of [...votes.keys()].sort().reverse()) {
       if (winner === undefined || votes.get(name)! > votes.get(winner)!) winner = name
     }
@@ -152,7 +152,10 @@ export class ConsumerGroup {
     if (after !== undefined && after.instanceId !== null) this.#memberIdByInstance.set(after.instanceId, memberId)
   }
 
-  /** In a log that is compacted, a member may be told to own what was given up by another further on. The last counts. */
+  /**
+   * Records a member as the owner of partitions. In a compacted log, a partition may be assigned before its previous
+   * owner's release is replayed, so the last record wins.
+   */
   #own(memberId: string, partitions: PartitionEpochs | undefined): void {
     for (const [topicId, epochs] of partitions ?? []) {
       let owners = this.#ownerByPartition.get(topicId)
@@ -173,9 +176,9 @@ export class ConsumerGroup {
     }
   }
 
-  // ---- the end ----
+  // ---- deletion ----
 
-  /** Without its offsets. */
+  /** Returns the tombstones that delete the group, but not its offsets. */
   tombstones(): CoordinatorRecord[] {
     const { groupId } = this
     const memberIds = [...this.members.keys()]

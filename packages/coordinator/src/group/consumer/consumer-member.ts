@@ -2,47 +2,49 @@ import type { Uuid } from '@ottla/protocol'
 import type { MemberState } from './member-state.ts'
 import { areEpochsEqual, NO_PARTITION_EPOCHS, type PartitionEpochs } from './partitions.ts'
 
-/** What a member that speaks the classic protocol is known by besides (KIP-848, online migration). */
+/**
+ * The additional metadata of a member that uses the classic protocol in a consumer group (KIP-848 online migration).
+ */
 export interface ClassicMemberMetadata {
   readonly sessionTimeoutMs: number
   readonly supportedProtocols: readonly { readonly name: string; readonly metadata: Uint8Array }[]
 }
 
-/** A member as its metadata record has it. */
+/** The fields of a member's metadata record. */
 export interface MemberMetadata {
   readonly instanceId: string | null
   readonly rackId: string | null
   readonly clientId: string
   readonly clientHost: string
-  /** -1: not known. */
+  /** -1 if unknown. */
   readonly rebalanceTimeoutMs: number
   readonly subscribedTopicNames: ReadonlySet<string>
-  /** '' for none. */
+  /** The subscribed regular expression, or '' if there is none. */
   readonly subscribedTopicRegex: string
   readonly serverAssignor: string | null
-  /** `undefined` for members that speak the consumer protocol. */
+  /** `undefined` for members that use the consumer protocol. */
   readonly classic: ClassicMemberMetadata | undefined
 }
 
-/** A member as its record of the current assignment has it. */
+/** The fields of a member's current assignment record. */
 export interface MemberAssignmentState {
   readonly memberEpoch: number
   readonly previousMemberEpoch: number
   readonly state: MemberState
   readonly assigned: PartitionEpochs
-  /** To be given up before anything else. */
+  /** The partitions that the member must revoke before it can advance. */
   readonly revoking: PartitionEpochs
 }
 
-/** A member of a consumer group: a value, which records replace. */
+/** A member of a consumer group. It is immutable; replaying a record replaces it. */
 export interface ConsumerMember extends MemberMetadata, MemberAssignmentState {
   readonly memberId: string
 }
 
-/** Epochs in heartbeats that are none. */
+/** Special member epochs with which a heartbeat joins or leaves the group. */
 export const JOIN_EPOCH = 0
 export const LEAVE_EPOCH = -1
-/** A static member that is away for a while. */
+/** The member epoch of a static member that leaves temporarily. */
 export const STATIC_LEAVE_EPOCH = -2
 
 export function newMember(memberId: string): ConsumerMember {

@@ -4,12 +4,12 @@ import type { CommitAttempt, OffsetRules } from '../offsets/offset-rules.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 
-/** The first version of OffsetCommit that knows of member epochs. */
+/** The first OffsetCommit version that supports member epochs. */
 const MEMBER_EPOCH_VERSION = 9
 
 const commitTime = (offset: CommittedOffset) => offset.commitTimestampMs
 
-/** Who may commit in a consumer group, and which offsets may go. */
+/** The rules for committing, fetching and expiring the offsets of a consumer group. */
 export class ConsumerOffsetRules implements OffsetRules {
   readonly #group: ConsumerGroup
 
@@ -17,11 +17,11 @@ export class ConsumerOffsetRules implements OffsetRules {
     this.#group = group
   }
 
-  refusalOfCommit({ committer, isTransactional, apiVersion, partitions }: CommitAttempt): ErrorName | undefined {
+  validateCommit({ committer, isTransactional, apiVersion, partitions }: CommitAttempt): ErrorName | undefined {
     const { memberId, instanceId, generation } = committer
-    // Non-members may commit while the group is empty: tools do, and consumers that assign their own partitions.
+    // Non-members, such as admin tools and consumers with manual assignment, may commit while the group is empty.
     if (generation < 0 && this.#group.isEmpty) return undefined
-    // Producers of old clients do not say whose offsets they commit.
+    // Old transactional producers do not send a member id or generation.
     if (isTransactional && generation === -1 && memberId === '' && instanceId === null) return undefined
     const member = this.#group.members.get(memberId)
     if (member === undefined) return 'UNKNOWN_MEMBER_ID'
@@ -30,7 +30,8 @@ export class ConsumerOffsetRules implements OffsetRules {
     if (generation === member.memberEpoch) return undefined
     const stale = staleness(member)
     if (generation > member.memberEpoch) return stale
-    // A commit may have met the heartbeat that raised the epoch. It counts for what the member has had all along.
+    // The commit may have raced with the heartbeat that bumped the epoch. Accept it for partitions that the member has
+    // owned since the commit's epoch.
     for (const { topicId, partition } of partitions) {
       const epoch = member.assigned.get(topicId)?.get(partition) ?? member.revoking.get(topicId)?.get(partition)
       if (epoch === undefined || generation < epoch) return stale
@@ -38,14 +39,14 @@ export class ConsumerOffsetRules implements OffsetRules {
     return undefined
   }
 
-  refusalOfFetch(memberId: string | null, memberEpoch: number): ErrorName | undefined {
+  validateFetch(memberId: string | null, memberEpoch: number): ErrorName | undefined {
     if (memberId === null && memberEpoch < 0) return undefined
     const member = this.#group.members.get(memberId ?? '')
     if (member === undefined) return 'UNKNOWN_MEMBER_ID'
     return member.memberEpoch === memberEpoch ? undefined : staleness(member)
   }
 
-  refusalOfDelete(): undefined {
+  validateDelete(): undefined {
     return undefined
   }
 
@@ -58,7 +59,7 @@ export class ConsumerOffsetRules implements OffsetRules {
   }
 }
 
-/** In the words of the protocol that the member speaks. */
+/** Returns the stale epoch error of the protocol that the member uses. */
 function staleness({ classic }: ConsumerMember): ErrorName {
   return classic === undefined ? 'STALE_MEMBER_EPOCH' : 'ILLEGAL_GENERATION'
 }

@@ -23,7 +23,7 @@ async function epochs(scene: GroupScene): Promise<string> {
   return errorCode === 0 ? `${groupState} ${groupEpoch} ${assignmentEpoch}` : errorNameOf(errorCode)
 }
 
-/** Types of the records in the log, those of tombstones with a minus. */
+/** Lists the record types in the log, negated for tombstones. */
 function recordTypes({ log }: GroupScene): number[] {
   const types: number[] = []
   for (const batch of log.batches) {
@@ -38,8 +38,8 @@ function recordTypes({ log }: GroupScene): number[] {
   return types
 }
 
-describe('a member that asks for too much', () => {
-  it('is refused with what does not fit into a batch, and leaves nothing behind', () =>
+describe('a member with a very large subscription', () => {
+  it('is rejected without leaving state behind if its records do not fit into a batch', () =>
     scene(async (scene) => {
       const timers = scene.timers!.count
       const response = await scene.consumerHeartbeat({ ...joining, subscribedTopicNames: topicNames(50_000) })
@@ -49,7 +49,7 @@ describe('a member that asks for too much', () => {
       expect(await scene.list()).toEqual([])
     }))
 
-  it('is a member with 50,000 topics where they fit', () =>
+  it('can subscribe to 50,000 topics if they fit into a batch', () =>
     scene(async (scene) => {
       scene.log.batchesMax = 8_000_000
       const names = topicNames(50_000)
@@ -61,7 +61,7 @@ describe('a member that asks for too much', () => {
       expect(await epochs(scene)).toBe('Stable 2 2')
     }))
 
-  it('is counted once for a topic that it names twice', () =>
+  it('counts a topic only once if it names it twice', () =>
     scene(async (scene) => {
       scene.setTopic('t', 1)
       await scene.consumerHeartbeat({ ...joining, subscribedTopicNames: ['t', 't'] })
@@ -74,7 +74,7 @@ describe('a group whose assignment does not fit into a batch', () => {
   const spaced = { sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5_000, assignmentIntervalMs: 1_000 }
   const config = { consumer: { ...defaultGroupConfig.consumer, ofGroup: () => spaced } }
 
-  it('keeps the one before, tries again after a while, and is assigned when it has become smaller', () =>
+  it('keeps the previous assignment, retries after a backoff, and succeeds once the group has shrunk', () =>
     new GroupScene({ config }).run(async (scene) => {
       scene.log.batchesMax = 3_000
       scene.setTopic('t', 60)
@@ -103,13 +103,13 @@ describe('a group whose assignment does not fit into a batch', () => {
     }))
 })
 
-describe('a pattern', () => {
-  it('is looked up among many topics over many turns, in which others are served', () =>
+describe('a regex subscription', () => {
+  it('is matched against many topics over several event loop turns, without blocking other requests', () =>
     scene(async (scene) => {
       for (const name of topicNames(3_500)) scene.setTopic(name, 1)
       await scene.consumerHeartbeat({ ...joining, subscribedTopicRegex: 'a-topic-of-many-1.*' })
       expect(await epochs(scene)).toBe('Stable 1 1')
-      // One more look is under way, and the group is not changed before it has come to its end.
+      // The resolution is still running, and the group does not change until it ends.
       expect(await epochs(scene)).toBe('Stable 1 1')
       await scene.sleep(100)
       expect(await epochs(scene)).toBe('Assigning 2 1')
@@ -117,7 +117,7 @@ describe('a pattern', () => {
       expect(response.assignment?.topicPartitions).toHaveLength(1_111)
     }))
 
-  it('that matches more than fits into a batch is tried again after a while, not all the time', () =>
+  it('is retried only after a backoff if its matches do not fit into a batch', () =>
     scene(async (scene) => {
       scene.log.batchesMax = 5_000
       for (const name of topicNames(500)) scene.setTopic(name, 1)
@@ -135,8 +135,8 @@ describe('a pattern', () => {
     }))
 })
 
-describe('a group of a release before 4.1', () => {
-  it('loses the record of its topics for a hash when it gets a new assignment', () =>
+describe('a group written by Kafka before 4.1', () => {
+  it('replaces its partition metadata record with a hash at its next assignment', () =>
     scene(async (scene) => {
       const builder = new RecordBatchBuilder({})
       const group = { groupId: 'g' }

@@ -21,13 +21,13 @@ import {
   STATIC_LEAVE_EPOCH,
 } from './consumer-member.ts'
 import {
-  awayRecord,
   currentAssignmentRecord,
   groupEpochRecord,
   memberRecord,
   memberTombstones,
   partitionMetadataTombstone,
   regexTombstone,
+  staticLeaveRecord,
   targetEpochRecord,
   targetRecord,
 } from './consumer-records.ts'
@@ -41,21 +41,25 @@ import { RegexResolution, TOPICS_INTERVAL_MS } from './regex-resolution.ts'
 import { computeTarget } from './target-assignment.ts'
 import { TopicHashes } from './topic-hash.ts'
 
-/** A target assignment that does not fit into a batch is tried again after this. */
+/** The backoff before retrying a target assignment that did not fit into a batch. */
 const TARGET_RETRY_MS = 10_000
 
 type HeartbeatResponse = MessageInput<ConsumerGroupHeartbeatResponse>
 
-/** Where groups are found and made. */
+/** Looks up, creates and downgrades consumer groups. */
 export interface ConsumerGroups {
-  /** `undefined` where there is none, or one of another kind. */
+  /** Returns the consumer group, or `undefined` if it does not exist or has another type. */
   find(groupId: string): ConsumerGroup | undefined
   /**
-   * The group that a member joins: one that is there, or a new one, which its first record brings about. What has to go
-   * for it is in `decision`. Throws GROUP_ID_NOT_FOUND where the id is in use otherwise.
+   * Returns the group for a joining member: the existing one, or a new one that its first record will create. Records
+   * that remove or convert a previous group are added to `decision`. Throws GROUP_ID_NOT_FOUND if the id belongs to
+   * another group type.
    */
   prepare(groupId: string, decision: Decision): ConsumerGroup
-  /** The group without those that go as a classic one; `undefined` where it stays what it is. */
+  /**
+   * Converts the group, without the departing members, to a classic group. Returns `undefined` if it stays a consumer
+   * group.
+   */
   downgrade(group: ConsumerGroup, departure: Departure, reason: string): Downgrade | undefined
 }
 
@@ -71,15 +75,14 @@ export interface ConsumerProtocolOptions {
 }
 
 /**
- * What members of consumer groups ask for: one request for everything. A heartbeat says what has changed with the member,
- * and the answer what has changed for it. From the change of one member to the assignment of all it is three steps, all
- * of them in one decision:
+ * Handles ConsumerGroupHeartbeat. The request carries the member's changes, and the response its new assignment.
+ * Each heartbeat runs three steps, whose records are written together:
  *
- *   member     it is new, or subscribes to something else    -> a newer epoch of the group
- *   target     the group is ahead of its target assignment   -> the assignor assigns all partitions, at that epoch
- *   reconcile  the member is behind the target               -> it gives up, or gets, and comes to the target's epoch
+ *   member     the member is new or changed its subscription    -> bump the group epoch
+ *   target     the group epoch is ahead of the assignment epoch -> compute a target assignment for all members
+ *   reconcile  the member differs from its target               -> revoke or assign partitions, and advance its epoch
  *
- * The other members learn of it by their own heartbeats, each at its time.
+ * The other members learn of a new target through their own heartbeats.
  */
 export class ConsumerProtocol {
   readonly sessions: ConsumerSessions
@@ -108,7 +111,7 @@ export class ConsumerProtocol {
     this.regexes = new RegexResolution({ timers, clock, logger, config, topics, find, meter, hashes: this.#hashes })
   }
 
-  /** Topics are there that were not, are gone, or have more partitions. */
+  /** Invalidates cached topic metadata after topics were created, deleted or given more partitions. */
   topicsChanged(names: readonly string[], hasNew: boolean, groups: Iterable<ConsumerGroup>): void {
     this.#hashes.forget(names)
     if (hasNew) this.regexes.topicsCreated(this.#topics().version)
@@ -118,7 +121,7 @@ export class ConsumerProtocol {
     }
   }
 
-  /** Tells what a group was assigned from. */
+  /** Returns the metadata hash of the given topics, which identifies the input of an assignment. */
   hashOf(topics: Iterable<string>): bigint {
     return this.#hashes.ofAll(topics)
   }
@@ -128,46 +131,48 @@ export class ConsumerProtocol {
       checkHeartbeat(request, context.apiVersion, this.#config().consumer.assignors)
       const { memberEpoch } = request
       const isLeaving = memberEpoch === LEAVE_EPOCH || memberEpoch === STATIC_LEAVE_EPOCH
-      return isLeaving ? this.#leave(request) : this.#goOn(request, context)
+      return isLeaving ? this.#leave(request) : this.#regularHeartbeat(request, context)
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
       return { records: [], response: { errorCode: error.code, errorMessage: error.message } }
     }
   }
 
-  // ---- going on ----
+  // ---- regular heartbeats ----
 
-  #goOn(request: ConsumerGroupHeartbeatRequest, context: GroupRequestContext): Outcome<HeartbeatResponse> {
+  #regularHeartbeat(request: ConsumerGroupHeartbeatRequest, context: GroupRequestContext): Outcome<HeartbeatResponse> {
     const { groupId, memberEpoch } = request
     const decision = new Decision()
     const group = memberEpoch === JOIN_EPOCH ? this.#groups.prepare(groupId, decision) : this.#existing(groupId)
     this.checkRoom(group, request.memberId)
     const memberId = request.memberId === '' ? newUuid(this.#random) : request.memberId
     const before = this.#memberOf(group, { ...request, memberId }, decision)
-    const told = toldBy(before, request, context)
-    const after = this.bringUp(group, { before, told, owned: request.topicPartitions, context }, decision)
+    const updated = applyHeartbeat(before, request, context)
+    const after = this.updateMember(group, { before, updated, owned: request.topicPartitions, context }, decision)
     decision.afterCommit(() => {
       if (before.classic !== undefined) this.sessions.leftClassic(groupId, memberId)
-      this.sessions.heard(groupId, memberId)
+      this.sessions.resetSession(groupId, memberId)
     })
     const { heartbeatIntervalMs } = this.#config().consumer.ofGroup(groupId)
-    const isWhole =
+    const isFullRequest =
       request.rebalanceTimeoutMs !== -1 &&
       (request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null) &&
       request.topicPartitions !== null
-    const isAnswered = memberEpoch === JOIN_EPOCH || isWhole || !areEpochsEqual(before.assigned, after.assigned)
+    const sendsAssignment =
+      memberEpoch === JOIN_EPOCH || isFullRequest || !areEpochsEqual(before.assigned, after.assigned)
     const response = {
       memberId,
       memberEpoch: after.memberEpoch,
       heartbeatIntervalMs,
-      assignment: isAnswered ? { topicPartitions: listed(after.assigned) } : null,
+      assignment: sendsAssignment ? { topicPartitions: listed(after.assigned) } : null,
     }
     return { ...decision.outcome(response), insteadIfTooLarge: () => this.#withoutTarget(group, request, context) }
   }
 
   /**
-   * What does not fit is the target assignment, most likely: then members go on with the one before, until there are fewer
-   * of them or the limit is higher. Working it out for each heartbeat would leave no time for anything else.
+   * Retries a heartbeat whose records were too large, without a new target assignment, which is the likely cause.
+   * Members keep the previous target until the group shrinks or the limit is raised. The backoff avoids recomputing it
+   * on every heartbeat.
    */
   #withoutTarget(
     group: ConsumerGroup,
@@ -180,7 +185,7 @@ export class ConsumerProtocol {
       group.targetTooLargeMs = targetTooLargeMs
       return this.#tooLarge(groupId)
     }
-    const outcome = this.#goOn(request, context)
+    const outcome = this.#regularHeartbeat(request, context)
     return { ...outcome, insteadIfTooLarge: tooLarge }
   }
 
@@ -204,9 +209,11 @@ export class ConsumerProtocol {
     )
   }
 
-  // ---- who it is ----
+  // ---- member lookup ----
 
-  /** The member as the group knows it, be it as one that has just come. */
+  /**
+   * Returns the member that sent a heartbeat, or a new member if it is joining. Throws if the id or epoch is invalid.
+   */
   #memberOf(group: ConsumerGroup, request: ConsumerGroupHeartbeatRequest, decision: Decision): ConsumerMember {
     const { memberId, instanceId, memberEpoch, topicPartitions } = request
     const isJoining = memberEpoch === JOIN_EPOCH
@@ -240,11 +247,16 @@ export class ConsumerProtocol {
           `owned by ${known.memberId} member.`,
       )
     }
-    return this.takePlace(group, known, memberId, decision)
+    return this.replaceStaticMember(group, known, memberId, decision)
   }
 
-  /** A static member comes back under another id: it goes on with what it had. */
-  takePlace(group: ConsumerGroup, known: ConsumerMember, memberId: string, decision: Decision): ConsumerMember {
+  /** Moves a static member's state and assignment to its new member id. */
+  replaceStaticMember(
+    group: ConsumerGroup,
+    known: ConsumerMember,
+    memberId: string,
+    decision: Decision,
+  ): ConsumerMember {
     const { groupId } = group
     const member = { ...known, memberId, memberEpoch: JOIN_EPOCH, previousMemberEpoch: JOIN_EPOCH }
     decision.records.push(
@@ -269,40 +281,40 @@ export class ConsumerProtocol {
     )
   }
 
-  // ---- member, target, reconcile ----
+  // ---- group epoch, target assignment, reconciliation ----
 
-  bringUp(group: ConsumerGroup, change: Change, decision: Decision): ConsumerMember {
-    const { before, told, owned } = change
+  updateMember(group: ConsumerGroup, change: Change, decision: Decision): ConsumerMember {
+    const { before, updated, owned } = change
     const { groupId } = group
-    const isTold = !haveSameMetadata(before, told)
-    if (isTold) decision.records.push(memberRecord(groupId, told))
-    const hasOtherNames = isTold && !haveSameTopicNames(before, told)
-    const regexChange = this.regexes.update(group, { before, after: told, context: change.context }, decision)
+    const hasChanged = !haveSameMetadata(before, updated)
+    if (hasChanged) decision.records.push(memberRecord(groupId, updated))
+    const hasOtherNames = hasChanged && !haveSameTopicNames(before, updated)
+    const regexChange = this.regexes.update(group, { before, after: updated, context: change.context }, decision)
     const isEpochDue = hasOtherNames || regexChange === 'changed to one that is resolved'
     let { epoch } = group
     let subscriptionType: SubscriptionType | undefined
     if (isEpochDue || group.areTopicsDue(this.#clock.now())) {
-      const looked = this.#lookAtTopics(group, { before, told, isEpochDue }, decision)
+      const looked = this.#updateGroupEpoch(group, { before, updated, isEpochDue }, decision)
       epoch = looked.epoch
       subscriptionType = looked.subscriptionType
     }
-    const { targetEpoch, target } = this.#targetAt(group, { epoch, subscriptionType, before, told }, decision)
+    const { targetEpoch, target } = this.#targetAt(group, { epoch, subscriptionType, before, updated }, decision)
     const after = reconcile({
-      member: told,
+      member: updated,
       targetEpoch,
       target,
       owned,
       hasSubscriptionChanged: hasOtherNames || regexChange !== 'none',
       isSubscribedTo: (topicId: Uuid) => {
         const name = this.#topics().nameOf(topicId)
-        return name !== undefined && group.subscription.isSubscribed(told, name)
+        return name !== undefined && group.subscription.isSubscribed(updated, name)
       },
       hasOwner: (topicId: Uuid, partition: number) => group.hasOwner(topicId, partition),
     })
-    if (!haveSameAssignment(told, after)) {
+    if (!haveSameAssignment(updated, after)) {
       decision.records.push(currentAssignmentRecord(groupId, after))
       decision.afterCommit(() => {
-        // Members of the classic protocol have their time for joining and syncing instead.
+        // Classic members have join and sync timeouts instead of a revocation timeout.
         const mustRevoke = after.state === 'UNREVOKED_PARTITIONS' && after.classic === undefined
         if (mustRevoke) this.sessions.awaitRevocation(groupId, after)
         else this.sessions.hasRevoked(groupId, after.memberId)
@@ -311,23 +323,23 @@ export class ConsumerProtocol {
     return after
   }
 
-  /** Whether there is a reason for a new assignment: a change of the member, or of the topics that the group reads. */
-  #lookAtTopics(
+  /** Bumps the group epoch if the member's subscription or the metadata of the subscribed topics has changed. */
+  #updateGroupEpoch(
     group: ConsumerGroup,
-    { before, told, isEpochDue }: { before: ConsumerMember; told: ConsumerMember; isEpochDue: boolean },
+    { before, updated, isEpochDue }: { before: ConsumerMember; updated: ConsumerMember; isEpochDue: boolean },
     decision: Decision,
   ): { readonly epoch: number; readonly subscriptionType: SubscriptionType } {
     const { groupId } = group
-    const subscription = group.subscription.with(before, told)
+    const subscription = group.subscription.with(before, updated)
     const hash = this.#hashes.ofAll(subscription.topics())
-    const isKnown = group.members.has(told.memberId) || isStaticMemberOf(group, told)
+    const isKnown = group.members.has(updated.memberId) || isStaticMemberOf(group, updated)
     const subscriptionType = subscription.type(group.members.size + (isKnown ? 0 : 1))
     let { epoch } = group
     if (isEpochDue || hash !== group.metadataHash) {
       epoch += 1
       decision.records.push(groupEpochRecord(groupId, epoch, hash))
       this.#meter.consumerRebalances.add(1)
-      this.#logger.info({ groupId, epoch, memberId: told.memberId }, 'group has a new epoch')
+      this.#logger.info({ groupId, epoch, memberId: updated.memberId }, 'group has a new epoch')
     }
     group.topicsDue = { atMs: this.#clock.now() + TOPICS_INTERVAL_MS, epoch }
     if (group.hasPartitionMetadata) decision.records.push(partitionMetadataTombstone(groupId))
@@ -340,20 +352,20 @@ export class ConsumerProtocol {
       epoch: number
       subscriptionType: SubscriptionType | undefined
       before: ConsumerMember
-      told: ConsumerMember
+      updated: ConsumerMember
     },
     decision: Decision,
   ): { readonly targetEpoch: number; readonly target: TopicPartitions } {
-    const { epoch, before, told } = wanted
+    const { epoch, before, updated } = wanted
     const { groupId } = group
     const nowMs = this.#clock.now()
     if (epoch <= group.assignmentEpoch || this.#isTooSoon(group)) {
-      return { targetEpoch: group.assignmentEpoch, target: group.targetOf(told) }
+      return { targetEpoch: group.assignmentEpoch, target: group.targetOf(updated) }
     }
-    const assignor = this.#assignorFor(group, before, told)
+    const assignor = this.#assignorFor(group, before, updated)
     const subscriptionType = wanted.subscriptionType ?? group.subscription.type(group.members.size)
-    const assignment = computeTarget({ group, member: told, subscriptionType, assignor, topics: this.#topics() })
-    for (const memberId of membersWith(group, told)) {
+    const assignment = computeTarget({ group, member: updated, subscriptionType, assignor, topics: this.#topics() })
+    for (const memberId of membersWith(group, updated)) {
       const target = assignment.get(memberId) ?? NO_PARTITIONS
       const known = group.target.get(memberId)
       if (known !== undefined && arePartitionsEqual(known, target)) continue
@@ -361,10 +373,10 @@ export class ConsumerProtocol {
     }
     decision.records.push(targetEpochRecord(groupId, epoch, nowMs))
     this.#logger.info({ groupId, epoch, assignor: assignor.name }, 'group has a new target assignment')
-    return { targetEpoch: epoch, target: assignment.get(told.memberId) ?? NO_PARTITIONS }
+    return { targetEpoch: epoch, target: assignment.get(updated.memberId) ?? NO_PARTITIONS }
   }
 
-  /** Whether the next request of a member brings about a new target assignment. */
+  /** Whether the next request of a member will compute a new target assignment. */
   isAssignmentDue(group: ConsumerGroup): boolean {
     return group.epoch > group.assignmentEpoch && !this.#isTooSoon(group)
   }
@@ -375,15 +387,18 @@ export class ConsumerProtocol {
     return isJustAssigned || this.#isWithin(TARGET_RETRY_MS, targetTooLargeMs)
   }
 
-  /** A time in the future is from another clock, or from this one before it was set: it does not count. */
+  /**
+   * Whether less than `intervalMs` has passed since `sinceMs`. A time in the future, from another broker's clock or a
+   * clock adjustment, is ignored.
+   */
   #isWithin(intervalMs: number, sinceMs: number): boolean {
     const passedMs = this.#clock.now() - sinceMs
     return passedMs >= 0 && passedMs < intervalMs
   }
 
-  #assignorFor(group: ConsumerGroup, before: ConsumerMember, told: ConsumerMember) {
+  #assignorFor(group: ConsumerGroup, before: ConsumerMember, updated: ConsumerMember) {
     const [firstName] = this.#config().consumer.assignors
-    const preferred = group.preferredAssignor(before, told)
+    const preferred = group.preferredAssignor(before, updated)
     const assignor = serverAssignors.get(preferred ?? '') ?? serverAssignors.get(firstName ?? '')
     if (assignor === undefined) throw new KafkaError('UNKNOWN_SERVER_ERROR', `there is no assignor ${firstName}`)
     return assignor
@@ -406,18 +421,18 @@ export class ConsumerProtocol {
     this.#logger.info({ groupId, memberId, instanceId, isForGood: memberEpoch === LEAVE_EPOCH }, 'static member leaves')
     return memberEpoch === LEAVE_EPOCH
       ? this.removed(group, [member], response)
-      : { records: [awayRecord(groupId, member)], response }
+      : { records: [staticLeaveRecord(groupId, member)], response }
   }
 
   /**
-   * The next heartbeat of another member brings a new assignment without the removed ones. Where they were the last
-   * of this protocol, the group becomes a classic one.
+   * Removes members from a group; the next heartbeat of another member computes a new assignment. If no member of the
+   * consumer protocol remains, the group is downgraded to a classic group.
    */
   removed<Response>(group: ConsumerGroup, members: readonly ConsumerMember[], response: Response): Outcome<Response> {
     const downgrade = this.#groups.downgrade(
       group,
       { leaving: members },
-      'the last member of the consumer protocol is gone',
+      'the last member that uses the consumer protocol has left',
     )
     if (downgrade === undefined) return this.#withoutMembers(group, members, response)
     return {
@@ -450,17 +465,17 @@ export class ConsumerProtocol {
   }
 }
 
-/** A change of one member. */
+/** A change to one member. */
 export interface Change {
   readonly before: ConsumerMember
-  /** With what it has said of itself. */
-  readonly told: ConsumerMember
+  /** The member with the fields of its request applied. */
+  readonly updated: ConsumerMember
   readonly owned: ConsumerGroupHeartbeatRequest['topicPartitions']
   readonly context: GroupRequestContext
 }
 
-/** Whatever a heartbeat leaves out is as it was. */
-function toldBy(
+/** Applies a heartbeat's fields to a member. Omitted fields keep their values. */
+function applyHeartbeat(
   before: ConsumerMember,
   request: ConsumerGroupHeartbeatRequest,
   { clientId, clientHost }: GroupRequestContext,
@@ -488,7 +503,7 @@ function isStaticMemberOf(group: ConsumerGroup, { instanceId }: ConsumerMember):
   return instanceId !== null && group.staticMember(instanceId) !== undefined
 }
 
-/** Those of the group, with the member in the place that it has or takes. */
+/** Returns the group's member ids including `member`, which replaces any static member with the same instance id. */
 function membersWith(group: ConsumerGroup, member: ConsumerMember): Set<string> {
   const memberIds = new Set(group.members.keys())
   const replaced = member.instanceId === null ? undefined : group.staticMember(member.instanceId)

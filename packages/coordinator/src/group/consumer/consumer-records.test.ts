@@ -20,29 +20,29 @@ import {
 
 const TOPIC = 'pwaWEBUfQ92moguqbHHxqw'
 
-describe('the record of a group', () => {
-  it('has all bits of the hash, and none where there is none', () => {
+describe('the group metadata record', () => {
+  it('keeps all 64 bits of the hash, and omits a zero hash', () => {
     for (const metadataHash of [0n, 1n, 7911588654879325192n, 2n ** 64n - 1n]) {
       expect(readGroupEpoch(groupEpochRecord('g', 7, metadataHash).value!)).toEqual({ epoch: 7, metadataHash })
     }
   })
 
-  it('is byte by byte what the codec writes where that can be told', () => {
+  it('has the same bytes as the generated codec for hashes that fit a number', () => {
     const value = encodeCoordinatorValue(consumerGroupMetadataValue, { epoch: 5, metadataHash: 4018694703607088 }, 0)
     expect(groupEpochRecord('g', 5, 4018694703607088n).value).toEqual(value)
     const plain = encodeCoordinatorValue(consumerGroupMetadataValue, { epoch: 5 }, 0)
     expect(groupEpochRecord('g', 5, 0n).value).toEqual(plain)
   })
 
-  it('may have fields of a later release', () => {
+  it('may have tagged fields from a later release', () => {
     const unknownTags = [{ tag: 3, bytes: Uint8Array.of(1, 2) }]
     const value = encodeCoordinatorValue(consumerGroupMetadataValue, { epoch: 5, metadataHash: 9, unknownTags }, 0)
     expect(readGroupEpoch(value)).toEqual({ epoch: 5, metadataHash: 9n })
   })
 })
 
-describe('the record of a member', () => {
-  it('has the member as it is, and its topics in order', () => {
+describe('the member metadata record', () => {
+  it('round-trips a member, with its topics sorted', () => {
     const member = {
       ...newMember('m'),
       instanceId: 'i',
@@ -61,7 +61,7 @@ describe('the record of a member', () => {
     expect(readMember(memberRecord('g', newMember('m')).value!).classic).toBeUndefined()
   })
 
-  it('keeps no bytes of the log', () => {
+  it('does not keep a reference to the log buffer', () => {
     const supportedProtocols = [{ name: 'range', metadata: Uint8Array.of(5) }]
     const classicMemberMetadata = { sessionTimeoutMs: 7, supportedProtocols }
     const bytes = encodeCoordinatorValue(consumerGroupMemberMetadataValue, { classicMemberMetadata }, 0)
@@ -71,8 +71,8 @@ describe('the record of a member', () => {
   })
 })
 
-describe('the record of an assignment', () => {
-  it('has the epoch at which each partition was given', () => {
+describe('the current assignment record', () => {
+  it('stores the epoch at which each partition was assigned', () => {
     const member = {
       ...newMember('m'),
       memberEpoch: 5,
@@ -92,7 +92,7 @@ describe('the record of an assignment', () => {
     expect({ ...member, ...readCurrentAssignment(currentAssignmentRecord('g', member).value!) }).toEqual(member)
   })
 
-  it('is of a release before 4.3 without them: the member has had all of it since its epoch', () => {
+  it('uses the member epoch for partitions without one, as written before Kafka 4.3', () => {
     const assignedPartitions = [{ topicId: TOPIC, partitions: [1, 2] }]
     const value = { memberEpoch: 6, previousMemberEpoch: 5, state: 99, assignedPartitions }
     const read = readCurrentAssignment(encodeCoordinatorValue(consumerGroupCurrentMemberAssignmentValue, value, 0))
@@ -111,8 +111,8 @@ describe('the record of an assignment', () => {
   })
 })
 
-describe('the record of a regular expression', () => {
-  it('has what it matched, and when', () => {
+describe('the regular expression record', () => {
+  it('stores the matched topics and the time of resolution', () => {
     const resolved = { topics: new Set(['a', 'b']), version: 12, timestampMs: 99 }
     const record = regexRecord('g', 'a|b', resolved)
     expect(readRegexKey(record.key)).toMatchObject({ groupId: 'g', regularExpression: 'a|b' })

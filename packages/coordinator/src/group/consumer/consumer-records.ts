@@ -34,9 +34,9 @@ import { memberStateCodes, memberStateOf } from './member-state.ts'
 import { listed, type PartitionEpochs, type TopicPartitions } from './partitions.ts'
 
 /**
- * Records of consumer groups. All of them are at version 0 at every feature level: what later releases have added is
- * tagged, and an earlier one passes over it. Since 4.1 the topics that a group was assigned from are a hash in its own
- * record; what 3.9 and 4.0 wrote in its place (`ConsumerGroupPartitionMetadataValue`) is only ever deleted.
+ * Encodes and decodes the records of consumer groups. All are at version 0 at every feature level, because later
+ * releases add only tagged fields. Since Kafka 4.1, the group record has a hash of the subscribed topics. The
+ * `ConsumerGroupPartitionMetadataValue` that 3.9 and 4.0 wrote instead is only ever deleted.
  */
 const VERSION = 0
 
@@ -46,7 +46,8 @@ const HASH_BYTES = 8
 // ---- the group ----
 
 /**
- * By hand: the codec's int64 is a number, and the hash needs all of its 64 bits.
+ * Encodes the group metadata record manually, because the generated codec reads int64 as a `number` and the hash needs
+ * all 64 bits.
  */
 export function groupEpochRecord(groupId: string, epoch: number, metadataHash: bigint): CoordinatorRecord {
   const writer = new Writer()
@@ -129,7 +130,7 @@ export function readMember(bytes: Uint8Array): MemberMetadata {
         ? undefined
         : {
             sessionTimeoutMs: classicMemberMetadata.sessionTimeoutMs,
-            // The bytes of the log are lent.
+            // Copy the metadata, because the log buffer is reused.
             supportedProtocols: classicMemberMetadata.supportedProtocols.map(({ name, metadata }) => ({
               name,
               metadata: metadata.slice(),
@@ -138,7 +139,7 @@ export function readMember(bytes: Uint8Array): MemberMetadata {
   }
 }
 
-/** The group and the member that the key of a record of a member names. */
+/** Decodes the group id and member id from the key of a member's record. */
 export function readMemberKey(key: Uint8Array): { readonly groupId: string; readonly memberId: string } {
   const reader = new Reader(key)
   reader.int16()
@@ -187,7 +188,10 @@ function withEpochs(partitions: PartitionEpochs) {
   })
 }
 
-/** Brokers before 4.3 did not write at which epoch a partition was assigned: none is later than the member's epoch. */
+/**
+ * Decodes assigned partitions with their epochs. Kafka before 4.3 did not write these, so the member epoch is used as
+ * an upper bound.
+ */
 function epochsIn(
   topics: ConsumerGroupCurrentMemberAssignmentValue['assignedPartitions'],
   memberEpoch: number,
@@ -204,8 +208,8 @@ function epochsIn(
   return read
 }
 
-/** A static member that is away: it keeps what it has, and its place, for as long as its session goes on. */
-export function awayRecord(groupId: string, member: ConsumerMember): CoordinatorRecord {
+/** Builds the record for a static member that leaves temporarily. It keeps its assignment until its session expires. */
+export function staticLeaveRecord(groupId: string, member: ConsumerMember): CoordinatorRecord {
   const assigned = new Map(
     [...member.assigned].map(([topicId, epochs]) => [topicId, new Map([...epochs.keys()].map((key) => [key, 0]))]),
   )
@@ -256,7 +260,7 @@ export function targetTombstone(groupId: string, memberId: string): CoordinatorR
   return tombstone(consumerGroupTargetAssignmentMemberKey, { groupId, memberId })
 }
 
-/** All that a member has. The order is Kafka's, whose replay needs it. */
+/** Returns the tombstones of all of a member's records, in the order that Kafka's replay requires. */
 export function memberTombstones(groupId: string, memberId: string): CoordinatorRecord[] {
   return [
     currentAssignmentTombstone(groupId, memberId),

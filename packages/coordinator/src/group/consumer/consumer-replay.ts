@@ -21,7 +21,7 @@ import {
   readTargetEpoch,
 } from './consumer-records.ts'
 
-/** Changes a group as one of its records says. `true`: the record says that the group is deleted. */
+/** Applies one record to a group. Returns `true` if the record deletes the group. */
 type Replay = (group: ConsumerGroup, record: CoordinatorRecord) => boolean
 
 const replayByType: ReadonlyMap<number, Replay> = new Map<number, Replay>([
@@ -34,12 +34,12 @@ const replayByType: ReadonlyMap<number, Replay> = new Map<number, Replay>([
   [consumerGroupRegularExpressionKey.apiKey!, replayRegex],
 ])
 
-/** How a record of this type is replayed; `undefined` where it is none of a consumer group. */
+/** Returns the replay function for a record type, or `undefined` if it is not a consumer group record. */
 export function consumerReplayOf(recordType: number): Replay | undefined {
   return replayByType.get(recordType)
 }
 
-/** The keys of all of them begin with the id of the group. */
+/** Decodes the group id, with which the key of every consumer group record starts. */
 export function consumerGroupIdOf(key: Uint8Array): string {
   const reader = new Reader(key)
   reader.int16()

@@ -10,13 +10,13 @@ export interface ConsumerSessionsOptions {
   readonly logger: Logger
   readonly config: () => GroupConfig
   readonly find: (groupId: string) => ConsumerGroup | undefined
-  /** The member is one no more. */
+  /** Removes a member whose timeout has expired. */
   readonly fence: (group: ConsumerGroup, member: ConsumerMember) => Outcome<void>
 }
 
 const NOTHING: Outcome<void> = { records: [], response: undefined }
 
-/** How long members of consumer groups may be silent, and how long they may take to give partitions up. */
+/** The timers of consumer group members: session, revocation and, for classic members, join and sync timeouts. */
 export class ConsumerSessions {
   readonly #options: ConsumerSessionsOptions
 
@@ -27,50 +27,50 @@ export class ConsumerSessions {
   /** Restarts the sessions of all members. */
   resume(group: ConsumerGroup): void {
     for (const member of group.members.values()) {
-      this.heard(group.groupId, member.memberId)
+      this.resetSession(group.groupId, member.memberId)
       const mustRevoke = member.state === 'UNREVOKED_PARTITIONS' && member.classic === undefined
       if (mustRevoke) this.awaitRevocation(group.groupId, member)
     }
   }
 
-  heard(groupId: string, memberId: string): void {
+  resetSession(groupId: string, memberId: string): void {
     const { timers, config, find } = this.#options
-    // Members that speak the classic protocol have said for themselves how long they may be silent.
+    // Classic members choose their own session timeout.
     const ownMs = find(groupId)?.members.get(memberId)?.classic?.sessionTimeoutMs
     const sessionTimeoutMs = ownMs ?? config().consumer.ofGroup(groupId).sessionTimeoutMs
     timers.set(sessionTimer(groupId, memberId), sessionTimeoutMs, () => {
-      return this.#fence(groupId, memberId, { reason: 'its session has ended' })
+      return this.#fence(groupId, memberId, { reason: 'its session has expired' })
     })
   }
 
   awaitRevocation(groupId: string, { memberId, memberEpoch, rebalanceTimeoutMs }: ConsumerMember): void {
     this.#options.timers.set(revocationTimer(groupId, memberId), rebalanceTimeoutMs, () => {
       return this.#fence(groupId, memberId, {
-        reason: 'it has not given partitions up in time',
+        reason: 'it did not revoke its partitions in time',
         ifAtEpoch: memberEpoch,
       })
     })
   }
 
-  /** A member of the classic protocol was told to join again. */
+  /** Starts the timeout for a classic member that was told to rejoin. */
   awaitJoin(groupId: string, { memberId, rebalanceTimeoutMs }: ConsumerMember): void {
     const { timers } = this.#options
     if (timers.has(joinTimer(groupId, memberId))) return
     timers.set(joinTimer(groupId, memberId), rebalanceTimeoutMs, () => {
-      return this.#fence(groupId, memberId, { reason: 'it has not joined again in time' })
+      return this.#fence(groupId, memberId, { reason: 'it did not rejoin in time' })
     })
   }
 
-  /** A member of the classic protocol has joined, and is to ask for its assignment. */
+  /** Starts the timeout for a classic member that has joined and must send SyncGroup. */
   awaitSync(groupId: string, { memberId, rebalanceTimeoutMs }: ConsumerMember): void {
     const { timers } = this.#options
     timers.cancel(joinTimer(groupId, memberId))
     timers.set(syncTimer(groupId, memberId), rebalanceTimeoutMs, () => {
-      return this.#fence(groupId, memberId, { reason: 'it has not asked for its assignment in time' })
+      return this.#fence(groupId, memberId, { reason: 'it did not send SyncGroup in time' })
     })
   }
 
-  /** The member speaks the consumer protocol from now on. */
+  /** Cancels the join and sync timers of a member that switched to the consumer protocol. */
   leftClassic(groupId: string, memberId: string): void {
     this.#options.timers.cancel(joinTimer(groupId, memberId))
     this.#options.timers.cancel(syncTimer(groupId, memberId))
@@ -105,7 +105,7 @@ export class ConsumerSessions {
   }
 }
 
-/** With the length, since both ids may hold anything. */
+/** Timer keys include the length of the group id, because both ids may contain any character. */
 const sessionTimer = (groupId: string, memberId: string) => `consumer session ${groupId.length} ${groupId} ${memberId}`
 const joinTimer = (groupId: string, memberId: string) => `consumer join ${groupId.length} ${groupId} ${memberId}`
 const syncTimer = (groupId: string, memberId: string) => `consumer sync ${groupId.length} ${groupId} ${memberId}`

@@ -1,15 +1,15 @@
 import type { CoordinatorRecord } from '../../shard.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 
-/** Who goes, and who comes in the place of a static member that goes. */
+/** The members that leave a consumer group, and the member that replaces a departing static member, if any. */
 export interface Departure {
   readonly leaving: readonly ConsumerMember[]
   readonly joining?: ConsumerMember
 }
 
-/** A group that becomes a classic one because of it. */
+/** The conversion of a consumer group to a classic group after a departure. */
 export interface Downgrade {
   readonly records: readonly CoordinatorRecord[]
-  /** To be called once they are committed. */
+  /** Call this once the records are committed. */
   readonly settled: () => void
 }

@@ -11,7 +11,7 @@ import { listed } from './partitions.ts'
 const CLASSIC_MEMBER = 0
 const CONSUMER_MEMBER = 1
 
-/** A group as ConsumerGroupDescribe shows it. */
+/** Builds the ConsumerGroupDescribe entry of a group. */
 export function describeConsumer(
   group: ConsumerGroup,
   topics: TopicView,
@@ -49,7 +49,7 @@ function describeMember(
   }
 }
 
-/** Topics that are gone have no name any more, and are left out. */
+/** Adds topic names to partitions. Deleted topics have no name and are omitted. */
 function named(partitions: ReadonlyMap<Uuid, ReadonlySet<number>>, topics: TopicView) {
   return listed(partitions).flatMap((topic) => {
     const topicName = topics.nameOf(topic.topicId)

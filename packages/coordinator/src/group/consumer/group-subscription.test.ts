@@ -7,7 +7,7 @@ const matching = (subscribedTopicRegex: string, ...names: string[]) => ({ ...rea
 const resolved = (...topics: string[]) => ({ topics: new Set(topics), version: 3, timestampMs: 5 })
 
 describe('the subscription of a group', () => {
-  it('is what any member reads, by name or by pattern', () => {
+  it("is the union of the members' topic names and regex matches", () => {
     const subscription = new GroupSubscription()
     subscription.replace(undefined, reading('a', 'b'))
     subscription.replace(undefined, matching('l.*', 'b'))
@@ -17,7 +17,7 @@ describe('the subscription of a group', () => {
     expect(['a', 'log', 'x'].map((name) => subscription.has(name))).toEqual([true, true, false])
   })
 
-  it('is without a member what the others read', () => {
+  it('can be computed without one member', () => {
     const [one, other] = [reading('a', 'b'), matching('l.*', 'b')]
     const subscription = new GroupSubscription()
     subscription.replace(undefined, one)
@@ -28,7 +28,7 @@ describe('the subscription of a group', () => {
     expect(subscription.membersOf('l.*')).toBe(1)
   })
 
-  it('is homogeneous where all read the same', () => {
+  it('is homogeneous if all members subscribe to the same topics', () => {
     const subscription = new GroupSubscription()
     expect(subscription.type(0)).toBe('homogeneous')
     subscription.replace(undefined, reading('a'))
@@ -39,7 +39,7 @@ describe('the subscription of a group', () => {
     expect(subscription.type(3)).toBe('heterogeneous')
   })
 
-  it('is homogeneous with one pattern that all have, and no names beside it', () => {
+  it('is homogeneous if all members share one regex and name no topics', () => {
     const subscription = new GroupSubscription()
     subscription.replace(undefined, matching('l.*'))
     subscription.replace(undefined, matching('l.*'))

@@ -1,9 +1,9 @@
 import type { ConsumerMember, MemberMetadata } from './consumer-member.ts'
 
-/** The topics that a regular expression was found to match, and when that was. */
+/** The topics that a regular expression matched, and when it was resolved. */
 export interface ResolvedRegex {
   readonly topics: ReadonlySet<string>
-  /** Of the metadata that was looked through. */
+  /** The version of the cluster metadata that it was resolved against. */
   readonly version: number
   readonly timestampMs: number
 }
@@ -12,11 +12,11 @@ export type SubscriptionType = 'homogeneous' | 'heterogeneous'
 
 type Subscriber = Pick<MemberMetadata, 'subscribedTopicNames' | 'subscribedTopicRegex'>
 
-/** What the members of a group subscribe to together: names, regular expressions and what those match. */
+/** The combined subscription of a group's members: topic names, regular expressions and their matches. */
 export class GroupSubscription {
-  /** How many members name a topic. */
+  /** The number of members that subscribe to each topic by name. */
   readonly #names: Map<string, number>
-  /** How many members have a regular expression. */
+  /** The number of members that subscribe with each regular expression. */
   readonly #regexes: Map<string, number>
   readonly #resolved: Map<string, ResolvedRegex>
 
@@ -38,7 +38,7 @@ export class GroupSubscription {
     return this.#regexes.get(regex) ?? 0
   }
 
-  /** Puts a member in the place of what it was; `undefined`: it was not there, or is not any more. */
+  /** Replaces one member's subscription. `before` is `undefined` for a new member, and `after` for one that leaves. */
   replace(before: Subscriber | undefined, after: Subscriber | undefined): void {
     if (before?.subscribedTopicNames !== after?.subscribedTopicNames) {
       for (const name of before?.subscribedTopicNames ?? []) count(this.#names, name, -1)
@@ -70,7 +70,7 @@ export class GroupSubscription {
     return topics
   }
 
-  /** Whether a member reads a topic, of those that its regular expression is known to match. */
+  /** Whether a member subscribes to a topic, by name or through the resolved matches of its regular expression. */
   isSubscribed(member: Subscriber, topic: string): boolean {
     if (member.subscribedTopicNames.has(topic)) return true
     return this.#resolved.get(member.subscribedTopicRegex)?.topics.has(topic) === true
@@ -89,21 +89,21 @@ export class GroupSubscription {
     return isShared ? 'homogeneous' : 'heterogeneous'
   }
 
-  /** The latest that any of the regular expressions was looked up. */
+  /** The latest time at which any of the regular expressions was resolved. */
   get lastResolvedMs(): number {
     let latest = Number.NEGATIVE_INFINITY
     for (const { timestampMs } of this.#resolved.values()) latest = Math.max(latest, timestampMs)
     return latest
   }
 
-  /** The newest metadata that any of them was looked up in. */
+  /** The newest metadata version against which any of the regular expressions was resolved. */
   get lastResolvedVersion(): number {
     let latest = 0
     for (const { version } of this.#resolved.values()) latest = Math.max(latest, version)
     return latest
   }
 
-  /** As it would be if the member were changed. */
+  /** Returns a copy of the subscription with one member changed. */
   with(before: ConsumerMember | undefined, after: ConsumerMember | undefined): GroupSubscription {
     const changed = new GroupSubscription(this)
     changed.replace(before, after)
@@ -116,7 +116,7 @@ function areAll(counts: ReadonlyMap<string, number>, expected: number): boolean 
   return true
 }
 
-/** Changes the number of uses of a name, and removes the name at zero. */
+/** Adds `by` to the count of a name, and removes the name at zero. */
 export function count(counts: Map<string, number>, name: string | null | undefined, by: number): void {
   if (name === null || name === undefined) return
   const next = (counts.get(name) ?? 0) + by

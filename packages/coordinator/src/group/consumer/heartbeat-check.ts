@@ -4,10 +4,13 @@ import { rejectIf } from '../reject-if.ts'
 import { type ConsumerMember, JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from './consumer-member.ts'
 import { areAllIn, type PartitionsOfTopic } from './partitions.ts'
 
-/** From this version on, members make their ids themselves (KIP-1082). */
+/** The first ConsumerGroupHeartbeat version in which clients generate their own member ids (KIP-1082). */
 const OWN_MEMBER_ID_VERSION = 1
 
-/** Throws for what no group could make sense of; the order decides which error is told. */
+/**
+ * Validates the fields of a heartbeat, independently of any group. The order of the checks determines which error is
+ * returned.
+ */
 export function checkHeartbeat(
   request: ConsumerGroupHeartbeatRequest,
   apiVersion: number,
@@ -42,8 +45,8 @@ export function checkHeartbeat(
 }
 
 /**
- * Throws FENCED_MEMBER_EPOCH where a member is not where it thinks it is. The epoch before is taken where the member owns
- * nothing but what it has at the newer one: then it has not got the response, and that is all.
+ * Throws FENCED_MEMBER_EPOCH if a heartbeat's epoch is not the member's. The previous epoch is accepted if the member
+ * owns only partitions of its current assignment, because then it has merely missed a response.
  */
 export function checkMemberEpoch(
   member: ConsumerMember,

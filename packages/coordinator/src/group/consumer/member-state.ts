@@ -1,15 +1,15 @@
-/** How far a member has come on the way to its target assignment. Kafka's words. */
+/** A member's progress towards its target assignment, with Kafka's names. */
 export type MemberState =
-  /** It has what the epoch that it is at gives to it. */
+  /** The member owns the full assignment of its epoch. */
   | 'STABLE'
-  /** It has to give partitions up before it can go on. */
+  /** The member must revoke partitions before it can advance. */
   | 'UNREVOKED_PARTITIONS'
-  /** It is at the newest epoch, and waits for partitions that others have to give up. */
+  /** The member is at the target epoch, and waits for partitions that other members must revoke. */
   | 'UNRELEASED_PARTITIONS'
-  /** Written by a release that knows more states. */
+  /** A state written by a newer release. */
   | 'UNKNOWN'
 
-/** As records have them. */
+/** The codes of member states in records. */
 export const memberStateCodes: Readonly<Record<MemberState, number>> = {
   STABLE: 0,
   UNREVOKED_PARTITIONS: 1,
@@ -24,28 +24,31 @@ export function memberStateOf(code: number): MemberState {
   return 'UNKNOWN'
 }
 
-/** What a heartbeat finds. */
+/** How a member relates to its target assignment when a heartbeat arrives. */
 export type MemberSituation =
-  /** It still has what it is to give up, or does not say. */
+  /** The member still owns partitions that it must revoke, or did not report its partitions. */
   | 'holds on'
   | 'holds on, and subscribes to something else'
-  /** Nothing is left to be given up, and the group has a newer target. */
+  /** The member has nothing left to revoke, and the group has a newer target. */
   | 'is behind the target'
   | 'is level with the target'
   | 'is level with the target, and subscribes to something else'
 
 export type MemberStep =
   | 'stay'
-  /** What it does not subscribe to any more is to be given up, whatever the target says. */
+  /** Revoke the partitions of topics that the member no longer subscribes to, regardless of the target. */
   | 'drop unsubscribed'
-  /** As far towards the target as others let it. */
+  /** Move as close to the target as other members' partitions allow. */
   | 'move to the target'
-  /** It has to come back with nothing, or the coordinator cannot know what it owns. */
+  /** The member must rejoin without partitions, because the coordinator cannot know which it owns. */
   | 'begin anew'
 
 type Steps = Readonly<Record<MemberState, Readonly<Record<MemberSituation, MemberStep | 'never'>>>>
 
-/** `never`: the state has nothing to give up. */
+/**
+ * The reconciliation step for each state and situation. `never` marks impossible cases: those states have nothing to
+ * revoke.
+ */
 export const memberSteps: Steps = {
   STABLE: {
     'holds on': 'never',
@@ -77,7 +80,7 @@ export const memberSteps: Steps = {
   },
 }
 
-/** Where a step that goes towards the target has led. */
+/** The result of moving a member towards its target. */
 export type MemberOutcome = 'has to revoke' | 'waits for others' | 'has all'
 
 type Transitions = Readonly<Record<MemberState, Readonly<Record<MemberOutcome, MemberState>>>>

@@ -2,13 +2,13 @@ import type { Uuid } from '@ottla/protocol'
 
 export type TopicPartitions = ReadonlyMap<Uuid, ReadonlySet<number>>
 
-/** With the epoch at which the member got each partition (KIP-1251). */
+/** Partitions with the epoch at which each was assigned to the member (KIP-1251). */
 export type PartitionEpochs = ReadonlyMap<Uuid, ReadonlyMap<number, number>>
 
 export const NO_PARTITIONS: TopicPartitions = new Map()
 export const NO_PARTITION_EPOCHS: PartitionEpochs = new Map()
 
-/** Partitions as requests and records have them. */
+/** The partitions of one topic, in the form used by requests and records. */
 export interface PartitionsOfTopic {
   readonly topicId: Uuid
   readonly partitions: readonly number[]
@@ -50,7 +50,7 @@ export function areEpochsEqual(one: PartitionEpochs, other: PartitionEpochs): bo
   return true
 }
 
-/** As responses and records list them. */
+/** Converts partitions to the sorted lists used in responses and records. */
 export function listed(partitions: ReadonlyMap<Uuid, ReadonlySet<number> | ReadonlyMap<number, number>>) {
   return [...partitions].map(([topicId, found]) => ({
     topicId,

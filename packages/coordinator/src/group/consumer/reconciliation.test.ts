@@ -26,9 +26,9 @@ function at(state: MemberState, memberEpoch: number, assigned: Partitions, revok
 interface Situation {
   readonly target: Partitions
   readonly epoch: number
-  /** What the member says it has; `undefined`: it does not say. */
+  /** The partitions that the member reports as owned, or `undefined` if it reports none. */
   readonly owned?: Partitions
-  /** What others have. */
+  /** The partitions that other members own. */
   readonly taken?: Partitions
   readonly unsubscribed?: readonly string[]
   readonly hasChanged?: boolean
@@ -56,23 +56,23 @@ function step(member: ConsumerMember, situation: Situation): string {
 }
 
 describe('a member that is reconciled', () => {
-  it('stays as it is where it has come to the target', () => {
+  it('does not change if it has reached the target', () => {
     expect(step(at('STABLE', 3, { [T]: [0] }), { target: { [T]: [0] }, epoch: 3 })).toBe('the same')
   })
 
-  it('goes to the epoch of a target that gives it the same', () => {
+  it('advances to the epoch of a target with the same partitions', () => {
     const found = step(at('STABLE', 3, { [T]: [0] }), { target: { [T]: [0] }, epoch: 5 })
     expect(found).toBe('STABLE at 5 after 3 has t:0')
   })
 
-  it('gives up first, and stays at its epoch until then', () => {
+  it('revokes first, and keeps its epoch until it has', () => {
     const target = { [T]: [1], [U]: [0] }
     const member = at('STABLE', 3, { [T]: [0, 1] })
     expect(step(member, { target, epoch: 4 })).toBe('UNREVOKED_PARTITIONS at 3 after 3 has t:1, gives up t:0')
     expect(step(member, { target, epoch: 4, owned: { [T]: [1] } })).toBe('STABLE at 4 after 3 has t:1 u:0')
   })
 
-  it('waits for what others have, and takes what it can get', () => {
+  it('takes the free partitions and waits for those that others own', () => {
     const target = { [T]: [0, 1, 2] }
     const taken = { [T]: [1, 2] }
     expect(step(at('STABLE', 3, {}), { target, epoch: 4, taken })).toBe('UNRELEASED_PARTITIONS at 4 after 3 has t:0')
@@ -83,17 +83,17 @@ describe('a member that is reconciled', () => {
     expect(step(waiting, { target, epoch: 4 })).toBe('STABLE at 4 after 4 has t:0,1,2')
   })
 
-  it('is held to what it was told to give up, whatever the target says by now', () => {
+  it('must finish a revocation even if the target has changed since', () => {
     const member = at('UNREVOKED_PARTITIONS', 3, { [T]: [1] }, { [T]: [0] })
     expect(step(member, { target: { [T]: [0, 1] }, epoch: 5 })).toBe('the same')
     expect(step(member, { target: { [T]: [0, 1] }, epoch: 5, owned: { [T]: [0, 1] } })).toBe('the same')
-    // It has revoked it, and may have it again: no other member can have got it.
+    // Once it has revoked the partition it may get it back, because no other member can have taken it.
     expect(step(member, { target: { [T]: [0, 1] }, epoch: 5, owned: { [T]: [1] } })).toBe(
       'STABLE at 5 after 3 has t:1,0',
     )
   })
 
-  it('gives up what it does not subscribe to any more before there is a new target', () => {
+  it('revokes unsubscribed topics before there is a new target', () => {
     const target = { [T]: [0], [U]: [0] }
     const change = { target, unsubscribed: [U], hasChanged: true }
     const stable = at('STABLE', 3, { [T]: [0], [U]: [0] })
@@ -103,12 +103,12 @@ describe('a member that is reconciled', () => {
     expect(step(revoking, { ...change, epoch: 4 })).toBe('UNREVOKED_PARTITIONS at 3 after 3 has , gives up u:1,0')
   })
 
-  it('gets nothing of a topic that it does not subscribe to, whatever the target says', () => {
+  it('gets no partitions of an unsubscribed topic, regardless of the target', () => {
     const found = step(at('STABLE', 3, {}), { target: { [T]: [0], [U]: [0] }, epoch: 4, unsubscribed: [U] })
     expect(found).toBe('STABLE at 4 after 3 has t:0')
   })
 
-  it('in a state of a later release has to come back with nothing', () => {
+  it('must rejoin without partitions if its state is from a newer release', () => {
     const unknown = at('UNKNOWN', 3, { [T]: [0] })
     for (const owned of [undefined, { [T]: [0] }]) {
       const situation = { target: { [T]: [0] }, epoch: 4, ...(owned === undefined ? {} : { owned }) }

@@ -16,22 +16,22 @@ export interface Reconciliation {
   readonly target: TopicPartitions
   readonly hasSubscriptionChanged: boolean
   readonly isSubscribedTo: (topicId: Uuid) => boolean
-  /** What the member says it owns; `null` where it does not say, as in most heartbeats. */
+  /** The partitions that the member reports as owned, or `null` if it omits them, as most heartbeats do. */
   readonly owned: readonly PartitionsOfTopic[] | null
-  /** Whether any member has the partition, or is still to give it up. */
+  /** Whether any member owns the partition or has yet to revoke it. */
   readonly hasOwner: (topicId: Uuid, partition: number) => boolean
 }
 
 /**
- * Brings a member as near to its target assignment as others let it. It revokes first and takes afterwards, and takes
- * only free partitions: so no partition ever has two owners, whatever members do. Throws FENCED_MEMBER_EPOCH where the
- * coordinator cannot know what the member owns. A pure function.
+ * Moves a member as close to its target assignment as possible, without side effects. The member revokes first and then
+ * takes only free partitions, so no partition ever has two owners. Throws FENCED_MEMBER_EPOCH if the coordinator cannot
+ * know which partitions the member owns.
  */
 export function reconcile(reconciliation: Reconciliation): ConsumerMember {
   const { member, targetEpoch, hasSubscriptionChanged, owned } = reconciliation
   if (!hasSubscriptionChanged && isReconciledTo(member, targetEpoch)) return member
   const step = memberSteps[member.state][situationOf(reconciliation)]
-  assert(step !== 'never', `a member that is ${member.state} has something to give up`)
+  assert(step !== 'never', `a member in state ${member.state} has partitions to revoke`)
   switch (step) {
     case 'stay':
       return member
@@ -52,7 +52,7 @@ export function reconcile(reconciliation: Reconciliation): ConsumerMember {
 
 function situationOf(reconciliation: Reconciliation): MemberSituation {
   const { member, targetEpoch, hasSubscriptionChanged } = reconciliation
-  if (member.state === 'UNREVOKED_PARTITIONS' && holdsOn(reconciliation, member.revoking)) {
+  if (member.state === 'UNREVOKED_PARTITIONS' && mayStillOwn(reconciliation, member.revoking)) {
     return hasSubscriptionChanged ? 'holds on, and subscribes to something else' : 'holds on'
   }
   if (member.memberEpoch !== targetEpoch) return 'is behind the target'
@@ -61,8 +61,10 @@ function situationOf(reconciliation: Reconciliation): MemberSituation {
     : 'is level with the target'
 }
 
-/** Who does not say what it owns may own all of it. */
-function holdsOn({ owned }: Reconciliation, revoking: PartitionEpochs): boolean {
+/**
+ * Whether the member may still own any of `revoking`. A member that does not report its partitions may own all of them.
+ */
+function mayStillOwn({ owned }: Reconciliation, revoking: PartitionEpochs): boolean {
   return owned === null || havePartitionsInCommon(owned, revoking)
 }
 
@@ -76,16 +78,16 @@ function withoutUnsubscribed(reconciliation: Reconciliation): ConsumerMember {
   }
   if (assigned.size === member.assigned.size) return member
   const changed = { ...member, previousMemberEpoch: member.memberEpoch, assigned }
-  // What it has given up already needs no word of the member any more.
-  return holdsOn(reconciliation, revoking) ? { ...changed, ...outcome(member, 'has to revoke'), revoking } : changed
+  // If the member has already released these partitions, there is no revocation to wait for.
+  return mayStillOwn(reconciliation, revoking) ? { ...changed, ...outcome(member, 'has to revoke'), revoking } : changed
 }
 
-/** `memberEpoch` is where it stays while it has something to give up. */
+/** Moves a member towards its target. It stays at `memberEpoch` while it has partitions to revoke. */
 function movedToTarget(reconciliation: Reconciliation, memberEpoch: number): ConsumerMember {
   const { member, targetEpoch } = reconciliation
   const { assigned, revoking, isWaiting } = compare(reconciliation)
   const changed = { ...member, previousMemberEpoch: member.memberEpoch }
-  if (revoking.size > 0 && holdsOn(reconciliation, revoking)) {
+  if (revoking.size > 0 && mayStillOwn(reconciliation, revoking)) {
     return { ...changed, ...outcome(member, 'has to revoke'), memberEpoch, assigned, revoking }
   }
   take(reconciliation, assigned)
@@ -98,7 +100,10 @@ function movedToTarget(reconciliation: Reconciliation, memberEpoch: number): Con
   }
 }
 
-/** What it has and keeps, what it has and must not keep, and whether something is missing that others have. */
+/**
+ * Splits the member's partitions into those to keep and those to revoke, and checks whether it must wait for any that
+ * others own.
+ */
 function compare(reconciliation: Reconciliation) {
   const { member } = reconciliation
   const assigned = new Map<Uuid, Map<number, number>>()
@@ -119,7 +124,7 @@ function compare(reconciliation: Reconciliation) {
   return { assigned, revoking, isWaiting }
 }
 
-/** Takes the partitions of its target that are free. */
+/** Adds the free partitions of the member's target to `assigned`. */
 function take(reconciliation: Reconciliation, assigned: Map<Uuid, Map<number, number>>): void {
   const { member, target, targetEpoch } = reconciliation
   for (const topicId of target.keys()) {
@@ -135,7 +140,10 @@ function targetOf({ target, isSubscribedTo }: Reconciliation, topicId: Uuid): Re
   return partitions !== undefined && isSubscribedTo(topicId) ? partitions : undefined
 }
 
-/** The member may keep a partition that it has yet to revoke: no other member can have it. */
+/**
+ * Whether a member may take a partition. One that it has yet to revoke counts as free, because no other member can own
+ * it.
+ */
 function isFree({ member, hasOwner }: Reconciliation, topicId: Uuid, partition: number): boolean {
   return !hasOwner(topicId, partition) || member.revoking.get(topicId)?.has(partition) === true
 }

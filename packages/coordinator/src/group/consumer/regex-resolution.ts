@@ -26,43 +26,48 @@ export interface RegexResolutionOptions {
   readonly find: (groupId: string) => ConsumerGroup | undefined
 }
 
-/** What a heartbeat has done to the regular expression of a member. */
+/** How a heartbeat changed a member's regular expression. */
 export type RegexChange = 'none' | 'changed' | 'changed to one that is resolved'
 
-/** Topics come and go in crowds, and one look at them serves a whole crowd. */
+/**
+ * The minimum time between resolutions. Topics are often created in bursts, and one resolution covers a whole burst.
+ */
 const RESOLUTION_INTERVAL_MS = 10_000
-/** What compiling takes at most, in steps of matching, for each character of the expression. */
+/** An upper bound on the cost of compiling one character of an expression, in matching steps. */
 const COMPILE_STEPS = 250
-/** Until the topics of a group are looked at without anything having changed. */
+/** The time after which a group's topics are checked again even if no change was reported. */
 export const TOPICS_INTERVAL_MS = 2_147_483_647
 
 /**
- * A running search through all topics: a little in each turn, so that no request waits for it. Expressions follow one
- * after the other, since there may be as many as the group has members, and a compiled one takes megabytes.
+ * A resolution in progress. It does a little work in each event loop turn, so that it does not delay requests.
+ * Expressions are processed one at a time, because each member may have its own and a compiled one can take megabytes.
  */
 interface Job {
   readonly regexes: readonly string[]
   readonly names: readonly string[]
-  /** Of the member whose heartbeat began it: what it may not know of does not match, for the whole group. */
+  /**
+   * The topic authorization of the member that triggered the job. Topics that it may not describe match for no member
+   * of the group.
+   */
   readonly maySee: (topicName: string) => boolean
   readonly found: ReadonlyMap<string, Set<string>>
   readonly version: number
   readonly startedMs: number
   nextRegex: number
-  /** The one at `nextRegex`, once it is compiled. */
+  /** The compiled form of the expression at `nextRegex`. */
   compiled: TopicRegex | undefined
   nextName: number
 }
 
 /**
- * Which topics the regular expressions of a group match. That is worked out aside and written as records of the group,
- * which is then assigned anew; all expressions of a group together, so that a change of topics makes for one new
- * assignment. It happens when an expression is new, when topics are, and now and then.
+ * Resolves the regular expressions of consumer groups to topics in the background, and writes the results as group
+ * records. All expressions of a group are resolved together, so that a topic change causes only one new assignment.
+ * Resolution runs when an expression is new, when topics are created, and periodically.
  */
 export class RegexResolution {
   readonly #options: RegexResolutionOptions
   readonly #jobs = new Map<string, Job>()
-  /** Metadata that had topics which the one before had not. */
+  /** The metadata version in which topics were last created. */
   #newTopicsVersion = -1
 
   constructor(options: RegexResolutionOptions) {
@@ -73,7 +78,10 @@ export class RegexResolution {
     this.#newTopicsVersion = version
   }
 
-  /** Throws INVALID_REGULAR_EXPRESSION. */
+  /**
+   * Handles a change of a member's regular expression, and schedules a resolution if one is due. Throws
+   * INVALID_REGULAR_EXPRESSION.
+   */
   update(
     group: ConsumerGroup,
     change: { before: ConsumerMember; after: ConsumerMember; context: GroupRequestContext },
@@ -108,7 +116,7 @@ export class RegexResolution {
     const { subscription } = group
     const nowMs = clock.now()
     const lastMs = Math.max(subscription.lastResolvedMs, group.regexesTriedMs)
-    // A time to come is that of another clock, or of this one before it was set.
+    // A time in the future comes from another broker's clock or a clock adjustment, and is ignored.
     if (lastMs <= nowMs && nowMs <= lastMs + RESOLUTION_INTERVAL_MS) return false
     const regexes = new Set(subscription.regexes.keys())
     if (before !== after && subscription.membersOf(before) === 1) regexes.delete(before)
@@ -142,10 +150,10 @@ export class RegexResolution {
       compiled: undefined,
       nextName: 0,
     })
-    this.#goOn(groupId)
+    this.#scheduleStep(groupId)
   }
 
-  /** One that came with the log may be more than we take; it matches nothing then. */
+  /** Compiles an expression. One that was loaded from the log may exceed Ottla's limits; it then matches no topic. */
   #compiled(groupId: string, regex: string): TopicRegex | undefined {
     try {
       return compileTopicRegex(regex)
@@ -156,7 +164,7 @@ export class RegexResolution {
     }
   }
 
-  #goOn(groupId: string): void {
+  #scheduleStep(groupId: string): void {
     this.#options.timers.set(`resolve ${groupId}`, 0, () => this.#step(groupId))
   }
 
@@ -166,7 +174,7 @@ export class RegexResolution {
     let steps = 0
     while (job.nextRegex < job.regexes.length) {
       if (steps >= STEPS_PER_TURN) {
-        this.#goOn(groupId)
+        this.#scheduleStep(groupId)
         return { records: [], response: undefined }
       }
       steps += this.#advance(groupId, job)
@@ -175,7 +183,7 @@ export class RegexResolution {
     return this.#finish(groupId, job)
   }
 
-  /** Compiles an expression, or looks at one name, and gives how many steps that may have taken. */
+  /** Compiles an expression or matches one topic name, and returns an upper bound on the steps used. */
   #advance(groupId: string, job: Job): number {
     const regex = job.regexes[job.nextRegex]!
     const name = job.names[job.nextName]
@@ -203,7 +211,7 @@ export class RegexResolution {
       const subscription = new GroupSubscription(group.subscription)
       let isChanged = false
       for (const [regex, topics] of found) {
-        // No member subscribes to it any more.
+        // Skip an expression that no member subscribes to any more.
         if (subscription.membersOf(regex) === 0) continue
         const resolved: ResolvedRegex = { topics, version, timestampMs: startedMs }
         isChanged ||= !areEqual(topics, subscription.resolved.get(regex)?.topics)

@@ -7,26 +7,26 @@ import type { SubscriptionType } from './group-subscription.ts'
 
 export interface TargetWanted {
   readonly group: ConsumerGroup
-  /** In the place of what the group has of it. */
+  /** The updated member, which replaces the group's stored version of it. */
   readonly member: ConsumerMember
   readonly subscriptionType: SubscriptionType
   readonly assignor: PartitionAssignor
   readonly topics: TopicView
 }
 
-/** Has the assignor assign all partitions again. Rethrows what the assignor throws. */
+/** Runs the assignor to compute a new target assignment for the whole group. Errors of the assignor propagate. */
 export function computeTarget({ group, member, subscriptionType, assignor, topics }: TargetWanted): GroupAssignment {
   const members = new Map<string, AssignorMember>()
   const idsOf = topicIdsBySubscription(group, topics)
   for (const known of group.members.values()) {
-    // Its place is taken by the member that has come back under another id.
+    // Skip the old member id of a static member that is being replaced.
     if (known.memberId !== member.memberId && known.instanceId !== null && known.instanceId === member.instanceId) {
       continue
     }
     const current = known.memberId === member.memberId ? member : known
-    members.set(current.memberId, asAssignorSees(current, group, idsOf))
+    members.set(current.memberId, toAssignorMember(current, group, idsOf))
   }
-  if (!members.has(member.memberId)) members.set(member.memberId, asAssignorSees(member, group, idsOf))
+  if (!members.has(member.memberId)) members.set(member.memberId, toAssignorMember(member, group, idsOf))
   const counts = new Map<Uuid, number>()
   const partitionCount = (topicId: Uuid) => {
     let count = counts.get(topicId)
@@ -40,7 +40,7 @@ export function computeTarget({ group, member, subscriptionType, assignor, topic
   return assignor.assign({ members, subscriptionType, partitionCount })
 }
 
-function asAssignorSees(
+function toAssignorMember(
   member: ConsumerMember,
   group: ConsumerGroup,
   idsOf: (member: ConsumerMember) => ReadonlySet<Uuid>,
@@ -55,7 +55,10 @@ function asAssignorSees(
   }
 }
 
-/** Members of one group mostly subscribe to the same: what was worked out for one is shared. */
+/**
+ * Returns a function that resolves a member's subscription to topic ids. Results are cached, because most members
+ * subscribe to the same topics.
+ */
 function topicIdsBySubscription(
   group: ConsumerGroup,
   topics: TopicView,
@@ -69,7 +72,7 @@ function topicIdsBySubscription(
       const topic = topics.byName(name)
       if (topic !== undefined) ids.add(topic.id)
     }
-    // A few kinds are enough: looking through many would cost more than it saves.
+    // Cache only a few subscriptions: searching many would cost more than it saves.
     if (known.length < SUBSCRIPTIONS_SHARED_MAX) known.push({ member, ids })
     return ids
   }

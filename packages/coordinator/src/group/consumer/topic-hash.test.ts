@@ -4,7 +4,7 @@ import { TopicHashes } from './topic-hash.ts'
 
 const ID = 'pwaWEBUfQ92moguqbHHxqw'
 
-/** Topics by name, as racks by partition. */
+/** Builds a `TopicView` from the replica racks of each partition, by topic name. */
 function viewOf(topics: Map<string, string[][]>): TopicView {
   return {
     version: 1,
@@ -24,19 +24,19 @@ describe('the hash of topics', () => {
     ['tópic', [['b', 'a'], ['a']]],
   ])
 
-  it('is what Kafka 4.3 writes for the same topics', () => {
+  it('matches the hash that Kafka 4.3 writes for the same topics', () => {
     const hashes = new TopicHashes(() => viewOf(topics))
     expect(hashes.ofAll(['cg-t'])).toBe(7911588654879325192n)
     expect(hashes.ofAll(['tópic'])).toBe(742243767776365108n)
   })
 
-  it('is the same in any order, leaves out what is not there, and is 0 of nothing', () => {
+  it('ignores order and unknown topics, and is 0 for no topics', () => {
     const hashes = new TopicHashes(() => viewOf(topics))
     expect(hashes.ofAll(['tópic', 'cg-t', 'x'])).toBe(hashes.ofAll(['cg-t', 'tópic']))
     expect(hashes.ofAll(['x'])).toBe(0n)
   })
 
-  it('is remembered until the topic is told to have changed', () => {
+  it('is cached until the topic is invalidated', () => {
     const changing = new Map(topics)
     const hashes = new TopicHashes(() => viewOf(changing))
     const before = hashes.ofAll(['cg-t'])

@@ -2,13 +2,13 @@ import { uuidToBytes } from '@ottla/protocol'
 import type { TopicView } from '../topic-view.ts'
 import { xxh3 } from './xxh3.ts'
 
-/** The form of what is hashed of a topic. */
+/** The version byte at the start of a topic's hash input. */
 const FORM = 0
 
 /**
- * Hashes of topics, by which a group knows whether something has changed since it was assigned (KIP-1101): id, name, and
- * for each partition the racks of its replicas. Numbers are little-endian, strings are UTF-16 with their length behind
- * them, as Kafka's hash takes them in. Remembered until a topic changes.
+ * Computes and caches the topic hashes with which a group detects metadata changes since its last assignment
+ * (KIP-1101). A hash covers the topic id, the name and each partition's replica racks. As in Kafka, numbers are
+ * little-endian, and strings are UTF-16 followed by their length.
  */
 export class TopicHashes {
   readonly #topics: () => TopicView
@@ -18,12 +18,12 @@ export class TopicHashes {
     this.#topics = topics
   }
 
-  /** The topics are not what they were. */
+  /** Invalidates the cached hashes of topics that have changed. */
   forget(names: Iterable<string>): void {
     for (const name of names) this.#hashes.delete(name)
   }
 
-  /** One for all of them together; 0 where none is there. */
+  /** Returns the combined hash of the given topics, or 0 if none exists. */
   ofAll(names: Iterable<string>): bigint {
     const known = [...names].filter((name) => this.#topics().byName(name) !== undefined).sort()
     if (known.length === 0) return 0n
@@ -56,7 +56,7 @@ function hashOf(name: string, topics: TopicView): bigint {
   view.setUint8(0, FORM)
   const id = uuidToBytes(topic.id)
   for (let index = 0; index < 8; index += 1) {
-    // Each half of the id is a number.
+    // Each half of the topic id is hashed as a little-endian int64.
     view.setUint8(1 + index, id[7 - index]!)
     view.setUint8(9 + index, id[15 - index]!)
   }

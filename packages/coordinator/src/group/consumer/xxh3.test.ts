@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { xxh3 } from './xxh3.ts'
 
-/** By length; the bytes are `index * 31 + 7`. Given by hash4j, with which Kafka hashes. */
+/**
+ * Expected hashes by input length, where byte `index` is `index * 31 + 7`. Computed with hash4j, the library that Kafka
+ * uses.
+ */
 const vectors: Record<number, string> = {
   0: '2d06800538d394c2',
   1: '4c5cca45d0f4811f',
@@ -46,7 +49,7 @@ const vectors: Record<number, string> = {
 }
 
 describe('xxh3', () => {
-  it('gives what the reference gives, in each of its ways and at their edges', () => {
+  it('matches the reference for each length class and at their boundaries', () => {
     for (const [length, hash] of Object.entries(vectors)) {
       const bytes = Uint8Array.from({ length: Number(length) }, (_, index) => index * 31 + 7)
       expect(`${length} ${xxh3(bytes).toString(16)}`).toBe(`${length} ${hash}`)

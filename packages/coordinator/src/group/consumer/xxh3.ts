@@ -1,9 +1,9 @@
 /**
- * XXH3 with 64 bits and seed 0: the hash by which Kafka tells whether a topic is still as it was (KIP-1101). It has to be
- * the same hash, or a group that moves between brokers would get a new assignment for nothing.
+ * The 64-bit XXH3 hash with seed 0, which Kafka uses to detect topic changes (KIP-1101). It must match Kafka's exactly,
+ * or a group that moves between Kafka and Ottla brokers would be reassigned needlessly.
  *
- * Inputs up to 16, 128, 240 and more bytes each have a way of their own. Written for clarity: what is hashed is
- * remembered.
+ * Inputs of up to 16, 128 and 240 bytes, and longer ones, each use a different algorithm. The code favours clarity over
+ * speed, because the results are cached.
  */
 
 const MASK = 0xffff_ffff_ffff_ffffn
@@ -32,7 +32,7 @@ const STRIPE_BYTES = 64
 const STRIPES_PER_BLOCK = (SECRET.length - STRIPE_BYTES) / 8
 const BLOCK_BYTES = STRIPE_BYTES * STRIPES_PER_BLOCK
 
-/** As an unsigned number of 64 bits. */
+/** Hashes bytes to an unsigned 64-bit number. */
 export function xxh3(bytes: Uint8Array): bigint {
   const input = viewOf(bytes)
   const { length } = bytes
@@ -124,7 +124,7 @@ function mixed(input: DataView, at: number, secretAt: number): bigint {
   return folded(word(input, at) ^ word(secret, secretAt), word(input, at + 8) ^ word(secret, secretAt + 8))
 }
 
-/** Both halves of the product, the one over the other. */
+/** Multiplies two 64-bit numbers and XORs the two halves of the 128-bit product. */
 function folded(one: bigint, other: bigint): bigint {
   const product = one * other
   return (product & MASK) ^ (product >> 64n)

@@ -11,19 +11,19 @@ import type { ConsumerProtocolSubscription } from '@ottla/protocol/records'
 import type { Outcome } from '../../shard.ts'
 import { CONSUMER_PROTOCOL_TYPE } from '../classic/classic-group.ts'
 import {
-  keptProtocols,
+  copyProtocols,
   LEAVE_BATCH_VERSION,
   NAMED_PROTOCOL_VERSION,
+  reasonForLog,
   TWO_STEP_VERSION,
-  toldReason,
 } from '../classic/classic-protocol.ts'
 import {
   fitJoin,
   type JoinResponse,
-  joinRefused,
+  joinError,
   type LeaveResponse,
   type SyncResponse,
-  syncRefused,
+  syncError,
   UNKNOWN_MEMBER_ID,
 } from '../classic/responses.ts'
 import type { ConsumerGroup } from '../consumer/consumer-group.ts'
@@ -53,13 +53,13 @@ export interface ClassicMembersOptions {
 }
 
 /**
- * Members that speak the classic protocol in a group of the consumer protocol (KIP-848, online migration). The coordinator
- * assigns for them as for all others; to them it looks like a classic group of which they are not the leader.
+ * Serves members that use the classic protocol in a consumer group (KIP-848 online migration). The coordinator assigns
+ * their partitions like any member's. To them it looks like a classic group in which they are not the leader.
  *
- *   generation        the member's own epoch
- *   a rebalance       the group has a newer epoch, or the member has to give up or may take something: its heartbeats say so
- *   JoinGroup         says what it has, and reconciles
- *   SyncGroup         gives it what it may have by now
+ *   generation   the member epoch
+ *   rebalance    signalled by Heartbeat when the group has a newer epoch, or the member can revoke or take partitions
+ *   JoinGroup    reports the owned partitions and runs the reconciliation
+ *   SyncGroup    returns the member's current assignment
  */
 export class ClassicMembers {
   readonly #options: ClassicMembersOptions
@@ -78,9 +78,9 @@ export class ClassicMembers {
     const { sessionTimeoutMinMs, sessionTimeoutMaxMs, consumer } = this.#options.config()
     const { sessionTimeoutMs, memberId } = request
     if (sessionTimeoutMs < sessionTimeoutMinMs || sessionTimeoutMs > sessionTimeoutMaxMs) {
-      return { records: [], response: joinRefused('INVALID_SESSION_TIMEOUT', memberId) }
+      return { records: [], response: joinError('INVALID_SESSION_TIMEOUT', memberId) }
     }
-    // Clients that come from a classic group that was refused its change must not end up in another kind of group.
+    // With migration disabled, a classic member may not join a consumer group.
     if (consumer.migrationPolicy === 'disabled') return refusedJoin('INCONSISTENT_GROUP_PROTOCOL')
     try {
       return this.#join(group, request, context)
@@ -97,37 +97,38 @@ export class ClassicMembers {
     const isNew = request.memberId === UNKNOWN_MEMBER_ID
     const memberId = isNew ? newUuid(random) : request.memberId
     consumer.checkRoom(group, request.memberId)
-    const supported = keptProtocols(protocols)
+    const supported = copyProtocols(protocols)
     const subscription = readSubscription(supported[0]?.metadata ?? NO_BYTES)
     if (protocolType !== CONSUMER_PROTOCOL_TYPE || subscription === undefined || !accepts(group, supported)) {
       return refusedJoin('INCONSISTENT_GROUP_PROTOCOL')
     }
     if (isNew && instanceId === null && context.apiVersion >= TWO_STEP_VERSION) {
-      return { records: [], response: joinRefused('MEMBER_ID_REQUIRED', memberId) }
+      return { records: [], response: joinError('MEMBER_ID_REQUIRED', memberId) }
     }
-    // A removed member that does not know it still names its generation. Its partitions may be another member's by now.
-    // Kafka takes it in again under its old id, and two members read the same until it asks for its assignment.
+    // A member that was removed without knowing it still reports its generation and partitions, which another member
+    // may own by now. Kafka readmits it under its old id, so that both consume them until its SyncGroup. Ottla rejects
+    // it.
     const { ownedPartitions, generationId } = subscription
     if (!isNew && !group.members.has(memberId) && generationId >= 0 && ownedPartitions.length > 0) {
       return refusedJoin('UNKNOWN_MEMBER_ID')
     }
-    logger.info({ groupId, memberId, instanceId, reason: toldReason(request.reason) }, 'classic member joins')
+    logger.info({ groupId, memberId, instanceId, reason: reasonForLog(request.reason) }, 'classic member joins')
     const known = instanceId === null ? undefined : group.staticMember(instanceId)
     if (instanceId !== null && !isNew) consumer.checkStatic(known, memberId, instanceId)
-    const told = (before: ConsumerMember) => toldBy(before, request, { context, subscription, supported })
+    const updated = (before: ConsumerMember) => applyJoin(before, request, { context, subscription, supported })
     if (known !== undefined && isNew) {
-      const downgraded = this.#joinDowngraded(group, known, { ...told(known), memberId })
+      const downgraded = this.#joinDowngraded(group, known, { ...updated(known), memberId })
       if (downgraded !== undefined) return downgraded
     }
     const decision = new Decision()
     const before =
       known !== undefined && isNew
-        ? consumer.takePlace(group, known, memberId, decision)
+        ? consumer.replaceStaticMember(group, known, memberId, decision)
         : (group.members.get(memberId) ?? newMember(memberId))
     const owned = this.#ownedBy(subscription)
-    const after = consumer.bringUp(group, { before, told: told(before), owned, context }, decision)
+    const after = consumer.updateMember(group, { before, updated: updated(before), owned, context }, decision)
     decision.afterCommit(() => {
-      consumer.sessions.heard(groupId, memberId)
+      consumer.sessions.resetSession(groupId, memberId)
       consumer.sessions.awaitSync(groupId, after)
     })
     return {
@@ -136,14 +137,16 @@ export class ClassicMembers {
     }
   }
 
-  /** The last member of the consumer protocol comes back as one of the classic protocol: then all of them are. */
+  /**
+   * Downgrades the group if its last member of the consumer protocol, a static one, rejoins with the classic protocol.
+   */
   #joinDowngraded(
     group: ConsumerGroup,
     known: ConsumerMember,
     joining: ConsumerMember,
   ): Outcome<JoinResponse> | undefined {
     const isStale = !isSettled(group, known) || !haveSameTopicNames(known, joining)
-    const reason = isStale ? `static member ${joining.memberId} has come back with the classic protocol` : undefined
+    const reason = isStale ? `static member ${joining.memberId} has rejoined with the classic protocol` : undefined
     const downgrade = this.#options.migration.downgrade(group, { leaving: [known], joining }, reason)
     if (downgrade === undefined) return undefined
     return {
@@ -167,22 +170,22 @@ export class ClassicMembers {
   sync(group: ConsumerGroup, request: SyncGroupRequest, context: GroupRequestContext): Outcome<SyncResponse> {
     const { protocolType, protocolName, generationId } = request
     if (context.apiVersion >= NAMED_PROTOCOL_VERSION && (protocolType === null || protocolName === null)) {
-      return { records: [], response: syncRefused('INCONSISTENT_GROUP_PROTOCOL') }
+      return { records: [], response: syncError('INCONSISTENT_GROUP_PROTOCOL') }
     }
     const member = this.#memberOf(group, request.memberId, request.groupInstanceId)
-    if (typeof member === 'string') return { records: [], response: syncRefused(member) }
+    if (typeof member === 'string') return { records: [], response: syncError(member) }
     const { groupId } = group
     const { consumer, topics } = this.#options
     const { memberId, memberEpoch, state, assigned } = member
-    if (generationId !== memberEpoch) return { records: [], response: syncRefused('ILLEGAL_GENERATION') }
+    if (generationId !== memberEpoch) return { records: [], response: syncError('ILLEGAL_GENERATION') }
     const [own] = member.classic!.supportedProtocols
     if (!isSame(protocolType, CONSUMER_PROTOCOL_TYPE) || !isSame(protocolName, own!.name)) {
-      return { records: [], response: syncRefused('INCONSISTENT_GROUP_PROTOCOL') }
+      return { records: [], response: syncError('INCONSISTENT_GROUP_PROTOCOL') }
     }
-    // One that has to give something up has joined for this very epoch: it does that first, and joins again of its own.
+    // A member with partitions to revoke gets its assignment anyway: it revokes them and then rejoins by itself.
     if (this.#isBehind(group, member) && state !== 'UNREVOKED_PARTITIONS') {
       consumer.sessions.awaitJoin(groupId, member)
-      return { records: [], response: syncRefused('REBALANCE_IN_PROGRESS') }
+      return { records: [], response: syncError('REBALANCE_IN_PROGRESS') }
     }
     const assignment = writeAssignment(namedTopics(assigned, topics()), own!.metadata)
     return {
@@ -190,7 +193,7 @@ export class ClassicMembers {
       response: { errorCode: errorCodes.NONE, protocolType, protocolName, assignment },
       committed: () => {
         consumer.sessions.synced(groupId, memberId)
-        consumer.sessions.heard(groupId, memberId)
+        consumer.sessions.resetSession(groupId, memberId)
       },
     }
   }
@@ -200,20 +203,23 @@ export class ClassicMembers {
     if (typeof member === 'string') return member
     if (generationId !== member.memberEpoch) return 'ILLEGAL_GENERATION'
     const { sessions } = this.#options.consumer
-    sessions.heard(group.groupId, memberId)
+    sessions.resetSession(group.groupId, memberId)
     if (!this.#isBehind(group, member) && !mayMove(group, member)) return 'NONE'
     sessions.awaitJoin(group.groupId, member)
     return 'REBALANCE_IN_PROGRESS'
   }
 
-  /** While it is too soon for a new assignment, a join changes nothing: members would join again and again. */
+  /**
+   * Whether a member must rejoin for a newer assignment. Not while the assignment interval is running, because members
+   * would rejoin repeatedly for nothing.
+   */
   #isBehind(group: ConsumerGroup, { memberEpoch }: ConsumerMember): boolean {
     return memberEpoch < group.assignmentEpoch || this.#options.consumer.isAssignmentDue(group)
   }
 
   // ---- LeaveGroup ----
 
-  /** Of members of either protocol: operators remove members by LeaveGroup, whatever these speak. */
+  /** Handles LeaveGroup for members of either protocol, because admin clients use it to remove any member. */
   leave(group: ConsumerGroup, request: LeaveGroupRequest, context: GroupRequestContext): Outcome<LeaveResponse> {
     const isBatch = context.apiVersion >= LEAVE_BATCH_VERSION
     const identities = isBatch ? request.members : [{ memberId: request.memberId, groupInstanceId: null, reason: null }]
@@ -224,8 +230,13 @@ export class ClassicMembers {
       if (typeof member === 'string') return { memberId, groupInstanceId, errorCode: errorCodes[member] }
       leaving.add(member)
       this.#options.logger.info(
-        { groupId: group.groupId, memberId: member.memberId, instanceId: groupInstanceId, reason: toldReason(reason) },
-        'member was taken out of a consumer group',
+        {
+          groupId: group.groupId,
+          memberId: member.memberId,
+          instanceId: groupInstanceId,
+          reason: reasonForLog(reason),
+        },
+        'member was removed from a consumer group',
       )
       return { memberId, groupInstanceId, errorCode: errorCodes.NONE }
     })
@@ -234,7 +245,7 @@ export class ClassicMembers {
     return this.#options.consumer.removed(group, [...leaving], response)
   }
 
-  /** The member, if it speaks the classic protocol. */
+  /** Returns the member if it uses the classic protocol, or else an error. */
   #memberOf(group: ConsumerGroup, memberId: string, instanceId: string | null): ConsumerMember | ErrorName {
     const member = instanceId === null ? group.members.get(memberId) : group.staticMember(instanceId)
     if (member === undefined) return 'UNKNOWN_MEMBER_ID'
@@ -251,12 +262,12 @@ function leavingMember(
 ): ConsumerMember | ErrorName {
   const member = groupInstanceId === null ? group.members.get(memberId) : group.staticMember(groupInstanceId)
   if (member === undefined) return 'UNKNOWN_MEMBER_ID'
-  // An operator who wants a static member gone does not know the id that it goes by.
+  // An admin client removes a static member by instance id, without knowing its member id.
   const isNamed = groupInstanceId === null || memberId !== UNKNOWN_MEMBER_ID
   return isNamed && member.memberId !== memberId ? 'FENCED_INSTANCE_ID' : member
 }
 
-/** Whether all members of the classic protocol have one of these protocols, so that the group can become a classic one. */
+/** Whether all classic members support one of these protocols, so that the group can still be downgraded. */
 function accepts(group: ConsumerGroup, protocols: readonly { readonly name: string }[]): boolean {
   const votes = new Map<string, number>()
   let voters = 0
@@ -268,7 +279,7 @@ function accepts(group: ConsumerGroup, protocols: readonly { readonly name: stri
   return protocols.some(({ name }) => (votes.get(name) ?? 0) === voters)
 }
 
-/** Whether it has to give something up, or there is something for it to take. */
+/** Whether a member has partitions to revoke, or can take partitions that have become free. */
 function mayMove(group: ConsumerGroup, member: ConsumerMember): boolean {
   switch (member.state) {
     case 'UNREVOKED_PARTITIONS':
@@ -291,8 +302,9 @@ function isWaitingForOthers(group: ConsumerGroup, member: ConsumerMember): boole
 }
 
 /**
- * Whether all members have what the newest target gives, `away` too, which may be gone. Kafka looks at the epoch alone:
- * a member that still waits for a partition waits for ever, since classic members learn of changes by a rebalance.
+ * Whether all members, including the absent static member `away`, have their full target assignment. Kafka checks only
+ * the epoch, which leaves a member waiting for a partition forever, because classic members get changes only through a
+ * rebalance.
  */
 function isSettled(group: ConsumerGroup, away: ConsumerMember): boolean {
   if (group.epoch > group.assignmentEpoch || away.revoking.size > 0) return false
@@ -305,7 +317,7 @@ function isSettled(group: ConsumerGroup, away: ConsumerMember): boolean {
   return true
 }
 
-function toldBy(
+function applyJoin(
   before: ConsumerMember,
   request: JoinGroupRequest,
   {
@@ -330,7 +342,7 @@ function toldBy(
     subscribedTopicRegex: '',
     clientId,
     clientHost,
-    // One and the same object says that nothing has changed, and saves a record.
+    // Reuse the object if nothing changed. Members are compared by its identity, so this saves a record.
     classic: isSameClassic(before.classic, classic) ? before.classic : classic,
   }
 }
@@ -367,7 +379,7 @@ function fitted(outcome: Outcome<JoinResponse>, version: number): Outcome<JoinRe
 }
 
 function refusedJoin(errorName: ErrorName): Outcome<JoinResponse> {
-  return { records: [], response: joinRefused(errorName) }
+  return { records: [], response: joinError(errorName) }
 }
 
 function isSame(asked: string | null, found: string): boolean {

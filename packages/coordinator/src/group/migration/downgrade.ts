@@ -8,7 +8,7 @@ import type { GroupConfig } from '../group-config.ts'
 import type { TopicView } from '../topic-view.ts'
 import { writeAssignment } from './embedded-protocol.ts'
 
-/** Whether those that go are the last that speak the consumer protocol, and the group may follow the others. */
+/** Whether the departing members are the last that use the consumer protocol, and the settings allow a downgrade. */
 export function mayDowngrade(group: ConsumerGroup, { leaving, joining }: Departure, config: GroupConfig): boolean {
   const { migrationPolicy } = config.consumer
   if (migrationPolicy !== 'downgrade' && migrationPolicy !== 'bidirectional') return false
@@ -23,9 +23,9 @@ export function mayDowngrade(group: ConsumerGroup, { leaving, joining }: Departu
 }
 
 /**
- * A group of the consumer protocol as a classic one in a stable generation. All members have to speak the classic
- * protocol. They keep what they have, and get nothing new: another member may still read it, should the group change
- * again before they have joined. `undefined` where they have no protocol in common.
+ * Converts a consumer group whose remaining members all use the classic protocol to a stable classic group. Members
+ * keep the partitions that they own and get no new ones, because another member might still consume those if the group
+ * is upgraded again before they rejoin. Returns `undefined` if they have no protocol in common.
  */
 export function downgradedGroup(
   group: ConsumerGroup,
@@ -53,7 +53,7 @@ export function downgradedGroup(
   return classic
 }
 
-/** By name; topics that are gone have none. */
+/** Lists partitions by topic name. Deleted topics are omitted. */
 export function namedTopics(partitions: TopicPartitions | PartitionEpochs, topics: TopicView) {
   return listed(partitions).flatMap(({ topicId, partitions: numbers }) => {
     const topic = topics.nameOf(topicId)

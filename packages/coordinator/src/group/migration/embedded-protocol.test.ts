@@ -14,7 +14,7 @@ function versioned<Value>(codec: MessageCodec<Value>, value: MessageInput<Value>
 const owned = [{ topic: 't', partitions: [1, 2] }]
 
 describe('readSubscription', () => {
-  it('reads what each version says', () => {
+  it('reads the fields of each version', () => {
     const read = (version: number) =>
       readSubscription(
         versioned(consumerProtocolSubscription, { topics: ['t', 'u'], userData: null, ...fieldsOf(version) }, version),
@@ -24,12 +24,12 @@ describe('readSubscription', () => {
     expect(read(3)).toMatchObject({ topics: ['t', 'u'], ownedPartitions: owned, rackId: 'east' })
   })
 
-  it('reads of later versions what it knows', () => {
+  it('reads the known fields of a newer version', () => {
     const later = versioned(consumerProtocolSubscription, { topics: ['t'], userData: null, ...fieldsOf(3) }, 3, 9)
     expect(readSubscription(later)).toMatchObject({ topics: ['t'], ownedPartitions: owned, rackId: 'east' })
   })
 
-  it('gives nothing for bytes that are something else', () => {
+  it('returns undefined for malformed bytes', () => {
     for (const bytes of [[], [0], [0, 0], [0xff, 0xff, 0, 0, 0, 0], [0, 3, 0, 0, 0, 9]]) {
       expect(readSubscription(Uint8Array.from(bytes))).toBeUndefined()
     }
@@ -37,7 +37,7 @@ describe('readSubscription', () => {
 })
 
 describe('subscriptions to very many topics', () => {
-  it('are read up to a number, since each of a few bytes becomes far more in memory', () => {
+  it('are read only up to a limit, because each small entry takes far more memory when decoded', () => {
     const subscription = (count: number) =>
       versioned(consumerProtocolSubscription, { topics: Array<string>(count).fill('t'), userData: null }, 0)
     expect(readSubscription(subscription(400_000))!.topics).toHaveLength(400_000)
@@ -48,7 +48,7 @@ describe('subscriptions to very many topics', () => {
 })
 
 describe('writeAssignment', () => {
-  it('writes the version that the member speaks, as far as it is known', () => {
+  it('writes the version that the member uses, up to the highest known', () => {
     for (const [spoken, written] of [
       [0, 0],
       [2, 2],

@@ -1,6 +1,6 @@
 /**
- * What members of classic groups of consumers tell each other inside of JoinGroup and SyncGroup. It is the clients' own
- * affair, but for groups that change from one protocol to the other.
+ * Decodes and encodes the consumer protocol that classic members embed in JoinGroup and SyncGroup. The coordinator
+ * normally treats it as opaque, but needs it for groups that migrate between protocols.
  */
 import { DecodeError, Reader, Writer } from '@ottla/protocol'
 import {
@@ -11,17 +11,17 @@ import {
 } from '@ottla/protocol/records'
 import { embeddedReader } from '../classic/subscription.ts'
 
-/** `undefined` for bytes that are something else. What a later version has added is passed over. */
+/** Decodes a subscription, ignoring fields of newer versions. Returns `undefined` if the bytes are malformed. */
 export function readSubscription(metadata: Uint8Array): ConsumerProtocolSubscription | undefined {
   return readWith(consumerProtocolSubscription, metadata)
 }
 
-/** `undefined` for bytes that are something else. */
+/** Decodes an assignment. Returns `undefined` if the bytes are malformed. */
 export function readAssignment(assignment: Uint8Array): ConsumerProtocolAssignment | undefined {
   return readWith(consumerProtocolAssignment, assignment)
 }
 
-/** In the version of the member's own metadata: it must be able to read it. */
+/** Encodes an assignment in the version of the member's own subscription, so that the member can read it. */
 export function writeAssignment(
   topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
   metadata: Uint8Array,
@@ -52,7 +52,10 @@ function readWith<Value>(codec: Versioned<Value>, bytes: Uint8Array): Value | un
   }
 }
 
-/** Every version begins as the one before it. */
+/**
+ * Returns the version with which to decode. A newer version is read as the highest known one, because versions only
+ * append fields.
+ */
 function versionOf({ lowestVersion, highestVersion }: Versioned<unknown>, bytes: Uint8Array): number | undefined {
   if (bytes.length < 2) return undefined
   const version = new Reader(bytes).int16()

@@ -24,12 +24,15 @@ export interface GroupMigrationOptions {
 }
 
 /**
- * Groups that change from one protocol to the other while they have members (KIP-848). A change is a number of records, the
- * end of the one and the beginning of the other, in one batch: what the group is follows from their replay.
+ * Migrates non-empty groups between the classic and the consumer protocol (KIP-848). A migration is one batch that
+ * deletes the old group and creates the new one, and takes effect when it is replayed.
  */
 export class GroupMigration {
   readonly #options: GroupMigrationOptions
-  /** What operations of this life have decided, by the key of its record: the log does not have all of it. */
+  /**
+   * The classic groups created by downgrades in this process, by the key object of their record. The record does not
+   * hold their full state.
+   */
   readonly #decided = new WeakMap<Uint8Array, ClassicGroup>()
 
   constructor(options: GroupMigrationOptions) {
@@ -37,8 +40,8 @@ export class GroupMigration {
   }
 
   /**
-   * The group that replaying the records of the decision brings about: until then only the caller knows it. Throws
-   * GROUP_ID_NOT_FOUND where it must stay what it is.
+   * Adds the records that upgrade a classic group to `decision`, and returns the consumer group that their replay will
+   * produce. Throws GROUP_ID_NOT_FOUND if the group cannot be upgraded.
    */
   upgrade(classic: ClassicGroup, decision: Decision): ConsumerGroup {
     const { groupId, generation } = classic
@@ -54,7 +57,9 @@ export class GroupMigration {
     return group
   }
 
-  /** Logs why it refuses: consumers give up at the answer, and the operator needs the reason. */
+  /**
+   * Converts the group. A failure is logged, because consumers give up on the error and the operator needs the reason.
+   */
   #upgraded(classic: ClassicGroup): UpgradedGroup {
     const { consumer, logger, config, topics } = this.#options
     try {
@@ -68,7 +73,10 @@ export class GroupMigration {
     }
   }
 
-  /** `reason`: why its members have to join again. `undefined` where the group stays what it is. */
+  /**
+   * Downgrades a consumer group, or returns `undefined` if that is not possible. If `reason` is given, the classic
+   * group starts a rebalance.
+   */
   downgrade(group: ConsumerGroup, departure: Departure, reason: string | undefined): Downgrade | undefined {
     const { groupId, epoch } = group
     const { rebalancing, consumer, clock, logger, config, topics } = this.#options
@@ -86,7 +94,7 @@ export class GroupMigration {
     return { records: [...group.tombstones(), record], settled }
   }
 
-  /** The group that a record of a classic group stands for, if that is one of a downgrade of this life. */
+  /** Returns the classic group for a record key if this process wrote that record in a downgrade. */
   decidedBy(key: Uint8Array): ClassicGroup | undefined {
     return this.#decided.get(key)
   }

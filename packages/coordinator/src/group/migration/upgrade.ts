@@ -18,16 +18,19 @@ import type { TopicView } from '../topic-view.ts'
 import { readAssignment, readSubscription } from './embedded-protocol.ts'
 
 export interface UpgradedGroup {
-  /** As it is once its records are replayed. */
+  /** The consumer group as it will be once the records are replayed. */
   readonly group: ConsumerGroup
-  /** Without the end of the classic group. */
+  /** The records that create the consumer group, without the classic group's tombstone. */
   readonly records: readonly CoordinatorRecord[]
 }
 
-/** It was never assigned on this side: the first one needs no time to have passed. */
+/**
+ * The assignment timestamp of an upgraded group. It lets the first server-side assignment run without waiting for the
+ * interval.
+ */
 const NEVER_ASSIGNED_MS = 0
 
-/** Throws GROUP_ID_NOT_FOUND where a classic group with members must stay one. */
+/** Throws GROUP_ID_NOT_FOUND if a non-empty classic group may not be upgraded. */
 export function checkUpgrade(group: ClassicGroup, config: GroupConfig): void {
   const { groupId } = group
   const { migrationPolicy, groupSizeMax } = config.consumer
@@ -43,9 +46,9 @@ export function checkUpgrade(group: ClassicGroup, config: GroupConfig): void {
 }
 
 /**
- * A classic group as one of the consumer protocol: its members go on with what they have, each at the epoch that is their
- * generation, and learn by their heartbeats that they have to join again. Throws GROUP_ID_NOT_FOUND where what they have
- * said and were given cannot be read, or would get lost.
+ * Converts a classic group to a consumer group. Members keep their partitions, with the generation as their epoch, and
+ * their heartbeats tell them to rejoin. Throws GROUP_ID_NOT_FOUND if a subscription or assignment cannot be decoded, or
+ * has user data that would be lost.
  */
 export function upgradedGroup(
   classic: ClassicGroup,
@@ -70,7 +73,8 @@ export function upgradedGroup(
 function upgradedMember(group: ClassicGroup, member: ClassicMember, topics: TopicView): ConsumerMember {
   const { generation, protocolName } = group
   const { memberId, instanceId, clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = member
-  // In its very first round a group has no protocol yet. All of a member's protocols subscribe to the same.
+  // During its first rebalance a group has no protocol yet. Any will do, because all of a member's protocols have the
+  // same topics.
   const metadata = protocolName === null ? protocols[0]?.metadata : member.metadataFor(protocolName)
   const subscription = readSubscription(metadata ?? new Uint8Array(0))
   if (subscription === undefined) throw cannotUpgrade(group.groupId, MALFORMED)
@@ -90,7 +94,7 @@ function upgradedMember(group: ClassicGroup, member: ClassicMember, topics: Topi
 }
 
 function assignedTo({ groupId, generation }: ClassicGroup, { assignment }: ClassicMember, topics: TopicView) {
-  // A member that has joined and never asked for its assignment has none.
+  // A member that has joined but never synced has no assignment.
   if (assignment.length === 0) return NO_PARTITION_EPOCHS
   const given = readAssignment(assignment)
   if (given === undefined) throw cannotUpgrade(groupId, MALFORMED)

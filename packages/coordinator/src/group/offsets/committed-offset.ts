@@ -1,6 +1,6 @@
 import type { Uuid } from '@ottla/protocol'
 
-export interface OffsetPlace {
+export interface OffsetKey {
   readonly groupId: string
   readonly topic: string
   readonly partition: number
@@ -11,10 +11,12 @@ export interface CommittedOffset {
   readonly leaderEpoch: number | undefined
   readonly metadata: string
   readonly commitTimestampMs: number
-  /** Only where the client has asked for a retention of its own (OffsetCommit 2 to 4), or an old log has it. */
+  /**
+   * Set only if the client requested its own retention time (OffsetCommit versions 2 to 4), or an old record has one.
+   */
   readonly expireTimestampMs: number | undefined
-  /** Of the topic at the time of the commit, where known. */
+  /** The topic's id at the time of the commit, if known. */
   readonly topicId: Uuid
-  /** Where in the log it stands: of two commits, the later counts. */
+  /** The offset of the commit's record in the log. Of two commits, the one with the higher offset wins. */
   readonly recordOffset: number
 }

@@ -33,7 +33,7 @@ async function fetch(
   return scene.operate((shard) => shard.fetchOffsets({ group, requireStable }))
 }
 
-/** Offsets by topic, or the error in their place. */
+/** Fetches the committed offset, or the error, of each topic. */
 async function offsets(scene: GroupScene, options: Parameters<typeof fetch>[1] = {}): Promise<Record<string, unknown>> {
   const { topics = [] } = await fetch(scene, options)
   return Object.fromEntries(
@@ -44,7 +44,7 @@ async function offsets(scene: GroupScene, options: Parameters<typeof fetch>[1] =
   )
 }
 
-/** A member of a stable group that has subscribed to the topics. */
+/** Joins a member that subscribes to the topics, and completes the rebalance. */
 async function stableMember(scene: GroupScene, topics: string[]): Promise<{ memberId: string; generation: number }> {
   const metadata = subscriptionTo(topics)
   const { memberId = '', generationId = -1 } = await scene.joinInTwoSteps({
@@ -56,7 +56,7 @@ async function stableMember(scene: GroupScene, topics: string[]): Promise<{ memb
   return { memberId, generation: generationId }
 }
 
-/** Version 3, with user data and a rack after what can be read of it. */
+/** Encodes a version 3 subscription, with user data and a rack after the topics. */
 function subscriptionTo(topics: string[]): Uint8Array {
   const bytes: number[] = [0, 3, 0, 0, 0, topics.length]
   for (const topic of topics) bytes.push(0, topic.length, ...Buffer.from(topic))
@@ -64,7 +64,7 @@ function subscriptionTo(topics: string[]): Uint8Array {
 }
 
 describe('offsets of a group without members', () => {
-  it('are kept with all that was given, over a reload', () =>
+  it('keep all their fields across a reload', () =>
     scene(async (scene) => {
       const offset = { committedOffset: 2 ** 52, committedLeaderEpoch: 7, committedMetadata: 'here' }
       expect(await commit(scene, offset)).toBe('NONE')
@@ -73,14 +73,14 @@ describe('offsets of a group without members', () => {
       expect(found).toMatchObject({ committedOffset: 2 ** 52, committedLeaderEpoch: 7, metadata: 'here', errorCode: 0 })
     }))
 
-  it('may be of a group without a name, negative, and without metadata', () =>
+  it('may be negative, lack metadata, and belong to a group with an empty name', () =>
     scene(async (scene) => {
       expect(await commit(scene, { committedOffset: -5, committedMetadata: null }, { groupId: '' })).toBe('NONE')
       const found = (await fetch(scene, { groupId: '' })).topics![0]!.partitions![0]!
       expect(found).toMatchObject({ committedOffset: -5, committedLeaderEpoch: -1, metadata: '' })
     }))
 
-  it('are -1 where there is none, and where there is no group', () =>
+  it('are -1 if there is no offset or no group', () =>
     scene(async (scene) => {
       expect(await offsets(scene)).toEqual({ t: -1 })
       await commit(scene, { committedOffset: 1 })
@@ -88,14 +88,14 @@ describe('offsets of a group without members', () => {
       expect(await offsets(scene, { topics: null, groupId: 'nobody' })).toEqual({})
     }))
 
-  it('come all, where all are asked for', () =>
+  it('are all returned if no topics are named', () =>
     scene(async (scene) => {
       await commit(scene, { committedOffset: 1 })
       await commit(scene, { committedOffset: 2 }, { topic: 'u' })
       expect(await offsets(scene, { topics: null })).toEqual({ t: 1, u: 2 })
     }))
 
-  it('are refused to those that speak of a generation', () =>
+  it('are rejected if the commit names a generation', () =>
     scene(async (scene) => {
       const member = { memberId: 'm', generationIdOrMemberEpoch: 3 }
       expect(await commit(scene, { committedOffset: 1 }, { ...member, version: 8 })).toBe('ILLEGAL_GENERATION')
@@ -104,7 +104,7 @@ describe('offsets of a group without members', () => {
       expect(await commit(scene, { committedOffset: 1 }, { ...member })).toBe('UNKNOWN_MEMBER_ID')
     }))
 
-  it('are refused with metadata that is too long, and the others of the request are not', () =>
+  it('are rejected individually if their metadata is too long', () =>
     scene(
       async (scene) => {
         const partitions = [
@@ -118,7 +118,7 @@ describe('offsets of a group without members', () => {
       { config: { offsetMetadataMax: 4 } },
     ))
 
-  it('are refused for partitions that the topic does not have', () =>
+  it('are rejected for partitions that the topic does not have', () =>
     scene(async (scene) => {
       scene.topicIds.set('t', TOPIC_ID)
       const partitions = [9, 10, -1].map((partitionIndex) => ({ partitionIndex, committedOffset: 1 }))
@@ -127,7 +127,7 @@ describe('offsets of a group without members', () => {
       expect(errors).toEqual(['NONE', 'UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_OR_PARTITION'])
     }))
 
-  it('are refused as a whole when they do not fit into a batch', () =>
+  it('are all rejected if they do not fit into a batch', () =>
     scene(async (scene) => {
       scene.log.batchesMax = 2_000
       const partitions = Array.from({ length: 100 }, (_, partitionIndex) => ({ partitionIndex, committedOffset: 1 }))
@@ -137,8 +137,8 @@ describe('offsets of a group without members', () => {
       expect(await offsets(scene)).toEqual({ t: -1 })
     }))
 
-  // KAFKA-14190: a consumer went on in the new topic where it had stopped in the old one.
-  it('do not count for a topic of the same name that was made later', () =>
+  // KAFKA-14190: a consumer resumed in a recreated topic at its offset from the old one.
+  it('do not apply to a recreated topic with the same name', () =>
     scene(async (scene) => {
       scene.topicIds.set('t', TOPIC_ID)
       await commit(scene, { committedOffset: 5 })
@@ -159,7 +159,7 @@ describe('offsets of a transaction', () => {
   const end = (scene: GroupScene, result: 'COMMIT' | 'ABORT') =>
     scene.runtime.endTransaction({ ...producer, coordinatorEpoch: 0, result })
 
-  it('count when it is committed, and are unstable until then', () =>
+  it('take effect when it commits, and are unstable until then', () =>
     scene(async (scene) => {
       await commit(scene, { committedOffset: 1 })
       expect(await inTransaction(scene, 2)).toBe('NONE')
@@ -173,7 +173,7 @@ describe('offsets of a transaction', () => {
       expect(await offsets(scene, { requireStable: true })).toEqual({ t: 2 })
     }))
 
-  it('are gone when it is aborted', () =>
+  it('are discarded when it aborts', () =>
     scene(async (scene) => {
       await inTransaction(scene, 2)
       await end(scene, 'ABORT')
@@ -182,8 +182,8 @@ describe('offsets of a transaction', () => {
       expect(await offsets(scene, { requireStable: true })).toEqual({ t: -1 })
     }))
 
-  // KAFKA-17507: a client that began its next transaction after the answer read the old offsets.
-  it('are there when the marker is answered, and the marker is not before it is in the log', () =>
+  // KAFKA-17507: a client that began its next transaction after the response read the old offsets.
+  it('are visible once the marker is acknowledged, which waits until the marker is committed', () =>
     scene(async (scene) => {
       await inTransaction(scene, 2)
       scene.log.isHeld = true
@@ -198,7 +198,7 @@ describe('offsets of a transaction', () => {
       expect(await offsets(scene, { requireStable: true })).toEqual({ t: 2 })
     }))
 
-  it('stay as they are where the marker cannot be written', () =>
+  it('stay pending if the marker cannot be written', () =>
     scene(async (scene) => {
       await inTransaction(scene, 2)
       scene.log.failNext('NOT_LEADER_OR_FOLLOWER')
@@ -209,7 +209,7 @@ describe('offsets of a transaction', () => {
       expect(await offsets(scene, { requireStable: true })).toEqual({ t: 2 })
     }))
 
-  it('do not take the place of one that was committed after them', () =>
+  it('do not overwrite an offset that was committed after them', () =>
     scene(async (scene) => {
       await inTransaction(scene, 2)
       await commit(scene, { committedOffset: 3 })
@@ -219,7 +219,7 @@ describe('offsets of a transaction', () => {
       expect(await offsets(scene)).toEqual({ t: 3 })
     }))
 
-  it('are refused to clients that are not members of the generation', () =>
+  it('are rejected from clients that are not members of the generation', () =>
     scene(async (scene) => {
       expect(await inTransaction(scene, 1, { groupId: '' })).toBe('INVALID_GROUP_ID')
       expect(await inTransaction(scene, 1, { generationId: 4, memberId: 'm' })).toBe('ILLEGAL_GENERATION')
@@ -227,12 +227,12 @@ describe('offsets of a transaction', () => {
       expect(await inTransaction(scene, 1, { generationId: generation, memberId: 'm' })).toBe('UNKNOWN_MEMBER_ID')
       expect(await inTransaction(scene, 1, { generationId: 7, memberId })).toBe('ILLEGAL_GENERATION')
       expect(await inTransaction(scene, 1, { generationId: generation, memberId })).toBe('NONE')
-      // Producers of old clients do not say whose offsets they commit.
+      // Old transactional producers do not send a member id or generation.
       expect(await inTransaction(scene, 1)).toBe('NONE')
     }))
 
-  // KAFKA-19163: the group went, and the end of the transaction found nothing.
-  it('keep their group from being forgotten, and go with it when it is deleted', () =>
+  // KAFKA-19163: the group expired, so the transaction marker found no group.
+  it('keep their group from expiring, and are deleted with it', () =>
     scene(async (scene) => {
       await inTransaction(scene, 2)
       await scene.sleep(30 * DAY_MS)
@@ -250,7 +250,7 @@ describe('offsets of a transaction', () => {
 describe('retention', () => {
   const RETENTION_MS = 7 * DAY_MS
 
-  it('runs from the last commit where there never were members', () =>
+  it('starts at the last commit if the group never had members', () =>
     scene(async (scene) => {
       await commit(scene, { committedOffset: 1 })
       await scene.sleep(RETENTION_MS - DAY_MS)
@@ -265,12 +265,12 @@ describe('retention', () => {
       expect(await scene.list()).toEqual([])
     }))
 
-  it('runs from the moment at which the last member left', () =>
+  it('starts when the last member leaves', () =>
     scene(async (scene) => {
       const { memberId, generation } = await stableMember(scene, ['t'])
       const member = { memberId, generationIdOrMemberEpoch: generation }
       await commit(scene, { committedOffset: 1 }, member)
-      // The session is half an hour.
+      // The session timeout is half an hour.
       for (let count = 0; count < 10 * 72; count += 1) {
         await scene.sleep(20 * MINUTE_MS)
         expect(await scene.heartbeat({ memberId, generationId: generation })).toBe('NONE')
@@ -285,7 +285,7 @@ describe('retention', () => {
       expect(await scene.list()).toEqual([])
     }))
 
-  it('takes from a living group only offsets of topics that no member reads', () =>
+  it('expires only offsets of unsubscribed topics in an active group', () =>
     scene(async (scene) => {
       const { memberId, generation } = await stableMember(scene, ['t'])
       const member = { memberId, generationIdOrMemberEpoch: generation }
@@ -297,8 +297,8 @@ describe('retention', () => {
       expect(await offsets(scene, { topics: null })).toEqual({ t: 1 })
     }))
 
-  // KAFKA-13636: what members had said they read was no more, and what they will say was not there yet.
-  it('takes nothing from a group that rebalances', () =>
+  // KAFKA-13636: during a rebalance, the old subscriptions were gone and the new ones not yet known.
+  it('expires nothing during a rebalance', () =>
     scene(async (scene) => {
       const { memberId, generation } = await stableMember(scene, ['t'])
       await commit(scene, { committedOffset: 2 }, { memberId, generationIdOrMemberEpoch: generation, topic: 'u' })
@@ -314,7 +314,7 @@ describe('retention', () => {
       expect(await offsets(scene, { topics: null })).toEqual({ u: 2 })
     }))
 
-  it('is what an old client asks for with its commit, where it asks', () =>
+  it('uses the retention time that an old client sends with its commit', () =>
     scene(async (scene) => {
       await commit(scene, { committedOffset: 1 }, { retentionTimeMs: 60_000, version: 4 })
       await commit(scene, { committedOffset: 2 }, { retentionTimeMs: -1, version: 4, topic: 'u' })
@@ -323,7 +323,7 @@ describe('retention', () => {
       expect(await offsets(scene, { topics: null })).toEqual({ u: 2 })
     }))
 
-  it('leaves alone what a transaction is about to change', () =>
+  it('keeps an offset that an open transaction is about to change', () =>
     scene(async (scene) => {
       await commit(scene, { committedOffset: 1 })
       const topics = [{ name: 't', partitions: [{ partitionIndex: 0, committedOffset: 2 }] }]
@@ -333,7 +333,7 @@ describe('retention', () => {
     }))
 })
 
-describe('deleting', () => {
+describe('offset deletion', () => {
   const remove = async (scene: GroupScene, topic: string) => {
     const topics = [{ name: topic, partitions: [{ partitionIndex: 0 }] }]
     const response = await scene.operate((shard) => shard.deleteOffsets({ groupId: 'g', topics }))
@@ -341,7 +341,7 @@ describe('deleting', () => {
     return errorNameOf(response.topics![0]!.partitions![0]!.errorCode!)
   }
 
-  it('takes offsets of topics that no member reads', () =>
+  it('deletes only offsets of topics that no member subscribes to', () =>
     scene(async (scene) => {
       expect(await remove(scene, 't')).toBe('GROUP_ID_NOT_FOUND')
       const { memberId, generation } = await stableMember(scene, ['t'])
@@ -355,14 +355,14 @@ describe('deleting', () => {
       expect(await offsets(scene, { topics: null })).toEqual({ t: 1 })
     }))
 
-  it('takes nothing from a group of another protocol while it has members', () =>
+  it('is rejected for a non-empty group with another protocol type', () =>
     scene(async (scene) => {
       const { memberId, generationId } = await scene.joinInTwoSteps({ protocolType: 'connect' })
       await scene.sync({ memberId: memberId!, generationId: generationId!, protocolType: 'connect' })
       expect(await remove(scene, 't')).toBe('NON_EMPTY_GROUP')
     }))
 
-  it('comes with a topic that goes', () =>
+  it('follows the deletion of a topic', () =>
     scene(async (scene) => {
       await commit(scene, { committedOffset: 1 })
       await commit(scene, { committedOffset: 2 }, { topic: 'u' })

@@ -16,13 +16,13 @@ import type { GroupConfig } from '../group-config.ts'
 import { offsetRecord, offsetTombstone } from '../group-records.ts'
 import type { GroupRequestContext } from '../group-request-context.ts'
 import type { TopicView } from '../topic-view.ts'
-import type { CommittedOffset, OffsetPlace } from './committed-offset.ts'
+import type { CommittedOffset, OffsetKey } from './committed-offset.ts'
 import type { CommitAttempt, OffsetRules } from './offset-rules.ts'
 import type { OffsetStore } from './offset-store.ts'
 
 export interface OffsetsWanted {
   readonly group: OffsetFetchRequestGroup
-  /** Offsets that a transaction is about to change are not given. */
+  /** Whether an offset that an open transaction is about to change returns UNSTABLE_OFFSET_COMMIT. */
   readonly requireStable: boolean
 }
 
@@ -31,18 +31,20 @@ export interface OffsetOperationsOptions {
   readonly clock: Clock
   readonly config: () => GroupConfig
   readonly topics: () => TopicView
-  /** `undefined` where there is no such group. */
+  /** Returns the offset rules of a group, or `undefined` if it does not exist. */
   readonly rulesOf: (groupId: string) => OffsetRules | undefined
 }
 
-/** OffsetCommit has this error for groups that are not there from this version on, and an older word before. */
+/**
+ * The first OffsetCommit version that returns GROUP_ID_NOT_FOUND for an unknown group, instead of ILLEGAL_GENERATION.
+ */
 const GROUP_NOT_FOUND_VERSION = 9
 const NO_OFFSET = -1
 const NO_EPOCH = -1
 const DEFAULT_RETENTION = -1
 const DEFAULT_TIMESTAMP = -1
 
-/** Offsets that are committed, read, deleted and expired. */
+/** Commits, fetches, deletes and expires the offsets of groups. */
 export class OffsetOperations {
   readonly #store: OffsetStore
   readonly #clock: Clock
@@ -70,7 +72,7 @@ export class OffsetOperations {
       return partitions.map(({ partitionIndex }) => ({ topicId: id, partition: partitionIndex }))
     })
     const committer = { memberId, instanceId, generation }
-    const refusal = this.#refusalOfCommit(groupId, { committer, isTransactional: false, apiVersion, partitions })
+    const refusal = this.#validateCommit(groupId, { committer, isTransactional: false, apiVersion, partitions })
     const nowMs = this.#clock.now()
     const { retentionTimeMs } = request
     const expireTimestampMs = retentionTimeMs === DEFAULT_RETENTION ? undefined : nowMs + retentionTimeMs
@@ -81,7 +83,7 @@ export class OffsetOperations {
         const place = { groupId, topic, partition: asked.partitionIndex }
         const { commitTimestamp } = asked
         const commitTimestampMs = commitTimestamp === DEFAULT_TIMESTAMP ? nowMs : commitTimestamp
-        const errorName = this.#absenceOf(place) ?? refusal ?? this.#refusalOfMetadata(asked.committedMetadata)
+        const errorName = this.#validatePartition(place) ?? refusal ?? this.#validateMetadata(asked.committedMetadata)
         const committed = { ...committedBy(asked, topicId), commitTimestampMs, expireTimestampMs }
         if (errorName === undefined) records.push(offsetRecord(place, committed))
         return { partitionIndex: asked.partitionIndex, errorCode: errorCodes[errorName ?? 'NONE'] }
@@ -99,14 +101,14 @@ export class OffsetOperations {
       return partitions.map(({ partitionIndex }) => ({ topicId, partition: partitionIndex }))
     })
     const attempt = { committer, isTransactional: true, apiVersion: 0, partitions }
-    const refusal = this.#refusalOfTransactionalCommit(groupId, attempt)
+    const refusal = this.#validateTransactionalCommit(groupId, attempt)
     const nowMs = this.#clock.now()
     const records: CoordinatorRecord[] = []
     const topics = request.topics.map(({ name: topic, partitions }) => {
       const topicId = this.#idOf(topic, ZERO_UUID)
       const answers = partitions.map((asked) => {
         const place = { groupId, topic, partition: asked.partitionIndex }
-        const errorName = this.#absenceOf(place) ?? refusal ?? this.#refusalOfMetadata(asked.committedMetadata)
+        const errorName = this.#validatePartition(place) ?? refusal ?? this.#validateMetadata(asked.committedMetadata)
         const committed = { ...committedBy(asked, topicId), commitTimestampMs: nowMs, expireTimestampMs: undefined }
         if (errorName === undefined) records.push(offsetRecord(place, committed))
         return { partitionIndex: asked.partitionIndex, errorCode: errorCodes[errorName ?? 'NONE'] }
@@ -116,28 +118,31 @@ export class OffsetOperations {
     return { ...commitOutcome(records, topics), transaction: { producerId, producerEpoch } }
   }
 
-  #refusalOfCommit(groupId: string, attempt: CommitAttempt): ErrorName | undefined {
+  #validateCommit(groupId: string, attempt: CommitAttempt): ErrorName | undefined {
     const rules = this.#rulesOf(groupId)
-    if (rules !== undefined) return rules.refusalOfCommit(attempt)
-    // Non-members may use a group that only keeps offsets. Its first offset creates it.
+    if (rules !== undefined) return rules.validateCommit(attempt)
+    // Non-members may commit to a group that does not exist. The first offset creates a simple group.
     if (attempt.committer.generation < 0) return undefined
     return attempt.apiVersion >= GROUP_NOT_FOUND_VERSION ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION'
   }
 
-  #refusalOfTransactionalCommit(groupId: string, attempt: CommitAttempt): ErrorName | undefined {
+  #validateTransactionalCommit(groupId: string, attempt: CommitAttempt): ErrorName | undefined {
     if (groupId === '') return 'INVALID_GROUP_ID'
     const rules = this.#rulesOf(groupId)
     if (rules === undefined) return attempt.committer.generation < 0 ? undefined : 'ILLEGAL_GENERATION'
-    const refusal = rules.refusalOfCommit(attempt)
+    const refusal = rules.validateCommit(attempt)
     return refusal === 'STALE_MEMBER_EPOCH' ? 'ILLEGAL_GENERATION' : refusal
   }
 
-  #refusalOfMetadata(metadata: string | null): ErrorName | undefined {
+  #validateMetadata(metadata: string | null): ErrorName | undefined {
     return (metadata?.length ?? 0) > this.#config().offsetMetadataMax ? 'OFFSET_METADATA_TOO_LARGE' : undefined
   }
 
-  /** A topic that we have not heard of is one that the caller knows more of. */
-  #absenceOf({ topic, partition }: OffsetPlace): ErrorName | undefined {
+  /**
+   * Checks that a partition exists. An unknown topic is accepted, because the caller has validated it against newer
+   * metadata.
+   */
+  #validatePartition({ topic, partition }: OffsetKey): ErrorName | undefined {
     const partitionCount = this.#topics().byName(topic)?.partitionCount ?? Number.POSITIVE_INFINITY
     return partition >= 0 && partition < partitionCount ? undefined : 'UNKNOWN_TOPIC_OR_PARTITION'
   }
@@ -151,14 +156,14 @@ export class OffsetOperations {
   fetch({ group, requireStable }: OffsetsWanted): MessageInput<OffsetFetchResponseGroup> {
     const { groupId, memberId, memberEpoch } = group
     const rules = this.#rulesOf(groupId)
-    const refusal = rules?.refusalOfFetch(memberId, memberEpoch)
+    const refusal = rules?.validateFetch(memberId, memberEpoch)
     if (refusal !== undefined) return { groupId, topics: [], errorCode: errorCodes[refusal] }
     const read = (topic: string, topicId: Uuid, partition: number): OffsetFetchResponsePartitions => {
       const place = { groupId, topic, partition }
       if (rules === undefined) return noOffset(partition)
       if (requireStable && this.#store.hasPendingAt(place)) return noOffset(partition, 'UNSTABLE_OFFSET_COMMIT')
       const found = this.#store.get(place)
-      // A topic of the same name that was made later has nothing to do with it.
+      // An offset does not apply to a recreated topic with the same name.
       if (found === undefined || areDifferent(found.topicId, topicId)) return noOffset(partition)
       return asFetched(partition, found)
     }
@@ -185,7 +190,7 @@ export class OffsetOperations {
     const { groupId } = request
     const rules = this.#rulesOf(groupId)
     const refusal =
-      groupId === '' ? 'INVALID_GROUP_ID' : rules === undefined ? 'GROUP_ID_NOT_FOUND' : rules.refusalOfDelete()
+      groupId === '' ? 'INVALID_GROUP_ID' : rules === undefined ? 'GROUP_ID_NOT_FOUND' : rules.validateDelete()
     if (rules === undefined || refusal !== undefined) {
       return { records: [], response: { errorCode: errorCodes[refusal ?? 'NONE'] } }
     }
@@ -195,7 +200,8 @@ export class OffsetOperations {
       name: topic,
       partitions: partitions.map(({ partitionIndex }) => {
         const place = { groupId, topic, partition: partitionIndex }
-        const errorName = this.#absenceOf(place) ?? (isSubscribed(topic) ? 'GROUP_SUBSCRIBED_TO_TOPIC' : undefined)
+        const errorName =
+          this.#validatePartition(place) ?? (isSubscribed(topic) ? 'GROUP_SUBSCRIBED_TO_TOPIC' : undefined)
         if (errorName !== undefined) return { partitionIndex, errorCode: errorCodes[errorName] }
         if (this.#store.get(place) !== undefined || this.#store.hasPendingAt(place)) {
           records.push(offsetTombstone(place))
@@ -206,12 +212,15 @@ export class OffsetOperations {
     return { records, isDivisible: true, response: { errorCode: errorCodes.NONE, topics } }
   }
 
-  /** All that a group has, be it pending. */
+  /** Returns tombstones for all offsets of a group, including pending transactional ones. */
   tombstonesOf(groupId: string): CoordinatorRecord[] {
-    return this.#store.placesOf(groupId).map(offsetTombstone)
+    return this.#store.keysOf(groupId).map(offsetTombstone)
   }
 
-  /** What is due. `isLast`: nothing is left after that, nor on its way. */
+  /**
+   * Returns tombstones for a group's expired offsets. `isLast` is true if no committed or pending offset remains
+   * afterwards.
+   */
   expired(groupId: string): { records: CoordinatorRecord[]; isLast: boolean } {
     const topics = this.#store.ofGroup(groupId)
     const hasPending = this.#store.hasPending(groupId)
@@ -237,12 +246,12 @@ export class OffsetOperations {
     return { records, isLast }
   }
 
-  /** The topics are gone. */
+  /** Returns tombstones for all groups' offsets of the given deleted topics. */
   ofTopics(topicNames: readonly string[]): CoordinatorRecord[] {
     const gone = new Set(topicNames)
     const records: CoordinatorRecord[] = []
     for (const groupId of this.#store.groupIds()) {
-      for (const place of this.#store.placesOf(groupId)) if (gone.has(place.topic)) records.push(offsetTombstone(place))
+      for (const place of this.#store.keysOf(groupId)) if (gone.has(place.topic)) records.push(offsetTombstone(place))
     }
     return records
   }
@@ -257,7 +266,9 @@ function committedBy(
   return { offset, leaderEpoch, metadata: committedMetadata ?? '', topicId, recordOffset: -1 }
 }
 
-/** One batch, since a client takes the offsets of one request for one step. */
+/**
+ * Builds the outcome of a commit. Its records are written as one batch, because clients expect a commit to be atomic.
+ */
 function commitOutcome<Topic extends { partitions: { partitionIndex: number; errorCode: number }[] }>(
   records: CoordinatorRecord[],
   topics: Topic[],

@@ -1,31 +1,36 @@
 import type { ErrorName, Uuid } from '@ottla/protocol'
 import type { CommittedOffset } from './committed-offset.ts'
 
-/** Who commits, as the request says. */
+/** The member that commits offsets, as identified in the request. */
 export interface Committer {
   readonly memberId: string
   readonly instanceId: string | null
-  /** Generation, or epoch of the member; -1 from non-members. */
+  /** The generation or the member epoch; -1 for a non-member. */
   readonly generation: number
 }
 
 export interface CommitAttempt {
   readonly committer: Committer
   readonly isTransactional: boolean
-  /** Of OffsetCommit; it has no meaning for commits of transactions. */
+  /** The version of the OffsetCommit request. Not used for transactional commits. */
   readonly apiVersion: number
-  /** All that is to be committed. */
+  /** All partitions of the commit. */
   readonly partitions: readonly { readonly topicId: Uuid; readonly partition: number }[]
 }
 
-/** What a group of any kind lets happen to its offsets. */
+/** The rules that each group type applies to commits, fetches, deletion and expiration of its offsets. */
 export interface OffsetRules {
-  /** Of all of it together. */
-  refusalOfCommit(attempt: CommitAttempt): ErrorName | undefined
-  refusalOfFetch(memberId: string | null, memberEpoch: number): ErrorName | undefined
-  refusalOfDelete(): ErrorName | undefined
-  /** Whether members read this topic, as far as that can be known: if in doubt they do. */
+  /** Validates a commit as a whole, and returns the error for all of its partitions, if any. */
+  validateCommit(attempt: CommitAttempt): ErrorName | undefined
+  validateFetch(memberId: string | null, memberEpoch: number): ErrorName | undefined
+  validateDelete(): ErrorName | undefined
+  /**
+   * Returns a predicate for the topics that members subscribe to. If the subscriptions are unknown, all topics count as
+   * subscribed.
+   */
   subscription(): (topic: string) => boolean
-  /** The moment from which the retention of an offset runs; `undefined` while the group keeps all. */
+  /**
+   * Returns the function that gives the start of an offset's retention time, or `undefined` while no offset may expire.
+   */
   retentionBase(): ((offset: CommittedOffset) => number) | undefined
 }

@@ -1,26 +1,26 @@
 import type { TransactionalProducer } from '../../shard.ts'
-import type { CommittedOffset, OffsetPlace } from './committed-offset.ts'
+import type { CommittedOffset, OffsetKey } from './committed-offset.ts'
 
-/** By topic and partition. */
+/** A group's offsets, by topic and partition. */
 export type OffsetsOfGroup = Map<string, Map<number, CommittedOffset>>
 
 /**
- * Offsets by group, topic and partition: the committed ones, and those that a transaction has written and that count
- * when it is committed. Changed by replay alone.
+ * Holds the committed offsets of groups, and the pending offsets of open transactions. It changes only by replaying
+ * records.
  */
 export class OffsetStore {
   readonly #committed = new Map<string, OffsetsOfGroup>()
-  /** By producer id, then by group. A producer has one transaction at a time. */
+  /** Pending transactional offsets, by producer id and then group. A producer has at most one open transaction. */
   readonly #pending = new Map<number, Map<string, OffsetsOfGroup>>()
-  /** Which producers have something pending in a group. */
+  /** The producers with pending offsets in each group. */
   readonly #producersByGroup = new Map<string, Set<number>>()
 
-  /** Of all groups that have something here. */
+  /** Returns the ids of all groups with committed or pending offsets. */
   groupIds(): ReadonlySet<string> {
     return new Set([...this.#committed.keys(), ...this.#producersByGroup.keys()])
   }
 
-  /** How many are committed. */
+  /** Returns the number of committed offsets. */
   count(): number {
     let count = 0
     for (const topics of this.#committed.values()) for (const partitions of topics.values()) count += partitions.size
@@ -31,7 +31,7 @@ export class OffsetStore {
     return this.#committed.get(groupId)
   }
 
-  get({ groupId, topic, partition }: OffsetPlace): CommittedOffset | undefined {
+  get({ groupId, topic, partition }: OffsetKey): CommittedOffset | undefined {
     return this.#committed.get(groupId)?.get(topic)?.get(partition)
   }
 
@@ -39,7 +39,7 @@ export class OffsetStore {
     return this.#producersByGroup.has(groupId)
   }
 
-  hasPendingAt({ groupId, topic, partition }: OffsetPlace): boolean {
+  hasPendingAt({ groupId, topic, partition }: OffsetKey): boolean {
     const producers = this.#producersByGroup.get(groupId)
     if (producers === undefined) return false
     for (const producerId of producers) {
@@ -48,9 +48,9 @@ export class OffsetStore {
     return false
   }
 
-  /** All partitions of a group that have an offset, be it pending. */
-  placesOf(groupId: string): OffsetPlace[] {
-    const places: OffsetPlace[] = []
+  /** Lists all partitions for which a group has a committed or pending offset. */
+  keysOf(groupId: string): OffsetKey[] {
+    const places: OffsetKey[] = []
     for (const [topic, partitions] of this.#committed.get(groupId) ?? []) {
       for (const partition of partitions.keys()) places.push({ groupId, topic, partition })
     }
@@ -65,18 +65,18 @@ export class OffsetStore {
     return places
   }
 
-  set(place: OffsetPlace, offset: CommittedOffset): void {
+  set(place: OffsetKey, offset: CommittedOffset): void {
     put(this.#committed, place, offset)
   }
 
-  /** What transactions have written for the partition goes too. */
-  delete(place: OffsetPlace): void {
+  /** Deletes a committed offset, and any pending transactional offsets for the same partition. */
+  delete(place: OffsetKey): void {
     drop(this.#committed, place)
     for (const producerId of [...(this.#producersByGroup.get(place.groupId) ?? [])])
       this.deletePending(place, producerId)
   }
 
-  setPending(place: OffsetPlace, offset: CommittedOffset, { producerId }: TransactionalProducer): void {
+  setPending(place: OffsetKey, offset: CommittedOffset, { producerId }: TransactionalProducer): void {
     const groups = this.#pending.get(producerId) ?? new Map<string, OffsetsOfGroup>()
     this.#pending.set(producerId, groups)
     put(groups, place, offset)
@@ -84,7 +84,7 @@ export class OffsetStore {
     this.#producersByGroup.set(place.groupId, producers.add(producerId))
   }
 
-  deletePending(place: OffsetPlace, producerId: number): void {
+  deletePending(place: OffsetKey, producerId: number): void {
     const groups = this.#pending.get(producerId)
     if (groups === undefined) return
     drop(groups, place)
@@ -93,8 +93,8 @@ export class OffsetStore {
   }
 
   /**
-   * What the producer's transaction has written counts from now on, or is gone. A commit without a transaction that came
-   * after it stays: the log is the order of things.
+   * Commits or discards the pending offsets of a producer's transaction. A non-transactional commit that is later in
+   * the log is kept.
    */
   endTransaction({ producerId }: TransactionalProducer, result: 'COMMIT' | 'ABORT'): void {
     const groups = this.#pending.get(producerId)
@@ -120,7 +120,7 @@ export class OffsetStore {
   }
 }
 
-function put(groups: Map<string, OffsetsOfGroup>, place: OffsetPlace, offset: CommittedOffset): void {
+function put(groups: Map<string, OffsetsOfGroup>, place: OffsetKey, offset: CommittedOffset): void {
   let topics = groups.get(place.groupId)
   if (topics === undefined) {
     topics = new Map()
@@ -134,7 +134,7 @@ function put(groups: Map<string, OffsetsOfGroup>, place: OffsetPlace, offset: Co
   partitions.set(place.partition, offset)
 }
 
-function drop(groups: Map<string, OffsetsOfGroup>, { groupId, topic, partition }: OffsetPlace): void {
+function drop(groups: Map<string, OffsetsOfGroup>, { groupId, topic, partition }: OffsetKey): void {
   const topics = groups.get(groupId)
   const partitions = topics?.get(topic)
   if (topics === undefined || partitions === undefined) return

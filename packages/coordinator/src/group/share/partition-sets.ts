@@ -25,7 +25,7 @@ export function addTo(set: Map<Uuid, Set<number>>, topicId: Uuid, partition: num
   set.set(topicId, (set.get(topicId) ?? new Set<number>()).add(partition))
 }
 
-/** The partitions of a topic that has so many. */
+/** Returns the partition numbers from 0 to `count - 1`. */
 export function allPartitions(count: number): Set<number> {
   return new Set(Array.from({ length: count }, (_, partition) => partition))
 }

@@ -1,10 +1,12 @@
-/** What `group.share.*` settings say of the membership of share groups (KIP-932). Read for each decision. */
+/**
+ * The `group.share.*` settings that concern share group membership (KIP-932). They are read again for each operation.
+ */
 export interface ShareConfig {
-  /** `group.share.max.size` */
+  /** The maximum number of members (`group.share.max.size`). */
   readonly groupSizeMax: number
-  /** `group.share.initialize.retry.interval.ms` */
+  /** The backoff before state initialization is retried (`group.share.initialize.retry.interval.ms`). */
   readonly initializeRetryIntervalMs: number
-  /** With the settings that the group has of its own. The group need not exist. */
+  /** Returns a group's effective settings, including its overrides. The group need not exist. */
   ofGroup(groupId: string): {
     readonly sessionTimeoutMs: number
     readonly heartbeatIntervalMs: number

@@ -9,37 +9,38 @@ import { ShareGroup } from './share-group.ts'
 import { type StatePartitions, shareEpochRecord, statePartitionsRecord } from './share-records.ts'
 
 export interface ShareGroupStatesOptions {
-  /** The groups of the shard, of every type. */
+  /** All groups of the shard, of every type. */
   readonly groups: ReadonlyMap<string, object>
-  /** Throws where the id belongs to a group of another type. */
+  /** Finds a share group. Throws if the id belongs to a group of another type. */
   readonly find: (groupId: string) => ShareGroup | undefined
   readonly clock: Clock
   readonly config: () => ShareConfig
   readonly topics: () => TopicView
 }
 
-/** Partitions whose state the share coordinator is to create. */
+/** The partitions for which the share coordinator must create state. */
 export interface Initialization {
   readonly stateEpoch: number
   readonly partitions: TopicPartitions
   /**
-   * Those of `partitions` that were added to a topic that the group already reads. They start at offset 0, because
-   * `share.auto.offset.reset` would skip what was written before the group noticed them (KAFKA-20742).
+   * The subset of `partitions` that were added to a topic that the group already consumes. They start at offset 0,
+   * because `share.auto.offset.reset` would skip records written before the group noticed them (KAFKA-20742).
    */
   readonly added?: TopicPartitions
 }
 
-/** What the share coordinator has done for an administrator. */
+/** The changes that the share coordinator made for an admin request. */
 export interface StateChanges {
   readonly initialized?: TopicPartitions
   readonly deleted?: readonly Uuid[]
 }
 
 /**
- * For which partitions the share coordinator has state of a group. Every change takes three steps: the group notes its intent,
- * the broker asks the share coordinator, and the group notes the result. So a crash never leaves state that no group knows of.
+ * Tracks the partitions for which the share coordinator has state of a share group. Each change has three steps: the
+ * group records its intent, the broker calls the share coordinator, and the group records the result. A crash therefore
+ * never leaves orphaned state.
  *
- * After `beginAltering` and `beginDeleting` the caller must call `endChange`.
+ * After `beginAltering` or `beginDeleting`, the caller must call `endChange`.
  */
 export class ShareGroupStates {
   readonly #options: ShareGroupStatesOptions
@@ -48,7 +49,7 @@ export class ShareGroupStates {
     this.#options = options
   }
 
-  /** Whether there is a share group of this id that has state. */
+  /** Whether a share group with this id exists and has partition state. */
   hasState(groupId: string): boolean {
     const group = this.#options.groups.get(groupId)
     return group instanceof ShareGroup && group.hasState
@@ -59,7 +60,7 @@ export class ShareGroupStates {
     return { records: [], response: group instanceof ShareGroup ? group.statePartitions.initialized : NO_PARTITIONS }
   }
 
-  /** Part of a heartbeat: adds to `records`. */
+  /** Starts initializing the subscribed partitions that have no state, as part of a heartbeat. Appends to `records`. */
   beginInitializing(
     group: ShareGroup,
     subscribed: TopicPartitions,
@@ -78,7 +79,7 @@ export class ShareGroupStates {
     return { stateEpoch, partitions, added: filtered(partitions, isAdded) }
   }
 
-  /** The broker is about to ask the share coordinator. */
+  /** Records that the broker is about to send an initialization request to the share coordinator. */
   noteAsked(groupId: string): void {
     const group = this.#options.groups.get(groupId)
     if (group instanceof ShareGroup) group.initializingSinceMs = this.#options.clock.monotonicMs()
@@ -92,7 +93,10 @@ export class ShareGroupStates {
     }
   }
 
-  /** Creates the group where there is none. Answers with the state epoch, which fences what leaders still write. */
+  /**
+   * Starts altering a group's offsets, and creates the group if needed. Responds with the new state epoch, which fences
+   * pending writes of partition leaders.
+   */
   beginAltering(groupId: string, partitions: TopicPartitions): Outcome<number> {
     const group = this.#options.find(groupId) ?? new ShareGroup(groupId)
     checkEmpty(group)
@@ -102,25 +106,25 @@ export class ShareGroupStates {
     return { records, response: epoch, committed: () => this.#countChange(groupId, 1) }
   }
 
-  /** Answers with the partitions whose state is to be deleted: of these topics, or of all. */
+  /** Starts deleting the state of the given topics, or of all. Responds with the partitions to delete. */
   beginDeleting(groupId: string, topicIds: ReadonlySet<Uuid> | 'all'): Outcome<TopicPartitions> {
     const group = this.#options.find(groupId)
     if (group === undefined) throw new KafkaError('GROUP_ID_NOT_FOUND', `Group ${groupId} not found.`)
     checkEmpty(group)
     const { initializing, initialized, deleting } = group.statePartitions
     const topics = this.#options.topics()
-    const doomed = new Map<Uuid, ReadonlySet<number>>()
+    const toDelete = new Map<Uuid, ReadonlySet<number>>()
     for (const topicId of [...initialized.keys(), ...initializing.keys(), ...deleting]) {
       if (topicIds !== 'all' && !topicIds.has(topicId)) continue
-      doomed.set(topicId, allPartitions(topics.byName(topics.nameOf(topicId) ?? '')?.partitionCount ?? 0))
+      toDelete.set(topicId, allPartitions(topics.byName(topics.nameOf(topicId) ?? '')?.partitionCount ?? 0))
     }
-    const isKept = (topicId: Uuid) => !doomed.has(topicId)
+    const isKept = (topicId: Uuid) => !toDelete.has(topicId)
     const record = this.#record(group, {
       initializing: filtered(initializing, isKept),
       initialized: filtered(initialized, isKept),
-      deleting: new Set([...deleting, ...doomed.keys()]),
+      deleting: new Set([...deleting, ...toDelete.keys()]),
     })
-    return { records: [record], response: doomed, committed: () => this.#countChange(groupId, 1) }
+    return { records: [record], response: toDelete, committed: () => this.#countChange(groupId, 1) }
   }
 
   endChange(groupId: string, changes: StateChanges): Outcome<void> {
@@ -129,7 +133,10 @@ export class ShareGroupStates {
     return { records: group === undefined ? [] : [this.#doneRecord(group, changes)], response: undefined }
   }
 
-  /** A change may have begun in an earlier life of the shard. */
+  /**
+   * Adjusts the count of running admin changes. It is clamped at 0, because a change may have begun before the shard
+   * was reloaded.
+   */
   #countChange(groupId: string, step: number): void {
     const group = this.#options.groups.get(groupId)
     if (group instanceof ShareGroup) group.stateChangeCount = Math.max(0, group.stateChangeCount + step)
@@ -144,7 +151,7 @@ export class ShareGroupStates {
     })
   }
 
-  /** A partition that was deleted while it was initialized does not come back. */
+  /** Builds the record for a completed change. A partition that was deleted during its initialization stays deleted. */
   #doneRecord(group: ShareGroup, { initialized: done = NO_PARTITIONS, deleted = [] }: StateChanges): CoordinatorRecord {
     const { initializing, initialized, deleting } = group.statePartitions
     const left = without(initializing, done)

@@ -20,7 +20,10 @@ import { readShareEpoch, type ShareMember, type StatePartitions, shareGroupTombs
 
 const NO_STATE: StatePartitions = { initializing: NO_PARTITIONS, initialized: NO_PARTITIONS, deleting: new Set() }
 
-/** Type 9, which only the early access of Kafka 3.9 wrote, is skipped as Kafka 4 skips it. */
+/**
+ * The record types of share groups. Type 9, which only the early access version in Kafka 3.9 wrote, is skipped, as in
+ * Kafka 4.
+ */
 const RECORD_TYPES: readonly (number | undefined)[] = [
   shareGroupMemberMetadataKey.apiKey,
   shareGroupMetadataKey.apiKey,
@@ -34,23 +37,29 @@ export function isShareRecord(recordType: number): boolean {
   return RECORD_TYPES.includes(recordType)
 }
 
-/** A group whose members read the same partitions (KIP-932). What is stored of it changes by replay alone. */
+/**
+ * A share group, whose members may consume the same partitions (KIP-932). Its persistent state changes only by
+ * replaying records.
+ */
 export class ShareGroup implements OffsetRules {
   readonly type = 'share'
   readonly groupId: string
   epoch = 1
-  /** Of the subscribed topics when the epoch was last raised. */
+  /** The hash of the subscribed topics' metadata when the group epoch was last bumped. */
   metadataHash = 0n
   assignmentEpoch = 0
   assignedAtMs = 0
   readonly members = new Map<string, ShareMember>()
   readonly target = new Map<string, TopicPartitions>()
   statePartitions = NO_STATE
-  /** The record of the group itself was deleted. */
+  /** Whether the tombstone of the group's metadata record has been replayed. */
   isGone = false
-  /** Of this life alone: when the share coordinator was last asked for the partitions that are initializing. */
+  /** When the share coordinator was last asked to initialize partitions. Not persisted. */
   initializingSinceMs = Number.NEGATIVE_INFINITY
-  /** Of this life alone: requests of administrators that are changing the state. Heartbeats initialize nothing meanwhile. */
+  /**
+   * The number of admin requests that are changing the share state. Heartbeats initialize no partitions meanwhile. Not
+   * persisted.
+   */
   stateChangeCount = 0
 
   constructor(groupId: string) {
@@ -65,7 +74,7 @@ export class ShareGroup implements OffsetRules {
     return this.isEmpty ? 'Empty' : 'Stable'
   }
 
-  /** Whether the share coordinator may still have state of the group. */
+  /** Whether the share coordinator may still have state for the group. */
   get hasState(): boolean {
     const { initializing, initialized, deleting } = this.statePartitions
     return initializing.size + initialized.size + deleting.size > 0
@@ -111,13 +120,13 @@ export class ShareGroup implements OffsetRules {
       this.members.delete(memberId)
       return
     }
-    const told = decodeCoordinatorValue(shareGroupMemberMetadataValue, value).value
-    const subscribedTopicNames = told.subscribedTopicNames.sort()
-    this.members.set(memberId, { ...this.memberOrNew(memberId), ...told, subscribedTopicNames })
+    const updated = decodeCoordinatorValue(shareGroupMemberMetadataValue, value).value
+    const subscribedTopicNames = updated.subscribedTopicNames.sort()
+    this.members.set(memberId, { ...this.memberOrNew(memberId), ...updated, subscribedTopicNames })
   }
 
   #replayAssignment(memberId: string, value: Uint8Array | null): void {
-    // The tombstone of the member itself follows.
+    // Ignore the assignment's tombstone, because the member's tombstone follows.
     if (value === null) return
     const read = decodeCoordinatorValue(shareGroupCurrentMemberAssignmentValue, value).value
     const { memberEpoch, previousMemberEpoch } = read
@@ -131,17 +140,17 @@ export class ShareGroup implements OffsetRules {
     else this.target.set(memberId, byTopic(read.topicPartitions))
   }
 
-  // ---- committed offsets, of which a share group has none ----
+  // ---- offset rules: a share group has no committed offsets ----
 
-  refusalOfCommit(): ErrorName {
+  validateCommit(): ErrorName {
     return 'GROUP_ID_NOT_FOUND'
   }
 
-  refusalOfFetch(): undefined {
+  validateFetch(): undefined {
     return undefined
   }
 
-  refusalOfDelete(): ErrorName {
+  validateDelete(): ErrorName {
     return 'GROUP_ID_NOT_FOUND'
   }
 

@@ -28,7 +28,7 @@ import {
 import { assignSimply, SIMPLE_ASSIGNOR } from './simple-assignor.ts'
 
 export interface ShareProtocolOptions {
-  /** The groups of the shard, of every type. */
+  /** All groups of the shard, of every type. */
   readonly groups: ReadonlyMap<string, object>
   readonly timers: GroupTimers
   readonly clock: Clock
@@ -41,17 +41,20 @@ export interface ShareProtocolOptions {
 
 export interface ShareHeartbeat {
   readonly response: MessageInput<ShareGroupHeartbeatResponse>
-  /** What the caller has to ask of the share coordinator, before it calls `states.initialized`. */
+  /**
+   * The partitions that the caller must initialize through the share coordinator, and then pass to
+   * `states.initialized`.
+   */
   readonly initialization?: Initialization | undefined
 }
 
-/** A member whose partitions are about to come is told to ask again this soon, for the first seconds of the wait. */
+/** While partitions are being initialized, members get a heartbeat interval of `SOON_MS`, for at most `SOON_FOR_MS`. */
 const SOON_MS = 200
 const SOON_FOR_MS = 5_000
 
 /**
- * The members of share groups. A change of the members or of their topics raises the epoch of the group, and a new target
- * assignment follows. A member takes its target at once: partitions are shared, so none has to be given up first.
+ * Handles the membership of share groups. A change of members or topics bumps the group epoch, and a new target
+ * assignment follows. A member gets its target immediately, because shared partitions need no revocation.
  */
 export class ShareProtocol {
   readonly states: ShareGroupStates
@@ -62,7 +65,7 @@ export class ShareProtocol {
     this.states = new ShareGroupStates({ ...options, find: (groupId) => this.#find(groupId) })
   }
 
-  /** Throws a `KafkaError` to refuse. */
+  /** Handles ShareGroupHeartbeat. Throws a `KafkaError` to reject it. */
   heartbeat(request: ShareGroupHeartbeatRequest, context: GroupRequestContext): Outcome<ShareHeartbeat> {
     checkHeartbeat(request)
     const { groupId, memberId, memberEpoch } = request
@@ -75,7 +78,7 @@ export class ShareProtocol {
     }
     this.#checkRoom(group, memberId)
     if (memberEpoch !== JOIN_EPOCH) checkEpoch(checkMember(group, memberId), memberEpoch)
-    return this.#goOn(group, request, context)
+    return this.#regularHeartbeat(group, request, context)
   }
 
   describe(groupIds: readonly string[]): Outcome<MessageInput<ShareGroupDescribeResponseDescribedGroup>[]> {
@@ -88,15 +91,15 @@ export class ShareProtocol {
     return { records: [], response }
   }
 
-  /** Starts the sessions of all members after a load. */
+  /** Starts the session timers of all members after the shard is loaded. */
   resume(): void {
     for (const group of this.#options.groups.values()) {
       if (!(group instanceof ShareGroup)) continue
-      for (const memberId of group.members.keys()) this.#heard(group.groupId, memberId)
+      for (const memberId of group.members.keys()) this.#resetSession(group.groupId, memberId)
     }
   }
 
-  /** Throws where the id belongs to a group of another type. */
+  /** Finds a share group. Throws if the id belongs to a group of another type. */
   #find(groupId: string): ShareGroup | undefined {
     const group = this.#options.groups.get(groupId)
     if (group === undefined || group instanceof ShareGroup) return group
@@ -110,15 +113,19 @@ export class ShareProtocol {
     throw new KafkaError('GROUP_MAX_SIZE_REACHED', detail)
   }
 
-  #goOn(group: ShareGroup, request: ShareGroupHeartbeatRequest, context: GroupRequestContext): Outcome<ShareHeartbeat> {
+  #regularHeartbeat(
+    group: ShareGroup,
+    request: ShareGroupHeartbeatRequest,
+    context: GroupRequestContext,
+  ): Outcome<ShareHeartbeat> {
     const { groupId, memberId, memberEpoch, subscribedTopicNames } = request
     const records: CoordinatorRecord[] = []
     const before = group.memberOrNew(memberId)
-    const told = toldBy(before, request, context)
-    const hasOtherTopics = !haveSameTopics(before, told)
-    if (hasOtherTopics || !haveSameClient(before, told)) records.push(shareMemberRecord(groupId, told))
+    const updated = applyHeartbeat(before, request, context)
+    const hasOtherTopics = !haveSameTopics(before, updated)
+    if (hasOtherTopics || !haveSameClient(before, updated)) records.push(shareMemberRecord(groupId, updated))
     if (memberEpoch === JOIN_EPOCH) this.#options.logger.info({ groupId, memberId }, 'member joins')
-    const members = new Map(group.members).set(memberId, told)
+    const members = new Map(group.members).set(memberId, updated)
     const topicNames = topicNamesOf(members.values())
     const subscribed = this.#partitionsOf(topicNames)
     const { initialized } = group.statePartitions
@@ -131,17 +138,17 @@ export class ShareProtocol {
       records.push(shareEpochRecord(groupId, epoch, hash))
       this.#options.meter.shareRebalances.add(1)
     }
-    // A partition without a member does not wait for the assignment interval.
+    // Unassigned partitions are assigned without waiting for the assignment interval.
     const waitMs = hasUnassigned ? 0 : this.#assignmentWaitMs(group)
     let target = group.target.get(memberId) ?? NO_PARTITIONS
     if (epoch > assignmentEpoch && waitMs === 0) {
       target = this.#assign(group, { members, assignable, epoch }, records).get(memberId)!
       assignmentEpoch = epoch
     }
-    const after = this.#reconciled(told, assignmentEpoch, target)
-    if (after !== told) records.push(shareAssignmentRecord(groupId, after))
+    const after = this.#reconciled(updated, assignmentEpoch, target)
+    if (after !== updated) records.push(shareAssignmentRecord(groupId, after))
     const initialization = this.states.beginInitializing(group, subscribed, epoch, records)
-    const isAnswered =
+    const sendsAssignment =
       memberEpoch !== before.memberEpoch ||
       subscribedTopicNames !== null ||
       !arePartitionsEqual(before.assigned, after.assigned)
@@ -151,10 +158,10 @@ export class ShareProtocol {
       memberId,
       memberEpoch: after.memberEpoch,
       heartbeatIntervalMs: Math.min(this.#options.config().ofGroup(groupId).heartbeatIntervalMs, soonMs),
-      assignment: isAnswered ? { topicPartitions: listed(after.assigned) } : null,
+      assignment: sendsAssignment ? { topicPartitions: listed(after.assigned) } : null,
     }
     const committed = () => {
-      this.#heard(groupId, memberId)
+      this.#resetSession(groupId, memberId)
       if (initialization !== undefined) this.states.noteAsked(groupId)
     }
     return { records, response: { response, initialization }, committed }
@@ -166,7 +173,10 @@ export class ShareProtocol {
     )
   }
 
-  /** An assignment time in the future is from another clock, and does not count. */
+  /**
+   * Returns the remaining assignment interval. An assignment time in the future comes from another broker's clock, and
+   * is ignored.
+   */
   #assignmentWaitMs({ groupId, assignedAtMs }: ShareGroup): number {
     const passedMs = this.#options.clock.now() - assignedAtMs
     return passedMs < 0 ? 0 : Math.max(0, this.#options.config().ofGroup(groupId).assignmentIntervalMs - passedMs)
@@ -194,7 +204,10 @@ export class ShareProtocol {
     return targets
   }
 
-  /** The same object where nothing changes. A target may be older than the subscription. */
+  /**
+   * Applies the target to a member, without topics that it has unsubscribed from since. Returns the same object if
+   * nothing changes.
+   */
   #reconciled(member: ShareMember, assignmentEpoch: number, target: TopicPartitions): ShareMember {
     const topicIds = this.#topicIdsOf(member)
     const assigned = filtered(target, (topicId) => topicIds.has(topicId))
@@ -223,7 +236,7 @@ export class ShareProtocol {
     return { records: [...shareMemberTombstones(groupId, memberId), epochRecord], response }
   }
 
-  #heard(groupId: string, memberId: string): void {
+  #resetSession(groupId: string, memberId: string): void {
     const { timers, config, groups, logger } = this.#options
     timers.set(sessionTimerOf(groupId, memberId), config().ofGroup(groupId).sessionTimeoutMs, () => {
       const group = groups.get(groupId)
@@ -255,15 +268,18 @@ function checkMember({ groupId, members }: ShareGroup, memberId: string): ShareM
   throw new KafkaError('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of group ${groupId}.`)
 }
 
-/** The epoch before is good too: the member may have missed an answer. */
+/**
+ * Validates a heartbeat's member epoch. The previous epoch is accepted too, because the member may have missed a
+ * response.
+ */
 function checkEpoch({ memberEpoch, previousMemberEpoch }: ShareMember, given: number): void {
   if (given === memberEpoch || (given < memberEpoch && given === previousMemberEpoch)) return
   const detail = `The member has epoch ${given}, but the group knows it at epoch ${memberEpoch}. It must rejoin.`
   throw new KafkaError('FENCED_MEMBER_EPOCH', detail)
 }
 
-/** Whatever a heartbeat leaves out is as it was. */
-function toldBy(
+/** Applies a heartbeat's fields to a member. Omitted fields keep their values. */
+function applyHeartbeat(
   before: ShareMember,
   { rackId, subscribedTopicNames: names }: ShareGroupHeartbeatRequest,
   { clientId, clientHost }: GroupRequestContext,

@@ -21,14 +21,14 @@ export interface ShareMember {
   readonly rackId: string | null
   readonly clientId: string
   readonly clientHost: string
-  /** Sorted, each once. */
+  /** The subscribed topics, sorted and without duplicates. */
   readonly subscribedTopicNames: readonly string[]
   readonly memberEpoch: number
   readonly previousMemberEpoch: number
   readonly assigned: TopicPartitions
 }
 
-/** For which partitions of a group the share coordinator has state. Only initialized ones are assigned. */
+/** The partitions for which the share coordinator has state of a group. Only initialized partitions are assigned. */
 export interface StatePartitions {
   readonly initializing: TopicPartitions
   readonly initialized: TopicPartitions
@@ -38,7 +38,10 @@ export interface StatePartitions {
 const VERSION = 0
 const HASH_BYTES = 8
 
-/** By hand: the codec's int64 is a number, and the hash needs all of its 64 bits. */
+/**
+ * Encodes the group metadata record manually, because the generated codec reads int64 as a `number` and the hash needs
+ * all 64 bits.
+ */
 export function shareEpochRecord(groupId: string, epoch: number, metadataHash: bigint): CoordinatorRecord {
   const writer = new Writer()
   writer.int16(VERSION)
@@ -49,7 +52,7 @@ export function shareEpochRecord(groupId: string, epoch: number, metadataHash: b
   return { key: encodeCoordinatorKey(shareGroupMetadataKey, { groupId }), value: writer.finish() }
 }
 
-/** Kafka 3.9 wrote no hash. */
+/** Decodes the group metadata record. Records of Kafka 3.9 have no hash. */
 export function readShareEpoch(value: Uint8Array): { readonly epoch: number; readonly metadataHash: bigint } {
   const reader = new Reader(value)
   reader.int16()
@@ -92,7 +95,7 @@ export function shareTargetEpochRecord(groupId: string, assignmentEpoch: number,
   return codedRecord(shareGroupTargetAssignmentMetadataKey, { groupId }, shareGroupTargetAssignmentMetadataValue, value)
 }
 
-/** Topics that `nameOf` does not know are deleted, and are left out. */
+/** Encodes a group's state partitions. Topics unknown to `nameOf` have been deleted, and are omitted. */
 export function statePartitionsRecord(
   groupId: string,
   { initializing, initialized, deleting }: StatePartitions,
@@ -111,14 +114,14 @@ export function statePartitionsRecord(
   return codedRecord(shareGroupStatePartitionMetadataKey, { groupId }, shareGroupStatePartitionMetadataValue, value)
 }
 
-/** The order is Kafka's, whose replay needs it. */
+/** Returns the tombstones of a member's records, in the order that Kafka's replay requires. */
 export function shareMemberTombstones(groupId: string, memberId: string): CoordinatorRecord[] {
   return [shareGroupCurrentMemberAssignmentKey, shareGroupTargetAssignmentMemberKey, shareGroupMemberMetadataKey].map(
     (codec) => tombstone(codec, { groupId, memberId }),
   )
 }
 
-/** Of a group without members, in Kafka's order. */
+/** Returns the tombstones of an empty share group, in Kafka's order. */
 export function shareGroupTombstones(groupId: string): CoordinatorRecord[] {
   return [shareGroupTargetAssignmentMetadataKey, shareGroupStatePartitionMetadataKey, shareGroupMetadataKey].map(
     (codec) => tombstone(codec, { groupId }),

@@ -20,7 +20,7 @@ function assign(
 }
 
 describe('the simple assignor', () => {
-  it('gives every partition a member and every member a partition, evenly, however the group changes', () => {
+  it('assigns every partition and gives every member a partition, evenly, as the group changes', () => {
     const { random } = new World('assignor')
     let before: Map<string, TopicPartitions> | undefined
     for (let round = 0; round < 500; round += 1) {
@@ -35,14 +35,14 @@ describe('the simple assignor', () => {
     }
   })
 
-  it('moves only what a new member needs', () => {
+  it('moves only the partitions that a new member needs', () => {
     const topics = new Map([['a', allPartitions(12)]])
     const before = assign([['a'], ['a'], ['a']], topics)
     const after = assign([['a'], ['a'], ['a'], ['a']], topics, before)
     expect([...after].map(([id, own]) => countOf(without(own, before.get(id) ?? NO_PARTITIONS)))).toEqual([0, 0, 0, 3])
   })
 
-  it('gives members only the topics that they subscribe to', () => {
+  it('assigns only topics that a member subscribes to', () => {
     const topics = new Map([
       ['a', allPartitions(2)],
       ['b', allPartitions(1)],

@@ -21,8 +21,8 @@ interface Holder {
 }
 
 /**
- * Gives every partition a member and every member a partition, evenly, and moves few. Partitions are shared only where there
- * are more members than partitions. If the members subscribe to different topics, each topic is assigned on its own.
+ * Assigns every partition and gives every member at least one, evenly and with few moves. Partitions are shared only if
+ * there are more members than partitions. If subscriptions differ, each topic is assigned separately.
  */
 export function assignSimply(
   members: readonly AssignedMember[],
@@ -47,7 +47,9 @@ export function assignSimply(
   return new Map(holders.map(({ member, assigned }) => [member.memberId, assigned]))
 }
 
-/** Each place has the same number of seats, and the holders' numbers of seats differ by one at most. */
+/**
+ * Assigns each partition to the same number of members, so that the members' partition counts differ by at most one.
+ */
 function spread(places: readonly Place[], holders: readonly Holder[]): void {
   if (places.length === 0 || holders.length === 0) return
   const seatsPerPlace = Math.ceil(holders.length / places.length)

@@ -31,7 +31,7 @@ export function describeStreamsGroup(group: StreamsGroup, plan: TopicPlan | unde
   }
 }
 
-/** Internal topics show their derived partition counts once the group is ready. */
+/** Describes a subtopology. Internal topics show their derived partition counts once the group is ready. */
 function described(subtopology: Subtopology, plan: TopicPlan | undefined) {
   const { subtopologyId, sourceTopics } = subtopology
   const sized = (topics: readonly InternalTopic[]) =>

@@ -3,8 +3,8 @@ import { type Role, type TaskId, type TasksOfSubtopology, taskLists } from './ta
 import type { TopicPlan } from './topic-plan.ts'
 
 /**
- * Tells instances where to send interactive queries. The threads of an instance share one entry: Java's client keeps only
- * the last entry for an endpoint.
+ * Lists the partitions served at each endpoint, for routing interactive queries. The threads of an instance share one
+ * entry, because the Java client keeps only the last entry for an endpoint.
  */
 export function partitionsByEndpoint(members: readonly StreamsMember[], plan: TopicPlan) {
   const instances = new Map<string, { userEndpoint: Endpoint; tasks: Map<TaskId, Role> }>()

@@ -7,7 +7,7 @@ import { ROLES, type Tasks, taskId } from './tasks.ts'
 import type { TopicPlan } from './topic-plan.ts'
 import { checkTopology } from './topology.ts'
 
-/** Throws for a heartbeat that no group could accept. */
+/** Validates the fields of a StreamsGroupHeartbeat, independently of any group. */
 export function checkStreamsHeartbeat(request: StreamsGroupHeartbeatRequest): void {
   const { memberEpoch, topology } = request
   const lists = ROLES.map((role) => request[`${role}Tasks`])
@@ -33,8 +33,8 @@ export function checkStreamsHeartbeat(request: StreamsGroupHeartbeatRequest): vo
 }
 
 /**
- * The tasks that a heartbeat reports and the coordinator has given to the member; `undefined` if it reports none.
- * `hasOthers`: it also reports tasks that the member is not assigned.
+ * Returns the tasks that a heartbeat reports and that the coordinator gave the member, or `undefined` if it reports
+ * none. `hasOthers` is true if it also reports tasks that are not assigned to it.
  */
 export function ownedTasks(
   request: StreamsGroupHeartbeatRequest,
@@ -60,7 +60,10 @@ export function ownedTasks(
   return { tasks, hasOthers }
 }
 
-/** The previous epoch passes if the member has only tasks that it still has at the new one: it has missed a response. */
+/**
+ * Validates a heartbeat's member epoch. The previous epoch is accepted if the member owns only currently assigned
+ * tasks, because then it has merely missed a response.
+ */
 export function checkStreamsEpoch(
   member: StreamsMember,
   memberEpoch: number,

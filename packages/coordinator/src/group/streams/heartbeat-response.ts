@@ -15,7 +15,10 @@ interface Result {
   readonly report: TaskOffsets | undefined
 }
 
-/** Tasks and endpoints are sent only where the member may not have them. Raises the epoch of the endpoints if they change. */
+/**
+ * Builds a heartbeat response. Tasks and endpoints are included only if the member may not have them yet. Bumps the
+ * endpoint information epoch if the endpoints change.
+ */
 export function responseTo(request: StreamsGroupHeartbeatRequest, { group, plan, settings }: Round, result: Result) {
   const { before, after, report } = result
   const isJoining = request.memberEpoch === JOIN_EPOCH
@@ -24,7 +27,7 @@ export function responseTo(request: StreamsGroupHeartbeatRequest, { group, plan,
   const hasOtherEndpoints = hasMoved || (hasOtherTasks && after.userEndpoint !== null)
   if (hasOtherEndpoints && !group.isEmpty) group.endpointsChanged()
   const needsEndpoints = hasOtherEndpoints || request.endpointInformationEpoch !== group.endpointsEpoch
-  // A member that reports other tasks than it was given may have missed the response that carried them.
+  // A member whose reported tasks differ from its assignment may have missed the response that carried them.
   const isBehind = result.owned !== undefined && !areTasksEqual(result.owned, after.assigned)
   const stopper = group.shutdownRequestedBy ?? (request.shutdownApplication ? after.memberId : undefined)
   const shutdown =

@@ -6,14 +6,14 @@ export interface Reconciliation {
   readonly member: StreamsMember
   readonly targetEpoch: number
   readonly target: Tasks
-  /** What the member says it has; `undefined` where the heartbeat does not say. */
+  /** The tasks that the member reports as owned, or `undefined` if the heartbeat omits them. */
   readonly owned: Tasks | undefined
   isFree(task: TaskId, role: Role): boolean
 }
 
 /**
- * Brings a member as near to its target as the others allow. It first gives tasks up, at its old epoch, and gets new ones
- * only after it has confirmed that. Returns the same object if nothing changes.
+ * Moves a member as close to its target as other members' tasks allow. It first revokes tasks at its old epoch, and
+ * gets new ones only after it has confirmed that. Returns the same object if nothing changes.
  */
 export function reconcile(step: Reconciliation): StreamsMember {
   const { member, targetEpoch, target, owned } = step
@@ -25,7 +25,7 @@ export function reconcile(step: Reconciliation): StreamsMember {
   const kept = new Map<TaskId, Role>()
   const revoking = new Map<TaskId, Role>()
   for (const [task, role] of member.assigned) {
-    // A copy of the state stays until it gets its next role, so that a promotion does not close the stores.
+    // A standby or warm-up task is kept until it gets its next role, so that a promotion does not close its stores.
     const stays = role === 'active' ? target.get(task) === 'active' : target.has(task)
     ;(stays ? kept : revoking).set(task, role)
   }
@@ -38,7 +38,10 @@ export function reconcile(step: Reconciliation): StreamsMember {
   return isSame ? member : moved(member, { memberEpoch: targetEpoch, state, assigned: kept, revoking: NO_TASKS })
 }
 
-/** In any role: a member that has missed a promotion reports the task in its old one. */
+/**
+ * Whether the member may still own any of the tasks, in any role. A member that missed a promotion reports the task in
+ * its old role.
+ */
 function ownsAnyOf(tasks: Tasks, owned: Tasks | undefined): boolean {
   return owned === undefined || [...tasks.keys()].some((task) => owned.has(task))
 }

@@ -8,7 +8,7 @@ export interface HashedPlan extends TopicPlan {
   readonly metadataHash: bigint
 }
 
-/** What the steps of one decision share. */
+/** The context shared by the steps of one streams group operation. */
 export interface Round {
   readonly group: StreamsGroup
   readonly topology: Topology

@@ -2,7 +2,7 @@ import { World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
 import { leastLoaded, type Process, type Seat, SeatQueue } from './seats.ts'
 
-it('finds the seat that a search of all seats finds, while loads grow', () => {
+it('finds the same seat as a linear search while loads grow', () => {
   const { random } = new World('seats').node('test').platform
   const processes = Array.from({ length: 9 }, (): Process<null> => ({ seats: [], tasks: new Set() }))
   const seats = Array.from({ length: 30 }, (_, index): Seat<null> => {

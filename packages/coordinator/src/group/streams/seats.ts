@@ -2,34 +2,34 @@ import type { Role, TaskId } from './tasks.ts'
 
 export interface Process<Member> {
   readonly seats: Seat<Member>[]
-  /** In any role. */
+  /** The tasks of the process, in any role. */
   readonly tasks: Set<TaskId>
 }
 
-/** A member, and what the assignor has given it so far. */
+/** The assignor's working state for one member: its process and the tasks assigned so far. */
 export interface Seat<Member> {
   readonly member: Member
-  /** Decides between seats with equal loads. */
+  /** The tie-breaker between members with equal loads. */
   readonly index: number
   readonly process: Process<Member>
   readonly tasks: Map<TaskId, Role>
 }
 
-/** Compared in this order: the seat's tasks, the tasks for each thread of its process, its index. */
+/** A member's load, compared in this order: its task count, its process's tasks per thread, and its index. */
 type Load = readonly [number, number, number]
 
 const processLoad = ({ process }: Seat<unknown>) => process.tasks.size / process.seats.length
 const loadOf = (seat: Seat<unknown>): Load => [seat.tasks.size, processLoad(seat), seat.index]
 const compare = (one: Load, other: Load) => one[0] - other[0] || one[1] - other[1] || one[2] - other[2]
 
-/** For a few seats. */
+/** Finds the least loaded member by linear search. For short lists. */
 export function leastLoaded<Member>(seats: readonly Seat<Member>[]): Seat<Member> | undefined {
   let best: Seat<Member> | undefined
   for (const seat of seats) if (best === undefined || compare(loadOf(seat), loadOf(best)) < 0) best = seat
   return best
 }
 
-/** Finds the least loaded of all seats in logarithmic time. It is valid for as long as no seat loses a task. */
+/** Finds the least loaded member in logarithmic time. It stays valid only while no member loses a task. */
 export class SeatQueue<Member> {
   readonly #seats = new Map<Process<Member>, LoadHeap<Seat<Member>>>()
   readonly #processes: LoadHeap<Process<Member>>
@@ -46,14 +46,14 @@ export class SeatQueue<Member> {
     return this.#seats.get(process)!.least(() => true)!
   }
 
-  /** Among the processes that do not have the task. */
+  /** Returns the least loaded member among the processes that do not have the task. */
   without(task: TaskId): Seat<Member> | undefined {
     const process = this.#processes.least(({ tasks }) => !tasks.has(task))
     return process && this.inProcess(process)
   }
 }
 
-/** A binary heap of items whose loads only grow. An item moves to its new place when it is found at the top. */
+/** A binary heap of items whose loads only grow. An item is moved lazily, when it reaches the top with a stale load. */
 class LoadHeap<Item> {
   readonly #entries: { readonly item: Item; load: Load }[]
   readonly #loadOf: (item: Item) => Load

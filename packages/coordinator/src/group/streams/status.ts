@@ -1,4 +1,4 @@
-/** What a heartbeat response can tell a member about its group, with Kafka's codes. */
+/** The status codes of StreamsGroupHeartbeat responses, as in Kafka. */
 const statusCodes = {
   MISSING_SOURCE_TOPICS: 1,
   INCORRECTLY_PARTITIONED_TOPICS: 2,
@@ -18,7 +18,7 @@ export function status(name: keyof typeof statusCodes, statusDetail: string): St
   return { statusCode: statusCodes[name], statusDetail }
 }
 
-/** The strings of a response have a limited length, so a long list is cut. */
+/** Formats a list of names, truncated because strings in a response have a length limit. */
 export function shortList(names: readonly string[]): string {
   const shown = names.toSorted().slice(0, NAMES_SHOWN).join(', ')
   return names.length > NAMES_SHOWN ? `${shown} and ${names.length - NAMES_SHOWN} more` : shown

@@ -5,7 +5,7 @@ import { NO_TASKS, type Role, type Tasks } from './tasks.ts'
 
 type Targets = ReadonlyMap<string, Tasks>
 
-/** Members are named `process-thread`. Subtopology 0 is stateless. */
+/** Runs the assignor. Members are named `process-thread`, and subtopology 0 is stateless. */
 function assign(
   memberIds: readonly string[],
   counts: readonly number[],
@@ -30,7 +30,7 @@ const inRole = (tasks: Tasks, wanted: Role) => [...tasks.keys()].filter((task) =
 const spread = (counts: readonly number[]) => Math.max(...counts) - Math.min(...counts)
 
 describe('assignTasks', () => {
-  it('balances, keeps copies apart, and changes no active task while the members stay', () => {
+  it('balances tasks, separates replicas, and moves no active task while the members stay the same', () => {
     const { random } = new World('assignor').node('test').platform
     let targets: Targets = new Map()
     for (let round = 0; round < 300; round++) {
@@ -62,7 +62,7 @@ describe('assignTasks', () => {
     expect(inRole(targets.get('b')!, 'active')).toEqual(['0_1', '1_1', '2_1'])
   })
 
-  it('promotes the standbys of a member that is gone', () => {
+  it('promotes the standbys of a member that has left', () => {
     const before = assign(['a', 'b', 'c'], [0, 6], new Map(), 1)
     const after = assign(['a', 'b'], [0, 6], before, 1)
     for (const [memberId, tasks] of after) {

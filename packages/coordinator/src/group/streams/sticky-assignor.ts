@@ -5,11 +5,11 @@ import type { PlannedSubtopology } from './topic-plan.ts'
 export interface AssignorMember {
   readonly memberId: string
   readonly processId: string
-  /** Its previous target. */
+  /** The member's previous target assignment. */
   readonly previous: Tasks
-  /** Tasks of which it reports local state, for example from before a restart. */
+  /** The tasks for which the member reports local state, for example from before a restart. */
   readonly stored: Iterable<TaskId>
-  /** Whether it should copy a task's state before it takes the task over. */
+  /** Whether the member should restore a task's state before it takes over the task. */
   needsWarmup(task: TaskId): boolean
 }
 
@@ -17,7 +17,7 @@ export interface AssignorInput {
   readonly members: readonly AssignorMember[]
   readonly subtopologies: ReadonlyMap<string, Pick<PlannedSubtopology, 'taskCount' | 'isStateful'>>
   readonly standbyReplicas: number
-  /** The most warm-ups in the whole group. With 0, tasks move at once. */
+  /** The maximum number of warm-up tasks in the group. With 0, tasks move immediately. */
   readonly warmupReplicas: number
 }
 
@@ -27,13 +27,13 @@ type Seat = SeatOf<AssignorMember>
 interface Task {
   readonly id: TaskId
   readonly partition: number
-  /** The members that had it before, by role, and those that have some of its state. */
+  /** The members that previously had the task, by role, and those that have some of its state on disk. */
   readonly holders: Record<Role | 'stored', Seat[]>
 }
 
 /**
- * Assigns tasks so that the members' counts of active tasks, and of stateful ones among them, differ by one at most.
- * Within that bound a task stays where it is, or moves to a process that has its state. Returns each member's target.
+ * Computes each member's target tasks. The members' counts of active tasks, and of stateful ones among them, differ by
+ * at most one. Within that bound, a task stays where it is or moves to a process that has its state.
  */
 export function assignTasks(input: AssignorInput): Map<string, Tasks> {
   const seats = seatsOf(input.members)
@@ -46,7 +46,7 @@ export function assignTasks(input: AssignorInput): Map<string, Tasks> {
   return new Map(seats.map(({ member, tasks }) => [member.memberId, tasks]))
 }
 
-/** Sorted, so that the result does not depend on the order in which a log was replayed. */
+/** Builds the assignor's state for the members, sorted so that the result does not depend on replay order. */
 function seatsOf(members: readonly AssignorMember[]): Seat[] {
   const processes = new Map<string, Process>()
   return members
@@ -87,7 +87,10 @@ type Queue = SeatQueue<AssignorMember>
 
 const inSameProcess = (seats: readonly Seat[], queue: Queue) => seats.map(({ process }) => queue.inProcess(process))
 
-/** Who may claim an active task, best first. A warm-up is a move that was decided before. */
+/**
+ * The candidates for an active task, in order of preference. A warm-up comes first, because it is a move that was
+ * already decided.
+ */
 const claims: readonly ((task: Task, queue: Queue) => readonly Seat[])[] = [
   ({ holders }) => holders.warmup,
   ({ holders }) => holders.active,
@@ -109,7 +112,7 @@ function placeActive(tasks: readonly Task[], seats: readonly Seat[]): Map<Task, 
     give(seat, task.id, 'active')
     owners.set(task, seat)
   }
-  // In the order of partitions, a member with too many tasks keeps some of each subtopology.
+  // Iterating by partition lets an overloaded member keep some tasks of each subtopology.
   const byPartition = tasks.toSorted((one, other) => one.partition - other.partition)
   for (const claimants of claims) {
     for (const task of byPartition) if (!owners.has(task)) place(task, leastLoaded(claimants(task, queue)))
@@ -118,7 +121,9 @@ function placeActive(tasks: readonly Task[], seats: readonly Seat[]): Map<Task, 
   return owners
 }
 
-/** A task stays with a member that has its state while its next owner copies that state, or waits for its turn to. */
+/**
+ * Keeps a moving task active on a member that has its state, while the next owner warms up or waits for a warm-up slot.
+ */
 function deferColdMoves(owners: ReadonlyMap<Task, Seat>, warmupReplicas: number): void {
   let warmups = 0
   const runningFirst = [...owners].sort(([one], [other]) => other.holders.warmup.length - one.holders.warmup.length)
@@ -137,24 +142,24 @@ function deferColdMoves(owners: ReadonlyMap<Task, Seat>, warmupReplicas: number)
   }
 }
 
-/** Each copy goes to another process. With too few processes there are fewer copies. */
+/** Assigns standby tasks, each replica to a different process. With too few processes there are fewer standbys. */
 function placeStandbys(tasks: readonly Task[], seats: readonly Seat[], standbyReplicas: number): void {
   const processCount = new Set(seats.map(({ process }) => process)).size
   const copies = Math.min(standbyReplicas, processCount - 1)
   const share = Math.ceil((totalLoad(seats) + copies * tasks.length) / seats.length)
   const choose = ({ id }: Task, among: readonly Seat[]) =>
     leastLoaded(among.filter(({ process }) => !process.tasks.has(id)))
-  const homeless: Task[] = []
+  const unplaced: Task[] = []
   for (let copy = 0; copy < copies; copy++) {
     for (const task of tasks) {
       const before =
         choose(task, task.holders.standby) ?? choose(task, task.holders.active) ?? choose(task, task.holders.stored)
       if (before !== undefined && before.tasks.size < share) give(before, task.id, 'standby')
-      else homeless.push(task)
+      else unplaced.push(task)
     }
   }
   const queue = new SeatQueue(seats)
-  for (const task of homeless) {
+  for (const task of unplaced) {
     const seat = queue.without(task.id)
     if (seat !== undefined) give(seat, task.id, 'standby')
   }

@@ -1,24 +1,24 @@
-/** What `group.streams.*` settings say of streams groups (KIP-1071). Read for each decision. */
+/** The broker's `group.streams.*` settings (KIP-1071). They are read again for each operation. */
 export interface StreamsConfig {
-  /** `group.streams.max.size` */
+  /** The maximum number of members (`group.streams.max.size`). */
   readonly groupSizeMax: number
-  /** With the group's own settings, within the broker's limits. The group need not exist. */
+  /** Returns a group's effective settings: its overrides, clamped to the broker's limits. The group need not exist. */
   ofGroup(groupId: string): StreamsGroupConfig
 }
 
 export interface StreamsGroupConfig {
-  /** `streams.session.timeout.ms` */
+  /** The group's `streams.session.timeout.ms`. */
   readonly sessionTimeoutMs: number
-  /** `streams.heartbeat.interval.ms` */
+  /** The group's `streams.heartbeat.interval.ms`. */
   readonly heartbeatIntervalMs: number
-  /** `streams.assignment.interval.ms` */
+  /** The group's `streams.assignment.interval.ms`. */
   readonly assignmentIntervalMs: number
-  /** `streams.initial.rebalance.delay.ms` */
+  /** The group's `streams.initial.rebalance.delay.ms`. */
   readonly initialRebalanceDelayMs: number
-  /** `streams.num.standby.replicas` */
+  /** The group's `streams.num.standby.replicas`. */
   readonly standbyReplicas: number
-  /** `group.streams.num.warmup.replicas` */
+  /** The broker's `group.streams.num.warmup.replicas`. */
   readonly warmupReplicas: number
-  /** `group.streams.acceptable.recovery.lag` */
+  /** The broker's `group.streams.acceptable.recovery.lag`. */
   readonly acceptableRecoveryLag: number
 }

@@ -5,15 +5,15 @@ import type { TaskOffsets } from './task-offsets.ts'
 import type { Role, TaskId, Tasks } from './tasks.ts'
 import type { Topology } from './topology.ts'
 
-/** Kafka's words, as clients are shown them. */
+/** The states of a streams group, with Kafka's names as clients see them. */
 export type StreamsGroupState = 'Empty' | 'NotReady' | 'Assigning' | 'Reconciling' | 'Stable'
 
-/** Before the group's first record. */
+/** The group epoch before any record of the group is written. */
 const FIRST_EPOCH = 1
 
 /**
- * A Kafka Streams application whose tasks the coordinator assigns (KIP-1071). Its three epochs work as those of a
- * `ConsumerGroup`. Only replay changes it, except for the fields that say "not stored".
+ * A Kafka Streams application whose tasks the coordinator assigns (KIP-1071). Its three epochs work like those of a
+ * `ConsumerGroup`. It changes only by replaying records, except for the fields marked "not persisted".
  */
 export class StreamsGroup {
   readonly type = 'streams'
@@ -24,13 +24,13 @@ export class StreamsGroup {
   assignedAtMs = 0
   readonly members = new Map<string, StreamsMember>()
   readonly target = new Map<string, Tasks>()
-  /** Not stored: changes whenever the partitions behind the members' endpoints do. */
+  /** Bumped whenever the partitions served at the members' endpoints change. Not persisted. */
   endpointsEpoch = 0
-  /** Not stored: the member that has asked all to stop. Cleared when the group is empty. */
+  /** The member that asked the whole application to shut down. Cleared when the group is empty. Not persisted. */
   shutdownRequestedBy: string | undefined
-  /** Not stored: the last report of each member that reports the positions of its stores. */
+  /** The task offsets that each member last reported for its stores. Not persisted. */
   readonly taskOffsets = new Map<string, TaskOffsets>()
-  /** Ids of the members that have a task in any role, also while they revoke it. */
+  /** The ids of the members that hold each task in any role, including while they revoke it. */
   readonly #holders = new Map<TaskId, Set<string>>()
 
   constructor(groupId: string) {
@@ -51,12 +51,15 @@ export class StreamsGroup {
     return 'Stable'
   }
 
-  /** The members as they will be once this one has joined or changed. */
+  /** Returns the members as they will be once `member` has joined or changed. */
   membersWith(member: StreamsMember): StreamsMember[] {
     return [...[...this.members.values()].filter(({ memberId }) => memberId !== member.memberId), member]
   }
 
-  /** A task is active on one member at most, and a process has it in one role at most. */
+  /**
+   * Whether a member may take a task. A task is active on at most one member, and a process holds it in at most one
+   * role.
+   */
   isFreeFor({ memberId, processId }: StreamsMember, task: TaskId, role: Role): boolean {
     for (const holderId of this.#holders.get(task) ?? []) {
       if (holderId === memberId) continue
@@ -88,7 +91,7 @@ export class StreamsGroup {
     this.endpointsEpoch = (this.endpointsEpoch + 1) | 0
   }
 
-  /** Of an empty group, without its offsets. */
+  /** Returns the tombstones that delete an empty group, but not its offsets. */
   tombstones(): CoordinatorRecord[] {
     return groupTombstones(this.groupId)
   }

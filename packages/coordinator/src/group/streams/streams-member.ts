@@ -5,7 +5,7 @@ export interface Endpoint {
   readonly port: number
 }
 
-/** What a member has told of itself. */
+/** The metadata that a member reports in its heartbeats. */
 export interface MemberMetadata {
   readonly instanceId: string | null
   readonly rackId: string | null
@@ -13,29 +13,32 @@ export interface MemberMetadata {
   readonly clientHost: string
   readonly rebalanceTimeoutMs: number
   readonly topologyEpoch: number
-  /** The threads of one instance are members with the same process id. They share a state directory. */
+  /** Identifies the application instance. Its threads are separate members that share a state directory. */
   readonly processId: string
-  /** Where the instance answers interactive queries. */
+  /** The address at which the instance serves interactive queries. */
   readonly userEndpoint: Endpoint | null
   readonly clientTags: { key: string; value: string }[]
 }
 
-/** Kafka's words. A member with unreleased tasks is at the target's epoch and waits for others to give tasks up. */
+/**
+ * The member states, with Kafka's names. UNRELEASED_TASKS means that the member is at the target epoch and waits for
+ * others to revoke tasks.
+ */
 export type MemberState = 'STABLE' | 'UNREVOKED_TASKS' | 'UNRELEASED_TASKS' | 'UNKNOWN'
 
-/** How far a member has come towards its target. */
+/** A member's progress towards its target assignment. */
 export interface CurrentAssignment {
   readonly memberEpoch: number
   readonly previousMemberEpoch: number
   readonly state: MemberState
   readonly assigned: Tasks
-  /** The member was told to give these up, and has not confirmed it. */
+  /** The tasks that the member was told to revoke and has not confirmed yet. */
   readonly revoking: Tasks
-  /** The member epoch at which it got each active task, assigned or revoking. */
+  /** The member epoch at which each active task, assigned or being revoked, was given to the member. */
   readonly activeSince: ReadonlyMap<TaskId, number>
 }
 
-/** One stream thread, as a value. */
+/** A member of a streams group, that is, one stream thread. It is immutable. */
 export interface StreamsMember extends MemberMetadata, CurrentAssignment {
   readonly memberId: string
 }

@@ -7,10 +7,10 @@ import type { StreamsMember } from './streams-member.ts'
 import { taskId } from './tasks.ts'
 import { inputsOf } from './topology.ts'
 
-/** The first version of OffsetCommit that knows of member epochs. */
+/** The first OffsetCommit version that supports member epochs. */
 const MEMBER_EPOCH_VERSION = 9
 
-/** Who may commit in a streams group, and which offsets may go. */
+/** The rules for committing, fetching and expiring the offsets of a streams group. */
 export class StreamsOffsetRules implements OffsetRules {
   readonly #group: StreamsGroup
   readonly #topics: () => TopicView
@@ -20,7 +20,7 @@ export class StreamsOffsetRules implements OffsetRules {
     this.#topics = topics
   }
 
-  refusalOfCommit(attempt: CommitAttempt): ErrorName | undefined {
+  validateCommit(attempt: CommitAttempt): ErrorName | undefined {
     const { memberId, instanceId, generation: epoch } = attempt.committer
     const isAnonymous = attempt.isTransactional && epoch === -1 && memberId === '' && instanceId === null
     if (isAnonymous || (epoch < 0 && this.#group.isEmpty)) return undefined
@@ -31,14 +31,14 @@ export class StreamsOffsetRules implements OffsetRules {
     return isValid ? undefined : 'STALE_MEMBER_EPOCH'
   }
 
-  refusalOfFetch(memberId: string | null, memberEpoch: number): ErrorName | undefined {
+  validateFetch(memberId: string | null, memberEpoch: number): ErrorName | undefined {
     if (memberId === null && memberEpoch < 0) return undefined
     const known = this.#group.members.get(memberId ?? '')?.memberEpoch
     if (known === memberEpoch) return undefined
     return known === undefined ? 'UNKNOWN_MEMBER_ID' : 'STALE_MEMBER_EPOCH'
   }
 
-  refusalOfDelete(): undefined {
+  validateDelete(): undefined {
     return undefined
   }
 
@@ -51,7 +51,10 @@ export class StreamsOffsetRules implements OffsetRules {
     return ({ commitTimestampMs }) => commitTimestampMs
   }
 
-  /** A commit may cross the heartbeat that raises the epoch. It counts for tasks that the member has had all along. */
+  /**
+   * A commit may race with the heartbeat that bumps the epoch. It is accepted for tasks that the member has owned since
+   * the commit's epoch.
+   */
   #hasOwnedSince({ activeSince }: StreamsMember, { committer, partitions }: CommitAttempt): boolean {
     const readers = this.#subtopologyByTopic()
     return partitions.every(({ topicId, partition }) => {

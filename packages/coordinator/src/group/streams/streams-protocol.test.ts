@@ -6,10 +6,10 @@ import { parseScenario } from '../testing/scenario-script.ts'
 import { StreamsPlayer } from '../testing/streams-player.ts'
 
 const NAMES = ['a', 'b', 'c', 'd', 'e']
-/** Two of the processes have two threads. */
+/** Maps members to three processes, two of which have two threads. */
 const processOf = (name: string) => `p${NAMES.indexOf(name) % 3}`
 
-/** What members believe, which is what they act on. */
+/** Checks that no two members believe that they own the same task, since clients act on that belief. */
 function expectExclusive({ clients }: StreamsPlayer, members: ReadonlySet<string>): void {
   const claims = [...members].flatMap((name) =>
     [...clients.get(name)!.tasks].flatMap(([task, role]) => [
@@ -21,7 +21,7 @@ function expectExclusive({ clients }: StreamsPlayer, members: ReadonlySet<string
 }
 
 describe('a streams group', () => {
-  it.each([1, 2, 3, 4, 5, 6, 7, 8])('never has two owners of a task, and settles (seed %i)', (seed) => {
+  it.each([1, 2, 3, 4, 5, 6, 7, 8])('never has two owners of a task, and converges (seed %i)', (seed) => {
     const player = new StreamsPlayer(seed)
     const { random } = player.scene.node.platform
     const pick = <T>(among: readonly T[]) => among[random.integer(among.length)]!
@@ -55,7 +55,7 @@ describe('a streams group', () => {
     })
   })
 
-  it('refuses a topology that does not fit into a batch, and keeps nothing of it', () =>
+  it('rejects a topology that does not fit into a batch, and stores nothing', () =>
     new GroupScene().run(async (scene) => {
       const sourceTopics = Array.from({ length: 20_000 }, (_, index) => `${'long-name-'.repeat(10)}${index}`)
       const request = streamsGroupHeartbeatRequest.create({

@@ -36,14 +36,16 @@ import { areTopologiesEqual, type InternalTopic, requiredTopicsOf, type Topology
 
 export interface StreamsHeartbeatResult {
   readonly response: MessageInput<StreamsGroupHeartbeatResponse>
-  /** The broker creates these with the rights of the caller. */
+  /** The missing internal topics, which the broker creates with the client's permissions. */
   readonly topicsToCreate: readonly InternalTopic[]
 }
 
 export interface StreamsProtocolOptions {
-  /** A group of any kind. */
+  /** Finds a group of any type. */
   readonly find: (groupId: string) => object | undefined
-  /** Adds the records that delete a group of another kind. Returns false if that group has to stay. */
+  /**
+   * Adds the records that delete a group of another type with this id. Returns false if that group cannot be replaced.
+   */
   readonly makeRoom: (groupId: string, decision: Decision) => boolean
   readonly timers: GroupTimers
   readonly clock: Clock
@@ -55,7 +57,7 @@ export interface StreamsProtocolOptions {
   readonly meter: GroupMeter
 }
 
-/** The member whose heartbeat is being decided, with what that heartbeat has told. */
+/** The member whose heartbeat is being handled, with the heartbeat's changes and task offsets applied. */
 interface Sender {
   readonly member: StreamsMember
   readonly report: TaskOffsets | undefined
@@ -65,11 +67,11 @@ const NOTHING: Outcome<void> = { records: [], response: undefined }
 const ENDPOINT_EPOCHS = 2 ** 30
 
 /**
- * StreamsGroupHeartbeat. One decision takes a heartbeat through up to three steps, as in `ConsumerProtocol`:
+ * Handles StreamsGroupHeartbeat. Each heartbeat runs up to three steps, as in `ConsumerProtocol`:
  *
- *   epoch      the member, the topics or the settings have changed, or a warm-up has caught up -> a new group epoch
- *   target     the group is ahead of its target assignment -> the assignor assigns all tasks
- *   reconcile  the member is behind the target -> it gives tasks up, or gets them
+ *   epoch      the member, topics or settings changed, or a warm-up caught up -> bump the group epoch
+ *   target     the group epoch is ahead of the assignment epoch -> compute a target assignment for all members
+ *   reconcile  the member differs from its target -> revoke or assign tasks
  */
 export class StreamsProtocol {
   readonly #options: StreamsProtocolOptions
@@ -84,26 +86,27 @@ export class StreamsProtocol {
     })
   }
 
-  /** Members notice the change with their next heartbeats. */
+  /** Drops the cached topic plans. Members see the change with their next heartbeats. */
   topicsChanged(): void {
     this.#plans = new WeakMap()
   }
 
-  /** For a group that was loaded from the log. */
+  /** Starts the timers of a group that was loaded from the log. */
   resume(group: StreamsGroup): void {
     const { sessionTimeoutMs } = this.#settingsOf(group)
-    for (const member of group.members.values()) this.#timers.heard(group.groupId, member, sessionTimeoutMs, true)
-    // Members hold epochs from the last coordinator, and must not take them for current.
+    for (const member of group.members.values())
+      this.#timers.resetSession(group.groupId, member, sessionTimeoutMs, true)
+    // Use a random endpoint epoch, so that members do not mistake the previous coordinator's epoch for the current one.
     group.endpointsEpoch = 1 + this.#options.random.integer(ENDPOINT_EPOCHS)
   }
 
   heartbeat(request: StreamsGroupHeartbeatRequest, context: GroupRequestContext): Outcome<StreamsHeartbeatResult> {
     try {
       checkStreamsHeartbeat(request)
-      return request.memberEpoch === LEAVE_EPOCH ? this.#leave(request) : this.#goOn(request, context)
+      return request.memberEpoch === LEAVE_EPOCH ? this.#leave(request) : this.#regularHeartbeat(request, context)
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
-      return refusal(error)
+      return errorOutcome(error)
     }
   }
 
@@ -119,19 +122,22 @@ export class StreamsProtocol {
     return describeStreamsGroup(group, wasReady ? this.#planOf(topology) : undefined)
   }
 
-  #goOn(request: StreamsGroupHeartbeatRequest, context: GroupRequestContext): Outcome<StreamsHeartbeatResult> {
+  #regularHeartbeat(
+    request: StreamsGroupHeartbeatRequest,
+    context: GroupRequestContext,
+  ): Outcome<StreamsHeartbeatResult> {
     const round = this.#begin(request)
     const { group, topology, plan, settings, decision } = round
     const { groupId, memberId } = request
     const before = group.members.get(memberId) ?? newStreamsMember(memberId)
     const owned = ownedTasks(request, before, plan)
     checkStreamsEpoch(before, request.memberEpoch, owned)
-    const member = toldBy(before, request, context)
+    const member = applyHeartbeat(before, request, context)
     const sender = { member, report: reportedOffsets(group.taskOffsets.get(memberId), request, plan) }
-    const isTold = !haveSameMetadata(before, member)
-    if (isTold) decision.records.push(memberRecord(groupId, member))
+    const hasMemberChanged = !haveSameMetadata(before, member)
+    if (hasMemberChanged) decision.records.push(memberRecord(groupId, member))
     if (topology !== group.topology) decision.records.push(topologyRecord(groupId, topology))
-    const epoch = this.#epochAfter(round, isTold || topology !== group.topology || hasWarmedUp(round, sender))
+    const epoch = this.#epochAfter(round, hasMemberChanged || topology !== group.topology || hasWarmedUp(round, sender))
     const delay = this.#delayOf(round, epoch)
     const isDue = epoch > group.assignmentEpoch && delay === undefined
     const after = reconcile({
@@ -144,7 +150,7 @@ export class StreamsProtocol {
     if (after !== member) decision.records.push(currentAssignmentRecord(groupId, after))
     decision.afterCommit(() => {
       const isMember = this.#find(groupId)?.members.has(memberId) ?? false
-      if (isMember) this.#timers.heard(groupId, after, settings.sessionTimeoutMs, after !== member)
+      if (isMember) this.#timers.resetSession(groupId, after, settings.sessionTimeoutMs, after !== member)
     })
     this.#remember(round, request, sender.report)
     const response = responseTo(request, round, { before, after, owned: owned?.tasks, delay, report: sender.report })
@@ -161,7 +167,7 @@ export class StreamsProtocol {
     return { group, topology, decision, plan: this.#planOf(topology), settings: this.#settingsOf(group) }
   }
 
-  /** A new group comes about by the replay of its first record. */
+  /** Returns the group for a joining member. A new group is created when its first record is replayed. */
   #toJoin({ groupId, memberId }: StreamsGroupHeartbeatRequest, decision: Decision): StreamsGroup {
     const { makeRoom, config, logger } = this.#options
     const group = this.#find(groupId) ?? (makeRoom(groupId, decision) ? new StreamsGroup(groupId) : undefined)
@@ -201,7 +207,10 @@ export class StreamsProtocol {
     return epoch
   }
 
-  /** Why an assignment that is due has to wait. The first member of an empty group starts the initial delay. */
+  /**
+   * Returns the status that explains why a due assignment is delayed. The first member of an empty group starts the
+   * initial delay.
+   */
   #delayOf({ group, settings }: Round, epoch: number): Status | undefined {
     const { groupId } = group
     if (group.isEmpty && settings.initialRebalanceDelayMs > 0) {
@@ -213,7 +222,7 @@ export class StreamsProtocol {
         'The first assignment waits for more members (streams.initial.rebalance.delay.ms).',
       )
     }
-    // A time in the future is from another coordinator's clock, and does not count.
+    // A time in the future comes from another coordinator's clock, and is ignored.
     const passedMs = this.#options.clock.now() - group.assignedAtMs
     const isTooSoon = group.assignedAtMs !== 0 && passedMs >= 0 && passedMs < settings.assignmentIntervalMs
     if (epoch <= group.assignmentEpoch || !isTooSoon) return undefined
@@ -227,7 +236,7 @@ export class StreamsProtocol {
     const decision = new Decision()
     const round = { group, topology, decision, plan: this.#planOf(topology), settings: this.#settingsOf(group) }
     this.#assign(round, group.basis.epoch)
-    // The next heartbeat tries again, and tells its member.
+    // If the records are too large, the next heartbeat retries and returns the error to its member.
     return { ...decision.outcome(undefined), insteadIfTooLarge: () => NOTHING }
   }
 
@@ -238,7 +247,7 @@ export class StreamsProtocol {
         const { memberId, processId } = member
         const previous = group.target.get(memberId) ?? NO_TASKS
         const report = member === sender?.member ? sender.report : group.taskOffsets.get(memberId)
-        // A member that never reports offsets could not end a warm-up.
+        // A member that does not report task offsets gets no warm-up, because it could never complete one.
         const needsWarmup = (task: string) =>
           (report !== undefined || previous.get(task) === 'warmup') &&
           lagOf(report, task) > settings.acceptableRecoveryLag
@@ -256,7 +265,10 @@ export class StreamsProtocol {
     return targets
   }
 
-  /** Notes what is not stored. A new group exists only after the replay, so the commit notes it again. */
+  /**
+   * Stores the task offsets and shutdown request, which are not persisted. For a new member this waits for the commit,
+   * because it exists only after the replay.
+   */
   #remember({ group, decision }: Round, request: StreamsGroupHeartbeatRequest, report: TaskOffsets | undefined): void {
     const { groupId, memberId, shutdownApplication } = request
     const note = (live: StreamsGroup | undefined) => {
@@ -271,7 +283,7 @@ export class StreamsProtocol {
   #tooLarge(groupId: string): Outcome<StreamsHeartbeatResult> {
     this.#options.logger.warn({ groupId }, 'group is too large to be stored')
     const detail = 'The topology or the assignment exceeds max.message.bytes of __consumer_offsets.'
-    return refusal(new KafkaError('UNKNOWN_SERVER_ERROR', detail))
+    return errorOutcome(new KafkaError('UNKNOWN_SERVER_ERROR', detail))
   }
 
   #leave(request: StreamsGroupHeartbeatRequest): Outcome<StreamsHeartbeatResult> {
@@ -281,7 +293,7 @@ export class StreamsProtocol {
     return this.#remove(group, memberId, 'it has left', { response: { memberId, memberEpoch }, topicsToCreate: [] })
   }
 
-  /** The next heartbeat of another member brings an assignment without it. */
+  /** Removes a member. The next heartbeat of another member computes a new assignment. */
   #remove<Response>(group: StreamsGroup, memberId: string, reason: string, response: Response): Outcome<Response> {
     const { groupId, basis } = group
     this.#options.logger.info({ groupId, memberId, reason }, 'member is removed')
@@ -316,11 +328,11 @@ export class StreamsProtocol {
   }
 }
 
-function refusal({ code, message }: KafkaError): Outcome<StreamsHeartbeatResult> {
+function errorOutcome({ code, message }: KafkaError): Outcome<StreamsHeartbeatResult> {
   return { records: [], response: { response: { errorCode: code, errorMessage: message }, topicsToCreate: [] } }
 }
 
-/** An empty group takes a new topology, so that a changed application keeps its offsets. */
+/** Returns the topology to use. An empty group accepts a new one, so that a changed application keeps its offsets. */
 function topologyOf(group: StreamsGroup, { topology: sent }: StreamsGroupHeartbeatRequest): Topology {
   const known = group.topology
   if (known !== undefined && (sent === null || areTopologiesEqual(known, sent))) return known
@@ -332,8 +344,11 @@ function topologyOf(group: StreamsGroup, { topology: sent }: StreamsGroupHeartbe
   )
 }
 
-/** Whatever a heartbeat leaves out is as it was. A member that joins without an endpoint has none. */
-function toldBy(
+/**
+ * Applies a heartbeat's fields to a member. Omitted fields keep their values, except that joining without an endpoint
+ * clears it.
+ */
+function applyHeartbeat(
   before: StreamsMember,
   request: StreamsGroupHeartbeatRequest,
   { clientId, clientHost }: GroupRequestContext,
@@ -352,7 +367,10 @@ function toldBy(
   }
 }
 
-/** While an assignment is due anyway, it will see the report. */
+/**
+ * Whether one of the member's warm-up tasks has caught up. False while an assignment is already due, because that will
+ * use the report.
+ */
 function hasWarmedUp({ group, settings }: Round, { member, report }: Sender): boolean {
   if (report === undefined || group.basis.epoch > group.assignmentEpoch) return false
   for (const [task, role] of group.target.get(member.memberId) ?? NO_TASKS) {

@@ -19,7 +19,7 @@ import { type CurrentAssignment, type MemberState, metadataOf, type StreamsMembe
 import { type TaskId, type Tasks, type TasksOfSubtopology, taskId, taskLists, tasksOf } from './tasks.ts'
 import type { Topology } from './topology.ts'
 
-/** The hash stands behind the version and the epoch. */
+/** The position of the hash in the record value, after the version and the epoch. */
 const HASH_AT = 6
 const STANDBY_SETTING = 'num.standby.replicas'
 
@@ -30,17 +30,20 @@ const stateCodes: Readonly<Record<MemberState, number>> = {
   UNKNOWN: 127,
 }
 
-/** The epoch of a group, and what the group was like when the epoch was raised. */
+/** A group epoch, with the inputs of the assignment at the time when it was bumped. */
 export interface GroupEpoch {
   readonly epoch: number
-  /** Of the topics that the topology needs. */
+  /** The hash of the topics that the topology needs. */
   readonly metadataHash: bigint
-  /** The epoch of the topology if its topics were in order, else -1. */
+  /** The topology epoch if its topics were valid, or else -1. */
   readonly validatedTopologyEpoch: number
   readonly standbyReplicas: number | undefined
 }
 
-/** The codec's int64 is a number, and the hash needs all 64 bits: it is written and read beside the codec. */
+/**
+ * Encodes the group metadata record. The hash is patched in afterwards, because the generated codec reads int64 as a
+ * `number` and the hash needs all 64 bits.
+ */
 export function epochRecord(groupId: string, given: GroupEpoch): CoordinatorRecord {
   const { epoch, validatedTopologyEpoch, standbyReplicas } = given
   const { key, value } = codedRecord(streamsGroupMetadataKey, { groupId }, streamsGroupMetadataValue, {
@@ -125,7 +128,7 @@ export function readCurrentAssignment(value: Uint8Array): CurrentAssignment {
     ...stored.activeTasks,
     ...activeTasksPendingRevocation,
   ]) {
-    // Kafka 4.1 wrote no epochs.
+    // Kafka 4.1 did not write assignment epochs, so fall back to the member epoch.
     for (const [index, partition] of partitions.entries()) {
       activeSince.set(taskId(subtopologyId, partition), assignmentEpochs?.[index] ?? memberEpoch)
     }
@@ -145,7 +148,10 @@ export function readCurrentAssignment(value: Uint8Array): CurrentAssignment {
   }
 }
 
-/** In this order: Kafka does not load a log in which a member goes before its assignments. */
+/**
+ * Returns the tombstones of a member's records. Kafka cannot load a log in which a member is deleted before its
+ * assignments.
+ */
 export function memberTombstones(groupId: string, memberId: string): CoordinatorRecord[] {
   const codecs = [
     streamsGroupCurrentMemberAssignmentKey,
@@ -155,7 +161,7 @@ export function memberTombstones(groupId: string, memberId: string): Coordinator
   return codecs.map((codec) => tombstone(codec, { groupId, memberId }))
 }
 
-/** Of a group without members. */
+/** Returns the tombstones of an empty streams group. */
 export function groupTombstones(groupId: string): CoordinatorRecord[] {
   const codecs = [streamsGroupTargetAssignmentMetadataKey, streamsGroupMetadataKey, streamsGroupTopologyKey]
   return codecs.map((codec) => tombstone(codec, { groupId }))

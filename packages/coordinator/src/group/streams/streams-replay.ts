@@ -32,7 +32,7 @@ export function isStreamsRecord(recordType: number): boolean {
   return replayByType.has(recordType)
 }
 
-/** Returns true if the record deletes the group. */
+/** Applies one record to a streams group. Returns true if the record deletes the group. */
 export function replayStreams(group: StreamsGroup, recordType: number, record: CoordinatorRecord): boolean {
   replayByType.get(recordType)!(group, record)
   return recordType === streamsGroupMetadataKey.apiKey && record.value === null

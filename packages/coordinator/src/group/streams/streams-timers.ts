@@ -4,7 +4,7 @@ import type { StreamsMember } from './streams-member.ts'
 
 type Remove = (groupId: string, memberId: string, reason: string) => Outcome<void>
 
-/** The deadlines of streams groups: sessions, revocations, and the delay before a first assignment. */
+/** The timers of streams groups: session timeouts, revocation timeouts and the initial rebalance delay. */
 export class StreamsTimers {
   readonly #timers: GroupTimers
   readonly #remove: Remove
@@ -14,15 +14,18 @@ export class StreamsTimers {
     this.#remove = remove
   }
 
-  /** Restarts the session. The time for a revocation runs from the heartbeat that first asked for it. */
-  heard(groupId: string, member: StreamsMember, sessionTimeoutMs: number, hasMoved: boolean): void {
+  /**
+   * Restarts a member's session timer. The revocation timeout runs from the heartbeat that first requested the
+   * revocation.
+   */
+  resetSession(groupId: string, member: StreamsMember, sessionTimeoutMs: number, hasMoved: boolean): void {
     const { memberId } = member
     const set = (kind: Kind, delayMs: number, reason: string) =>
       this.#timers.set(nameOf(kind, groupId, memberId), delayMs, () => this.#remove(groupId, memberId, reason))
-    set('session', sessionTimeoutMs, 'its session has ended')
+    set('session', sessionTimeoutMs, 'its session has expired')
     if (!hasMoved) return
     if (member.state === 'UNREVOKED_TASKS')
-      set('revocation', member.rebalanceTimeoutMs, 'it has not given tasks up in time')
+      set('revocation', member.rebalanceTimeoutMs, 'it did not revoke its tasks in time')
     else this.#timers.cancel(nameOf('revocation', groupId, memberId))
   }
 
@@ -46,7 +49,7 @@ export class StreamsTimers {
 
 type Kind = 'session' | 'revocation' | 'delay'
 
-/** With the length, since both ids may hold anything. */
+/** The key of a timer. It includes the length of the group id, because both ids may contain any character. */
 function nameOf(kind: Kind, groupId: string, memberId = ''): string {
   return `streams ${kind} ${groupId.length} ${groupId} ${memberId}`
 }

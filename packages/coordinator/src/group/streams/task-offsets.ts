@@ -4,13 +4,16 @@ import type { TopicPlan } from './topic-plan.ts'
 
 type Reported = NonNullable<StreamsGroupHeartbeatRequest['taskOffsets']>
 
-/** For each task, sums over its changelogs: how far the member's stores are, and where the changelogs end. */
+/** For each task, the sum of its stores' changelog offsets and the sum of its changelogs' end offsets. */
 export interface TaskOffsets {
   readonly offsets: ReadonlyMap<TaskId, number>
   readonly endOffsets: ReadonlyMap<TaskId, number>
 }
 
-/** What a heartbeat leaves out stays as it was. Unknown tasks are dropped, which bounds the memory of a report. */
+/**
+ * Merges a heartbeat's task offsets with the previous report. Unknown tasks are dropped, which bounds the report's
+ * memory.
+ */
 export function reportedOffsets(
   before: TaskOffsets | undefined,
   { taskOffsets, taskEndOffsets }: StreamsGroupHeartbeatRequest,
@@ -32,7 +35,7 @@ export function reportedOffsets(
   }
 }
 
-/** Infinite where the member has not reported both sums. */
+/** Returns a task's changelog lag, or infinity if the member has not reported both sums. */
 export function lagOf(report: TaskOffsets | undefined, task: TaskId): number {
   const offset = report?.offsets.get(task)
   const endOffset = report?.endOffsets.get(task)

@@ -1,10 +1,13 @@
-/** `subtopology_partition`, as Kafka Streams prints it. */
+/** A task id in the form `subtopology_partition`, as Kafka Streams prints it. */
 export type TaskId = string
 
-/** An active task processes records. A standby keeps a copy of its state, and so does a warm-up until it takes over. */
+/**
+ * An active task processes records. A standby task keeps a replica of its state, and so does a warm-up task until it
+ * becomes active.
+ */
 export type Role = 'active' | 'standby' | 'warmup'
 
-/** A member has each task in one role at most. */
+/** A member's tasks, each with its one role. */
 export type Tasks = ReadonlyMap<TaskId, Role>
 
 export const NO_TASKS: Tasks = new Map()
@@ -14,7 +17,7 @@ export interface TasksOfSubtopology {
   partitions: number[]
 }
 
-/** The form of requests, responses and records. */
+/** Tasks by role, in the form used by requests, responses and records. */
 export type TaskLists<Entry = TasksOfSubtopology> = Record<`${Role}Tasks`, Entry[]>
 
 export const ROLES: readonly Role[] = ['active', 'standby', 'warmup']

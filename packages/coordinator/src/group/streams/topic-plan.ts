@@ -9,7 +9,7 @@ import {
   type Topology,
 } from './topology.ts'
 
-/** With more tasks, an assignment would not fit into a record batch of the default size. */
+/** The most tasks in a group. With more, an assignment would not fit into a record batch of the default size. */
 const TASKS_MAX = 100_000
 
 export interface PlannedSubtopology {
@@ -18,21 +18,24 @@ export interface PlannedSubtopology {
   readonly inputs: readonly string[]
 }
 
-/** A topology applied to the topics that exist. */
+/** The result of checking a topology against the existing topics. */
 export interface TopicPlan {
-  /** Why tasks cannot be assigned now. */
+  /** The reason why tasks cannot be assigned now, if any. */
   readonly obstacle: Status | undefined
-  /** By id. Empty while there is an obstacle. */
+  /** The subtopologies by id. Empty while `obstacle` is set. */
   readonly subtopologies: ReadonlyMap<string, PlannedSubtopology>
-  /** Partition counts by topic. Empty while there is an obstacle. */
+  /** The partition counts by topic. Empty while `obstacle` is set. */
   readonly sizes: ReadonlyMap<string, number>
-  /** Each with the partition count that it needs. */
+  /** The missing internal topics, each with the partition count that it needs. */
   readonly topicsToCreate: readonly InternalTopic[]
 }
 
 type Sizes = Map<string, number>
 
-/** Throws STREAMS_INVALID_TOPOLOGY where the size of a repartition topic cannot be derived. */
+/**
+ * Derives the tasks and internal topics of a topology. Throws STREAMS_INVALID_TOPOLOGY if a repartition topic's
+ * partition count cannot be derived.
+ */
 export function planTopics({ subtopologies }: Topology, topics: Pick<TopicView, 'byName'>): TopicPlan {
   const sources = new Set(subtopologies.flatMap(({ sourceTopics }) => sourceTopics))
   const absent = [...sources].filter((name) => topics.byName(name) === undefined)
@@ -52,7 +55,7 @@ export function planTopics({ subtopologies }: Topology, topics: Pick<TopicView, 
   const topicsToCreate: InternalTopic[] = []
   for (const topic of internalTopicsOf(subtopologies, planned, sizes)) {
     const { name, partitions } = topic
-    // A source topic may serve as the changelog of the table that is read from it.
+    // A source topic may also be the changelog of the table that is read from it.
     if (sources.has(name)) continue
     const found = topics.byName(name)?.partitionCount
     if (found === undefined) topicsToCreate.push(topic)
@@ -84,8 +87,8 @@ function plannedSubtopology(subtopology: Subtopology, sizes: Sizes): PlannedSubt
 }
 
 /**
- * A repartition topic is as large as the largest topic that its records come from. Sizes spread downstream, the largest
- * first, so each subtopology is visited once, also in the cycles of foreign-key joins.
+ * Gives each repartition topic the partition count of the largest topic upstream of it. Counts propagate downstream,
+ * largest first, so each subtopology is visited once, even in the cycles of foreign-key joins.
  */
 function deriveRepartitionSizes(subtopologies: readonly Subtopology[], sizes: Sizes): void {
   const readers = new Map<string, Subtopology[]>()
@@ -115,7 +118,10 @@ function deriveRepartitionSizes(subtopologies: readonly Subtopology[], sizes: Si
     throw invalidTopology(`No source topic leads to repartition topics ${shortList(unreached)}.`)
 }
 
-/** Joined repartition topics take the size of the fixed topics, or else of the largest. Returns what does not match. */
+/**
+ * Gives co-partitioned repartition topics the partition count of the topics with a fixed count, or else the largest.
+ * Returns a description of any mismatch.
+ */
 function alignCopartitioned(subtopologies: readonly Subtopology[], sizes: Sizes, fixed: ReadonlySet<string>) {
   for (const names of subtopologies.flatMap(copartitionedTopicsOf)) {
     const given = names.filter((name) => fixed.has(name))
@@ -129,7 +135,9 @@ function alignCopartitioned(subtopologies: readonly Subtopology[], sizes: Sizes,
   return undefined
 }
 
-/** A changelog has a partition for each task that writes to it. */
+/**
+ * Lists the internal topics with their partition counts. A changelog has one partition for each task that writes to it.
+ */
 function internalTopicsOf(
   subtopologies: readonly Subtopology[],
   planned: ReadonlyMap<string, PlannedSubtopology>,

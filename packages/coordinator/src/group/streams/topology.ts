@@ -1,7 +1,7 @@
 import { KafkaError } from '@ottla/protocol'
 import type { StreamsGroupHeartbeatRequest } from '@ottla/protocol/messages'
 
-/** What the coordinator knows of an application: which topics each of its parts reads and writes. */
+/** The coordinator's view of a Streams application: the topics that each subtopology reads and writes. */
 export type Topology = NonNullable<StreamsGroupHeartbeatRequest['topology']>
 export type Subtopology = Topology['subtopologies'][number]
 export type InternalTopic = Subtopology['stateChangelogTopics'][number]
@@ -10,19 +10,19 @@ export type InternalTopic = Subtopology['stateChangelogTopics'][number]
 const SUBTOPOLOGY_ID_MAX = 255
 const TOPOLOGY_ENTRIES_MAX = 50_000
 
-/** The topics whose partitions become the tasks of a subtopology. */
+/** Returns the input topics of a subtopology, whose partitions define its tasks. */
 export function inputsOf({ sourceTopics, repartitionSourceTopics }: Subtopology): string[] {
   return [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)]
 }
 
-/** The topics that have to exist before tasks are assigned. */
+/** Returns the topics that must exist before tasks are assigned. */
 export function requiredTopicsOf({ subtopologies }: Topology): Set<string> {
   return new Set(
     subtopologies.flatMap((one) => [...inputsOf(one), ...one.stateChangelogTopics.map(({ name }) => name)]),
   )
 }
 
-/** Each list names topics that need equal partition counts. */
+/** Returns the co-partition groups: lists of topics that need equal partition counts. */
 export function copartitionedTopicsOf(subtopology: Subtopology): string[][] {
   return subtopology.copartitionGroups.map((group) => [
     ...group.sourceTopics.map((index) => subtopology.sourceTopics[index]!),
@@ -34,7 +34,7 @@ export function invalidTopology(detail: string): KafkaError {
   return new KafkaError('STREAMS_INVALID_TOPOLOGY', detail)
 }
 
-/** Throws for a topology that cannot run, whichever topics exist. */
+/** Validates a topology independently of the existing topics. */
 export function checkTopology({ epoch, subtopologies }: Topology): void {
   if (epoch < 0) throw invalidTopology(`The topology epoch is ${epoch}, but cannot be negative.`)
   if (subtopologies.reduce((sum, one) => sum + entriesOf(one), 0) > TOPOLOGY_ENTRIES_MAX) {
@@ -75,7 +75,9 @@ function checkSubtopology(subtopology: Subtopology): void {
     throw invalidTopology(`A copartition group of subtopology ${id} refers to a topic that it does not read.`)
 }
 
-/** The order of lists does not count: clients of different makes build the same topology in different orders. */
+/**
+ * Compares topologies regardless of list order, because different clients build the same topology in different orders.
+ */
 export function areTopologiesEqual(one: Topology, other: Topology): boolean {
   return one.epoch === other.epoch && canonical(one) === canonical(other)
 }

@@ -6,14 +6,14 @@ import type {
   PartitionAssignor,
 } from '../consumer/assignors/assignor.ts'
 
-/** A member as a test writes it: topics by number. */
+/** A group member in an assignor test. Topics are identified by number. */
 export interface SceneMember {
   readonly memberId: string
   readonly instanceId?: string
   readonly topics: readonly number[]
 }
 
-/** The id of the topic with this number: topics that are near each other have nothing in common. */
+/** Returns a pseudo-random topic id for a topic number, so that id order is unrelated to number order. */
 export function topicId(number: number): Uuid {
   const bytes = new Uint8Array(16)
   for (let index = 0; index < 16; index++) bytes[index] = Math.imul(number + 1, 0x9e3779b1 + 0x85ebca6b * index) >>> 13
@@ -46,14 +46,17 @@ export function assignorInput(
   }
 }
 
-/** Who has each partition; fails where two have one, or a member has one of a topic that it has not subscribed to. */
+/**
+ * Returns the owner of each partition. Throws if a partition has two owners, or its owner does not subscribe to the
+ * topic.
+ */
 export function ownersOf(input: AssignorInput, assignment: GroupAssignment): Map<string, string> {
   const owners = new Map<string, string>()
   for (const [memberId, assigned] of assignment) {
     for (const [id, partitions] of assigned) {
       for (const partition of partitions) {
         const name = `${id}-${partition}`
-        if (owners.has(name)) throw new Error(`${name} is of ${owners.get(name)} and of ${memberId}`)
+        if (owners.has(name)) throw new Error(`${name} is assigned to both ${owners.get(name)} and ${memberId}`)
         if (!input.members.get(memberId)!.subscribedTopicIds.has(id)) throw new Error(`${memberId} has ${name} unasked`)
         owners.set(name, memberId)
       }
@@ -62,7 +65,7 @@ export function ownersOf(input: AssignorInput, assignment: GroupAssignment): Map
   return owners
 }
 
-/** How many partitions the members have subscribed to, all together. */
+/** Returns the total number of partitions in all subscribed topics. */
 export function wantedPartitions(input: AssignorInput): number {
   const ids = new Set([...input.members.values()].flatMap((member) => [...member.subscribedTopicIds]))
   return [...ids].reduce((sum, id) => sum + Math.max(input.partitionCount(id), 0), 0)
@@ -74,7 +77,7 @@ export function loadsOf(assignment: GroupAssignment): number[] {
   })
 }
 
-/** What the group comes to when it has been given out once and nothing changes. */
+/** Returns the assignment of a group that has no previous assignment. */
 export function settled(
   assignor: PartitionAssignor,
   members: readonly SceneMember[],
@@ -83,7 +86,7 @@ export function settled(
   return assignor.assign(assignorInput(members, partitions))
 }
 
-/** Partitions that both assignments give out, to different members. */
+/** Returns the partitions that have a different owner in the two assignments. */
 export function moved(before: Map<string, string>, after: Map<string, string>): string[] {
   return [...before].filter(([name, owner]) => after.has(name) && after.get(name) !== owner).map(([name]) => name)
 }

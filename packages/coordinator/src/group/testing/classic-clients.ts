@@ -5,7 +5,7 @@ import { readAssignment, readSubscription } from '../migration/embedded-protocol
 import type { GroupScene } from './group-scene.ts'
 import type { ScenarioCommand } from './scenario-script.ts'
 
-/** A member that speaks the classic protocol, as its client sees it. */
+/** The client-side state of a classic member. */
 interface Client {
   memberId: string
   generation: number
@@ -16,19 +16,19 @@ interface Client {
   rebalanceTimeoutMs: number
   isLeader: boolean
   members: readonly { readonly memberId: string; readonly topics: readonly string[] }[]
-  /** By topic. */
+  /** The assigned partitions, by topic. */
   assigned: ReadonlyMap<string, readonly number[]>
 }
 
 type Start = (label: string, run: () => Promise<string>) => void
 
-/** The metadata of members: its newest version. */
+/** The version of the embedded consumer protocol that the clients use: the newest. */
 const METADATA_VERSION = 3
 
 /**
- * Clients of the classic protocol in the scenarios of groups that change from one protocol to the other: `cjoin`, `csync`,
- * `cbeat`, `cleave`, `cdescribe`. Members of cooperative protocols say what they have when they join, others give all of
- * it up before. A leader deals out the partitions like cards.
+ * Simulates classic clients in protocol migration scenarios, with the commands `cjoin`, `csync`, `cbeat`, `cleave`,
+ * `ccommit` and `cdescribe`. Cooperative members report their partitions when they join, and eager members revoke all
+ * of them first. The leader assigns round-robin.
  */
 export class ClassicClients {
   readonly #scene: GroupScene
@@ -50,14 +50,14 @@ export class ClassicClients {
     this.#start = start
   }
 
-  /** A text with the names of clients in the place of their ids. */
+  /** Replaces the member ids in a string with the clients' names. */
   named(text: string): string {
     let named = text
     for (const [memberId, name] of this.#aliases) named = named.replaceAll(memberId, name)
     return named
   }
 
-  /** The name of the client that has this id. */
+  /** Returns the name of the client with this member id. */
   alias(memberId: string): string {
     return this.#aliases.get(memberId) ?? memberId
   }

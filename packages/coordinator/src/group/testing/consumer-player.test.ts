@@ -7,12 +7,12 @@ import { parseScenario, printScenario } from './scenario-script.ts'
 
 const directory = fileURLToPath(new URL('../../../testdata/consumer/', import.meta.url))
 
-/** `UPDATE_SCENARIOS=1` writes what happens into the files: review the diff. */
+/** `UPDATE_SCENARIOS=1` rewrites the scenario files with the actual output. Review the diff. */
 const isUpdate = process.env.UPDATE_SCENARIOS === '1'
 
 describe('a consumer group', () => {
   for (const file of fs.readdirSync(directory).filter((name) => name.endsWith('.txt'))) {
-    it(`does as ${file} says`, async () => {
+    it(`matches the scenario ${file}`, async () => {
       const text = fs.readFileSync(path.join(directory, file), 'utf8')
       const blocks = parseScenario(text)
       const played = await new ConsumerPlayer().play(blocks)

@@ -8,22 +8,22 @@ import type { ScenarioBlock, ScenarioCommand } from './scenario-script.ts'
 
 type Assignment = readonly { readonly topicId?: string; readonly partitions?: readonly number[] }[]
 
-/** A member as its client sees it. */
+/** The client-side state of a member. */
 interface Client {
   memberId: string
   epoch: number
   instance: string | null
-  /** What it was last given. */
+  /** The assignment that the client last received. */
   assigned: Assignment
-  /** It has said so. */
+  /** Whether the client has reported that assignment as owned. */
   hasReported: boolean
 }
 
 const NOT_LISTED = '-'
 
 /**
- * Plays scenarios of consumer groups: clients `a`, `b`, ... in group `g`, and one coordinator. A client does what it is
- * told at once, and says so in its next heartbeat, unless the scenario has it do otherwise.
+ * Plays consumer group scenarios with clients `a`, `b`, ... in group `g` and one coordinator. A client applies an
+ * assignment immediately and reports it in its next heartbeat, unless the scenario says otherwise.
  */
 export class ConsumerPlayer {
   readonly #scene = new GroupScene()
@@ -48,7 +48,7 @@ export class ConsumerPlayer {
     ...this.#classicClients.actions,
   }
 
-  /** The lines that come of each block. */
+  /** Plays the blocks and returns the output lines of each. */
   play(blocks: readonly ScenarioBlock[]): Promise<string[][]> {
     return this.#runner.play(blocks, this.#actions)
   }
@@ -211,7 +211,7 @@ export class ConsumerPlayer {
     return this.#scene.runtime.endTransaction({ producerId: 0, producerEpoch: 0, coordinatorEpoch: 0, result })
   }
 
-  /** A client of the classic protocol wants to join. */
+  /** Sends a JoinGroup request from a classic client. */
   #classic(name: string): void {
     this.#runner.start(`${name} classic join`, async () => {
       const response = await this.#scene.join({ memberId: '' }, { clientId: name })
@@ -288,5 +288,5 @@ export class ConsumerPlayer {
 
 const CLASSIC_MEMBER = 0
 
-/** `lost`: the client does not get the response; `silent`: it does not say what it owns. */
+/** `lost`: the client does not receive the response. `silent`: it does not report its owned partitions. */
 const FLAGS: ReadonlySet<string> = new Set(['lost', 'silent'])

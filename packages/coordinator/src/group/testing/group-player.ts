@@ -14,7 +14,10 @@ interface Client {
   members: readonly string[]
 }
 
-/** Plays scenarios: clients `a`, `b`, ... in group `g`, and one coordinator. Ids of members appear as `a-1`, `a-2`. */
+/**
+ * Plays classic group scenarios with clients `a`, `b`, ... in group `g` and one coordinator. Member ids appear as
+ * `a-1`, `a-2`.
+ */
 export class GroupPlayer {
   readonly #scene = new GroupScene()
   readonly #runner = new ScenarioRunner(this.#scene)
@@ -34,7 +37,7 @@ export class GroupPlayer {
     list: () => this.#runner.start('groups', () => this.#list()),
   }
 
-  /** The lines that come of each block. */
+  /** Plays the blocks and returns the output lines of each. */
   play(blocks: readonly ScenarioBlock[]): Promise<string[][]> {
     return this.#runner.play(blocks, this.#actions)
   }

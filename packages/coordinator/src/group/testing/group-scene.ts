@@ -68,7 +68,7 @@ export const defaultGroupConfig: GroupConfig = {
   },
 }
 
-/** The versions that 4.3 ends at. */
+/** The highest API versions of Kafka 4.3. */
 const JOIN_VERSION = 9
 const SYNC_VERSION = 5
 const LEAVE_VERSION = 5
@@ -81,20 +81,20 @@ export interface GroupSceneOptions {
   readonly config?: Partial<GroupConfig>
 }
 
-/** One partition of `__consumer_offsets` in a world of its own, and requests to it. */
+/** A test fixture: one `__consumer_offsets` partition in a simulated world, with methods that send requests to it. */
 export class GroupScene {
   readonly world: World
   readonly log = new MemoryCoordinatorLog()
   readonly node: SimulatedNode
   readonly topicIds = new Map<string, string>()
-  /** Where a topic has not ten. */
+  /** The partition counts of topics. The default is 10. */
   readonly partitionCounts = new Map<string, number>()
   readonly racks = new Map<string, string[][]>()
   #topicsVersion = 0
   #nameById = new Map<string, string>()
   config: GroupConfig
   runtime: PartitionRuntime<GroupShard>
-  /** Of the life that goes on. */
+  /** The currently loaded shard. */
   shard: GroupShard | undefined
   timers: ShardTimers<GroupShard> | undefined
 
@@ -116,7 +116,7 @@ export class GroupScene {
     )
   }
 
-  /** The coordinator ends here and loads again from the log. */
+  /** Closes the coordinator and loads a new one from the log. */
   async reload(): Promise<void> {
     this.runtime.close()
     this.runtime = this.#makeRuntime()
@@ -127,7 +127,7 @@ export class GroupScene {
     return this.world.sleep(ms)
   }
 
-  /** Lets everything happen that does not wait for time. */
+  /** Runs all pending work that does not wait for a timer. */
   async settle(): Promise<void> {
     await this.world.sleep(1)
   }
@@ -149,7 +149,7 @@ export class GroupScene {
     return this.operate((shard) => shard.joinGroup(whole, own)).then(writable(joinGroupResponse, own.apiVersion))
   }
 
-  /** Joins as clients do: once for an id, once with it. */
+  /** Joins as a real client does: once to get a member id, and again with that id. */
   async joinInTwoSteps(
     request: MessageInput<JoinGroupRequest>,
     context: Partial<GroupRequestContext> = {},
@@ -184,7 +184,7 @@ export class GroupScene {
     return this.operate((shard) => shard.leaveGroup(whole, own)).then(writable(leaveGroupResponse, own.apiVersion))
   }
 
-  /** One of the name is there from now on, with that many partitions, and groups are told. */
+  /** Creates a topic or changes its partition count, and notifies the shard. */
   setTopic(name: string, partitionCount: number): void {
     const isNew = !this.topicIds.has(name)
     if (isNew) this.topicIds.set(name, uuidFromBytes(this.node.platform.random.bytes(16)))
@@ -270,7 +270,7 @@ export class GroupScene {
   }
 }
 
-/** Fails where a response is not one of the version that was asked for. */
+/** Returns a function that throws if a response cannot be encoded in the request's version. */
 function writable<Response>(codec: MessageCodec<Response>, version: number) {
   return (response: MessageInput<Response>): MessageInput<Response> => {
     codec.write(new Writer(), response, version)
@@ -282,7 +282,7 @@ function contextOf(apiVersion: number, context: Partial<GroupRequestContext>): G
   return { apiVersion, clientId: 'client', clientHost: '/127.0.0.1', ...context }
 }
 
-/** The name of the error that an operation fails with. */
+/** Returns the name of the error with which an operation fails, or 'NONE'. */
 export async function failureOf(running: Promise<unknown>): Promise<string> {
   try {
     await running

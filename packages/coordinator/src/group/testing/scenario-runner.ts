@@ -4,7 +4,10 @@ import type { ScenarioBlock, ScenarioCommand } from './scenario-script.ts'
 
 export type Actions = Record<string, (command: ScenarioCommand) => Promise<void> | void>
 
-/** Runs the commands of a scenario and collects their output. It knows the commands that do not depend on the group protocol. */
+/**
+ * Runs the commands of a scenario and collects their output. It implements the commands that are common to all group
+ * protocols.
+ */
 export class ScenarioRunner {
   readonly #scene: GroupScene
   #lines: string[] = []

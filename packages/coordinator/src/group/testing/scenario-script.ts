@@ -1,6 +1,6 @@
 /**
- * A scenario as text: what is done, and what then happens. Blocks are apart by an empty line; within a block everything
- * before `----` is commands, one a line, and everything after it is what comes of them. Lines with `#` are for readers.
+ * One block of a scenario file. Blocks are separated by an empty line. The lines before `----` are commands, and those
+ * after it are the expected output. Lines that start with `#` are comments.
  *
  *   join a
  *   wait 3000
@@ -8,7 +8,7 @@
  *   a join: NONE a-1 generation 1 leads a-1
  */
 export interface ScenarioBlock {
-  /** As written, with comments. */
+  /** The block's command and comment lines, as written. */
   readonly head: readonly string[]
   readonly commands: readonly ScenarioCommand[]
   readonly expected: readonly string[]
@@ -16,9 +16,9 @@ export interface ScenarioBlock {
 
 export interface ScenarioCommand {
   readonly name: string
-  /** What stands without a name. */
+  /** The positional arguments. */
   readonly words: readonly string[]
-  /** What stands as `name=value`. */
+  /** The `name=value` arguments. */
   readonly options: ReadonlyMap<string, string>
 }
 
@@ -37,7 +37,7 @@ export function parseScenario(text: string): ScenarioBlock[] {
   return blocks
 }
 
-/** The text of a scenario with what has come of it. */
+/** Formats a scenario with its actual output. */
 export function printScenario(blocks: readonly { head: readonly string[]; lines: readonly string[] }[]): string {
   const parts = blocks.map(({ head, lines }) => {
     const isComment = head.every((line) => line.startsWith('#'))

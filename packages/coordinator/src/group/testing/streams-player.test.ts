@@ -7,7 +7,7 @@ import { StreamsPlayer } from './streams-player.ts'
 const directory = fileURLToPath(new URL('../../../testdata/streams/', import.meta.url))
 
 describe('a streams group', () => {
-  it.each(fs.readdirSync(directory))('does as %s says', async (file) => {
+  it.each(fs.readdirSync(directory))('matches the scenario %s', async (file) => {
     const text = fs.readFileSync(directory + file, 'utf8')
     const blocks = parseScenario(text)
     const played = await new StreamsPlayer().play(blocks)

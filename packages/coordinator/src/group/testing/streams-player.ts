@@ -9,7 +9,7 @@ import type { ScenarioBlock, ScenarioCommand } from './scenario-script.ts'
 type Request = MessageInput<StreamsGroupHeartbeatRequest>
 type Subtopologies = NonNullable<NonNullable<Request['topology']>['subtopologies']>
 
-/** A stream thread, as it sees itself. */
+/** The client-side state of a stream thread. */
 export interface StreamsClient {
   epoch: number
   endpointsEpoch: number
@@ -29,8 +29,8 @@ const topologies: Record<string, Subtopologies> = {
 const CHANGELOG_END = 1_000_000
 
 /**
- * Plays scenarios of streams groups: members `a`, `b`, ... in group `g`. A member applies what it is told at once, and
- * reports it in its next heartbeat. Tasks are written `0_1`, standbys `(0_1)` and warm-ups `[0_1]`.
+ * Plays streams group scenarios with members `a`, `b`, ... in group `g`. A member applies an assignment immediately and
+ * reports it in its next heartbeat. Active tasks are written `0_1`, standbys `(0_1)` and warm-ups `[0_1]`.
  */
 export class StreamsPlayer {
   readonly scene: GroupScene
@@ -61,7 +61,7 @@ export class StreamsPlayer {
     this.scene = new GroupScene({ seed })
   }
 
-  /** The lines that come of each block. */
+  /** Plays the blocks and returns the output lines of each. */
   play(blocks: readonly ScenarioBlock[]): Promise<string[][]> {
     return this.scene.run(async () => {
       const played: string[][] = []
@@ -94,7 +94,7 @@ export class StreamsPlayer {
     return lines
   }
 
-  /** Options are the fields of `StreamsGroupConfig`, and `topology` and `size`. */
+  /** Handles the `config` command, whose options are `topology`, `size` and the fields of `StreamsGroupConfig`. */
   #configure(options: ReadonlyMap<string, string>): void {
     const { topology = this.#topology, size, ...own } = Object.fromEntries(options)
     const { groupSizeMax, ofGroup } = this.scene.config.streams
@@ -116,14 +116,17 @@ export class StreamsPlayer {
     return this.#send(name, request, options)
   }
 
-  /** With `silent=1` the heartbeat says nothing of tasks. */
+  /** Sends a heartbeat. With `silent=1` it omits the owned tasks. */
   #beat(name: string, options: ReadonlyMap<string, string>): Promise<string> {
     const { epoch, tasks } = this.clients.get(name)!
     const memberEpoch = Number(options.get('epoch') ?? epoch)
     return this.#send(name, { memberEpoch, ...(options.has('silent') ? undefined : taskLists(tasks)) }, options)
   }
 
-  /** `lag=0_1:5,0_2:0` reports offsets, `port=1` an endpoint; with `lost=1` the member does not get the response. */
+  /**
+   * Sends a request. `lag=0_1:5,0_2:0` reports task offsets, `port=1` reports an endpoint, and `lost=1` drops the
+   * response.
+   */
   async #send(memberId: string, own: Request, options: ReadonlyMap<string, string>): Promise<string> {
     const client = this.clients.get(memberId)!
     const lags = options

@@ -26,14 +26,14 @@ export interface Producer {
 
 const FIRST_PRODUCER_ID = 1_000
 
-/** One partition of `__transaction_state` in a world of its own, and requests to it. */
+/** A test fixture: one `__transaction_state` partition in a simulated world, with methods that send requests to it. */
 export class TransactionScene {
   readonly world: World
   readonly log = new MemoryCoordinatorLog()
   readonly node: SimulatedNode
   config: TransactionConfig
   runtime: PartitionRuntime<TransactionShard>
-  /** What the shard wants written, in this life. */
+  /** The markers that the currently loaded shard has requested. */
   wanted: DecidedEnd[] = []
   abandonCount = 0
   shard: TransactionShard | undefined
@@ -57,7 +57,7 @@ export class TransactionScene {
     )
   }
 
-  /** The coordinator ends here and loads again from the log. */
+  /** Closes the coordinator and loads a new one from the log. */
   async reload(): Promise<void> {
     this.runtime.close()
     this.runtime = this.#makeRuntime()
@@ -68,13 +68,13 @@ export class TransactionScene {
     return this.runtime.run(operation)
   }
 
-  /** InitProducerId, with a new id where one is needed. */
+  /** Sends InitProducerId, supplying a new producer id if one is needed. */
   begin(request: Partial<BeginRequest> = {}): Promise<ProducerAnswer> {
     const whole = { transactionalId: 't', timeoutMs: 60_000, expected: undefined, ...request }
     return this.#withProducerId((shard, newProducerId) => shard.begin(whole, newProducerId))
   }
 
-  /** The producer that `begin` gives. */
+  /** Calls `begin` and returns the producer id and epoch. */
   async producer(request: Partial<BeginRequest> = {}): Promise<Producer> {
     const answer = await this.begin(request)
     if (answer.kind !== 'done') throw new Error(`no producer: ${JSON.stringify(answer)}`)
@@ -99,7 +99,7 @@ export class TransactionScene {
     return this.#withProducerId((shard, newProducerId) => shard.end(request, newProducerId))
   }
 
-  /** Says of all markers that are wanted that they are written. */
+  /** Reports all requested markers as written. */
   async writeMarkers(): Promise<void> {
     for (const end of this.wanted.splice(0)) await this.operate((shard) => shard.complete(end))
   }

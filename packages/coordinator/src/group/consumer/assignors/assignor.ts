@@ -1,27 +1,27 @@
 import type { Uuid } from '@ottla/protocol'
 
-/** A member as an assignor is to see it. */
+/** A group member, as input to an assignor. */
 export interface AssignorMember {
   readonly memberId: string
   readonly instanceId: string | null
   readonly rackId: string | null
   readonly subscribedTopicIds: ReadonlySet<Uuid>
-  /** The current target. A partition that the assignor leaves with its member need not move. */
+  /** The member's current target assignment. Keeping a partition there avoids moving it. */
   readonly assigned: ReadonlyMap<Uuid, ReadonlySet<number>>
 }
 
 export interface AssignorInput {
   readonly members: ReadonlyMap<string, AssignorMember>
-  /** Whether all members have subscribed to the same topics. */
+  /** Whether all members subscribe to the same topics. */
   readonly subscriptionType: 'homogeneous' | 'heterogeneous'
-  /** -1 for a topic that is not known. */
+  /** Returns a topic's partition count, or -1 if the topic is unknown. */
   partitionCount(topicId: Uuid): number
 }
 
-/** Partitions by topic, by member id. */
+/** The assigned partitions, by member id and then topic id. */
 export type GroupAssignment = Map<string, Map<Uuid, Set<number>>>
 
-/** Shares the partitions of a consumer group out, on the server (KIP-848). A pure function of its input. */
+/** A server-side assignor for consumer groups (KIP-848). `assign` is a pure function of its input. */
 export interface PartitionAssignor {
   readonly name: string
   assign(input: AssignorInput): GroupAssignment

@@ -17,11 +17,11 @@ const recorded = readFileSync(new URL('../../../../testdata/kafka-assignments.js
   .map((line) => JSON.parse(line) as Recorded)
 
 describe('serverAssignors', () => {
-  it('begins with the one for members that name none', () => {
+  it('lists the default assignor first', () => {
     expect([...serverAssignors.keys()]).toEqual(['uniform', 'range'])
   })
 
-  it('gives what the assignors of Apache Kafka 4.3.1 gave for the same groups', () => {
+  it('matches the recorded assignments of Apache Kafka 4.3.1', () => {
     for (const group of recorded) {
       const input = inputOf(group)
       const assignment = serverAssignors.get(group.assignor)!.assign(input)

@@ -1,11 +1,11 @@
 /**
- * Two ways through members by how many partitions they have, each in constant time a step: from below, as if each member that
- * is given out then got a partition, and from above, as if it lost one. Members with as many go by their place in the list.
+ * Two iterators over members by load (their number of partitions), with constant time per step. `RisingLevel` assumes
+ * that each returned member gains a partition, and `FallingLevel` that it loses one. Ties go by member index.
  */
 
-/** Members by ascending load, the same load by ascending place. `loads` is by member. */
+/** Sorts member indexes by ascending load, and then by index. `loads` is indexed by member. */
 export function sortByLoad(members: readonly number[], loads: Int32Array): Int32Array {
-  // One number holds both parts of the key: sorting numbers needs no function, and there may be very many members and topics.
+  // Pack load and index into one number, because a numeric sort needs no comparator and groups can be very large.
   const keys = new Float64Array(members.length)
   for (let index = 0; index < members.length; index++) keys[index] = loads[members[index]!]! * PLACES + members[index]!
   keys.sort()
@@ -16,23 +16,23 @@ export function sortByLoad(members: readonly number[], loads: Int32Array): Int32
 
 const PLACES = 2 ** 24
 
-/** Gives out the member with the least partitions, for ever. */
+/** An endless iterator that returns the member with the fewest partitions. */
 export class RisingLevel {
   readonly #sorted: Int32Array
   readonly #loads: Int32Array
   #level: number
-  /** The members before this one are on the level. */
+  /** The end, in `#sorted`, of the members at the current load level. */
   #end = 0
   #next = 0
 
-  /** The caller adds the partition to the `loads` of the member that `next` names, before it calls `next` again. */
+  /** Before calling `next` again, the caller must increment `loads` for the member that it returned. */
   constructor(sorted: Int32Array, loads: Int32Array) {
     this.#sorted = sorted
     this.#loads = loads
     this.#level = loads[sorted[0]!]! - 1
   }
 
-  /** How many partitions the member that `next` gave out last had. */
+  /** The load of the member that `next` returned last. */
   get level(): number {
     return this.#level
   }
@@ -47,12 +47,12 @@ export class RisingLevel {
   }
 }
 
-/** Gives out the member with the most partitions, of those that are not excluded. */
+/** An iterator that returns the member with the most partitions, skipping excluded members. */
 export class FallingLevel {
   readonly #sorted: Int32Array
   readonly #loads: Int32Array
   #level: number
-  /** The members from here on are on the level, up to those that are excluded. */
+  /** The start, in `#sorted`, of the members at the current load level. Excluded members are after `#end`. */
   #start: number
   #end: number
   #next: number
@@ -66,15 +66,15 @@ export class FallingLevel {
     this.#next = sorted.length - 1
   }
 
-  /** How many partitions the member that `next` gave out last had. */
+  /** The load of the member that `next` returned last. */
   get level(): number {
     return this.#level
   }
 
-  /** -1 when all are excluded. */
+  /** Returns the next member index, or -1 if all members are excluded. */
   next(): number {
     if (this.#next < this.#start) {
-      // With all members on the level excluded, the next level is that of the members below, however far down they are.
+      // If all members at this level are excluded, jump to the load of the next member below.
       const allExcluded = this.#end === this.#start && this.#start > 0
       this.#level = allExcluded ? this.#loads[this.#sorted[this.#start - 1]!]! : this.#level - 1
       while (this.#start > 0 && this.#loads[this.#sorted[this.#start - 1]!] === this.#level) this.#start--
@@ -83,7 +83,7 @@ export class FallingLevel {
     return this.#next < 0 ? -1 : this.#sorted[this.#next--]!
   }
 
-  /** The member that was given out last has nothing to give away. */
+  /** Excludes the member that was returned last, because it has no partition to give up. */
   exclude(): void {
     const place = this.#next + 1
     const member = this.#sorted[place]!

@@ -3,12 +3,12 @@ import type { AssignorInput, AssignorMember, GroupAssignment } from './assignor.
 
 const NOBODY = -1
 
-/** Who has each partition of the topics that a group has subscribed to. Members go by their place in a list. */
+/** Tracks the owner of each partition of the subscribed topics. Members are identified by their index in a list. */
 export class PartitionOwners {
   readonly #byTopic = new Map<Uuid, Int32Array>()
   readonly partitionCount: number
 
-  /** Topics that are not known have no partitions. */
+  /** Unknown topics are treated as having no partitions. */
   constructor(input: AssignorInput, topicIds: Iterable<Uuid>) {
     let partitionCount = 0
     for (const topicId of topicIds) {
@@ -24,14 +24,15 @@ export class PartitionOwners {
     return this.#byTopic.keys()
   }
 
-  /** The owners of a topic's partitions, -1 for none. */
+  /** Returns the owner of each partition of a topic, or -1 if it has none. */
   of(topicId: Uuid): Int32Array {
     return this.#byTopic.get(topicId)!
   }
 
   /**
-   * What the members have of what they have subscribed to, as a copy, by ascending partition. A partition that is not there is
-   * left out, and one that two have is the first one's: a log that was damaged must not go on for ever.
+   * Copies the members' current assignments, restricted to their subscriptions and sorted by partition. Partitions that
+   * do not exist are dropped. A partition with two owners stays with the first, so that a corrupt assignment does not
+   * persist.
    */
   retainAssigned(members: readonly AssignorMember[]): GroupAssignment {
     const assignment: GroupAssignment = new Map()
@@ -51,7 +52,7 @@ export class PartitionOwners {
     return assignment
   }
 
-  /** Partitions without an owner, by topic. */
+  /** Lists the partitions without an owner, topic by topic. */
   unowned(): { topicId: Uuid; partition: number }[] {
     const found: { topicId: Uuid; partition: number }[] = []
     for (const [topicId, owners] of this.#byTopic) {

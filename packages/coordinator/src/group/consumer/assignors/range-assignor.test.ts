@@ -27,7 +27,7 @@ function assign(members: readonly SceneMember[], partitions: readonly number[]) 
 }
 
 describe('rangeAssignor', () => {
-  it('gives each partition to one subscriber, in ranges that differ by one at most', () => {
+  it('assigns each partition to one subscriber, in ranges whose sizes differ by at most one', () => {
     fc.assert(
       fc.property(anyMembers, counts, (members, partitions) => {
         const { input, assignment } = assign(members, partitions)
@@ -44,7 +44,7 @@ describe('rangeAssignor', () => {
     )
   })
 
-  it('cuts topics with as many partitions alike for members that have subscribed to all of them', () => {
+  it('co-partitions topics with equal partition counts if members subscribe to all of them', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 1, max: 20 }), (size, partitions) => {
         const members = Array.from({ length: size }, (_, index) => ({ memberId: `m${index}`, topics: [0, 1] }))
@@ -66,7 +66,7 @@ describe('rangeAssignor', () => {
     )
   })
 
-  it('puts static members first, by instance id, and gives them what they had under another member id', () => {
+  it('orders static members first by instance id, so that they keep their ranges under a new member id', () => {
     const members = [
       { memberId: 'a', topics: [0] },
       { memberId: 'z', instanceId: 'one', topics: [0] },
@@ -82,7 +82,7 @@ describe('rangeAssignor', () => {
     expect(returned.get('b')).toEqual(assignment.get('z'))
   })
 
-  it('gives nothing for topics that are not there', () => {
+  it('assigns nothing for unknown topics', () => {
     expect(assign([{ memberId: 'a', topics: [9] }], [3]).assignment).toEqual(new Map([['a', new Map()]]))
   })
 })

@@ -1,23 +1,22 @@
 import type { Uuid } from '@ottla/protocol'
 import type { AssignorInput, AssignorMember, GroupAssignment, PartitionAssignor } from './assignor.ts'
 
-/** How the partitions of a topic are cut, and how far it is cut up. */
+/** The progress of splitting one topic into ranges. */
 interface Cut {
   readonly partitions: number
   subscribers: number
   /** The first partition without an owner. */
   next: number
-  /** How many subscribers have their range already. */
+  /** The number of subscribers that already have their range. */
   served: number
 }
 
 /**
- * Cuts each topic into ranges, one for each subscriber, the first ones one partition longer where they do not come out even.
- * Members take theirs in the same order in each topic, so topics with as many partitions are cut alike, and records with the
- * same key meet in one member.
+ * Splits each topic into one contiguous range per subscriber; the first ranges get one extra partition if needed.
+ * Members take their ranges in the same order in every topic, so topics with equal partition counts are co-partitioned.
  *
- * The order is that of instance ids, before that of member ids: a static member that returns under a new member id has the
- * ranges that it had. Nothing else is sticky here, since ranges follow from the order alone.
+ * Members are ordered by instance id and then by member id, so a static member that rejoins with a new member id keeps
+ * its ranges. The assignor is not otherwise sticky.
  */
 export const rangeAssignor: PartitionAssignor = {
   name: 'range',
@@ -44,7 +43,7 @@ export const rangeAssignor: PartitionAssignor = {
   },
 }
 
-/** How many partitions the next subscriber gets. */
+/** Returns the number of partitions for the next subscriber. */
 function nextSize(cut: Cut): number {
   const long = cut.partitions % cut.subscribers
   return Math.floor(cut.partitions / cut.subscribers) + (cut.served++ < long ? 1 : 0)

@@ -1,6 +1,6 @@
 /**
- * The uniform assignment of a group whose members have all subscribed to the same topics: each gets the same number of
- * partitions, some of them one more, and keeps what it has within that number.
+ * The uniform assignor for groups whose members all subscribe to the same topics. Every member gets the same number of
+ * partitions, or one more, and keeps its current partitions up to that quota.
  */
 import type { Uuid } from '@ottla/protocol'
 import type { AssignorInput, AssignorMember, GroupAssignment } from './assignor.ts'
@@ -45,7 +45,7 @@ export function assignAmongAll(input: AssignorInput): GroupAssignment {
   return assignment
 }
 
-/** Takes from `assigned` what is beyond `most` partitions, and gives how many are left. */
+/** Moves the partitions beyond `most` from `assigned` to `revoked`, and returns how many remain. */
 function revokeBeyond(assigned: Map<Uuid, Set<number>>, most: number, revoked: TopicPartition[]): number {
   let kept = 0
   for (const [topicId, partitions] of assigned) {
@@ -66,7 +66,10 @@ function revokeBeyond(assigned: Map<Uuid, Set<number>>, most: number, revoked: T
   return kept
 }
 
-/** Who gets one more where the partitions do not come out even: those that have it, and then the last ones that lack it. */
+/**
+ * Decides which members get one extra partition if the division is uneven: first those that already have it, then the
+ * last members.
+ */
 class Quotas {
   readonly #even: number
   #extras: number
@@ -78,15 +81,16 @@ class Quotas {
     this.#membersLeft = members
   }
 
-  /** How many partitions the next member may keep. */
+  /** Returns the number of partitions that the next member may keep. */
   most(): number {
     return this.#extras > 0 ? this.#even + 1 : this.#even
   }
 
-  /** That member keeps `kept`: how many it lacks. */
+  /** Fixes the quota of the next member, which keeps `kept` partitions, and returns how many more it needs. */
   settle(kept: number): number {
     const most = this.most()
-    // One that does not have the extra partition leaves it to those that come after it, as long as they can take them all.
+    // A member that does not already have the extra partition leaves it to later members, as long as enough of them
+    // remain.
     const leaves = kept < most && this.#membersLeft > this.#extras
     const quota = leaves && most > this.#even ? this.#even : most
     if (quota > this.#even) this.#extras--

@@ -1,10 +1,10 @@
 /**
- * The uniform assignment of a group whose members have subscribed to different topics. Members keep what they have.
- * Free partitions go to the subscribers with the fewest. Then partitions move, topic by topic, from the subscribers
- * with the most to those with the fewest, until these differ by one.
+ * The uniform assignor for groups whose members subscribe to different topics. Members keep their partitions, and
+ * unassigned partitions go to the least loaded subscribers. Then, topic by topic, partitions move from the most loaded
+ * subscribers to the least loaded until their loads differ by at most one.
  *
- * Topics that share some subscribers disturb each other, so this goes round, and may end with members that differ by more: a
- * chain of moves over several topics could be better, and is not looked for.
+ * Topics with common subscribers affect each other, so this is repeated. The result may not be optimal, because chains
+ * of moves across several topics are not considered.
  */
 import type { Uuid } from '@ottla/protocol'
 import type { AssignorInput, GroupAssignment } from './assignor.ts'
@@ -12,7 +12,7 @@ import { FallingLevel, RisingLevel, sortByLoad } from './load-levels.ts'
 import { PartitionOwners } from './partition-owners.ts'
 import { compareUuids } from './uuid-order.ts'
 
-/** Each round about halves what is out of balance, and most groups need one. */
+/** The most balancing passes. Each roughly halves the imbalance, and most groups need one. */
 const MAX_ROUNDS = 16
 
 export function assignAmongSubscribers(input: AssignorInput): GroupAssignment {
@@ -24,7 +24,7 @@ class SubscriberBalance {
   readonly #subscribers = new Map<Uuid, number[]>()
   readonly #owners: PartitionOwners
   readonly #assignment: GroupAssignment
-  /** How many partitions each member has, by its place. */
+  /** The number of partitions of each member, by member index. */
   readonly #loads: Int32Array
 
   constructor(input: AssignorInput) {
@@ -47,12 +47,15 @@ class SubscriberBalance {
 
   assign(): GroupAssignment {
     const topicIds = this.#hardestFirst()
-    for (const topicId of topicIds) this.#giveOut(topicId)
+    for (const topicId of topicIds) this.#assignUnowned(topicId)
     this.#balance(topicIds.filter((topicId) => this.#subscribers.get(topicId)!.length > 1))
     return this.#assignment
   }
 
-  /** Topics with many partitions for each subscriber go first, since what comes later can even out what they leave. */
+  /**
+   * Orders topics by descending partitions per subscriber, so that later topics can even out the imbalance left by
+   * earlier ones.
+   */
   #hardestFirst(): Uuid[] {
     const share = (topicId: Uuid) => this.#owners.of(topicId).length / this.#subscribers.get(topicId)!.length
     const known = [...this.#subscribers.keys()].filter((topicId) => this.#owners.of(topicId).length > 0)
@@ -64,7 +67,7 @@ class SubscriberBalance {
     )
   }
 
-  #giveOut(topicId: Uuid): void {
+  #assignUnowned(topicId: Uuid): void {
     const owners = this.#owners.of(topicId)
     if (!owners.includes(-1)) return
     const takers = new RisingLevel(sortByLoad(this.#subscribers.get(topicId)!, this.#loads), this.#loads)
@@ -83,7 +86,7 @@ class SubscriberBalance {
     }
   }
 
-  /** Whether a partition moved. */
+  /** Balances one topic, and returns whether any partition moved. */
   #balanceTopic(topicId: Uuid): boolean {
     const loads = this.#loads
     const sorted = sortByLoad(this.#subscribers.get(topicId)!, loads)
@@ -104,7 +107,7 @@ class SubscriberBalance {
     }
   }
 
-  /** Ascending, so that the last ones are the ones that move. */
+  /** Lists each owner's partitions of a topic in ascending order, so that the highest ones move first. */
   #partitionsByOwner(topicId: Uuid): Map<number, number[]> {
     const partitionsOf = new Map<number, number[]>()
     this.#owners.of(topicId).forEach((owner, partition) => {
@@ -133,7 +136,7 @@ class SubscriberBalance {
   }
 }
 
-/** Members without a partition of the topic cannot give one: they are excluded as they come up. */
+/** Returns the most loaded member that has a partition of the topic, and excludes those that have none. */
 function nextWithPartitions(givers: FallingLevel, partitionsOf: ReadonlyMap<number, readonly number[]>): number {
   for (;;) {
     const giver = givers.next()

@@ -35,7 +35,7 @@ function spread(loads: readonly number[]): number {
 }
 
 describe('uniformAssignor', () => {
-  it('gives each partition to one subscriber, whatever came before', () => {
+  it('assigns each partition to one subscriber, regardless of the previous assignment', () => {
     fc.assert(
       fc.property(
         fc.oneof(sameTopics, anyTopics),
@@ -52,7 +52,7 @@ describe('uniformAssignor', () => {
     )
   })
 
-  it('differs by one partition at most among members with the same topics, whatever came before', () => {
+  it('balances members with the same topics to within one partition, regardless of the previous assignment', () => {
     fc.assert(
       fc.property(anyTopics, sameTopics, counts, (before, after, partitions) => {
         const { assignment } = assign(after, partitions, settled(uniformAssignor, before, partitions))
@@ -61,7 +61,7 @@ describe('uniformAssignor', () => {
     )
   })
 
-  it('differs by one partition at most among those that share a topic which one of them could give away', () => {
+  it('balances an owner and every other subscriber of its topics to within one partition', () => {
     fc.assert(
       fc.property(anyTopics, counts, (members, partitions) => {
         const { assignment } = assign(members, partitions)
@@ -77,7 +77,7 @@ describe('uniformAssignor', () => {
     )
   })
 
-  it('leaves a group alone that is balanced, in whatever order its members are', () => {
+  it('does not change a balanced group, in any member order', () => {
     fc.assert(
       fc.property(fc.oneof(sameTopics, anyTopics), counts, fc.infiniteStream(fc.nat()), (members, partitions, keys) => {
         const first = assign(members, partitions)
@@ -94,7 +94,7 @@ describe('uniformAssignor', () => {
     )
   })
 
-  it('moves nothing but what a member leaves behind, among members with the same topics', () => {
+  it('moves only the partitions of a departed member, among members with the same topics', () => {
     fc.assert(
       fc.property(sameTopics, counts, fc.nat(), (members, partitions, leaver) => {
         fc.pre(members.length > 1)
@@ -111,7 +111,7 @@ describe('uniformAssignor', () => {
     )
   })
 
-  it('moves no more than a new member gets, among members with the same topics', () => {
+  it('moves partitions only to a new member, among members with the same topics', () => {
     fc.assert(
       fc.property(sameTopics, counts, (members, partitions) => {
         const before = assign(members, partitions)
@@ -123,7 +123,7 @@ describe('uniformAssignor', () => {
     )
   })
 
-  it('gives new partitions to those with the fewest and moves no old one', () => {
+  it('assigns new partitions to the least loaded members and moves no existing partition', () => {
     const members = [0, 1, 2].map((index) => ({ memberId: `m${index}`, topics: [0] }))
     const before = assign(members, [4])
     const after = assign(members, [6], before.assignment)
@@ -131,7 +131,7 @@ describe('uniformAssignor', () => {
     expect(loadsOf(after.assignment)).toEqual([2, 2, 2])
   })
 
-  it('gives a topic that one member alone wants to it, and evens out the rest', () => {
+  it('assigns a topic to its only subscriber, and balances the rest', () => {
     const members = [
       { memberId: 'a', topics: [0, 1] },
       { memberId: 'b', topics: [0] },
@@ -142,7 +142,7 @@ describe('uniformAssignor', () => {
     expect(loadsOf(assignment)).toEqual([3, 3, 3])
   })
 
-  it('gives nothing for topics that are not there, or not any more', () => {
+  it('assigns nothing for unknown or deleted topics', () => {
     const members = [
       { memberId: 'a', topics: [0, 9] },
       { memberId: 'b', topics: [9] },
@@ -151,7 +151,7 @@ describe('uniformAssignor', () => {
     expect(loadsOf(assignment)).toEqual([2, 0])
   })
 
-  it('mends a target in which two members have a partition, or one has a partition that is not there', () => {
+  it('repairs a target in which a partition has two owners or does not exist', () => {
     for (const topics of [[0], [0, 1]]) {
       const members = [
         { memberId: 'a', topics: [0] },
@@ -166,7 +166,7 @@ describe('uniformAssignor', () => {
     }
   })
 
-  it('gives an empty group nothing', () => {
+  it('returns an empty assignment for an empty group', () => {
     expect(assign([], [3]).assignment).toEqual(new Map())
   })
 })

@@ -3,8 +3,7 @@ import { assignAmongAll } from './uniform-among-all.ts'
 import { assignAmongSubscribers } from './uniform-among-subscribers.ts'
 
 /**
- * Gives members as many partitions each as can be, before it looks at where partitions are now, and moves no more of them than
- * that takes.
+ * Balances partition counts across members as evenly as possible, and moves only as many partitions as that requires.
  */
 export const uniformAssignor: PartitionAssignor = {
   name: 'uniform',

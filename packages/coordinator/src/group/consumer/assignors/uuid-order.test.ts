@@ -3,9 +3,9 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { compareUuids } from './uuid-order.ts'
 
-it('compares uuids as two signed numbers, the first half before the second', () => {
+it('compares UUIDs as two signed 64-bit numbers, high half first', () => {
   const bytes = fc.uint8Array({ minLength: 16, maxLength: 16 })
-  // Few different values make equal halves common.
+  // Drawing from few byte values makes equal halves common.
   const few = fc
     .array(fc.constantFrom(0, 0x7f, 0x80, 0xff), { minLength: 16, maxLength: 16 })
     .map((values) => Uint8Array.from(values))

@@ -6,8 +6,8 @@ const SEXTETS = new Uint8Array(128)
 for (let value = 0; value < ALPHABET.length; value++) SEXTETS[ALPHABET.charCodeAt(value)] = value
 
 /**
- * The order that Kafka has uuids in: as two signed numbers of 64 bits. The sign bits are the first one of the first character
- * and the fifth one of the eleventh.
+ * Compares base64 UUIDs in Kafka's order: as two signed 64-bit numbers. The sign bits are the first bit of the first
+ * character and the fifth bit of the eleventh.
  */
 export function compareUuids(one: Uuid, other: Uuid): number {
   for (let index = 0; index < one.length; index++) {

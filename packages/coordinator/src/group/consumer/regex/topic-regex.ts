@@ -1,11 +1,11 @@
 import { compileLinearRegex, type LinearRegex } from '../../../regex/linear-regex.ts'
 
-/** A subscription by name: the topics whose whole name matches (KIP-848's SubscribedTopicRegex). */
+/** A compiled SubscribedTopicRegex (KIP-848), which must match a topic's entire name. */
 export type TopicRegex = LinearRegex
 
 /**
- * Compiles the expression that a member subscribes with. Applying it to all topics takes up to its program size times all their
- * characters, which is for many turns.
+ * Compiles a member's subscription expression. Matching it costs up to the program size times the length of all topic
+ * names, so callers spread that work over many event loop turns.
  * @throws KafkaError INVALID_REGULAR_EXPRESSION with the reason.
  */
 export function compileTopicRegex(pattern: string): TopicRegex {
