@@ -16,7 +16,8 @@ export interface DecoderOptions extends ValueForm {
  *
  * @example
  * ```ts
- * import { compileAvroDecoder, parseAvro } from '@ottla/serdes/formats'
+ * import { compileAvroDecoder } from '@ottla/serdes/formats'
+ * import { parseAvro } from '@ottla/serdes/schemas'
  *
  * declare const bytes: Uint8Array
  * const decode = compileAvroDecoder(parseAvro('"int"'), { reader: parseAvro('"long"'), longs: 'bigint' })
@@ -42,7 +43,8 @@ export function compileAvroDecoder(
  *
  * @example
  * ```ts
- * import { compileAvroEncoder, parseAvro } from '@ottla/serdes/formats'
+ * import { compileAvroEncoder } from '@ottla/serdes/formats'
+ * import { parseAvro } from '@ottla/serdes/schemas'
  *
  * const type = parseAvro('{"type":"long","logicalType":"timestamp-millis"}')
  * const bytes = compileAvroEncoder(type, { logicalTypes: true })(new Date())

@@ -7,11 +7,11 @@ import { expect, it, onTestFinished } from 'vitest'
 
 const PROGRAM = `
   import { RuleList } from './rule-list.ts'
-  import { RuleWorld } from './rule-runtime.ts'
+  import { RuleRuntime } from './rule-runtime.ts'
   for (const type of ['CEL', 'JSONATA']) {
     const rule = { name: 'check', type, mode: 'WRITE', kind: 'TRANSFORM', expr: '1', onFailure: 'NONE' }
     const place = { schema: { ruleSet: { domainRules: [rule] } }, mode: 'WRITE', subject: 'orders-value', values: {} }
-    const rules = RuleList.of('domainRules', place, new RuleWorld(undefined, {}))
+    const rules = RuleList.of('domainRules', place, new RuleRuntime(undefined, {}))
     await rules.run({}, { headers: [] }).catch((error) => console.log(error.isTransient, error.message))
   }`
 
