@@ -26,7 +26,7 @@ it('warns about dynamic settings as it does about static ones, and again at the 
     return told(from)
   }
   const notYet = 'settings are not acted on yet'
-  const unknown = 'unknown settings are left alone'
+  const unknown = 'unknown settings are ignored'
   await served.createTopic('t', 1, { 'remote.log.copy.disable': 'false' })
   expect(told()).toEqual([[notYet, ['remote.log.copy.disable'], ['topic t']]])
   expect(await alter(TOPIC, 't', { 'retention.ms': '1000000' })).toEqual([])

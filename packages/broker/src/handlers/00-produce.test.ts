@@ -69,8 +69,8 @@ describe('Produce', () => {
   })
 
   it.each([
-    ['a number of acks that there is not', { acks: 2 }, 'INVALID_REQUIRED_ACKS'],
-    ['a partition that there is not', { partition: 7 }, 'UNKNOWN_TOPIC_OR_PARTITION'],
+    ['an invalid acks value', { acks: 2 }, 'INVALID_REQUIRED_ACKS'],
+    ['an unknown partition', { partition: 7 }, 'UNKNOWN_TOPIC_OR_PARTITION'],
   ] as const)('rejects %s', async (_what, options, errorName) => {
     const answer = await served.produce('orders', batchOf(1), options)
     expect(answer).toMatchObject({ errorCode: errorCodes[errorName], baseOffset: -1, logStartOffset: -1 })
@@ -96,8 +96,8 @@ describe('Produce', () => {
   })
 
   it.each([
-    ['nonsense after a batch', () => Buffer.concat([batchOf(1), Buffer.alloc(20)]), 'CORRUPT_MESSAGE'],
-    ['the torn beginning of a batch after one', () => Buffer.concat([batchOf(1), batchOf(1).subarray(0, 40)]), 'NONE'],
+    ['garbage after a batch', () => Buffer.concat([batchOf(1), Buffer.alloc(20)]), 'CORRUPT_MESSAGE'],
+    ['a partial batch after a complete one', () => Buffer.concat([batchOf(1), batchOf(1).subarray(0, 40)]), 'NONE'],
     [
       'a length beyond an int32',
       () => changed(batchOf(1), (b) => b.set([0x7f, 255, 255, 255], 8)),
@@ -270,7 +270,9 @@ describe('Produce', () => {
     expect(created.topics[0]!.errorMessage).toBe('the metadata log cannot be written: the disk of the broker is full')
     expect(full.world.nowMs - before).toBeLessThan(1_000)
     const told = full.world.log.lines().filter(({ message }) => message === 'write failed')
-    expect(told.map(({ fields }) => fields.error)).toMatchObject([{ remedy: expect.stringContaining('make room') }])
+    expect(told.map(({ fields }) => fields.error)).toMatchObject([
+      { remedy: expect.stringContaining('free disk space') },
+    ])
     faults.clear()
     expect((await full.produce('t', batchOf(1))).errorCode).toBe(0)
   })

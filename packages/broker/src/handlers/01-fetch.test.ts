@@ -106,12 +106,12 @@ describe('Fetch', () => {
 
   it.each([
     ['an offset beyond the end', 31, {}, 'OFFSET_OUT_OF_RANGE'],
-    ['an offset that no log has', 2 ** 62, {}, 'OFFSET_OUT_OF_RANGE'],
+    ['an impossibly large offset', 2 ** 62, {}, 'OFFSET_OUT_OF_RANGE'],
     ['a negative offset', -1, {}, 'OFFSET_OUT_OF_RANGE'],
-    ['a partition that there is not', 0, { partition: 9 }, 'UNKNOWN_TOPIC_OR_PARTITION'],
+    ['an unknown partition', 0, { partition: 9 }, 'UNKNOWN_TOPIC_OR_PARTITION'],
     ['a negative limit', 0, { target: { partitionMaxBytes: -1 } }, 'UNKNOWN_SERVER_ERROR'],
-    ['a negative limit for all', 0, { request: { maxBytes: -1 } }, 'UNKNOWN_SERVER_ERROR'],
-    ['an epoch to come', 0, { target: { currentLeaderEpoch: 9 } }, 'UNKNOWN_LEADER_EPOCH'],
+    ['a negative total limit', 0, { request: { maxBytes: -1 } }, 'UNKNOWN_SERVER_ERROR'],
+    ['a future epoch', 0, { target: { currentLeaderEpoch: 9 } }, 'UNKNOWN_LEADER_EPOCH'],
     ['a follower', 0, { request: { replicaId: 5 } }, 'NOT_LEADER_OR_FOLLOWER'],
     ['an epoch that the log never had', 25, { target: { lastFetchedEpoch: 9 } }, 'OFFSET_OUT_OF_RANGE'],
   ] as const)('rejects %s', async (_what, offset, options, errorName) => {

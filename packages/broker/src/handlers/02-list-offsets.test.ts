@@ -96,10 +96,10 @@ describe('ListOffsets', () => {
 
   it.each([
     ['an old epoch', { target: { currentLeaderEpoch: -2 } }, 'FENCED_LEADER_EPOCH'],
-    ['an epoch to come', { target: { currentLeaderEpoch: 5 } }, 'UNKNOWN_LEADER_EPOCH'],
+    ['a future epoch', { target: { currentLeaderEpoch: 5 } }, 'UNKNOWN_LEADER_EPOCH'],
     ['an unknown topic', { topic: 'nobody' }, 'UNKNOWN_TOPIC_OR_PARTITION'],
     ['an unknown partition', { target: { partitionIndex: 4 } }, 'UNKNOWN_TOPIC_OR_PARTITION'],
-    ['an isolation level that there is not', { request: { isolationLevel: 2 } }, 'UNKNOWN_SERVER_ERROR'],
+    ['an unknown isolation level', { request: { isolationLevel: 2 } }, 'UNKNOWN_SERVER_ERROR'],
   ] as const)('rejects %s', async (_what, options, errorName) => {
     expect(await list(LATEST, options)).toMatchObject({ errorCode: errorCodes[errorName], offset: -1 })
   })

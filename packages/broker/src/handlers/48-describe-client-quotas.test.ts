@@ -34,7 +34,7 @@ async function ask(components: readonly (readonly [string, number, string | null
 
 it.each<[string, Parameters<typeof ask>, number[]]>([
   ['all', [[]], [1, 2, 3, 4, 5]],
-  ['strictly nothing', [[], true], []],
+  ['nothing for an empty strict filter', [[], true], []],
   ['a user', [[['user', 0, 'al']]], [1, 3]],
   ['a user and nothing else', [[['user', 0, 'al']], true], [1]],
   ['the default user', [[['user', 1, null]]], [2]],
@@ -61,7 +61,7 @@ it.each<[string, Parameters<typeof ask>[0], number]>([
   ['an empty type', [['', 0, 'a']], errorCodes.INVALID_REQUEST],
   ['an unknown type', [['foo', 0, 'a']], errorCodes.UNSUPPORTED_VERSION],
   ['an unknown match', [['user', 5, null]], errorCodes.INVALID_REQUEST],
-  ['an exact match of nothing', [['user', 0, null]], errorCodes.INVALID_REQUEST],
+  ['an exact match without a name', [['user', 0, null]], errorCodes.INVALID_REQUEST],
   ['a default with a name', [['user', 1, 'a']], errorCodes.INVALID_REQUEST],
   [
     'a type twice',

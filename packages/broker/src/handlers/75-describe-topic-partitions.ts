@@ -25,9 +25,9 @@ export const handler = defineHandler<DescribeTopicPartitionsRequest, DescribeTop
     const names = (isAll ? access.topics.all('DESCRIBE') : request.topics).map(({ name }) => name)
     const { cursor } = request
     if (cursor !== null) checkCursor(cursor, isAll ? undefined : names)
-    // Each page has at least one partition, or a client would never finish.
     const live = liveBrokerIds(metadata.image, connection.listenerName)
     const options = { image: metadata.image, live, saysListenerNotFound: true }
+    // Each page has at least one partition, or a client would never finish.
     let left = Math.max(1, Math.min(request.responsePartitionLimit, config.maxRequestPartitionSizeLimit))
     const topics: TopicResponse[] = []
     for (const name of [...new Set(names)].sort()) {

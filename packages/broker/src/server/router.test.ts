@@ -99,7 +99,7 @@ describe('Router', () => {
     ['nothing', new Uint8Array(0), 'too short'],
     ['half a header', headerOf(3, 12).subarray(0, 7), 'too short'],
     ['a header that cannot be read', headerOf(3, 12).subarray(0, 9), 'header of Metadata v12 cannot be read'],
-    ['more elements than memory is made for', topicsAsked(500_001), 'Metadata v1 cannot be read: 500001 elements'],
+    ['too many elements', topicsAsked(500_001), 'Metadata v1 cannot be read: 500001 elements'],
     ['a body that cannot be read', headerOf(3, 1).subarray(0, 12), 'Metadata v1 cannot be read'],
   ])('closes the connection after %s', async (_what, frame, reason) => {
     const outcome = await outcomeOf(frame)

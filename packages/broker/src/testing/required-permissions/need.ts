@@ -25,7 +25,7 @@ export function need<Request, Response>(
   request: MessageInput<Request> | ((ids: TopicIds) => MessageInput<Request>),
   refusals: readonly string[],
   enough: readonly (readonly string[])[],
-  options: Pick<Need, 'takes' | 'tellsRights'> & { readonly version?: number } = {},
+  options: Pick<Need, 'takes' | 'listsOperations'> & { readonly version?: number } = {},
 ): Need {
   const { version = api.latestStable, ...rest } = options
   return {
