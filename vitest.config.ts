@@ -40,7 +40,9 @@ export default defineConfig({
     // Tests stop brokers on purpose, and clients without a logger then warn on stderr.
     onConsoleLog: (line) => !line.startsWith('@ottla/client:'),
     // `npm test` runs vitest once for each member, and most of them import the same sources.
-    ...(moduleCache !== undefined && { experimental: { fsModuleCache: true, fsModuleCachePath: moduleCache } }),
+    ...(moduleCache && { experimental: { fsModuleCache: true, fsModuleCachePath: moduleCache } }),
+    // The tests of tools/mutate run vitest on changed sources, which must not come from that cache.
+    env: { VITEST_MODULE_CACHE: '' },
     pool: 'forks',
     // Files share processes: starting one, and loading the broker into it anew, costs more than most files take.
     isolate: false,
