@@ -33,7 +33,7 @@ describe('without sign-in', () => {
     disk = await startDiskBroker({ settings: { 'offsets.topic.num.partitions': '1' } })
     client = await connect({ bootstrapServers: disk.bootstrap })
     await client.admin.topics.create([{ name: 'numbers', partitions: 3 }, { name: 'people' }, { name: 'imported' }])
-    // Uneven partitions, so that the merge has work.
+    // Fill the partitions unevenly, to exercise the merge.
     const numberOf = (n: number) => ({
       key: `k${n % 10}`,
       value: `${n}`,
@@ -53,7 +53,7 @@ describe('without sign-in', () => {
     await disk.stop()
   })
 
-  it('refuses foreign host names, foreign origins and changes without the token', async () => {
+  it('rejects unknown host names, foreign origins and changes without the CSRF token', async () => {
     const statusOf = async (...request: Parameters<TestConsole['ask']>) => (await served.ask(...request)).status
     expect(await statusOf('/', undefined, { host: 'rebound.example' })).toBe(421)
     expect(await statusOf('/api/session', undefined, { origin: 'https://other.example' })).toBe(403)
@@ -86,14 +86,14 @@ describe('without sign-in', () => {
     expect((await served.ask('/groups', undefined, { 'sec-fetch-site': 'same-site' })).text).toBe('page')
   })
 
-  it('answers a client that offers HTTP/2, as that of Java does', async () => {
+  it("serves a client that offers an HTTP/2 upgrade, as Java's does", async () => {
     const offer = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': '' }
     expect((await served.ask('/api/session', undefined, offer)).status).toBe(200)
     expect((await served.ask('/api/create-topic', { name: 'java', settings: {} }, offer)).status).toBe(200)
     expect((await served.ask('/api/socket', undefined, offer)).status).toBe(400)
   })
 
-  it('refuses every change behind a public address, unless changes are allowed', async () => {
+  it('rejects every change behind a public URL, unless changes are allowed', async () => {
     const publicUrl = 'https://console.example'
     const readOnly = await ownConsole(disk, { publicUrl })
     for (const name of Object.keys(changes)) {
@@ -125,7 +125,7 @@ describe('without sign-in', () => {
     [{ key: 'k3' }, all.filter((n) => n % 10 === 3).reverse()],
     [{ filter: 'value % 2 == 0' }, all.filter((n) => n % 2 === 0).reverse()],
     [{ from: 'oldest', text: '1' }, all.filter((n) => `${n}`.includes('1'))],
-  ])('gives each match of %o once and in order, over all pages', async (query, expected) => {
+  ])('returns each match of %o once and in order, across all pages', async (query, expected) => {
     const found: unknown[] = []
     let rest: SearchEvent['rest']
     do {
@@ -190,7 +190,7 @@ describe('without sign-in', () => {
     ]).toEqual([8, 10, 6])
   })
 
-  it('refuses the search beyond its limit, and has room again when a page has gone', async () => {
+  it('rejects a search beyond the limit, and accepts one again after a page closes', async () => {
     const tail = () =>
       served
         .openSocket({ query: { topic: 'people', from: 'live' } })
@@ -221,7 +221,7 @@ describe('with sign-in', () => {
     disk = await startDiskBroker({ settings })
     const kafka = { bootstrapServers: disk.bootstrap, securityProtocol: 'SASL_PLAINTEXT' } as const
     const recorder = { ...kafka, sasl: { mechanism: 'PLAIN', username: 'admin', password: 'admin-secret' } } as const
-    // Only a user with rights on the cluster would make the console ask there.
+    // The console calls Connect only for a user with cluster permissions.
     options = { kafka, signIn: { mechanisms: ['PLAIN'], recorder }, connectUrl: `http://${disk.bootstrap}` }
     await using admin = await connect(recorder)
     await admin.admin.topics.create([{ name: 'news' }, { name: 'salaries' }])
@@ -245,7 +245,7 @@ describe('with sign-in', () => {
   })
   afterAll(() => disk.stop())
 
-  it('shows a stranger nothing, and a user nothing that only the recorder may see', async () => {
+  it('shows an anonymous visitor nothing, and a user nothing that only the recorder may see', async () => {
     const served = await ownConsole(disk, options)
     await expect(served.read('topics')).rejects.toThrow('401')
     await expect(served.openSocket({})).rejects.toThrow('401')
@@ -283,7 +283,7 @@ describe('with sign-in', () => {
     expect(await register('news-value')).toContain('alter-configs on the cluster, or write on news')
     await served.signIn('lister', 'lister-secret')
     for (const subject of ['salaries-value', 'news']) expect(await register(subject)).toContain('needs the right')
-    // The right is there, so the call gets as far as the registry.
+    // The user has the permission, so the call reaches the registry check.
     expect(await register('news-value')).toContain('without a schema registry')
   })
 
@@ -345,7 +345,7 @@ describe('with sign-in', () => {
   })
 })
 
-it('shows the lag of a time at which no console ran, and since when a setting has its value', async () => {
+it('shows lag from before the console started, and when a setting was last changed', async () => {
   const disk = await startDiskBroker({
     settings: { 'offsets.topic.num.partitions': '1', 'metrics.measure.interval.ms': '100' },
   })

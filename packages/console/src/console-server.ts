@@ -5,7 +5,7 @@ import { History, HistoryFile } from '@ottla/platform/history'
 import { Sessions } from './access/sessions.ts'
 import { addSecurityHeaders } from './access/site.ts'
 import type { ConsoleOptions } from './console-options.ts'
-import { refusalOf } from './refusal.ts'
+import { toHttpError } from './errors.ts'
 import { addCallRoutes } from './routes/call-routes.ts'
 import { addFileRoutes } from './routes/file-routes.ts'
 import { Gate } from './routes/gate.ts'
@@ -21,7 +21,10 @@ export interface RunningConsole {
 
 const SAVE_EVERY_MS = 300_000
 
-/** Serves the console for one cluster. Rejects where the address is taken, or the console's own login reaches no broker. */
+/**
+ * Starts the console for one cluster. Rejects if the address is in use, or if the console's own login cannot reach a
+ * broker.
+ */
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
   const { platform, listener, tls, historyFile } = options
   const { clock, logger } = platform
@@ -33,7 +36,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   await file?.loadInto(history)
   await sessions.start(history)
   const routes = (server: FastifyInstance) => addRoutes(server, gate, sockets)
-  const errors = { explain: refusalOf }
+  const errors = { explain: toHttpError }
   const serving = { listeners: [listener], routes, errors, routesWebSockets: true, clock, logger, ...(tls && { tls }) }
   const server = await HttpServer.start(serving).catch(async (error: unknown) => {
     await sessions.stop()
@@ -61,7 +64,7 @@ function addRoutes(server: FastifyInstance, gate: Gate, sockets: Sockets): void 
   addSecurityHeaders(server, gate.options.files['index.html'] ?? '')
   void server.register(cookie)
   server.addHook('onRequest', async (request) => {
-    // By the route, which is the same however the path was encoded.
+    // Check the matched route rather than the URL, which could be encoded in different ways.
     gate.checkSite(request.headers, request.routeOptions.url?.startsWith('/api/') ?? true)
   })
   addSignInRoutes(server, gate)

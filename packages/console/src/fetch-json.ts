@@ -1,10 +1,12 @@
 import { HttpError } from '@ottla/http-server'
 import { maskUrlPasswords } from '@ottla/platform'
 
-const ANSWER_BYTES_MAX = 16 * 1024 * 1024
+const RESPONSE_BYTES_MAX = 16 * 1024 * 1024
 const TIMEOUT_MS = 15_000
 
-/** Asks a service that the operator has named. It follows no redirect, and throws an `HttpError` that names the service. */
+/**
+ * Fetches JSON from a configured service, without following redirects. Throws an `HttpError` that names the service.
+ */
 export async function fetchJson<T>(service: string, url: string, request: RequestInit = {}): Promise<T> {
   let [status, body]: [number, unknown] = [0, undefined]
   try {
@@ -19,7 +21,7 @@ export async function fetchJson<T>(service: string, url: string, request: Reques
   if (status < 300) return body as T
   const said = Object(body) as Record<string, unknown>
   const reason = String(said.message ?? said.error_description ?? said.error ?? `status ${status}`)
-  // A 401 of ours means that the session has ended.
+  // Map 401 to 403, because the page treats a 401 as the end of its session.
   throw new HttpError(status === 401 ? 403 : status < 500 ? status : 502, `${service} refused: ${reason}`)
 }
 
@@ -28,7 +30,7 @@ async function textOf({ body }: Response): Promise<string> {
   let size = 0
   for await (const chunk of body ?? []) {
     size += chunk.length
-    if (size > ANSWER_BYTES_MAX) throw new Error(`the answer has more than ${ANSWER_BYTES_MAX} bytes`)
+    if (size > RESPONSE_BYTES_MAX) throw new Error(`the answer has more than ${RESPONSE_BYTES_MAX} bytes`)
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString()

@@ -58,7 +58,8 @@ export function createErrorHandler({ errors = {}, clock, logger }: ErrorHandlerO
       ...error.headers,
     })
     if (!isArriving(request.raw)) return void response.end(text)
-    // The end may close the connection, and a client that is still sending would get a reset instead of the error.
+    // Ending the response may close the connection, and a client that is still sending would get a reset instead of the
+    // error.
     response.write(text)
     request.raw.once('end', () => response.end())
     discardBody(request.raw, clock)

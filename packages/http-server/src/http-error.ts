@@ -1,6 +1,6 @@
 /**
- * A request that is refused, with what the client is told. `errorCode` is the number in the body, where an API has more
- * of them than HTTP has statuses: 40401 is a kind of 404.
+ * An HTTP error whose message is sent to the client. `errorCode` is the `error_code` in the body, which can refine the
+ * status: 40401 is a kind of 404.
  */
 export class HttpError extends Error {
   readonly statusCode: number

@@ -32,7 +32,7 @@ async function ask(url: string, init?: RequestInit): Promise<[status: number, bo
   return [response.status, await response.json()]
 }
 
-it('answers on every listener', async () => {
+it('serves requests on every listener', async () => {
   const routes: HttpServerOptions['routes'] = (server) => server.get('/', () => ({ hello: 'world' }))
   await start({ routes, listeners: [anywhere, { host: '', port: 0 }] })
   for (const { port } of running[0]!.listeners) {
@@ -40,7 +40,7 @@ it('answers on every listener', async () => {
   }
 })
 
-it('answers at once what it has an answer for, and lets the routes have the rest', async () => {
+it('serves cached responses directly, and passes other requests to the routes', async () => {
   const url = await start({
     answerAtOnce: (request) =>
       request.url === '/known' ? { body: '"ü"', headers: { 'content-type': 'application/json' } } : undefined,
@@ -52,7 +52,7 @@ it('answers at once what it has an answer for, and lets the routes have the rest
   }
 })
 
-it('tells what is wrong with a request as JSON', async () => {
+it('reports request errors as JSON', async () => {
   const url = await start({
     bodyBytesMax: 10,
     routes: (server) => {
@@ -71,7 +71,7 @@ it('tells what is wrong with a request as JSON', async () => {
   expect(logged).toEqual([])
 })
 
-it('keeps to itself what went wrong inside, and logs it', async () => {
+it('hides an internal error from the client, and logs it', async () => {
   const error = new Error('the password is 1234')
   const url = await start({
     routes: (server) => {
@@ -84,7 +84,7 @@ it('keeps to itself what went wrong inside, and logs it', async () => {
   expect(logged).toEqual([{ fields: { method: 'GET', url: '/', error }, message: 'an HTTP request failed' }])
 })
 
-it('listens on no address where one is taken', async () => {
+it('listens on no address if one of them is in use', async () => {
   await start({})
   const [taken] = running[0]!.listeners
   const failure = await start({ listeners: [anywhere, taken!] }).catch((error: unknown) => error)
@@ -92,7 +92,7 @@ it('listens on no address where one is taken', async () => {
   expect(failure).toMatchObject({ kind: 'address-in-use', ...taken })
 })
 
-it('answers what is under way before it stops, and gives up connections that are stuck', async () => {
+it('completes in-flight requests before it stops, and closes stuck connections', async () => {
   const answers: ((answer: object) => void)[] = []
   const url = await start({
     stopWithinMs: 100,

@@ -8,36 +8,38 @@ import { HttpError } from './http-error.ts'
 import { routeWebSockets, WebSocketAwareMessage } from './websockets.ts'
 
 export interface HttpServerOptions {
-  /** An empty host stands for all addresses of the machine, port 0 for a free port. */
+  /** The addresses to listen on. An empty host means all interfaces, and port 0 a free port. */
   readonly listeners: readonly Endpoint[]
   /** Adds the routes; called once for each listener. */
   readonly routes: (server: FastifyInstance) => void
-  /** With a certificate it speaks HTTPS alone. */
+  /** If set, the server serves only HTTPS. */
   readonly tls?: TlsIdentity
   readonly tlsRules?: TlsRules
-  /** Answers what it has an answer for already; the routes get all other requests. A route costs several times as much. */
+  /**
+   * Returns a cached response, or `undefined` to pass the request to the routes. Routing costs several times as much.
+   */
   readonly answerAtOnce?: (request: IncomingMessage) => ReadyAnswer | undefined
   /** How errors are sent, unless the API of the route has a format of its own. */
   readonly errors?: ErrorFormat
   readonly clock: Clock
   readonly logger: Pick<Logger, 'error'>
-  /** A larger body is refused with 413. */
+  /** A larger body is rejected with 413. */
   readonly bodyBytesMax?: number
-  /** How long `stop` waits for requests that are under way. */
+  /** How long `stop` waits for in-flight requests. */
   readonly stopWithinMs?: number
   /** How long a request may take to arrive, with its body; 0 leaves the deadline for bodies to the routes. */
   readonly requestWithinMs?: number
   readonly connectionsMax?: number
-  /** Requests for a WebSocket go to the routes, which tell them by `wantsWebSocket`. */
+  /** Routes WebSocket upgrade requests like other requests. Handlers detect them with `wantsWebSocket`. */
   readonly routesWebSockets?: boolean
 }
 
 export interface TlsRules extends Pick<TlsClientOptions, 'versionMin' | 'versionMax' | 'ciphers'> {
-  /** In PEM. With them, each client must show a certificate that one of these authorities has signed. */
+  /** CA certificates in PEM. If set, each client must present a certificate signed by one of them. */
   readonly clientAuthorities?: string | undefined
 }
 
-/** An answer with status 200 that was given before. */
+/** A cached response with status 200. */
 export interface ReadyAnswer {
   readonly body: string
   readonly headers: Readonly<Record<string, string | number>>
@@ -45,22 +47,22 @@ export interface ReadyAnswer {
 
 const BODY_BYTES_MAX = 1024 * 1024
 const STOP_WITHIN_MS = 5_000
-/** A request has to be there, body and all, by then. */
+/** The default time limit for receiving a complete request, including its body. */
 const REQUEST_WITHIN_MS = 30_000
 const CONNECTIONS_MAX = 1_000
 const PARAMETER_LENGTH_MAX = 4_096
 
 /**
- * fastify on one or more addresses, with what every HTTP server of ours has in common: limits on what a client may send,
- * errors as JSON in the form of Kafka Connect and the Schema Registry, and an end that waits for requests under way.
+ * A Fastify server on one or more addresses, with what all of Ottla's HTTP servers share: request limits, JSON errors
+ * in the format of Kafka Connect and the Schema Registry, and graceful shutdown.
  */
 export class HttpServer {
-  /** Where it listens, with the ports that it got. */
+  /** The listening addresses, with the bound ports. */
   readonly listeners: readonly Endpoint[]
   readonly #servers: readonly FastifyInstance[]
   readonly #options: HttpServerOptions
 
-  /** Rejects with a `NetworkError` where an address cannot be had; then none of them is listened on. */
+  /** Starts the server. If any address cannot be bound, closes the others and rejects with a `NetworkError`. */
   static async start(options: HttpServerOptions): Promise<HttpServer> {
     const servers: FastifyInstance[] = []
     try {
@@ -83,7 +85,7 @@ export class HttpServer {
     this.listeners = listeners
   }
 
-  /** Takes no more requests, and resolves when those under way are answered or have been waited for long enough. */
+  /** Stops accepting requests, and resolves when the in-flight ones have completed or `stopWithinMs` has passed. */
   async stop(): Promise<void> {
     const { clock, stopWithinMs = STOP_WITHIN_MS } = this.#options
     const timer = clock.setTimer(stopWithinMs, () => {
@@ -101,10 +103,10 @@ function createServer(options: HttpServerOptions): FastifyInstance {
   const server = fastify({
     ...(tls === undefined ? { http: messages } : { https: { ...httpsOptions(tls, options.tlsRules), ...messages } }),
     bodyLimit: bodyBytesMax,
-    // fastify's own limit of 100 characters is less than the name of a topic may have.
+    // Fastify's default limit of 100 characters is shorter than the longest topic name.
     routerOptions: { maxParamLength: PARAMETER_LENGTH_MAX },
     requestTimeout: options.requestWithinMs ?? REQUEST_WITHIN_MS,
-    // What is wrong with a path is told before there is a route, and so a handler of errors, for it.
+    // An invalid URL fails before routing, so the ordinary error handler would not see it.
     frameworkErrors: sendError,
   })
   server.server.maxConnections = options.connectionsMax ?? CONNECTIONS_MAX
@@ -112,7 +114,7 @@ function createServer(options: HttpServerOptions): FastifyInstance {
   server.setNotFoundHandler(({ method, url }) => {
     throw new HttpError(404, `there is no ${method} ${url} here`)
   })
-  // Node has no deadline then for a body that continues after the response.
+  // Without a request timeout, Node would wait forever for a body that continues after the response.
   if (options.requestWithinMs === 0) {
     server.addHook('onResponse', (request, _reply, done) => {
       discardBody(request.raw, clock)
@@ -121,7 +123,7 @@ function createServer(options: HttpServerOptions): FastifyInstance {
   }
   routes(server)
   if (options.routesWebSockets === true) routeWebSockets(server)
-  if (answerAtOnce !== undefined) goBefore(server, answerAtOnce)
+  if (answerAtOnce !== undefined) interceptRequests(server, answerAtOnce)
   return server
 }
 
@@ -138,8 +140,11 @@ function httpsOptions(identity: TlsIdentity, rules: TlsRules = {}) {
   }
 }
 
-/** Has `answerAtOnce` look at each request first. */
-function goBefore({ server }: FastifyInstance, answerAtOnce: NonNullable<HttpServerOptions['answerAtOnce']>): void {
+/** Installs `answerAtOnce` in front of the router. */
+function interceptRequests(
+  { server }: FastifyInstance,
+  answerAtOnce: NonNullable<HttpServerOptions['answerAtOnce']>,
+): void {
   const [route] = server.listeners('request')
   server.removeAllListeners('request')
   server.on('request', (request: IncomingMessage, response: ServerResponse) => {
@@ -151,7 +156,7 @@ function goBefore({ server }: FastifyInstance, answerAtOnce: NonNullable<HttpSer
 
 async function listen(server: FastifyInstance, { host, port }: Endpoint): Promise<number> {
   try {
-    // Both kinds of addresses, as Node listens without a host; fastify would take that for localhost.
+    // An empty host means dual-stack `::`, as in Node. Fastify would treat it as localhost.
     await server.listen({ port, host: host === '' ? '::' : host })
   } catch (error) {
     throw networkError('listen', { host, port }, error)

@@ -25,7 +25,7 @@ export function wantsWebSocket(request: IncomingMessage): boolean {
   return request instanceof WebSocketAwareMessage && request.upgrade
 }
 
-/** Lets a request for a WebSocket take the way of all others, with the same checks and refusals. */
+/** Sends WebSocket upgrade requests through the router, so that they get the same checks as other requests. */
 export function routeWebSockets(server: FastifyInstance): void {
   server.server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
     socket.on('error', () => socket.destroy()).unshift(head)
@@ -34,7 +34,7 @@ export function routeWebSockets(server: FastifyInstance): void {
     try {
       response.assignSocket(socket)
     } catch {
-      // The client has sent this request before an earlier one was answered.
+      // The client pipelined this request behind one that has no response yet.
       socket.destroy()
       return
     }

@@ -1,6 +1,6 @@
 /**
- * What the covers of this package cost over bare Node; `pnpm bench` after a build. Each pair runs the same
- * work in turn, so that only the ratio matters.
+ * Measures the overhead of this package's wrappers over plain Node. Build first. Both sides of each pair run the same
+ * work, so only the ratio matters.
  */
 import fs from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -74,7 +74,7 @@ async function ourEcho() {
   }
 }
 
-/** Bursts of 4 x 64 KiB, each written when the one before was taken. */
+/** Writes bursts of 4 x 64 KiB, each after the previous write has completed. */
 async function bareThroughput() {
   let received = 0
   let target = Number.POSITIVE_INFINITY

@@ -1,6 +1,6 @@
 /**
- * A broken assumption of ours. Nothing catches it but the edge of the process, which logs it and
- * exits: going on with a state that "cannot be" is how data gets lost.
+ * A violated invariant, which is a bug in Ottla. Only the top level of the process catches it, logs it and exits,
+ * because continuing in an impossible state risks data loss.
  */
 export class AssertionError extends Error {
   constructor(message: string) {
@@ -9,12 +9,15 @@ export class AssertionError extends Error {
   }
 }
 
-/** Ends the process (by way of `AssertionError`) unless `condition` holds. Never for bad input of a peer. */
+/**
+ * Throws `AssertionError`, which ends the process, unless `condition` holds. Never use it to validate input from a
+ * peer.
+ */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new AssertionError(message)
 }
 
-/** For the branch that the types say cannot be reached. */
+/** Throws `AssertionError`. Marks a branch that the types prove unreachable. */
 export function unreachable(value: never): never {
   throw new AssertionError(`unreachable: ${String(value)}`)
 }

@@ -1,30 +1,29 @@
 /**
- * Time, as an argument. Nothing outside `platform/node` reads a clock of the machine.
+ * The source of time. Only `platform/node` reads the system clocks.
  *
- * Two times exist because they answer two questions. `now` is the wall clock: milliseconds since the
- * Unix epoch, what goes into records; it can jump. `monotonicMs` only moves forward and is what
- * durations, deadlines and timeouts are measured with.
+ * `now` is the wall clock, which is used for record timestamps and can jump. `monotonicMs` only moves forward and is
+ * used for durations, deadlines and timeouts.
  */
 export interface Clock {
-  /** Wall-clock time in whole milliseconds since the Unix epoch. */
+  /** Wall-clock time in milliseconds since the Unix epoch, as an integer. */
   now(): number
-  /** Milliseconds (with fraction) since some fixed point of this process; never goes back. */
+  /** Fractional milliseconds since an arbitrary point in this process. The value never decreases. */
   monotonicMs(): number
   /** Calls `callback` once after `delayMs`. A timer does not keep the process alive by itself, unless `holdsProcess` is set. */
   setTimer(delayMs: number, callback: () => void, options?: { readonly holdsProcess?: boolean }): Timer
   /**
-   * Calls `callback` when what has come in up to now (bytes, completed writes) has been handled: for work that is
-   * cheaper once for all of it than once for each. It waits for nothing that is not there yet.
+   * Calls `callback` after the I/O events that are already pending have been handled, like `setImmediate`. Use it to
+   * batch work across those events.
    */
   afterTurn(callback: () => void): void
   /**
-   * Resolves after `delayMs`; rejects with the signal's reason when aborted first. It keeps the process alive: the caller
-   * has something to do afterwards, which an exit would drop without a word.
+   * Resolves after `delayMs`, or rejects with the signal's reason if it is aborted first. Keeps the process alive,
+   * because an exit would silently drop the caller's remaining work.
    */
   sleep(delayMs: number, signal?: AbortSignal): Promise<void>
 }
 
 export interface Timer {
-  /** Idempotent; the callback does not run afterwards. */
+  /** Cancels the timer, so that its callback does not run. Idempotent. */
   cancel(): void
 }

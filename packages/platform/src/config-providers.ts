@@ -1,10 +1,12 @@
 import { parseProperties } from '@ottla/java-compat/properties'
 
-/** What providers read. The functions for files throw where a path cannot be read. */
+/**
+ * Access to files and environment variables for config providers. The file functions throw if a path cannot be read.
+ */
 export interface ProviderSources {
-  /** An absolute path without `..`, with `/` as its separator. It does not touch the disk. */
+  /** Returns an absolute path without `..`, with `/` as its separator. Does not access the disk. */
   absolutePath(path: string): string
-  /** The same with symbolic links resolved. */
+  /** Returns the absolute path with symbolic links resolved. */
   realPath(path: string): string
   readText(path: string): string
   variable(name: string): string | undefined
@@ -22,7 +24,10 @@ export interface ResolvedTexts {
   readonly secrets: readonly string[]
 }
 
-/** Its message names the setting and the reference, and never a value. */
+/**
+ * A config provider is misconfigured, or a reference cannot be resolved. The message names the setting and the
+ * reference, never a value.
+ */
 export class ConfigProviderError extends Error {
   readonly setting: string
 
@@ -36,7 +41,7 @@ export class ConfigProviderError extends Error {
 type Lookup = { readonly value: string } | { readonly problem: string }
 
 interface Provider {
-  /** The setting of its allow-list, where that is not set. */
+  /** The name of the provider's allow-list setting, if that setting is not set. */
   readonly missingAllowList: string | undefined
   lookUp(path: string, key: string): Lookup
 }

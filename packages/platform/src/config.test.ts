@@ -23,7 +23,7 @@ const definition = defineConfig(table)
 const texts = (entries: Record<string, string>) => new Map(Object.entries(entries))
 
 describe('defineConfig', () => {
-  it('gives a frozen object in camelCase, with defaults where nothing was written', () => {
+  it('returns a frozen object with camelCase keys, and defaults for missing settings', () => {
     const { config, problems } = definition.parse(texts({ 'node.id': ' 7 ', 'cleanup.policy': 'delete , compact' }))
     expect(problems).toEqual([])
     expect(config).toEqual({
@@ -73,7 +73,7 @@ describe('defineConfig', () => {
     ])
   })
 
-  it('takes a value outside of the limits when it only reads, and the default for what cannot be read', () => {
+  it('read() accepts out-of-range values and uses the default for unparsable ones', () => {
     const { config, problems } = definition.read(texts({ 'num.partitions': '0', 'node.id': '1', 'min.ratio': 'half' }))
     expect(config.numPartitions).toBe(0)
     expect(config.minRatio).toBe(0.5)
@@ -92,16 +92,16 @@ describe('setting types', () => {
     expect(int64().parse(text)).toEqual({ value })
   })
 
-  it.each(['', '1.0', '0x10', '1e3'])('refuses the long %j', (text) => {
+  it.each(['', '1.0', '0x10', '1e3'])('rejects the long %j', (text) => {
     expect(int64().parse(text)).toEqual({ expected: 'a whole number' })
   })
 
-  it.each(['9223372036854775808', '-9223372036854775809'])('says the range of a long for %j', (text) => {
+  it.each(['9223372036854775808', '-9223372036854775809'])('reports the range of a long for %j', (text) => {
     const expected = 'a whole number from -9223372036854775808 to 9223372036854775807'
     expect(int64().parse(text)).toEqual({ expected })
   })
 
-  it('keeps to the range of each integer', () => {
+  it('enforces the range of each integer type', () => {
     expect(int32().parse('2147483648')).toEqual({ expected: 'a whole number from -2147483648 to 2147483647' })
     expect(int32().parse('-2147483648')).toEqual({ value: -2147483648 })
     expect(int16().parse('32768')).toEqual({ expected: 'a whole number from -32768 to 32767' })
@@ -119,7 +119,7 @@ describe('setting types', () => {
     expect(double().parse(text)).toEqual({ value })
   })
 
-  it.each(['', 'NaN', 'one', '0x1p3', '1 2'])('refuses the double %j', (text) => {
+  it.each(['', 'NaN', 'one', '0x1p3', '1 2'])('rejects the double %j', (text) => {
     expect(double().parse(text)).toHaveProperty('expected')
   })
 
@@ -128,13 +128,13 @@ describe('setting types', () => {
     expect(list().parse(' a ,b,, c')).toEqual({ value: ['a', 'b', '', 'c'] })
   })
 
-  it('names a condition of its own', () => {
+  it('reports the description of a custom condition', () => {
     const level = int32().refine('a level from 1 to 9, or -1', (value) => value === -1 || (value >= 1 && value <= 9))
     expect(level.parse('-1')).toEqual({ value: -1 })
     expect(level.parse('0')).toEqual({ expected: 'a level from 1 to 9, or -1' })
   })
 
-  it('takes a choice in any case', () => {
+  it('matches a choice case-insensitively', () => {
     const policy = string().oneOfAnyCase(['disabled', 'upgrade'])
     expect(policy.parse('UpGrade')).toEqual({ value: 'upgrade' })
     expect(policy.parse('other')).toEqual({ expected: 'one of disabled, upgrade' })
@@ -142,13 +142,13 @@ describe('setting types', () => {
 })
 
 describe('Secret', () => {
-  it('shows its text only to a caller that asks for it', () => {
+  it('exposes its value only through reveal()', () => {
     const secret = new Secret('hunter2')
     expect(`${secret} ${JSON.stringify({ secret })} ${inspect(secret)} ${inspect({ secret })}`).not.toContain('hunter2')
     expect(secret.reveal()).toBe('hunter2')
   })
 
-  it('is not in a problem either', () => {
+  it('is redacted in validation problems', () => {
     const strict = defineConfig({
       'key.password': setting(
         password().refine('at least 8 letters', (secret) => secret.reveal().length >= 8),
@@ -162,7 +162,7 @@ describe('Secret', () => {
   })
 })
 
-it('writes names in camelCase', () => {
+it('converts names to camelCase', () => {
   expect(camelCase('log.message.timestamp.before.max.ms')).toBe('logMessageTimestampBeforeMaxMs')
   expect(camelCase('zookeeper.clientCnxnSocket')).toBe('zookeeperClientCnxnSocket')
   expect(camelCase('SCRAM-SHA-256')).toBe('SCRAMSHA256')

@@ -18,44 +18,46 @@ export {
 } from './setting-type.ts'
 
 /**
- * Settings: declared once, in an object keyed by Kafka's property names, and everything else comes from
- * that object: the type of the parsed configuration, the checks, the defaults, the documentation, and
- * what DescribeConfigs and AlterConfigs say.
+ * The declaration of one setting. Settings are declared once, in a table keyed by Kafka's property names. The type of
+ * the parsed configuration, validation, defaults, documentation, and the responses of DescribeConfigs and AlterConfigs
+ * are derived from that table.
  *
- *     const definition = defineConfig({
- *       'num.partitions': setting(int32().min(1).default('1'), 'read-only', 'Give a topic that ...'),
- *     })
- *     const { config, problems } = definition.parse(new Map([['num.partitions', '3']]))
- *     config.numPartitions // 3
+ * ```ts
+ * const definition = defineConfig({
+ *   'num.partitions': setting(int32().min(1).default('1'), 'read-only', 'The default number of ...'),
+ * })
+ * const { config, problems } = definition.parse(new Map([['num.partitions', '3']]))
+ * config.numPartitions // 3
+ * ```
  */
 export interface Setting<Value = unknown> {
   readonly type: SettingType<Value>
   readonly updateMode: UpdateMode
-  /** One or two sentences, in the imperative: what setting it does. */
+  /** The description of the setting, in one or two sentences. */
   readonly text: string
   readonly importance: Importance
   readonly support: Support
-  /** Shown only where it is set: for tests and emergencies. */
+  /** An internal setting is meant for tests and emergencies, and is listed only if it is set. */
   readonly isInternal: boolean
-  /** Known to Kafka 3.9 and gone from 4.x: accepted, and shown where it is set. */
+  /** A legacy setting exists in Kafka 3.9 but not in 4.x. It is accepted, and listed only if it is set. */
   readonly isLegacy: boolean
-  /** The setting of the broker that gives the default of a topic's or a group's setting. */
+  /** The broker setting that supplies the default for this topic or group setting. */
   readonly synonym?: string
   readonly refusal?: Refusal
 }
 
-/** When a change takes effect without a restart: never, for one broker by itself, or also for all at once. */
+/** Whether a setting can be changed without a restart: not at all, per broker, or also cluster-wide. */
 export type UpdateMode = 'read-only' | 'per-broker' | 'cluster-wide'
 
 export type Importance = 'high' | 'medium' | 'low'
 
-/** Whether we act on a setting: yes, not yet, or never, because what it tunes does not exist here. */
+/** Whether Ottla implements a setting: yes, not yet, or never, because Ottla lacks the mechanism that it tunes. */
 export type Support = 'acted-on' | 'not-yet' | 'no-effect'
 
-/** A setting that protects something which we cannot protect yet: such a value stops the start. */
+/** A rule that fails startup if a setting's value asks for a protection that Ottla does not provide yet. */
 export interface Refusal {
   readonly when: (text: string) => boolean
-  /** Completes "cannot be honoured: ...". */
+  /** The reason, which completes the message "cannot be honoured: ...". */
   readonly because: string
 }
 
@@ -90,7 +92,7 @@ export function setting<Value>(
 // biome-ignore lint/suspicious/noExplicitAny: a setting of any value; `unknown` is not assignable both ways
 export type SettingTable = Readonly<Record<string, Setting<any>>>
 
-/** `log.segment.bytes` in the file is `logSegmentBytes` in code. */
+/** Converts a property name to camelCase: `log.segment.bytes` becomes `logSegmentBytes`. */
 export type CamelCase<Name extends string> = Name extends `${infer Head}.${infer Tail}`
   ? `${CamelCase<Head>}${Capitalize<CamelCase<Tail>>}`
   : Name extends `${infer Head}_${infer Tail}`
@@ -99,32 +101,32 @@ export type CamelCase<Name extends string> = Name extends `${infer Head}.${infer
       ? `${CamelCase<Head>}${Capitalize<CamelCase<Tail>>}`
       : Name
 
-/** The frozen object that code receives. */
+/** The parsed configuration: a frozen object with camelCase keys. */
 export type ConfigOf<Table extends SettingTable> = {
   readonly [Name in keyof Table & string as CamelCase<Name>]: Table[Name] extends Setting<infer Value> ? Value : never
 }
 
-/** Texts by property name, as the user wrote them. */
+/** Unparsed setting values, keyed by property name. */
 export type SettingTexts = ReadonlyMap<string, string>
 
 export interface ConfigProblem {
   readonly name: string
-  /** `undefined` where a required setting is missing; `[redacted]` for a secret. */
+  /** The invalid value: `undefined` if a required setting is missing, and `[redacted]` for a secret. */
   readonly value: string | undefined
-  /** A phrase: "a whole number of at least 1". */
+  /** A description of the valid values, such as "a whole number of at least 1". */
   readonly expected: string
 }
 
 export interface ConfigDefinition<Table extends SettingTable> {
   readonly settings: ReadonlyMap<string, Setting>
   /**
-   * Checks every text and reports all problems at once. Names that are not in the table are left to the
-   * caller, who knows what else may stand in the file. With problems, `config` holds the defaults there.
+   * Validates all values and reports all problems at once. An invalid setting gets its default in `config`. Unknown
+   * names are ignored, because only the caller knows which other settings the file may contain.
    */
   parse(texts: SettingTexts): { config: ConfigOf<Table>; problems: ConfigProblem[] }
   /**
-   * Takes texts that were accepted once, perhaps by another version with other limits: a value outside
-   * of today's limits is used, one that cannot be read at all leaves the default and is a problem.
+   * Parses values that were accepted earlier, possibly by a version with different limits. An out-of-range value is
+   * used as it is. An unparsable value is reported as a problem, and the default is used.
    */
   read(texts: SettingTexts): { config: ConfigOf<Table>; problems: ConfigProblem[] }
 }
@@ -155,7 +157,7 @@ export function defineConfig<const Table extends SettingTable>(table: Table): Co
   }
 }
 
-/** Kafka's property name as an identifier. */
+/** Converts a Kafka property name to a camelCase identifier. */
 export function camelCase(name: string): string {
   let identifier = identifiers.get(name)
   if (identifier === undefined) {
@@ -165,10 +167,10 @@ export function camelCase(name: string): string {
   return identifier
 }
 
-/** Of the names in tables of settings, which are asked for at each change of a topic's settings. */
+/** Caches the results of `camelCase`, which runs on every change of a topic's configuration. */
 const identifiers = new Map<string, string>()
 
-/** One line for people: what is wrong with which setting. */
+/** Formats a configuration problem as one line for users. */
 export function describeProblem(problem: ConfigProblem): string {
   return problem.value === undefined
     ? `${problem.name} is missing: expected ${problem.expected}`

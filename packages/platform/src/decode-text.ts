@@ -1,10 +1,13 @@
 export interface DecodedText {
   readonly text: string
-  /** It is not UTF-8 or UTF-16: each byte was taken for the character of that number, as Java does. */
+  /** True if the input was neither UTF-8 nor UTF-16, and was decoded as Latin-1, as Java does. */
   readonly isLatin1: boolean
 }
 
-/** UTF-8 or UTF-16, with or without a byte-order mark. All else is Latin-1, which is how Apache Kafka reads its settings. */
+/**
+ * Decodes UTF-8 or UTF-16, with or without a byte-order mark. Falls back to Latin-1, the encoding in which Apache Kafka
+ * reads its settings.
+ */
 export function decodeText(bytes: Buffer): DecodedText {
   const encoding = utf16Of(bytes)
   if (encoding !== undefined) return { text: new TextDecoder(encoding).decode(bytes), isLatin1: false }
@@ -15,7 +18,7 @@ export function decodeText(bytes: Buffer): DecodedText {
   }
 }
 
-/** Told by the mark; without one by the zero that every second byte of plain letters is. */
+/** Detects UTF-16 by its byte-order mark, or else by the zero byte of a leading ASCII character. */
 function utf16Of(bytes: Buffer): 'utf-16le' | 'utf-16be' | undefined {
   const [first, second] = bytes
   if (bytes.length < 2 || bytes.length % 2 === 1) return undefined

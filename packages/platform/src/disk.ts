@@ -1,40 +1,40 @@
 import type { Socket } from './network.ts'
 
 /**
- * Files, as an argument.
+ * The file system interface.
  *
- * What survives a crash of the machine, and all that code may rely on:
- *  - bytes of a file: those written before the last `sync` of that file that resolved. Later writes
- *    may be there wholly, in part (a torn write keeps any subset of its sectors), or not at all;
- *    the length may have grown while the bytes read as zero.
- *  - a name (create, rename, remove): after `syncDirectory` of its folder. Before that, the old name,
- *    the new one or neither may be found; a rename over an existing name is never half done.
- * A crash of the process alone (kill -9) loses nothing that a resolved call has written.
+ * Code may rely only on the following after a machine crash:
+ * - File contents are durable if they were written before a `sync` of that file that resolved. Later writes may be
+ *   complete, torn (any subset of their sectors) or lost. The file may have grown and read as zeros.
+ * - A create, rename or remove is durable after `syncDirectory` of the parent directory. Before that, the old name, the
+ *   new name or neither may exist. A rename over an existing file is atomic.
  *
- * Every failure is a `DiskError` whose `kind` says what to do about it.
+ * A process crash (kill -9) loses nothing that a resolved call has written.
+ *
+ * Every failure is a `DiskError`, whose `kind` classifies it.
  */
 export interface Disk {
-  /** How many files and sockets the system lets this process have open; `undefined` where that is not known. */
+  /** The process's limit on open files and sockets, or `undefined` if it is unknown. */
   readonly openFilesMax?: number | undefined
-  /** Opens a file. `create` makes an empty one where there is none. */
+  /** Opens a file. The mode `create` creates an empty file if none exists. */
   open(path: string, mode: OpenMode): Promise<DiskFile>
-  /** Whole content of a small file. */
+  /** Reads the entire content of a small file. */
   readFile(path: string): Promise<Uint8Array>
-  /** Names in a folder, sorted, with their kind. */
+  /** Lists the entries of a directory, sorted by name. */
   list(path: string): Promise<DirectoryEntry[]>
-  /** Makes a folder and its missing parents; no error where it exists. */
+  /** Creates a directory and its missing parents. Succeeds if the directory exists. */
   makeDirectory(path: string): Promise<void>
-  /** Atomic; replaces a file at `to`. */
+  /** Renames a file or directory atomically, replacing any file at `to`. */
   rename(from: string, to: string): Promise<void>
-  /** Removes a file, or a folder with all that is in it; no error where there is none. */
+  /** Removes a file, or a directory recursively. Succeeds if the path does not exist. */
   remove(path: string): Promise<void>
-  /** `undefined` where there is no such path. */
+  /** Returns the status of a path, or `undefined` if the path does not exist. */
   stat(path: string): Promise<FileStatus | undefined>
-  /** Makes creations, renames and removals in this folder survive a crash. */
+  /** Makes creations, renames and removals in the directory durable. */
   syncDirectory(path: string): Promise<void>
   /**
-   * Puts a small file in the place of another by way of `PATH.tmp`, whose bytes are synced before the name points at them. Only on a
-   * disk where one call costs less than the five that it stands for.
+   * Replaces a small file atomically: writes `PATH.tmp`, syncs it and renames it. A disk implements this only if one
+   * call is cheaper than the five separate calls.
    */
   readonly replace?: ((path: string, bytes: Uint8Array) => Promise<void>) | undefined
   /** Total and free bytes of the volume that holds `path`. */
@@ -56,30 +56,32 @@ export interface FileStatus {
 
 export interface DiskFile {
   readonly path: string
-  /** Reads into `target` from `position`; gives the bytes read, fewer only at the end of the file. */
+  /**
+   * Reads into `target` from `position`. Returns the number of bytes read, which is short only at the end of the file.
+   */
   read(target: Uint8Array, position: number): Promise<number>
   /**
-   * The same at once, on the calling thread. Only for bytes that are few and most likely in the page
-   * cache (an index page, a batch header): a cold read stops every connection of the broker.
+   * Reads synchronously on the calling thread. Use it only for a few bytes that are probably in the page cache, such as
+   * an index page or a batch header: a cold read blocks every connection of the broker.
    */
   readNow(target: Uint8Array, position: number): number
-  /** Whether these bytes can be read without waiting for the disk. False or absent where the system does not tell. */
+  /** Whether the byte range is in the page cache. False or absent if the operating system cannot report that. */
   isCached?(position: number, sizeBytes: number): boolean
   /**
-   * Gives bytes that `isCached` has found to a socket, uncopied. Returns how many it took, which may be none for any reason.
-   * The caller reads and writes what comes next, and learns of errors that way.
+   * Sends a range that `isCached` has confirmed to a socket, without copying. Returns the number of bytes sent, which
+   * may be 0 for any reason. The caller sends the rest with ordinary reads and writes, which also report any error.
    */
   sendNow?(socket: Socket, position: number, sizeBytes: number): number
-  /** Writes all buffers one after the other from `position`; resolves when all of it is written. */
+  /** Writes the buffers consecutively from `position`, and resolves when all bytes are written. */
   write(buffers: readonly Uint8Array[], position: number): Promise<void>
   /**
-   * Makes what was written before survive a crash. Runs where it cannot hold up reads. A `sync` that
-   * failed must not be tried again: the operating system may have dropped the dirty pages.
+   * Makes earlier writes durable, without blocking reads. Never retry a failed `sync`: the operating system may have
+   * dropped the dirty pages.
    */
   sync(): Promise<void>
   truncate(sizeBytes: number): Promise<void>
   sizeBytes(): Promise<number>
-  /** Idempotent. */
+  /** Closes the file. Idempotent. */
   close(): Promise<void>
 }
 
@@ -94,7 +96,7 @@ export type DiskErrorKind =
   | 'io'
   | 'closed'
 
-/** `operation` and `path` name what was tried; `cause` carries the error of the operating system. */
+/** A failed disk operation. `cause` holds the operating system's error. */
 export class DiskError extends Error {
   readonly kind: DiskErrorKind
   readonly operation: string

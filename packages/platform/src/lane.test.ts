@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { Lane } from './lane.ts'
 
-it('runs one after the other in the order in which they came, also after a failure', async () => {
+it('runs tasks one at a time in FIFO order, even after a failure', async () => {
   const lane = new Lane()
   const events: string[] = []
   const work = (name: string, fails = false) =>
@@ -19,7 +19,7 @@ it('runs one after the other in the order in which they came, also after a failu
   expect(await work('d')).toBe('d')
 })
 
-it('begins at once when the lane is idle', async () => {
+it('starts a task immediately when idle', async () => {
   const lane = new Lane()
   let hasBegun = false
   const done = lane.runExclusive(async () => {

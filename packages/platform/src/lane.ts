@@ -1,12 +1,12 @@
 /**
- * Work that takes turns on it runs one after the other, in the order in which it came.
+ * An async mutex that runs tasks one at a time, in FIFO order.
  *
- * Work must not ask for another turn and wait for it: it would wait for itself.
+ * It is not reentrant: a task that awaits another task on the same mutex deadlocks.
  */
 export class Lane {
   #last: Promise<void> | undefined
 
-  /** Runs at once when the lane is idle, else after all earlier work, even where that failed. */
+  /** Runs `work` immediately if the mutex is free, or else after all earlier tasks have settled. */
   runExclusive<T>(work: () => Promise<T>): Promise<T> {
     const turn = this.#last === undefined ? work() : this.#last.then(work)
     const end = () => {
@@ -17,7 +17,7 @@ export class Lane {
     return turn
   }
 
-  /** Resolves when no work runs or waits. */
+  /** Resolves when no task is running or queued. */
   async idle(): Promise<void> {
     while (this.#last !== undefined) await this.#last
   }

@@ -15,7 +15,7 @@ function partsOf(order: string[], failing: { start?: string; stop?: readonly str
   }))
 }
 
-describe('a lifecycle', () => {
+describe('Lifecycle', () => {
   it('starts in order and stops in reverse, once', async () => {
     const order: string[] = []
     const lifecycle = new Lifecycle()
@@ -25,20 +25,20 @@ describe('a lifecycle', () => {
     expect(order).toEqual(['start disk', 'start log', 'start listener', 'stop listener', 'stop log', 'stop disk'])
   })
 
-  it('stops what had started when a part does not', async () => {
+  it('stops the started parts when a later part fails to start', async () => {
     const order: string[] = []
     const lifecycle = new Lifecycle()
     await expect(lifecycle.start(partsOf(order, { start: 'listener' }))).rejects.toThrow('listener does not start')
     expect(order).toEqual(['start disk', 'start log', 'stop log', 'stop disk'])
   })
 
-  it('tells of both where stopping fails too', async () => {
+  it('reports both errors if stopping also fails', async () => {
     const lifecycle = new Lifecycle()
     const failing = { start: 'listener', stop: ['log'] }
     await expect(lifecycle.start(partsOf([], failing))).rejects.toThrow('stopping the rest failed too')
   })
 
-  it('stops all, and the first failure wins', async () => {
+  it('stops all parts and throws the first error', async () => {
     const order: string[] = []
     const lifecycle = new Lifecycle()
     await lifecycle.start(partsOf(order, { stop: ['listener', 'disk'] }))

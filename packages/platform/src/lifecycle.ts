@@ -1,4 +1,4 @@
-/** A part that is started once and stopped once. */
+/** A component that is started once and stopped once. */
 export interface Part {
   readonly name: string
   start(): Promise<void>
@@ -6,9 +6,8 @@ export interface Part {
 }
 
 /**
- * Starts parts in order and stops them in reverse. When one fails to start, those already started are
- * stopped and the failure is thrown. When parts fail to stop, all others are stopped all the same and
- * the first failure wins.
+ * Starts components in order and stops them in reverse order. If one fails to start, the started ones are stopped and
+ * the error is thrown. If some fail to stop, the others are still stopped and the first error is thrown.
  */
 export class Lifecycle {
   readonly #started: Part[] = []

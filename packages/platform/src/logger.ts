@@ -8,11 +8,11 @@ export interface Logger {
   info(fields: LogFields, message: string): void
   debug(fields: LogFields, message: string): void
   trace(fields: LogFields, message: string): void
-  /** Whether a line of this level would be written: guards work that is only for logging. */
+  /** Whether this level is enabled. Use it to skip work that is needed only for logging. */
   isEnabled(level: LogLevel): boolean
-  /** A logger whose lines carry these fields too. */
+  /** Returns a logger that adds `fields` to every line. */
   child(fields: LogFields): Logger
-  /** A logger with the same destination and fields that writes from this level up, whatever the level of this one is. */
+  /** Returns a logger with the same destination and fields but its own minimum level. */
   withLevel?(level: LogLevel): Logger
 }
 

@@ -24,7 +24,7 @@ interface Folder {
 
 const TOTAL_BYTES = 2 ** 40
 
-/** A disk in memory. Unlike the simulated one, it answers at once, holds each byte once, and never crashes. */
+/** An in-memory disk. Unlike the simulated disk, it has no latency, stores each byte once and never crashes. */
 export class MemoryDisk implements Disk {
   readonly #clock: Pick<Clock, 'now'>
   readonly #root: Folder

@@ -5,7 +5,7 @@ import { HeldBytes, MemoryPool, SharedMemory } from './memory-pool.ts'
 const KB = 1024
 
 describe('MemoryPool', () => {
-  it('gives memory again that came back, for any size close to it', () => {
+  it('reuses a returned buffer for a request of similar size', () => {
     const pool = new MemoryPool(1_000_000)
     const first = pool.take(99 * KB)
     expect(first.length).toBeGreaterThanOrEqual(99 * KB)
@@ -20,7 +20,7 @@ describe('MemoryPool', () => {
     expect(pool.take(98 * KB).buffer).not.toBe(first.buffer)
   })
 
-  it('leaves small memory, and memory that it has not made, to the collector of garbage', () => {
+  it('leaves small buffers and foreign buffers to the garbage collector', () => {
     const pool = new MemoryPool(1_000_000)
     expect(pool.take(100)).toHaveLength(100)
     pool.give(pool.take(100))
@@ -29,7 +29,7 @@ describe('MemoryPool', () => {
     expect(pool.freeBytes).toBe(0)
   })
 
-  it('keeps what came back last where it is too much', () => {
+  it('keeps the most recently returned buffers when it is full', () => {
     const pool = new MemoryPool(300 * KB)
     const pieces = [0, 1, 2, 3].map(() => pool.take(100 * KB))
     for (const piece of pieces) pool.give(piece)
@@ -39,7 +39,7 @@ describe('MemoryPool', () => {
     expect(pieces.map(({ buffer }) => buffer)).not.toContain(pool.take(100 * KB).buffer)
   })
 
-  it('lets go of what was not needed between two trims', () => {
+  it('frees buffers that were unused between two trims', () => {
     const pool = new MemoryPool(1_000_000)
     const pieces = [0, 1, 2].map(() => pool.take(100 * KB))
     for (const piece of pieces) pool.give(piece)
@@ -53,7 +53,7 @@ describe('MemoryPool', () => {
     expect(pool.freeBytes).toBe(0)
   })
 
-  it('frees at once what it does not keep, rather than leave it to the collector of garbage', () => {
+  it('frees evicted buffers immediately, without waiting for the garbage collector', () => {
     const pool = new MemoryPool(300 * KB)
     const tooLarge = pool.take(400 * KB)
     pool.give(tooLarge)
@@ -66,7 +66,7 @@ describe('MemoryPool', () => {
     expect(pieces.map(({ length }) => length)).toEqual([0, 0, 0, 0])
   })
 
-  it('does not take the same memory back twice', () => {
+  it('throws if a buffer is returned twice', () => {
     const pool = new MemoryPool(1_000_000)
     const piece = pool.take(100 * KB)
     pool.give(piece)
@@ -75,7 +75,7 @@ describe('MemoryPool', () => {
 })
 
 describe('SharedMemory', () => {
-  it('goes back when the last of its holders lets go', () => {
+  it('returns to the pool when the last reference is released', () => {
     const pool = new MemoryPool(1_000_000)
     const memory = pool.take(100 * KB)
     const shared = new SharedMemory(pool, memory.subarray(5), 2)
@@ -92,7 +92,7 @@ describe('SharedMemory', () => {
 })
 
 describe('HeldBytes', () => {
-  it('tell their size for ever, and themselves until they are let go', () => {
+  it('keeps its size after release, but no longer exposes its bytes', () => {
     const pool = new MemoryPool(0)
     const memory = pool.take(100 * KB)
     const held = new HeldBytes(memory.subarray(5, 15), new SharedMemory(pool, memory, 1))

@@ -1,23 +1,22 @@
 import { assert } from './assert.ts'
 
 /**
- * Large pieces of memory that are used again. Fresh memory of that size costs more than what is done with it: the
- * kernel hands it out page by page, zeroed, and takes it back as soon as the garbage collector has found it unused.
+ * A pool of large buffers. Allocating them is expensive: the kernel zeroes each page, and takes the pages back after
+ * garbage collection.
  *
- * The owner of a piece may give it back once no other view of it is left, and need not: what is not given back is
- * garbage like any other. What has been given back is written over by its next owner or freed, so giving back too
- * early corrupts data, and forgetting to give back only costs time.
+ * The owner may return a buffer once no view of it is in use. Returning it too early corrupts data, because it is then
+ * overwritten or freed. Not returning it only costs time: it is garbage collected.
  */
 export class MemoryPool {
-  /** What is kept for later at the most. */
+  /** The maximum total size of the free buffers that the pool keeps. */
   readonly bytesMax: number
-  /** Smaller pieces are left to the garbage collector. */
+  /** Smaller buffers are not pooled. */
   readonly pieceBytesMin: number
-  /** Given back longest ago first, in both. */
+  /** The free buffers. Both collections are ordered by the time of return, oldest first. */
   readonly #free = new Set<ArrayBuffer>()
   readonly #freeBySize = new Map<number, ArrayBuffer[]>()
   #freeBytes = 0
-  /** The least that lay unused since the last `trim`. */
+  /** The minimum of `#freeBytes` since the last `trim`. */
   #unusedBytes = 0
 
   constructor(bytesMax: number, pieceBytesMin = POOLED_BYTES_MIN) {
@@ -29,11 +28,11 @@ export class MemoryPool {
     return this.#freeBytes
   }
 
-  /** At least `sizeBytes` of memory, with anything in it, from its beginning. */
+  /** Returns an uninitialized buffer of at least `sizeBytes`, with a byte offset of 0. */
   take(sizeBytes: number): Uint8Array {
     if (sizeBytes < this.pieceBytesMin) return uninitialized(sizeBytes)
     const wanted = roundedUp(sizeBytes)
-    // The latest first: the processor's caches may still hold some of it.
+    // Reuse the most recently returned buffer, which may still be in the CPU cache.
     const memory = this.#freeBySize.get(wanted)?.pop()
     if (memory === undefined) return uninitialized(wanted)
     this.#free.delete(memory)
@@ -42,12 +41,12 @@ export class MemoryPool {
     return new Uint8Array(memory)
   }
 
-  /** For memory that came from `take`, whole or a view of it. Others' is not kept. */
+  /** Returns a buffer from `take`, or any view of it, to the pool. Buffers of other sizes are ignored. */
   give(memory: Uint8Array): void {
     const buffer = memory.buffer as ArrayBuffer
     const sizeBytes = buffer.byteLength
     if (sizeBytes < this.pieceBytesMin || sizeBytes !== roundedUp(sizeBytes)) return
-    assert(!this.#free.has(buffer), 'memory is given back once')
+    assert(!this.#free.has(buffer), 'a buffer was returned to the pool twice')
     if (sizeBytes > this.bytesMax) {
       letGo(buffer)
       return
@@ -60,7 +59,7 @@ export class MemoryPool {
     while (this.#freeBytes > this.bytesMax) this.#dropOldest()
   }
 
-  /** Lets go of what has not been needed since the last call. To be called now and then. */
+  /** Frees the buffers that were not needed since the last call. Call it periodically. */
   trim(): void {
     let unusedBytes = this.#unusedBytes
     while (unusedBytes > 0 && this.#free.size > 0) unusedBytes -= this.#dropOldest()
@@ -79,8 +78,8 @@ export class MemoryPool {
 }
 
 /**
- * Memory of a pool that several hold a part of: it goes back when the last of them has let go. One that never lets go
- * keeps it from the pool, and leaves it to the collector of garbage.
+ * A reference-counted pooled buffer, which returns to its pool when the last reference is released. If a reference is
+ * never released, the buffer is garbage collected instead.
  */
 export class SharedMemory {
   readonly #pool: MemoryPool
@@ -93,37 +92,40 @@ export class SharedMemory {
     this.#holderCount = holderCount
   }
 
-  /** Whether these bytes lie in this memory. */
+  /** Whether `bytes` is a view of this buffer. */
   holds(bytes: Uint8Array): boolean {
     return bytes.buffer === this.#memory.buffer
   }
 
-  /** One holder more. */
+  /** Adds a reference. */
   share(): this {
     this.#holderCount += 1
     return this
   }
 
-  /** Once for each holder. */
+  /** Releases one reference. */
   release(): void {
-    assert(this.#holderCount > 0, 'memory is let go once by each of its holders')
+    assert(this.#holderCount > 0, 'shared memory was released more often than it was shared')
     this.#holderCount -= 1
     if (this.#holderCount === 0) this.#pool.give(this.#memory)
   }
 }
 
 /**
- * Bytes in the hands of one holder, who lets go of them once. How many they are can be asked for at any time; what they are
- * can not be asked for afterwards, because their memory may be used again or be gone.
+ * A byte range with a single owner, who releases it once. The size stays available after the release, but the bytes do
+ * not, because their buffer may have been reused or freed.
  */
 export class HeldBytes {
   readonly sizeBytes: number
-  /** Of the whole memory that they keep alive. */
+  /** The size of the underlying buffer that these bytes keep alive. */
   readonly memoryBytes: number
   readonly #memory: SharedMemory | undefined
   #bytes: Uint8Array | undefined
 
-  /** With `memory` they lie in it, and the holder is one of its holders; otherwise the collector of garbage has it. */
+  /**
+   * If `memory` is given, `bytes` is a view of it and this object owns one reference. Otherwise the buffer is garbage
+   * collected.
+   */
   constructor(bytes: Uint8Array, memory: SharedMemory | undefined) {
     this.sizeBytes = bytes.length
     this.memoryBytes = bytes.buffer.byteLength
@@ -132,36 +134,38 @@ export class HeldBytes {
   }
 
   get bytes(): Uint8Array {
-    assert(this.#bytes !== undefined, 'bytes are not looked at after they were let go')
+    assert(this.#bytes !== undefined, 'bytes were accessed after their release')
     return this.#bytes
   }
 
-  /** Their memory with one holder more; `undefined` where that is left to the collector of garbage. */
+  /**
+   * Adds a reference to the underlying pooled buffer and returns it, or returns `undefined` if the buffer is not
+   * pooled.
+   */
   share(): SharedMemory | undefined {
-    assert(this.#bytes !== undefined, 'bytes are not shared after they were let go')
+    assert(this.#bytes !== undefined, 'bytes were shared after their release')
     return this.#memory?.share()
   }
 
   letGo(): void {
-    assert(this.#bytes !== undefined, 'bytes are let go once')
+    assert(this.#bytes !== undefined, 'bytes were released twice')
     this.#bytes = undefined
     this.#memory?.release()
   }
 }
 
-/** Below this the memory allocator is quick and gives nothing back to the kernel. */
+/** Below this size, the allocator is fast and does not return memory to the kernel. */
 const POOLED_BYTES_MIN = 64 * 1024
 
-/** To a size that others ask for too: eight of them between a power of two and the next, so that an eighth is lost at most. */
+/** Rounds up to a size class. There are eight classes per power of two, so at most an eighth is wasted. */
 function roundedUp(sizeBytes: number): number {
   const step = 2 ** (28 - Math.clz32(sizeBytes - 1))
   return Math.ceil(sizeBytes / step) * step
 }
 
 /**
- * Frees memory now. The collector of garbage would as well, but it runs when a program asks for memory: an idle one
- * keeps for hours what a thousand clients left behind. What is moved away and never received is freed on the spot.
- * A view that a caller wrongly kept is empty from now on.
+ * Frees a buffer immediately by transferring it to a closed message port. Garbage collection runs only on allocation,
+ * so an idle process could otherwise keep the memory for hours. Any remaining view of the buffer becomes empty.
  */
 export function letGo(buffer: ArrayBuffer): void {
   if (closedPort === undefined) {
@@ -175,7 +179,7 @@ export function letGo(buffer: ArrayBuffer): void {
 /** A port whose other end is closed. */
 let closedPort: InstanceType<typeof MessageChannel>['port1'] | undefined
 
-/** `allocUnsafeSlow` leaves out the zeros, and does not cut pieces out of a common slab. */
+/** Allocates with `allocUnsafeSlow`, which neither zeroes the memory nor slices it from Node's shared pool. */
 function uninitialized(sizeBytes: number): Uint8Array {
   const { buffer, byteOffset, length } = Buffer.allocUnsafeSlow(sizeBytes)
   return new Uint8Array(buffer, byteOffset, length)

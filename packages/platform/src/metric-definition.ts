@@ -1,6 +1,6 @@
 import type { MetricDefinition } from './metrics.ts'
 
-/** Makes an entry for a table of metrics. `kafkaName` is the JMX object name without its tags. */
+/** Creates an entry for a metrics table. `kafkaName` is the JMX object name without its tags. */
 type Define = (name: string, labels: readonly string[], text: string, kafkaName?: string) => MetricDefinition
 
 export const counter = definerOf('counter')
@@ -18,7 +18,7 @@ function definerOf(kind: MetricDefinition['kind']): Define {
   })
 }
 
-/** Prometheus wants the unit in the name, so the name is its only source. */
+/** Derives the unit from the metric's name, which contains it by Prometheus convention. */
 function unitOf(name: string): MetricDefinition['unit'] {
   const words = name.split('_')
   return (['ms', 'bytes', 'ratio'] as const).find((unit) => words.includes(unit)) ?? 'count'

@@ -8,7 +8,7 @@ const metrics = defineMetrics({
   timeMs: { name: 'time_ms', kind: 'histogram', unit: 'ms', labels: ['request'], text: 'Time.' },
 })
 
-it('gives one series for one set of labels, however often it is asked for', () => {
+it('returns the same series for the same labels', () => {
   const registry = new MetricRegistry()
   registry.counter(metrics.requests, { request: 'Fetch' }).add(2)
   registry.counter(metrics.requests, { request: 'Fetch' }).add(1)
@@ -21,7 +21,7 @@ it('gives one series for one set of labels, however often it is asked for', () =
   ])
 })
 
-it('reads an observed gauge when asked, from the newest reader', () => {
+it('reads an observed gauge at collection time, from the latest callback', () => {
   const registry = new MetricRegistry()
   let value = 1
   registry.observe(metrics.open, () => -1)
@@ -45,7 +45,7 @@ it('counts a histogram in cumulative buckets', () => {
   expect(byName.get('time_ms_sum')).toBeCloseTo(100_002.3)
 })
 
-it('forgets the series of what is gone', () => {
+it('removes the series that match the given labels', () => {
   const registry = new MetricRegistry()
   registry.counter(metrics.requests, { request: 'Fetch' }).add(1)
   registry.counter(metrics.requests, { request: 'Produce' }).add(1)
@@ -53,7 +53,7 @@ it('forgets the series of what is gone', () => {
   expect(registry.snapshot().map((sample) => sample.labels)).toEqual([{ request: 'Produce' }])
 })
 
-it('takes a wrong label or a wrong kind for the bug that it is', () => {
+it('throws on wrong labels or a wrong metric kind', () => {
   const registry = new MetricRegistry()
   expect(() => registry.counter(metrics.requests)).toThrow('requests_total has the labels [request], not []')
   expect(() => registry.gauge(metrics.requests)).toThrow('requests_total is a counter and was used as a gauge')

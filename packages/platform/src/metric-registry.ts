@@ -11,8 +11,8 @@ import type {
 } from './metrics.ts'
 
 /**
- * Keeps the numbers. Instruments are plain objects with a field to change, so touching one costs a few
- * nanoseconds; names, labels and text are looked at only when metrics are collected.
+ * Stores metric values. Instruments are plain objects, so an update only changes a field. Names, labels and
+ * descriptions are processed at collection time.
  */
 export class MetricRegistry implements Metrics {
   readonly #families = new Map<string, Family>()
@@ -23,18 +23,21 @@ export class MetricRegistry implements Metrics {
 
   gauge(definition: MetricDefinition, labels: MetricLabels = {}): Gauge {
     const series = this.#series(definition, 'gauge', labels, () => new Current())
-    assert(series instanceof Current, `${definition.name} is read when asked for and cannot be set as well`)
+    assert(series instanceof Current, `${definition.name} is an observed gauge and cannot be set`)
     return series
   }
 
   observe(definition: MetricDefinition, read: () => number, labels: MetricLabels = {}): void {
     const family = this.#family(definition, 'gauge')
-    // The newest reader wins: a partition that went and came back has a new log to look at.
+    // The latest callback wins: a partition that was removed and added again has a new log.
     family.series.set(seriesKey(definition, labels), { labels, numbers: new Observed(read) })
   }
 
   observeAll(definition: MetricDefinition, read: () => Iterable<MetricSeries>, source = ''): void {
-    assert(definition.kind !== 'histogram', `${definition.name} is a histogram and cannot be read from elsewhere`)
+    assert(
+      definition.kind !== 'histogram',
+      `${definition.name} is a histogram and cannot be observed through a callback`,
+    )
     const samples = (name: string) => Array.from(read(), ({ labels, value }) => ({ name, labels, value }))
     this.#family(definition, definition.kind).series.set(source, { labels: {}, numbers: { samples } })
   }
@@ -48,7 +51,7 @@ export class MetricRegistry implements Metrics {
     ) as Distribution
   }
 
-  /** Forgets the series that carry all of these labels: the partition or client that they told of is gone. */
+  /** Removes the series that have all of these labels, for example when a partition or client is gone. */
   remove(labels: MetricLabels): void {
     const wanted = Object.entries(labels)
     for (const { series } of this.#families.values()) {
@@ -68,12 +71,12 @@ export class MetricRegistry implements Metrics {
     return [...series].flatMap(({ labels, numbers }) => numbers.samples(name, labels))
   }
 
-  /** Every metric that has a series, by name, with its samples now. */
+  /** Returns the current samples of every metric that has a series. */
   families(): MetricFamily[] {
     return [...this.eachFamily()]
   }
 
-  /** The same, each read when its turn comes, so that the caller can let other work run in between. */
+  /** Like `families`, but reads each metric lazily, so that the caller can yield to the event loop in between. */
   *eachFamily(isWanted: (definition: MetricDefinition) => boolean = () => true): Generator<MetricFamily> {
     for (const { definition, series } of this.#families.values()) {
       if (!isWanted(definition)) continue
@@ -176,7 +179,7 @@ const bucketBounds: Readonly<Record<MetricDefinition['unit'], readonly number[]>
 
 class Distribution implements Histogram, Numbers {
   readonly #bounds: readonly number[]
-  /** How many values fell between the bound before and this one; the last is what lies above all. */
+  /** The non-cumulative count of each bucket. The last entry counts the values above all bounds. */
   readonly #counts: Float64Array
   #sum = 0
 

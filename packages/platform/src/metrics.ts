@@ -1,7 +1,6 @@
 /**
- * Metrics are declared in tables (`defineMetrics`), from which `docs/reference/metrics.md` and the
- * exposition come. An instrument is a plain object that is cheap to touch on the data path: labels
- * are bound once, ahead of time.
+ * Creates metric instruments from definitions declared with `defineMetrics`. Labels are bound when an instrument is
+ * created, so updating it is cheap enough for the data path.
  */
 export interface Metrics {
   counter(definition: MetricDefinition, labels?: MetricLabels): Counter
@@ -14,7 +13,7 @@ export interface Metrics {
    */
   observeAll?(definition: MetricDefinition, read: () => Iterable<MetricSeries>, source?: string): void
   histogram(definition: MetricDefinition, labels?: MetricLabels): Histogram
-  /** Every series with its value now. */
+  /** Returns the current value of every series. */
   snapshot(): MetricSample[]
 }
 
@@ -24,13 +23,13 @@ export interface MetricDefinition {
   readonly unit: 'count' | 'bytes' | 'ms' | 'ratio'
   readonly labels: readonly string[]
   readonly text: string
-  /** The object name under which Kafka's own dashboards know it, where there is one. */
+  /** The JMX object name of the equivalent Kafka metric, if there is one. */
   readonly kafkaName?: string
 }
 
 /**
- * Fixes a table of metrics, from which `docs/reference/metrics.md` is written. A field of the table is
- * what the code says (`metrics.requestTotalTimeMs`), `name` is what the outside sees.
+ * Declares a table of metrics, from which `docs/reference/metrics.md` is generated. Code uses the table's keys
+ * (`metrics.requestTotalTimeMs`), and `name` is the exported metric name.
  */
 export function defineMetrics<const Table extends Readonly<Record<string, MetricDefinition>>>(table: Table): Table {
   return Object.freeze(table)

@@ -1,14 +1,17 @@
 import type { TlsClientOptions, TlsServerOptions } from './tls.ts'
 
 /**
- * Connections, as an argument. The shape is the smallest that a framed protocol needs: bytes come in
- * by callback in order, chunks go out by reference, and both directions can be held back.
+ * The network interface: the minimum that a framed protocol needs. Bytes arrive in order through a callback, writes are
+ * not copied, and both directions support backpressure.
  */
 export interface Network {
-  /** Port 0 asks for a free one; the listener says which it got. */
+  /** Starts a listener. With port 0 it picks a free port, which the returned listener reports. */
   listen(options: ListenOptions): Promise<NetworkListener>
   connect(options: ConnectOptions): Promise<Socket>
-  /** The addresses of a host, as `Socket.remote` shows them; rejects as `unresolved` where there is no such host. */
+  /**
+   * Resolves a host name to addresses in the format of `Socket.remote`. Rejects with the kind `unresolved` if the host
+   * is unknown.
+   */
   lookup(host: string): Promise<readonly string[]>
   /** Rejects if a listener could not use these options. Absent in a network without TLS listeners. */
   validateTls?(options: TlsServerOptions): Promise<void>
@@ -29,14 +32,14 @@ export interface ConnectOptions {
   host: string
   port: number
   timeoutMs: number
-  /** Encrypts the connection. It is handed over once both sides have agreed, and the server is who it should be. */
+  /** Enables TLS. `connect` resolves after the handshake has completed and the server's identity is verified. */
   tls?: TlsClientOptions | undefined
 }
 
 export interface NetworkListener {
   readonly host: string
   readonly port: number
-  /** Stops accepting; open sockets live on. */
+  /** Stops accepting connections. Open sockets are not closed. */
   close(): Promise<void>
 }
 
@@ -46,53 +49,56 @@ export interface Endpoint {
 }
 
 /**
- * One connection. Handlers are set once, before any byte can arrive (in the same turn in which the
- * socket was handed over). Chunks given to `onData` belong to the receiver, unless it says itself where
- * they go; chunks given to `write` belong to the socket until `onFlushed` and must not change.
+ * One connection. Set its handlers once, synchronously on receiving the socket, before any data can arrive. Chunks
+ * passed to `onData` belong to the receiver, unless `receiveInto` supplies the buffer. Chunks passed to `write` must
+ * not change until `onFlushed`.
  */
 export interface Socket {
   readonly remote: Endpoint
   readonly local: Endpoint
   setHandlers(handlers: SocketHandlers): void
   /**
-   * Queues chunks in order, in as few system calls as the platform can. Never blocks and never throws;
-   * a broken connection shows in `onClose`. `onFlushed` runs when the operating system has taken them.
+   * Queues chunks for writing, using as few system calls as possible. Never blocks or throws: errors are reported to
+   * `onClose`. `onFlushed` runs when the operating system has accepted the bytes.
    */
   write(chunks: readonly Uint8Array[], onFlushed?: () => void): void
-  /** Bytes given to `write` that the operating system has not taken yet. */
+  /** The number of queued bytes that the operating system has not accepted yet. */
   readonly pendingWriteBytes: number
-  /** For `DiskFile.sendNow`, good for this turn. Absent while the socket is encrypted, is closing or has bytes queued. */
+  /**
+   * The file descriptor for `DiskFile.sendNow`, valid until the caller yields. Absent while the socket is encrypted, is
+   * closing or has bytes queued.
+   */
   readonly descriptor?: number | undefined
   /**
-   * Hands over bytes that `DiskFile.sendNow` is about to follow, so that the peer is woken once for both. Returns how many
-   * the operating system took, which may be none for any reason. The caller gives the rest to `write`.
+   * Sends bytes that directly precede a `DiskFile.sendNow`, so that the peer is woken once for both. Returns the number
+   * of bytes accepted, which may be 0 for any reason. The caller passes the rest to `write`.
    */
   sendAhead?(bytes: Uint8Array): number
-  /** Stops reading, so that the peer's writes fill its window; `resume` goes on. */
+  /** Stops reading until `resume`, so that TCP flow control slows the peer down. */
   pause(): void
   resume(): void
   /**
-   * Sends what is queued and then closes. What still arrives is dropped. The close is over when the peer
-   * has closed too; a peer that does not is not waited for longer than a few seconds.
+   * Flushes queued bytes and closes the connection, discarding further input. Waits at most a few seconds for the peer
+   * to close its side.
    */
   end(): void
-  /** Closes at once, dropping what is queued. Idempotent. */
+  /** Closes immediately and discards queued bytes. Idempotent. */
   destroy(): void
 }
 
 export interface SocketHandlers {
   onData(chunk: Uint8Array): void
   /**
-   * Where the next bytes go; never empty. Asked before the first byte and again after each `onData`, whose
-   * chunk is then the beginning of the memory that was given last. Many sockets may give the same memory:
-   * it is filled and `onData` called with nothing in between.
+   * Returns the non-empty buffer for the next read. It is called before the first read and after each `onData`, whose
+   * chunk is a prefix of that buffer. Sockets may share one buffer, because nothing runs between filling it and calling
+   * `onData`.
    */
   receiveInto?(): Uint8Array
   /** On a TLS listener, before any data: the handshake succeeded. Gets the client's verified certificate in DER. */
   onSecured?(certificate: Uint8Array | undefined): void
-  /** The peer has finished sending. Where this is absent, the socket answers with `end`. */
+  /** Called when the peer has finished sending. Without this handler, the socket calls `end`. */
   onEnd?(): void
-  /** Exactly once, whichever side closed; `error` where it was not a clean close. */
+  /** Called exactly once, whichever side closed. `error` is set if the close was not clean. */
   onClose(error?: NetworkError): void
 }
 
@@ -105,13 +111,16 @@ export type NetworkErrorKind =
   | 'unreachable'
   | 'unresolved'
   | 'denied'
-  /** The certificate of the other side does not hold: unknown authority, other host, expired. */
+  /** The peer's certificate is invalid: unknown authority, wrong host name, or expired. */
   | 'untrusted'
-  /** The other side does not take our certificate, or misses it. */
+  /** The peer rejected this side's certificate, or requires one. */
   | 'certificate-refused'
-  /** What came is not TLS. */
+  /** The peer sent data that is not TLS. */
   | 'not-tls'
-  /** Both speak TLS, but have no version or cipher in common; some servers say the same where a certificate is missing. */
+  /**
+   * The two sides have no TLS version or cipher in common. Some servers also report this for a missing client
+   * certificate.
+   */
   | 'no-common-tls'
   | 'other'
 
@@ -129,7 +138,7 @@ export class NetworkError extends Error {
   }
 }
 
-/** An empty host is every address of the machine. */
+/** Whether `host` is a loopback name or address. An empty host means all interfaces, so it is not. */
 export function isLoopback(host: string): boolean {
   const name = host.toLowerCase().replace(/^\[|\]$/g, '')
   return name === 'localhost' || name === '::1' || name === '0:0:0:0:0:0:0:1' || /^127(\.\d{1,3}){3}$/.test(name)

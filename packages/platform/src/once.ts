@@ -1,4 +1,4 @@
-/** Runs `make` at the first call, and gives its result to every call. A module that is loaded late is loaded this way. */
+/** Returns a function that calls `make` once and caches the result. Used to load modules lazily. */
 export function once<T extends object>(make: () => T): () => T {
   let made: T | undefined
   return () => {

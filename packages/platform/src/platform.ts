@@ -6,7 +6,7 @@ import type { Network } from './network.ts'
 import type { Random } from './random.ts'
 import type { Workers } from './workers.ts'
 
-/** The whole outside world, handed to whatever needs more than one part of it. */
+/** All external dependencies of a component: time, randomness, disk, network, threads, logging and metrics. */
 export interface Platform {
   readonly clock: Clock
   readonly random: Random

@@ -1,4 +1,4 @@
-/** Randomness, as an argument: the simulated world draws all of it from one seed. */
+/** The source of randomness. The simulator derives all of it from one seed. */
 export interface Random {
   /** A float in [0, 1). */
   float(): number

@@ -25,7 +25,7 @@ function at(time: { ms: number }): Clock {
   return { now: unused, monotonicMs: () => time.ms, setTimer: unused, afterTurn: unused, sleep: unused }
 }
 
-it('writes a repeated message once per interval and counts what it left out', () => {
+it('logs a repeated message once per interval and counts the suppressed lines', () => {
   const time = { ms: 0 }
   const lines: unknown[] = []
   const logger = rateLimited(recorder(lines), at(time), 1000)
@@ -49,7 +49,7 @@ it('writes a repeated message once per interval and counts what it left out', ()
   ])
 })
 
-it('tells messages and levels apart, and children not from their parent', () => {
+it('limits each message and level separately, and shares limits with child loggers', () => {
   const lines: unknown[] = []
   const logger = rateLimited(recorder(lines), at({ ms: 0 }), 1000)
   logger.warn({}, 'one')

@@ -2,10 +2,9 @@ import type { Clock } from './clock.ts'
 import type { LogFields, Logger, LogLevel } from './logger.ts'
 
 /**
- * A logger that writes a message at most once in `intervalMs`. The line that comes after a pause says
- * in `suppressed` how many like it were left out. Lines are alike when level and message are; the fields
- * do not count, because a peer that misbehaves has a new port on every line. Children share the count
- * with their parent for the same reason.
+ * Returns a logger that writes each message at most once per `intervalMs`. The next line reports the number of dropped
+ * lines in `suppressed`. Lines are compared by level and message only, because a misbehaving peer has a new port on
+ * every line. For the same reason, child loggers share their parent's limits.
  */
 export function rateLimited(logger: Logger, clock: Clock, intervalMs: number): Logger {
   return limit(logger, clock, intervalMs, new Map())

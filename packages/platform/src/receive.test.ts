@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { receive } from './receive.ts'
 
-it('gives a chunk as it is where the receiver names no memory', () => {
+it('passes the chunk through if the receiver supplies no buffer', () => {
   const chunks: Uint8Array[] = []
   const chunk = Uint8Array.of(1, 2, 3)
   receive({ onData: (data) => chunks.push(data), onClose: () => undefined }, chunk)
@@ -9,7 +9,7 @@ it('gives a chunk as it is where the receiver names no memory', () => {
   expect(chunks[0]).toBe(chunk)
 })
 
-it('fills the memory of the receiver as often as it takes, asking again each time', () => {
+it('copies the chunk in pieces, asking for a buffer each time', () => {
   const memories = [new Uint8Array(2), new Uint8Array(3), new Uint8Array(10)]
   const seen: [number, number[]][] = []
   let asked = 0

@@ -1,8 +1,8 @@
 import type { SocketHandlers } from './network.ts'
 
 /**
- * Gives the bytes of `chunk` to a receiver: as they are, or by way of the memory that it wants them in. For a
- * network that cannot have them put there in the first place.
+ * Delivers `chunk` to a socket's handlers, copying it into the `receiveInto` buffer if there is one. Used when the
+ * network cannot read into that buffer directly.
  */
 export function receive(handlers: SocketHandlers, chunk: Uint8Array): void {
   if (handlers.receiveInto === undefined) {

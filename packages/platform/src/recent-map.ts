@@ -5,10 +5,10 @@ export interface RecentMapOptions {
   readonly idleMsMax: number
 }
 
-/** An entry moves to the end of the order at most this often, so that a busy one costs a lookup and no more. */
+/** An entry is moved to the end of the LRU order at most this often, so that a hot entry costs only a lookup. */
 const REORDER_MS = 1_000
 
-/** State under keys that clients choose, bounded in size and age. It needs no timer. */
+/** An LRU map for client-chosen keys, bounded in size and idle time. It needs no timer. */
 export class RecentMap<Value> {
   readonly #options: RecentMapOptions
   /** The least recently used first. */

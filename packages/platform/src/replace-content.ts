@@ -1,17 +1,17 @@
 import type { Disk } from './disk.ts'
 
-/** More would be copied for the thread that writes it. */
+/** Larger files bypass `Disk.replace`, which copies the bytes to another thread. */
 const SMALL_BYTES_MAX = 64 * 1024
 
 /**
- * Replaces the content of a file. After a crash the old content may be back, but never a part of the new one.
- * Two calls for the same file must not overlap, because they share the name of the new one.
+ * Replaces a file's content atomically. After a crash the file has the old or the new content, never a part. Calls for
+ * the same file must not overlap, because they share one temporary file.
  */
 export async function replaceContent(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
   if (disk.replace !== undefined && bytes.length <= SMALL_BYTES_MAX) return disk.replace(path, bytes)
   const file = await disk.open(`${path}.tmp`, 'create')
   try {
-    // A longer file may be left from a write that did not end.
+    // An interrupted write may have left a longer temporary file.
     await file.truncate(bytes.length)
     if (bytes.length > 0) await file.write([bytes], 0)
     await file.sync()

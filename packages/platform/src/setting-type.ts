@@ -1,9 +1,4 @@
-/**
- * The types that a setting can have, as Kafka names them, with the numbers of DescribeConfigs.
- *
- * A value is text first. `read` turns the text into a value by the rules of its type alone; `parse`
- * also checks the limits.
- */
+/** Kafka's setting types, with their ids in DescribeConfigs. */
 export const configTypes = {
   boolean: 1,
   string: 2,
@@ -17,7 +12,7 @@ export const configTypes = {
 } as const
 export type ConfigType = keyof typeof configTypes
 
-/** What `read` gives for a text that is no value of the type. */
+/** Returned by `read` for a string that is not a valid value of the type. */
 export const UNREADABLE = Symbol('unreadable')
 
 export type ParseOutcome<Value> = { readonly value: Value } | { readonly expected: string }
@@ -25,7 +20,7 @@ export type ParseOutcome<Value> = { readonly value: Value } | { readonly expecte
 interface Shape<Value> {
   readonly type: ConfigType
   readonly read: (text: string) => Value | typeof UNREADABLE
-  /** The noun of `expected`: "a whole number". */
+  /** The start of the `expected` phrase, such as "a whole number". */
   readonly noun: string
   readonly checks: readonly ((value: never) => boolean)[]
   readonly min?: number | undefined
@@ -38,7 +33,7 @@ interface Shape<Value> {
   readonly defaultText: string | null | undefined
 }
 
-/** Describes what a setting may hold. Immutable: every method gives a new one. */
+/** The type, limits and default of a setting. Immutable: each builder method returns a new instance. */
 export class SettingType<Value> {
   readonly #shape: Shape<unknown>
 
@@ -50,7 +45,7 @@ export class SettingType<Value> {
     return this.#shape.type
   }
 
-  /** Kafka's default as text; `null` where the default is "not set", `undefined` where a value is required. */
+  /** Kafka's default as a string; `null` if the default is "not set", and `undefined` if a value is required. */
   get defaultText(): string | null | undefined {
     return this.#shape.defaultText
   }
@@ -59,7 +54,7 @@ export class SettingType<Value> {
     return this.#shape.choices
   }
 
-  /** What a value must be, as a phrase: "a whole number of at least 1". */
+  /** A description of the valid values, such as "a whole number of at least 1". */
   get expected(): string {
     const { expected, noun, min, max, choices } = this.#shape
     if (expected !== undefined) return expected
@@ -71,19 +66,19 @@ export class SettingType<Value> {
     return noun
   }
 
-  /** The value of a text, without looking at the limits. */
+  /** Converts a string to a value without checking the limits. */
   read(text: string): Value | typeof UNREADABLE {
     return this.#shape.read(text.trim()) as Value | typeof UNREADABLE
   }
 
-  /** The value of a text, or what was expected instead. */
+  /** Converts a string to a value and checks the limits. On failure, returns a description of the valid values. */
   parse(text: string): ParseOutcome<Value> {
     const value = this.read(text)
     if (value === UNREADABLE) return { expected: this.#expectedFor(text) }
     return this.#isAllowed(value) ? { value } : { expected: this.expected }
   }
 
-  /** The value that the default stands for. */
+  /** Returns the parsed default. */
   defaultValue(): Value {
     const text = this.#shape.defaultText
     return (typeof text === 'string' ? this.read(text) : undefined) as Value
@@ -106,25 +101,25 @@ export class SettingType<Value> {
     return this.#with({ max: bound, checks: [...this.#shape.checks, (value: number) => value <= bound] })
   }
 
-  /** A condition of its own, with the phrase that names it. */
+  /** Adds a custom check. `expected` describes the valid values in error messages. */
   refine(expected: string, holds: (value: NonNullable<Value>) => boolean): SettingType<Value> {
     return this.#with({ expected, checks: [...this.#shape.checks, holds] })
   }
 
-  /** Every element (of a list) or the value itself must be one of these. */
+  /** Restricts the value, or each element of a list, to `choices`. */
   oneOf<const Choice extends string>(
     choices: readonly Choice[],
   ): SettingType<Value extends readonly string[] ? readonly Choice[] : Choice> {
     return this.#with({ choices })
   }
 
-  /** As `oneOf`, whatever the case of the letters; the value is the choice as it stands here. */
+  /** Like `oneOf`, but case-insensitive. The parsed value is spelled as in `choices`. */
   oneOfAnyCase<const Choice extends string>(choices: readonly Choice[]): SettingType<Choice> {
     const read = (text: string) => choices.find((choice) => choice.toLowerCase() === text.toLowerCase()) ?? UNREADABLE
     return this.#with({ choices, read })
   }
 
-  /** A number that is too large for its type is a whole number all the same: what helps is the range. */
+  /** Describes the valid values for unparsable input. For an integer that overflows its type, includes the range. */
   #expectedFor(text: string): string {
     const { expected, noun, min, max, range } = this.#shape
     if (expected !== undefined || range === undefined || !INTEGER.test(text.trim())) return this.expected
@@ -171,7 +166,7 @@ export function string(): SettingType<string> {
   return shape('string', 'text', (text) => text)
 }
 
-/** The name of a class in Kafka's files. There are no classes to load here; it is a name like another. */
+/** A Java class name. Ottla loads no classes and treats it as a plain string. */
 export function className(): SettingType<string> {
   return shape('class', 'the name of a class', (text) => text)
 }
@@ -190,8 +185,8 @@ function integer(type: ConfigType, lowest: number, highest: number): SettingType
 }
 
 /**
- * A 64-bit number. What a JavaScript number cannot count exactly (above 2^53) counts as unlimited: its
- * value is `Infinity`. `SettingTexts` keeps the text, so a client still sees the exact number.
+ * A 64-bit integer. Values above 2^53 are treated as unlimited and parse to `Infinity`. The original string is kept, so
+ * clients still see the exact number.
  */
 export function int64(): SettingType<number> {
   return shape('long', 'a whole number', readLong, ['-9223372036854775808', '9223372036854775807'])
@@ -210,7 +205,7 @@ export function password(): SettingType<Secret> {
   return shape('password', 'a secret', (text) => new Secret(text))
 }
 
-/** Holds a text that must not be printed: every way of turning it into text gives `[redacted]`. */
+/** A string that must not be printed. Every conversion to a string returns `[redacted]`. */
 export class Secret {
   readonly #text: string
 
@@ -218,7 +213,7 @@ export class Secret {
     this.#text = text
   }
 
-  /** The text itself, for the one place that needs it. */
+  /** Returns the secret value. */
   reveal(): string {
     return this.#text
   }

@@ -1,29 +1,29 @@
 /** One side's own certificate, in PEM. */
 export interface TlsIdentity {
-  /** Its own certificate first, then those between it and the authority. */
+  /** The leaf certificate, followed by any intermediate certificates. */
   readonly certificateChain: string
   readonly key: string
   readonly keyPassword?: string | undefined
 }
 
 /**
- * How a connection is encrypted, as the side that connects sees it. What is read out of the certificates is kept for as long
- * as the object lives: hand the same one over again while nothing has changed.
+ * TLS options of a client. The parsed certificates are cached per options object, so reuse the object while it is
+ * unchanged.
  */
 export interface TlsClientOptions {
-  /** Certificates of the authorities that vouch for servers, in PEM. The well-known ones where it is left out. */
+  /** The trusted CA certificates, in PEM. Defaults to Node's well-known CAs. */
   readonly authorities?: string | undefined
-  /** For a server that wants to know who connects. */
+  /** The client certificate, for mutual TLS. */
   readonly identity?: TlsIdentity | undefined
-  /** Whether the certificate has to be made out to the host that was asked for; it has, by default. */
+  /** Whether to verify that the server's certificate matches the host name; true by default. */
   readonly isHostChecked?: boolean | undefined
   readonly versionMin?: TlsVersion | undefined
   readonly versionMax?: TlsVersion | undefined
-  /** Cipher suites by the names of OpenSSL, the favoured first, separated by colons. */
+  /** Colon-separated OpenSSL cipher suite names, in order of preference. */
   readonly ciphers?: string | undefined
 }
 
-/** The same for the side that listens. `authorities` vouch for clients. */
+/** TLS options of a server. Here `authorities` verifies client certificates. */
 export interface TlsServerOptions extends Omit<TlsClientOptions, 'isHostChecked'> {
   readonly identity: TlsIdentity
   /** With `requested`, a client may omit its certificate, but an invalid one is rejected. */

@@ -22,7 +22,7 @@ const networkCodes: ReadonlySet<unknown> = new Set([
   'UND_ERR_SOCKET',
 ])
 
-/** Causes can form a cycle. */
+/** Bounds the walk through an error's causes, which can form a cycle. */
 const CAUSES_MAX = 16
 
 /**

@@ -7,7 +7,7 @@ export function nextTurn(clock: Pick<Clock, 'afterTurn'>): Promise<void> {
   return new Promise((resolve) => clock.afterTurn(resolve))
 }
 
-/** Whether the work ends in time. It rejects if the work does so in time. */
+/** Resolves to whether `work` finishes within `timeoutMs`. Rejects if `work` rejects before the timeout. */
 export function endsWithin(clock: Clock, timeoutMs: number, work: Promise<unknown>): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const timer = clock.setTimer(timeoutMs, () => resolve(false), { holdsProcess: true })
@@ -15,7 +15,7 @@ export function endsWithin(clock: Clock, timeoutMs: number, work: Promise<unknow
   })
 }
 
-/** A long loop in the background. It lets timers and sockets run every few milliseconds. */
+/** Calls `each` for every item, yielding to the event loop every few milliseconds. */
 export async function inTurns<T>(clock: Clock, items: Iterable<T>, each: (item: T) => void): Promise<void> {
   let untilMs = clock.monotonicMs() + TURN_MS
   for (const item of items) {

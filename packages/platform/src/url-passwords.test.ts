@@ -37,7 +37,7 @@ it.each([
   expect(maskUrlPasswords(text)).toBe(text)
 })
 
-it('gets through a megabyte of separators', () => {
+it('handles a megabyte of separators', () => {
   for (const piece of [':', '://a:', '?&', ' a:@']) {
     const text = `://${piece.repeat(300_000)}`
     expect(maskUrlPasswords(text)).toHaveLength(text.length)

@@ -1,11 +1,11 @@
 /**
- * Heavy work away from the event loop: a named pure function over transferable bytes and plain data.
- * The real implementation runs it on a worker thread, the simulated one as a scheduled step.
+ * Runs CPU-heavy tasks off the event loop. A task is a named pure function of plain data and transferable buffers. It
+ * runs on a worker thread, or as a scheduled event in the simulator.
  */
 export interface Workers {
   /**
-   * Runs the task called `name`. Buffers named in `transfer` are gone for the caller afterwards.
-   * Rejects with the error that the task threw, or `WorkerLost` when its thread died.
+   * Runs the task called `name`. The buffers in `transfer` are detached from the caller. Rejects with the task's error,
+   * or with `WorkerLost` if its thread died.
    */
   run<Name extends keyof WorkerTasks & string>(
     name: Name,
@@ -24,8 +24,8 @@ export interface Workers {
 export interface WorkerTasks {}
 
 /**
- * One task. It runs on another thread, so it sees its input alone: no variable of the program, no
- * clock, no randomness. Memory of the output named in a call of `transfer` is handed over, not copied.
+ * A task function. It runs on another thread and may use only its input: no shared state, clock or randomness. Output
+ * buffers passed to `transfer` are moved instead of copied.
  */
 export type Task<Input, Output> = (
   input: Input,

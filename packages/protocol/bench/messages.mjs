@@ -1,10 +1,11 @@
 /**
- * Produce and Fetch encoded and decoded, per second, on one core.
+ * Measures how many Produce and Fetch messages one core encodes and decodes per second.
  *
- *   pnpm build && node bench/messages.mjs [seconds per row]
+ * ```sh
+ * pnpm build && node bench/messages.mjs [seconds per row]
+ * ```
  *
- * Record data is carried by reference on the way out and is a view on the way in, so what is measured is all
- * but the records. Each row is the best of several rounds.
+ * Record data is never copied, so it is not part of the measurement. Each row is the best of several rounds.
  */
 import { decodeRequestHeader, encodeRequest, encodeResponse, Reader } from '@ottla/protocol'
 import { fetchApi, metadataApi, produceApi } from '@ottla/protocol/messages'

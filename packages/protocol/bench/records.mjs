@@ -1,10 +1,11 @@
 /**
- * Records of 100 bytes built into batches and iterated again, per second, on one core.
+ * Measures how many 100-byte records one core builds into batches and iterates per second.
  *
- *   pnpm build && node bench/records.mjs [seconds per row]
+ * ```sh
+ * pnpm build && node bench/records.mjs [seconds per row]
+ * ```
  *
- * It runs the built output, as a broker does. Each row is the best of several rounds: what the code can do, and not
- * what else the machine was at.
+ * It runs the built output, as a broker does. Each row is the best of several rounds, to reduce noise from other load.
  */
 import { compressSync, decompressSync, loadSyncCodecs } from '@ottla/protocol/compression'
 import { BatchCursor, batches, RecordBatchBuilder } from '@ottla/protocol/record'
@@ -37,7 +38,7 @@ const smallBatches = Buffer.concat(Array.from({ length: RECORDS_PER_BATCH }, () 
 
 let sink = 0
 
-/** Each row does something to this many records. */
+/** The benchmarks. Each function returns the number of items that it processed. */
 const rows = {
   build: () => {
     sink += build().length

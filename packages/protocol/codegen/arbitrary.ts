@@ -33,7 +33,7 @@ function isIn(range: FieldModel['versions'], version: number): boolean {
   return covers(range, { lowest: version, highest: version })
 }
 
-/** Numbers with the ends of their range among them. */
+/** Generates integers, favouring the boundaries of the range. */
 function integer(min: number, max: number): Arbitrary<number> {
   return fc.oneof({ weight: 4, arbitrary: fc.integer({ min, max }) }, fc.constantFrom(min, max, 0))
 }
@@ -73,7 +73,7 @@ const unknownTags = fc
   )
   .map((tags) => tags.sort((left, right) => left.tag - right.tag))
 
-/** Damage to bytes: a bit, a byte, a run, a cut. */
+/** Generates corruptions of a byte array: a flipped bit, changed bytes, a truncation, or random bytes. */
 export const damage: Arbitrary<(bytes: Uint8Array) => Uint8Array> = fc.oneof(
   fc.tuple(fc.nat(), fc.nat(255)).map(
     ([at, value]) =>

@@ -8,7 +8,7 @@ import { build } from 'esbuild'
 const codegen = dirname(fileURLToPath(import.meta.url))
 const schemaFolder = join(codegen, '..', 'schema')
 
-/** The exports of a file of this folder, and with them `schema`: what all schema files export. */
+/** Imports a file of this directory and returns its exports, plus `schema` with the exports of all schema files. */
 export async function importWithSchema(file) {
   const apis = schemaFiles('', 'api')
   const records = schemaFiles('records/', 'record')

@@ -2,7 +2,7 @@ import { objectLiteral } from './emit-read.ts'
 import { destructured, destructuring } from './emit-write.ts'
 import { type FieldModel, isFlexible, type StructModel } from './model.ts'
 
-/** The function that makes a whole struct from a part of one. */
+/** Emits the function that fills in the defaults of a partial struct. */
 export function emitCreate(struct: StructModel): string {
   const { typeName } = struct
   const members = struct.fields.map((field) => {

@@ -2,7 +2,7 @@ import type { ErrorSchema } from '../schema/notation.ts'
 
 const NOTE = '<!-- generated, do not edit: `pnpm --filter @ottla/protocol generate` writes it -->'
 
-/** `docs/reference/errors.md`. */
+/** Renders `docs/reference/errors.md`. */
 export function errorsPage(errors: readonly ErrorSchema[]): string {
   const rows = errors.map(
     ({ code, name, retriable, text }) => `| ${code} | ${name} | ${retriable ? 'yes' : ''} | ${text} |`,
@@ -11,7 +11,7 @@ export function errorsPage(errors: readonly ErrorSchema[]): string {
     NOTE,
     '# Errors',
     '',
-    'The codes that responses carry. A client may repeat a request that failed with a retriable one.',
+    'The error codes in Kafka responses. A client may retry a request that failed with a retriable error.',
     '',
     '| code | name | retriable | what happened |',
     '|---:|---|---|---|',

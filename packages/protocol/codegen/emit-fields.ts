@@ -2,8 +2,8 @@ import { quote } from './emit-tables.ts'
 import type { FieldModel, MessageModel, StructModel } from './model.ts'
 
 /**
- * `src/generated/record-fields.ts`: which fields a record has in which versions. `src/record-json.ts` shows any record
- * with it. Codecs do not need it, so it is not part of them.
+ * Emits `src/generated/record-fields.ts`, the fields of each record by version. `src/record-json.ts` uses it to print
+ * any record. It is separate because the codecs do not need it.
  */
 export function emitRecordFields(messages: readonly MessageModel[]): string {
   const structs = messages.flatMap((message) => message.structs)
@@ -14,7 +14,7 @@ export function emitRecordFields(messages: readonly MessageModel[]): string {
   return [
     "import type { StructFields } from '../record-fields.ts'",
     rows.join('\n'),
-    `/** By the name of the codec. */\nexport const recordFields: Readonly<Record<string, StructFields>> = {\n${names.join('\n')}\n}`,
+    `/** The fields of each record, by codec name. */\nexport const recordFields: Readonly<Record<string, StructFields>> = {\n${names.join('\n')}\n}`,
   ].join('\n\n')
 }
 
@@ -26,7 +26,7 @@ function row(field: FieldModel): string {
   return `\n  { ${parts.join(', ')} },`
 }
 
-/** What a tagged field is not written for. */
+/** Returns the default of a tagged field, at which the field is omitted from the wire. */
 function defaultOf(field: FieldModel): string {
   if (field.default === null) return 'null'
   if (field.isArray) return "'empty'"

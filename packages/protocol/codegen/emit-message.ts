@@ -5,7 +5,7 @@ import { emitIsDefault, emitWrite } from './emit-write.ts'
 import { type MessageModel, plainFields, type StructModel } from './model.ts'
 import { covers } from './version-range.ts'
 
-/** Everything of one message: its types, its codec and the functions behind it. */
+/** Emits the types, codec and helper functions of one message. */
 export function emitMessage(message: MessageModel): string {
   const root = message.structs.at(-1)!
   const inside = message.structs.slice(0, -1)
@@ -40,7 +40,9 @@ function emitCodec({ name, apiKey, versions, flexibleFrom }: MessageModel): stri
   ].join('\n')
 }
 
-/** Structs that have to be compared with their defaults: tagged ones, and ones that a version may lose. */
+/**
+ * Returns the structs that need an `isDefault` function: tagged structs, and structs that some versions cannot carry.
+ */
 function structsWithDefaultTest(structs: readonly StructModel[]): Set<StructModel> {
   const needed = new Set<StructModel>()
   const add = (struct: StructModel) => {
@@ -75,7 +77,7 @@ const IMPORTS: readonly { from: string; values: readonly string[]; types: readon
   { from: 'writer.ts', values: [], types: ['Writer'] },
 ]
 
-/** The import lines that `code` needs. `toSource` leads from the file to `src`. */
+/** Emits the imports that `code` needs. `toSource` is the relative path from the file to `src`. */
 export function emitImports(code: string, toSource: string): string {
   const uses = (name: string) => new RegExp(`\\b${name}\\b`).test(code)
   return IMPORTS.flatMap(({ from, values, types }) => {

@@ -131,7 +131,7 @@ function readExpression(field: FieldModel, struct: StructModel): string {
   return refusingNull(field, (nullable) => primitiveExpression(field, struct, element.primitive, nullable))
 }
 
-/** Chooses between the readers with and without null, by version where the field is nullable in some alone. */
+/** Chooses the nullable or non-nullable reader, by version if the field is nullable only in some versions. */
 function refusingNull(field: FieldModel, expression: (nullable: boolean) => string): string {
   if (field.nullable === undefined) return expression(false)
   const condition = conditionOf(field.nullable, field.versions)
@@ -148,7 +148,7 @@ function primitiveExpression(field: FieldModel, struct: StructModel, primitive: 
 
 export function byFlexibility(field: FieldModel, struct: StructModel, compact: string, plain: string): string {
   if (field.neverFlexible) return plain
-  // Within the versions that have the field, or the struct as a whole, the answer may be fixed.
+  // Skip the runtime check if all versions of the field are flexible, or none is.
   if (struct.flexibleFrom <= field.versions.lowest) return compact
   if (struct.flexibleFrom > field.versions.highest) return plain
   return `(flexible ? ${compact} : ${plain})`

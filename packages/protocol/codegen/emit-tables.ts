@@ -3,11 +3,11 @@ import { parseVersions, type VersionRange } from './version-range.ts'
 
 export interface NamedApi {
   readonly api: Api
-  /** File name without ending, such as `00-produce`. */
+  /** The file name without its extension, such as `00-produce`. */
   readonly file: string
 }
 
-/** `create-topics` -> the name under which its parts are exported: `createTopics`. */
+/** Returns the camelCase prefix of an API's exports, such as `createTopics`. */
 export function exportNameOf(api: Api): string {
   return api.name[0]!.toLowerCase() + api.name.slice(1)
 }
@@ -24,7 +24,7 @@ export function offeredVersions(api: Api): { decoded: VersionRange; offered: Ver
   return { decoded, offered }
 }
 
-/** `src/generated/api-table.ts`: what is known of every API without its codec. */
+/** Emits `src/generated/api-table.ts`: the metadata of every API, without the codecs. */
 export function emitApiTable(apis: readonly NamedApi[]): string {
   const rows = apis.map(({ api }) => {
     const { decoded, offered } = offeredVersions(api)
@@ -54,13 +54,13 @@ export function emitApiTable(apis: readonly NamedApi[]): string {
 }
 
 function requestHeaderVersion(api: Api, flexibleFrom: number): string {
-  // The oldest request of all has a header without a client id.
+  // ControlledShutdown v0 uses the header without a client id.
   if (api.name === 'ControlledShutdown') return `(version) => (version >= ${flexibleFrom} ? 2 : version === 0 ? 0 : 1)`
   return headerVersion(flexibleFrom, 2, 1)
 }
 
 function responseHeaderVersion(api: Api, flexibleFrom: number): string {
-  // A client that asks for versions does not know yet what the server speaks, so the header never changes.
+  // The ApiVersions response header is always v0, because the client does not know the server's versions yet.
   if (api.name === 'ApiVersions') return '() => 0'
   return headerVersion(flexibleFrom, 1, 0)
 }
@@ -86,7 +86,7 @@ export function emitApis(apis: readonly NamedApi[]): string {
     `/** The type of each API, by key. */\nexport interface ApiSpecs {\n${specs.join('\n')}\n}`,
     'export type ApiKey = keyof ApiSpecs',
     `const loaders: { readonly [Key in ApiKey]: () => Promise<ApiSpecs[Key]> } = {\n${loaders.join('\n')}\n}`,
-    `/** Loads an API's codec; its module is read the first time. Undefined for a key that no API has. */
+    `/** Loads an API's codec on first use. Returns undefined for an unknown API key. */
 export function loadApi<Key extends ApiKey>(key: Key): Promise<ApiSpecs[Key]>
 export function loadApi(key: number): Promise<ApiSpec<unknown, unknown>> | undefined
 export function loadApi(key: number): Promise<unknown> | undefined {
@@ -95,7 +95,7 @@ export function loadApi(key: number): Promise<unknown> | undefined {
   ].join('\n\n')
 }
 
-/** `src/generated/errors.ts`. */
+/** Emits `src/generated/errors.ts`. */
 export function emitErrors(errors: readonly ErrorSchema[]): string {
   const rows = errors.map(
     ({ code, name, retriable, text }) => `  ${name}: { code: ${code}, retriable: ${retriable}, text: ${quote(text)} },`,

@@ -1,7 +1,7 @@
 import { type FieldModel, isFlexible, type StructModel } from './model.ts'
 import { covers, describe } from './version-range.ts'
 
-/** The interface of a struct. */
+/** Emits the TypeScript interface of a struct. */
 export function emitInterface(struct: StructModel, about: string | undefined): string {
   const lines: string[] = []
   if (about !== undefined) lines.push(`/** ${about} */`)
@@ -69,7 +69,7 @@ function shown(value: string | number | boolean | null): string {
   return value === 2 ** 63 ? '2^63-1' : literalOf(value)
 }
 
-/** What a reader should know of a field, where there is anything to know. */
+/** Returns the TSDoc of a field (versions, nullability, tag and default), or an empty string. */
 function noteOf(field: FieldModel, struct: StructModel): string {
   const parts: string[] = []
   if (!covers(field.versions, struct.versions)) parts.push(`Versions ${describe(field.versions, struct.versions)}.`)

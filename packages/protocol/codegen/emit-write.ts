@@ -32,7 +32,7 @@ export function emitWrite(struct: StructModel, isRoot: boolean): string {
   return `function write${typeName}(${parameters.join(', ')}): void {\n${text}\n}`
 }
 
-/** Members of the pattern that takes the value apart and fills in defaults. */
+/** Returns the members of the destructuring pattern that unpacks a struct and applies its defaults. */
 export function destructured(struct: StructModel): string[] {
   const names = struct.fields.map((field) => {
     const name = field.name === field.local ? field.name : `${field.name}: ${field.local}`
@@ -47,7 +47,7 @@ export function destructuring(names: readonly string[]): string[] {
   return ['  const {', ...names.map((name) => `    ${name},`), '  } = value']
 }
 
-/** As an input a struct may be given in part, so its default is an empty one. */
+/** Returns a field's default in the input. A struct may be partial, so its default is `{}`. */
 function inputDefaultOf(field: FieldModel): string {
   const isStruct = !field.isArray && 'struct' in field.element
   return isStruct && field.default !== null ? '{}' : defaultOf(field)
@@ -78,7 +78,7 @@ function writeTags(tagged: readonly FieldModel[], struct: StructModel): string[]
     body.push(`  const mark = writer.beginTag(${field.tag})`)
     body.push(...[...refuseNull(field, struct), ...writeValue(field, struct)].map((line) => `  ${line}`))
     body.push('  writer.endTag(mark)', '}')
-    // In a version that lacks the field its number may stand for an unknown one.
+    // In versions without this field, its tag number may belong to an unknown tag.
     from = covers(field.versions, within) ? field.tag! + 1 : field.tag!
   }
   body.push(unknownBetween(from, 'Infinity'))
@@ -141,14 +141,14 @@ function refuseNull(field: FieldModel, struct: StructModel): string[] {
   ]
 }
 
-/** A field is named with its struct, unless that is the message itself. */
+/** Returns a field's name for error messages, qualified by its struct unless that is the message itself. */
 function pathOf(field: FieldModel, struct: StructModel): string {
   return struct.typeName === struct.messageName
     ? field.name
     : `${struct.typeName.replace(struct.messageName, '')}.${field.name}`
 }
 
-/** An expression: the value is not the default. */
+/** Returns an expression that is true if the field differs from its default. */
 function differs(field: FieldModel): string {
   const { local, element } = field
   if (field.default === null) return `${local} !== null`
@@ -206,7 +206,7 @@ function writePrimitive(
   return statement.replace(/^\((.*)\)$/, '$1')
 }
 
-/** The function that tells whether a struct is at its defaults, which decides whether it is written. */
+/** Emits the function that checks whether a struct has only default values, in which case it need not be written. */
 export function emitIsDefault(struct: StructModel): string {
   const names = destructured(struct)
   const tests = struct.fields.map((field) => {

@@ -24,7 +24,7 @@ describe('a line that is too long', () => {
       `  const ${long} = version >= 3 ? reader.int8() : 0`,
       [`  const ${long} =`, '    version >= 3 ? reader.int8() : 0'],
     ],
-  ])('is broken where it can be: %#', (line, lines) => {
+  ])('is wrapped at a suitable point: %#', (line, lines) => {
     expect(foldLongLines(line).split('\n')).toEqual(lines)
   })
 })

@@ -1,6 +1,6 @@
 const LINE_MAX = 120
 
-/** Breaks the lines of generated code that are too long to read, at the few places where that can be necessary. */
+/** Wraps overlong lines of generated code. It handles only the few constructs that can get too long. */
 export function foldLongLines(code: string): string {
   return code
     .split('\n')
@@ -21,7 +21,10 @@ function fold(line: string): string[] {
   return [line]
 }
 
-/** Indentation, what stays on the line, and what goes to lines of its own. */
+/**
+ * Wrapping rules. Each pattern captures the indentation and the first line; the numbers name the groups that move to
+ * their own lines.
+ */
 const SECOND_LINES: readonly [RegExp, ...number[]][] = [
   [/^( *)(.*) (throw new .*)$/, 3],
   [/^( *)(for \(.*?\)) (\w+\(.*)$/, 3],
@@ -37,7 +40,7 @@ function conjunction(line: string): string[] {
   return [`${indent}${first} &&`, ...rest.map((part, index) => `${indent}  ${part}${index < last ? ' &&' : ''}`)]
 }
 
-/** Opening, then one item a line, then closing. */
+/** Formats a list with one item per line. */
 function list([, opening = '', items = '', closing = '']: readonly string[]): string[] {
   const isImport = opening.endsWith('{')
   const lines = items.split(', ').map((item) => `  ${item},`)

@@ -11,11 +11,11 @@ describe('every message', () => {
     expect(targets.length).toBeGreaterThan(250)
   })
 
-  it('comes back as it was, whatever its values', () => {
+  it('round-trips with any values', () => {
     for (const target of targets) fuzzRoundTrip(target, options)
   })
 
-  it('answers damaged bytes with a decoding error or a value', () => {
+  it('decodes corrupt bytes to a value or throws a DecodeError', () => {
     for (const target of targets) fuzzDamage(target, options)
   })
 })

@@ -15,7 +15,7 @@ export interface FuzzTarget {
 
 export interface FuzzOptions {
   readonly seed: number
-  /** Values for each version of each message. */
+  /** The number of values to try for each version of each message. */
   readonly runs: number
 }
 
@@ -24,7 +24,7 @@ export function fuzzTargets(schema: Schema): FuzzTarget[] {
   return allMessages(schema).map((message) => ({ message, codec: codecs.get(message.name)! }))
 }
 
-/** Values that the schema allows come back as they were; throws for one that does not. */
+/** Checks that random valid values round-trip, and throws if one does not. */
 export function fuzzRoundTrip({ message, codec }: FuzzTarget, { seed, runs }: FuzzOptions): void {
   for (let version = codec.lowestVersion; version <= codec.highestVersion; version++) {
     const property = fc.property(arbitraryMessage(message, version), (input) => {
@@ -38,8 +38,8 @@ export function fuzzRoundTrip({ message, codec }: FuzzTarget, { seed, runs }: Fu
 }
 
 /**
- * Bytes that are not right give a `DecodeError` or a value: no other exception, and no value larger than the
- * bytes can account for. What was decoded encodes again, and from then on nothing changes any more.
+ * Checks that corrupt bytes either throw a `DecodeError` or decode to a value whose size is proportional to the input.
+ * A decoded value must encode again, and that encoding must round-trip exactly.
  */
 export function fuzzDamage({ message, codec }: FuzzTarget, { seed, runs }: FuzzOptions): void {
   for (let version = codec.lowestVersion; version <= codec.highestVersion; version++) {
@@ -73,7 +73,7 @@ function decode(codec: MessageCodec<unknown>, bytes: Uint8Array, version: number
   }
 }
 
-/** How many values a value is made of. */
+/** Estimates the size of a decoded value by counting its parts. */
 function sizeOf(value: unknown): number {
   if (typeof value === 'string') return 1 + value.length / 16
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return 1

@@ -7,16 +7,16 @@ const root = new URL('../../../', import.meta.url)
 const schema = await loadSchema()
 const files = generate(schema)
 
-it('gives what is committed', () => {
+it('generates the committed files', () => {
   const stale = [...files].filter(([path, content]) => readFileSync(new URL(path, root), 'utf8') !== content)
   expect(stale.map(([path]) => path)).toEqual([])
 })
 
-it('gives the same for the same schema', () => {
+it('is deterministic', () => {
   expect(generate(schema)).toEqual(files)
 })
 
-it('gives a page that has every error, and no other', () => {
+it("lists exactly the schema's errors in the reference page", () => {
   const page = readFileSync(new URL('docs/reference/errors.md', root), 'utf8')
   const rows = [...page.matchAll(/^\| (-?\d+) \| (\w+) \| (yes)? ?\| (.+) \|$/gm)]
   const listed = rows.map(([, code, name, retriable, text]) => ({
@@ -29,7 +29,7 @@ it('gives a page that has every error, and no other', () => {
   expect(new Set(schema.errors.map(({ code }) => code)).size).toBe(schema.errors.length)
 })
 
-it('refuses two structs of one name and a file with the wrong number', () => {
+it('rejects duplicate struct names and a file with the wrong API key', () => {
   const [produce] = Object.values(schema.apis['00-produce']!)
   const twice = { ...schema, apis: { '00-produce': { produce }, '00-second': { produce } } }
   expect(() => generate(twice)).toThrow('two structs are called')

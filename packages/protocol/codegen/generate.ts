@@ -6,14 +6,17 @@ import { emitApis, emitApiTable, emitErrors, exportNameOf, type NamedApi } from 
 import { foldLongLines } from './fold.ts'
 import { buildMessage, type MessageModel } from './model.ts'
 
-/** The schema as it was loaded: file name without ending -> what the file exports. */
+/** The loaded schema files, keyed by file name without extension. */
 export interface Schema {
   readonly apis: Readonly<Record<string, Readonly<Record<string, unknown>>>>
   readonly records: Readonly<Record<string, Readonly<Record<string, unknown>>>>
   readonly errors: readonly ErrorSchema[]
 }
 
-/** All generated files: path from the root of the repository -> content. Pure: the same schema gives the same bytes. */
+/**
+ * Returns the content of all generated files, keyed by path from the repository root. The result depends only on the
+ * schema.
+ */
 export function generate(schema: Schema): Map<string, string> {
   const files = new Map<string, string>()
   const source = (path: string, from: string, code: string) => {
@@ -73,13 +76,19 @@ function apiFile(file: string, exported: Readonly<Record<string, unknown>>): { a
   const common = { apiKey: key, versions, flexible }
   const messages = [
     buildMessage({ ...common, ...api.request, name: `${name}Request`, about, kind: 'request' }),
-    buildMessage({ ...common, ...api.response, name: `${name}Response`, about: `Answers ${name}.`, kind: 'response' }),
+    buildMessage({
+      ...common,
+      ...api.response,
+      name: `${name}Response`,
+      about: `The response to ${name}.`,
+      kind: 'response',
+    }),
     ...recordsIn(exported).map(recordModel),
   ]
   return { api, messages }
 }
 
-/** In the order of their type numbers, so that it does not matter how the exports of a module are enumerated. */
+/** Returns a module's record schemas sorted by type id, so that the order of exports does not matter. */
 function recordsIn(exported: Readonly<Record<string, unknown>>): RecordSchema[] {
   const records = Object.values(exported).filter(
     (value): value is RecordSchema => (value as RecordSchema).kind !== undefined,
@@ -117,8 +126,8 @@ function messageFile(messages: readonly MessageModel[], api: Api | undefined): s
 }
 
 /**
- * The line of an index that hands on all that a file exports, name by name. Not `export *`: esbuild forgets to
- * initialize a module that is reached through a star and is imported dynamically elsewhere, which `loadApi` does.
+ * Emits the index line that re-exports a file by name. It avoids `export *`, because esbuild fails to initialize a
+ * module that is both star-exported and imported dynamically, as `loadApi` does.
  */
 function reexport(file: string, code: string): string {
   const exported = [...code.matchAll(/^export (const|interface) (\w+)/gm)]
@@ -127,7 +136,7 @@ function reexport(file: string, code: string): string {
   return `export {\n${[...values, ...types].join('\n')}\n} from './${file}'`
 }
 
-/** Types and codecs of all files are exported together, so no name may come twice. */
+/** Registers the struct names and throws on a duplicate, because all generated types share one namespace. */
 function claim(names: Set<string>, messages: readonly MessageModel[]): void {
   for (const { typeName } of messages.flatMap(({ structs }) => structs)) {
     if (names.has(typeName)) throw new Error(`two structs are called ${typeName}`)

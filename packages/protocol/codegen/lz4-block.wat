@@ -1,5 +1,5 @@
 ;; Decompresses one independent block of lz4; `src/compression/lz4-block.ts` describes the format.
-;; Copies move 16 bytes at a time and may pass their end, so the caller leaves 32 bytes free behind source and target.
+;; Copies move 16 bytes at a time and may overshoot, so the caller leaves 32 bytes free after source and target.
 (module
   (memory (export "memory") 129 129)
 

@@ -3,8 +3,8 @@ import { dirname, join, relative } from 'node:path'
 import { generate, type Schema } from './generate.ts'
 
 /**
- * Writes the generated files, or with `--check` compares them and exits with 1 where one is stale.
- * Files in the folder of generated code that the schema no longer gives are removed.
+ * Writes the generated files and removes obsolete ones. With `--check`, only compares them and returns 1 if any is
+ * stale.
  */
 export function main(root: string, args: readonly string[], schema: Schema): number {
   const files = generate(schema)

@@ -7,7 +7,7 @@ function source(parts: Partial<MessageSource>): MessageSource {
 }
 
 describe('a message', () => {
-  it('has its structs innermost first, under names of their own', () => {
+  it('lists its structs innermost first, with unique names', () => {
     const message = buildMessage(
       source({
         fields: [
@@ -35,13 +35,13 @@ describe('a message', () => {
     expect(leastBytes({ struct: part }, true)).toBe(2)
   })
 
-  it('keeps its own names out of the way of the generated code', () => {
+  it('renames locals that would clash with the generated code', () => {
     const message = buildMessage(source({ fields: [field('version', 'int16', '0+')] }))
     expect(message.structs[0]?.fields[0]).toMatchObject({ name: 'version', local: 'versionField' })
   })
 })
 
-describe('a schema is refused', () => {
+describe('a schema is rejected', () => {
   it.each([
     ['open versions', source({ versions: '0+' }), 'not a closed range'],
     ['an unknown struct', source({ fields: [field('a', 'Missing', '0+')] }), 'the struct Missing is not defined'],

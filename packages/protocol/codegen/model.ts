@@ -2,8 +2,8 @@ import type { Field, FieldType, Primitive, RecordKind, Versions } from '../schem
 import { covers, intersect, parseVersions, span, type VersionRange } from './version-range.ts'
 
 /**
- * The schema, resolved: struct names looked up, ranges parsed and cut to the versions that exist,
- * defaults filled in. The emitters read this and never the schema itself.
+ * A resolved message schema: struct names are looked up, version ranges are parsed and clamped, and defaults are filled
+ * in. The emitters read only this model.
  */
 export interface MessageModel {
   readonly name: string
@@ -11,9 +11,9 @@ export interface MessageModel {
   readonly apiKey: number | undefined
   readonly kind: 'request' | 'response' | RecordKind
   readonly versions: VersionRange
-  /** Infinity where no version is flexible. */
+  /** The first flexible version, or Infinity if there is none. */
   readonly flexibleFrom: number
-  /** Innermost first, so that each is defined before it is used; the last one is the message itself. */
+  /** The structs, innermost first, so that each is defined before it is used. The last one is the message itself. */
   readonly structs: readonly StructModel[]
 }
 
@@ -147,7 +147,7 @@ class StructBuilder {
     return { struct: this.build(name, fields, versions, path) }
   }
 
-  /** Kafka's struct names are unique within a message alone; ours are unique everywhere. */
+  /** Prefixes a struct name with its message's name, because Kafka's struct names are unique only within a message. */
   #typeName(name: string): string {
     const { name: message } = this.#source
     return name.startsWith(message) ? name : message + name
@@ -159,12 +159,12 @@ export function isFlexible(struct: StructModel): 'always' | 'never' | 'sometimes
   return struct.flexibleFrom > struct.versions.highest ? 'never' : 'sometimes'
 }
 
-/** Fields in the body, in the order of the wire. */
+/** Returns the untagged fields in wire order. */
 export function plainFields(struct: StructModel): readonly FieldModel[] {
   return struct.fields.filter(({ tag }) => tag === undefined)
 }
 
-/** Tagged fields in the order of their numbers, which is that of the wire. */
+/** Returns the tagged fields sorted by tag, which is their wire order. */
 export function taggedFields(struct: StructModel): readonly FieldModel[] {
   return struct.fields.filter(({ tag }) => tag !== undefined).sort((left, right) => left.tag! - right.tag!)
 }

@@ -9,7 +9,7 @@ import {
 } from './version-range.ts'
 
 describe('versions', () => {
-  it('are written as people say them', () => {
+  it("are parsed and formatted in Kafka's notation", () => {
     expect(parseVersions('3+')).toEqual({ lowest: 3, highest: Number.POSITIVE_INFINITY })
     expect(parseVersions('0-4')).toEqual({ lowest: 0, highest: 4 })
     expect(parseVersions('7')).toEqual({ lowest: 7, highest: 7 })
@@ -18,7 +18,7 @@ describe('versions', () => {
     expect(describeRange({ lowest: 3, highest: 8 }, { lowest: 0, highest: 9 })).toBe('3-8')
   })
 
-  it('meet or do not', () => {
+  it('can be intersected and tested for coverage', () => {
     expect(intersect({ lowest: 0, highest: 4 }, parseVersions('3+'))).toEqual({ lowest: 3, highest: 4 })
     expect(intersect({ lowest: 0, highest: 4 }, parseVersions('5+'))).toBeUndefined()
     expect(covers(parseVersions('2+'), { lowest: 2, highest: 9 })).toBe(true)

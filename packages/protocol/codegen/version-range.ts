@@ -1,12 +1,12 @@
 import type { Versions } from '../schema/notation.ts'
 
-/** Versions from `lowest` to `highest`, both included; `highest` is Infinity where there is no end. */
+/** An inclusive range of versions. `highest` is Infinity for an open range. */
 export interface VersionRange {
   readonly lowest: number
   readonly highest: number
 }
 
-/** Undefined for `none`. */
+/** Parses a version range such as `3+` or `0-4`. Returns `undefined` for `none`. */
 export function parseVersions(text: Versions): VersionRange | undefined {
   if (text === 'none') return undefined
   const [first, last] = text.split('-')
@@ -32,8 +32,8 @@ export function covers(outer: VersionRange | undefined, inner: VersionRange): bo
 }
 
 /**
- * The condition on `version` under which `range` holds, given that `version` is within `within`:
- * undefined where it always holds, `false` where it never does.
+ * Returns the expression that tests whether `version` is in `range`, given that it is in `within`. Returns `undefined`
+ * if that is always true, and `false` if it never is.
  */
 export function conditionOf(range: VersionRange | undefined, within: VersionRange): string | undefined {
   const common = intersect(within, range)
@@ -45,14 +45,14 @@ export function conditionOf(range: VersionRange | undefined, within: VersionRang
   return `version >= ${common.lowest} && version <= ${common.highest}`
 }
 
-/** The opposite of a condition that `conditionOf` gave. */
+/** Negates an expression from `conditionOf`. */
 export function negationOf(condition: string): string {
   if (condition.includes('&&')) return `!(${condition})`
   if (condition.includes('===')) return condition.replace('===', '!==')
   return condition.includes('>=') ? condition.replace('>=', '<') : condition.replace('<=', '>')
 }
 
-/** As people write it, within the versions that exist. */
+/** Formats a range in Kafka's notation, such as `3+`, relative to the versions that exist. */
 export function describe(range: VersionRange, within: VersionRange): string {
   if (range.lowest === range.highest) return String(range.lowest)
   return range.highest >= within.highest ? `${range.lowest}+` : `${range.lowest}-${range.highest}`

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const listOffsets = api({
   key: 2,
   name: 'ListOffsets',
-  about: 'Finds the offset of a partition that belongs to a timestamp, or its earliest or latest one.',
+  about: "Finds a partition's offset for a timestamp, or its earliest or latest offset.",
   versions: '0-11',
   flexible: '6+',
   deprecated: '0',

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const metadata = api({
   key: 3,
   name: 'Metadata',
-  about: 'Tells which brokers there are, and which of them lead the partitions of the wanted topics.',
+  about: 'Returns the brokers of the cluster and the partition leaders of the requested topics.',
   versions: '0-13',
   flexible: '9+',
   listeners: ['broker'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const leaderAndIsr = api({
   key: 4,
   name: 'LeaderAndIsr',
-  about: 'The ZooKeeper controller told a broker which partitions it leads or follows.',
+  about: 'ZooKeeper mode only: tells a broker which partitions it leads or follows.',
   versions: '0-7',
   flexible: '4+',
   listeners: ['zkBroker'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const stopReplica = api({
   key: 5,
   name: 'StopReplica',
-  about: 'The ZooKeeper controller told a broker to stop following partitions, or to delete them.',
+  about: 'ZooKeeper mode only: tells a broker to stop following partitions, or to delete them.',
   versions: '0-4',
   flexible: '2+',
   listeners: ['zkBroker'],

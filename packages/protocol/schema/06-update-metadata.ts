@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const updateMetadata = api({
   key: 6,
   name: 'UpdateMetadata',
-  about: 'The ZooKeeper controller told a broker the state of the cluster.',
+  about: 'ZooKeeper mode only: sends the cluster metadata to a broker.',
   versions: '0-8',
   flexible: '6+',
   listeners: ['zkBroker'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const controlledShutdown = api({
   key: 7,
   name: 'ControlledShutdown',
-  about: 'A broker asked the ZooKeeper controller to move leadership away before it stops.',
+  about: 'ZooKeeper mode only: asks the controller to move leadership away from a broker that is stopping.',
   versions: '0-3',
   flexible: '3+',
   listeners: ['zkBroker', 'controller'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const offsetCommit = api({
   key: 8,
   name: 'OffsetCommit',
-  about: 'Stores the offsets up to which a group has consumed.',
+  about: 'Commits the offsets of a consumer group.',
   versions: '0-10',
   flexible: '8+',
   deprecated: '0-1',

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const joinGroup = api({
   key: 11,
   name: 'JoinGroup',
-  about: 'Joins a classic group and waits until the round of joining is complete.',
+  about: 'Joins a classic group and waits for the join phase of the rebalance to complete.',
   versions: '0-9',
   flexible: '6+',
   deprecated: '0-1',

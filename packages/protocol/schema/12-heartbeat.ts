@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const heartbeat = api({
   key: 12,
   name: 'Heartbeat',
-  about: 'Keeps a member of a classic group alive and tells it of rebalances.',
+  about: 'Keeps a member of a classic group alive and notifies it of rebalances.',
   versions: '0-4',
   flexible: '4+',
   listeners: ['broker'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const syncGroup = api({
   key: 14,
   name: 'SyncGroup',
-  about: 'Hands out the assignment that the leader of a classic group has made.',
+  about: 'Distributes the assignment that the leader of a classic group has computed.',
   versions: '0-5',
   flexible: '4+',
   listeners: ['broker'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const describeGroups = api({
   key: 15,
   name: 'DescribeGroups',
-  about: 'Shows the state and the members of classic groups.',
+  about: 'Describes the state and the members of classic groups.',
   versions: '0-6',
   flexible: '5+',
   listeners: ['broker'],

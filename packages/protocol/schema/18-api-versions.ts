@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const apiVersions = api({
   key: 18,
   name: 'ApiVersions',
-  about: 'Tells which APIs and versions the server speaks, and the features of the cluster.',
+  about: 'Returns the APIs and versions that the server supports, and the features of the cluster.',
   versions: '0-4',
   flexible: '3+',
   listeners: ['broker', 'controller'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const deleteRecords = api({
   key: 21,
   name: 'DeleteRecords',
-  about: 'Moves the start of partitions forward, so that older records may be removed.',
+  about: 'Advances the log start offset of partitions, so that older records can be deleted.',
   versions: '0-2',
   flexible: '2+',
   listeners: ['broker'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const offsetForLeaderEpoch = api({
   key: 23,
   name: 'OffsetForLeaderEpoch',
-  about: 'Tells where a leader epoch ends in the log, so that a reader can detect truncation.',
+  about: 'Returns the end offset of a leader epoch, so that a reader can detect truncation.',
   versions: '0-4',
   flexible: '4+',
   deprecated: '0-1',

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const describeAcls = api({
   key: 29,
   name: 'DescribeAcls',
-  about: 'Lists the access rules that match a filter.',
+  about: 'Lists the ACLs that match a filter.',
   versions: '0-3',
   flexible: '2+',
   deprecated: '0',

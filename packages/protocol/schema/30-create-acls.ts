@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const createAcls = api({
   key: 30,
   name: 'CreateAcls',
-  about: 'Adds access rules.',
+  about: 'Creates ACLs.',
   versions: '0-3',
   flexible: '2+',
   deprecated: '0',

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const deleteAcls = api({
   key: 31,
   name: 'DeleteAcls',
-  about: 'Removes the access rules that match filters.',
+  about: 'Deletes the ACLs that match filters.',
   versions: '0-3',
   flexible: '2+',
   deprecated: '0',

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const describeLogDirs = api({
   key: 35,
   name: 'DescribeLogDirs',
-  about: 'Shows the log directories of a broker, and how large the replicas in them are.',
+  about: 'Describes the log directories of a broker, and how large the replicas in them are.',
   versions: '0-5',
   flexible: '2+',
   deprecated: '0',

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const renewDelegationToken = api({
   key: 39,
   name: 'RenewDelegationToken',
-  about: 'Makes a delegation token live longer.',
+  about: 'Extends the lifetime of a delegation token.',
   versions: '0-2',
   flexible: '2+',
   deprecated: '0',

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const incrementalAlterConfigs = api({
   key: 44,
   name: 'IncrementalAlterConfigs',
-  about: 'Sets, removes, appends to or subtracts from single settings of resources.',
+  about: 'Sets, deletes, appends to or subtracts from individual settings of resources.',
   versions: '0-1',
   flexible: '1+',
   listeners: ['broker', 'controller'],

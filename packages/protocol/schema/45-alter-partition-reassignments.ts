@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const alterPartitionReassignments = api({
   key: 45,
   name: 'AlterPartitionReassignments',
-  about: 'Starts or cancels the move of partitions to other replicas.',
+  about: 'Starts or cancels partition reassignments.',
   versions: '0-1',
   flexible: '0+',
   listeners: ['broker', 'controller'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const listPartitionReassignments = api({
   key: 46,
   name: 'ListPartitionReassignments',
-  about: 'Lists the moves of partitions that are under way.',
+  about: 'Lists the partition reassignments in progress.',
   versions: '0',
   flexible: '0+',
   listeners: ['broker', 'controller'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const vote = api({
   key: 52,
   name: 'Vote',
-  about: 'A candidate of the metadata quorum asks for a vote, or asks whether it would get one.',
+  about: 'Requests a vote or a pre-vote for a candidate of the metadata quorum.',
   versions: '0-2',
   flexible: '0+',
   listeners: ['controller'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const endQuorumEpoch = api({
   key: 54,
   name: 'EndQuorumEpoch',
-  about: 'The leader of the metadata quorum gives up its epoch.',
+  about: 'The leader of the metadata quorum resigns.',
   versions: '0-1',
   flexible: '1+',
   listeners: ['controller'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const describeQuorum = api({
   key: 55,
   name: 'DescribeQuorum',
-  about: 'Shows the voters and observers of the metadata quorum and how far each has come.',
+  about: 'Describes the voters and observers of the metadata quorum, with their log end offsets.',
   versions: '0-2',
   flexible: '0+',
   listeners: ['broker', 'controller'],

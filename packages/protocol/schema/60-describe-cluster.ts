@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const describeCluster = api({
   key: 60,
   name: 'DescribeCluster',
-  about: 'Tells the id, the controller and the nodes of the cluster.',
+  about: 'Returns the id, the controller and the nodes of the cluster.',
   versions: '0-2',
   flexible: '0+',
   listeners: ['broker', 'controller'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const describeProducers = api({
   key: 61,
   name: 'DescribeProducers',
-  about: 'Shows the producers that a partition remembers.',
+  about: 'Describes the active producers of partitions.',
   versions: '0',
   flexible: '0+',
   listeners: ['broker'],

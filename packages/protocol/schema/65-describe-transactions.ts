@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const describeTransactions = api({
   key: 65,
   name: 'DescribeTransactions',
-  about: 'Shows the state of transactional ids.',
+  about: 'Describes the state of transactional ids.',
   versions: '0',
   flexible: '0+',
   listeners: ['broker'],

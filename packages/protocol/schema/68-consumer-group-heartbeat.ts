@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const consumerGroupHeartbeat = api({
   key: 68,
   name: 'ConsumerGroupHeartbeat',
-  about: 'Joins, keeps alive and leaves a group of the consumer protocol, and carries its assignment.',
+  about: 'Joins, stays in or leaves a group of the consumer protocol, and returns the assignment.',
   versions: '0-1',
   flexible: '0+',
   listeners: ['broker'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const consumerGroupDescribe = api({
   key: 69,
   name: 'ConsumerGroupDescribe',
-  about: 'Shows the state and the members of groups of the consumer protocol.',
+  about: 'Describes the state and the members of groups of the consumer protocol.',
   versions: '0-1',
   flexible: '0+',
   listeners: ['broker'],

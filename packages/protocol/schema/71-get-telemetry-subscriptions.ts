@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const getTelemetrySubscriptions = api({
   key: 71,
   name: 'GetTelemetrySubscriptions',
-  about: 'Tells a client which metrics to push, and how often.',
+  about: 'Returns which metrics a client should push, and how often.',
   versions: '0',
   flexible: '0+',
   listeners: ['broker'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const assignReplicasToDirs = api({
   key: 73,
   name: 'AssignReplicasToDirs',
-  about: 'A broker tells the controller in which log directories its replicas lie.',
+  about: 'A broker reports the log directory of each of its replicas to the controller.',
   versions: '0',
   flexible: '0+',
   listeners: ['controller'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const listConfigResources = api({
   key: 74,
   name: 'ListConfigResources',
-  about: 'Lists resources that have settings, of the wanted kinds.',
+  about: 'Lists the configurable resources of the requested types.',
   versions: '0-1',
   flexible: '0+',
   listeners: ['broker'],

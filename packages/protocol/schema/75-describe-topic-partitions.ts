@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const describeTopicPartitions = api({
   key: 75,
   name: 'DescribeTopicPartitions',
-  about: 'Shows topics and their partitions page by page.',
+  about: 'Describes topics and their partitions page by page.',
   versions: '0',
   flexible: '0+',
   listeners: ['broker'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const shareGroupHeartbeat = api({
   key: 76,
   name: 'ShareGroupHeartbeat',
-  about: 'Joins, keeps alive and leaves a share group, and carries its assignment.',
+  about: 'Joins, stays in or leaves a share group, and returns the assignment.',
   versions: '0-1',
   flexible: '0+',
   unstable: '0',

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const shareGroupDescribe = api({
   key: 77,
   name: 'ShareGroupDescribe',
-  about: 'Shows the state and the members of share groups.',
+  about: 'Describes the state and the members of share groups.',
   versions: '0-1',
   flexible: '0+',
   unstable: '0',

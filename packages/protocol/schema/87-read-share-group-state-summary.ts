@@ -38,10 +38,10 @@ export const readShareGroupStateSummary = api({
   },
 })
 
-/** The response at version 0 as 3.9.1 wrote it, which was before it was stable: there is no leader epoch yet. */
+/** The response at version 0 as 3.9.1 wrote it, before it was stable. It has no leader epoch. */
 export const readShareGroupStateSummaryResponse391 = record({
   name: 'ReadShareGroupStateSummaryResponse391',
-  about: 'What 3.9.1 answered to ReadShareGroupStateSummary.',
+  about: 'The ReadShareGroupStateSummary response of Kafka 3.9.1.',
   kind: 'data',
   versions: '0',
   flexible: '0+',

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const streamsGroupHeartbeat = api({
   key: 88,
   name: 'StreamsGroupHeartbeat',
-  about: 'Joins, keeps alive and leaves a Streams group, and carries its topology and its tasks.',
+  about: 'Joins, stays in or leaves a Streams group, and exchanges its topology and tasks.',
   versions: '0',
   flexible: '0+',
   listeners: ['broker'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const streamsGroupDescribe = api({
   key: 89,
   name: 'StreamsGroupDescribe',
-  about: 'Shows the state, the topology and the members of Streams groups.',
+  about: 'Describes the state, the topology and the members of Streams groups.',
   versions: '0',
   flexible: '0+',
   listeners: ['broker'],

@@ -3,7 +3,7 @@ import { api, field } from './notation.ts'
 export const describeShareGroupOffsets = api({
   key: 90,
   name: 'DescribeShareGroupOffsets',
-  about: 'Shows the start offsets of share groups.',
+  about: 'Describes the start offsets of share groups.',
   versions: '0-1',
   flexible: '0+',
   listeners: ['broker'],

@@ -1,8 +1,8 @@
 /**
- * The notation of the schema: how a message is written down, once, for all of its versions.
+ * The schema notation, in which each message is declared once for all of its versions.
  *
- * A schema file is a list of calls of `api` or `record` with plain data; nothing here computes.
- * Versions are written as people say them: `3+` (from 3 on), `0-4`, `7` (that one alone), `none`.
+ * A schema file consists of calls of `api` or `record` with plain data.
+ * Version ranges use Kafka's notation: `3+` (3 and later), `0-4`, `7` (only 7), or `none`.
  * Field names are the names that the generated types have; types and names of structs are Kafka's.
  */
 
@@ -30,15 +30,15 @@ export type EntityType = 'brokerId' | 'topicName' | 'groupId' | 'producerId' | '
 export interface FieldOptions {
   /** The versions in which null may be sent. */
   nullable?: Versions
-  /** What the field is where it was not set. Without this: false, zero, '', an empty array or a struct of defaults. */
+  /** The field's default. If omitted: false, zero, '', an empty array or a struct of defaults. */
   default?: string | number | boolean | null
-  /** The field is a tagged one with this number. */
+  /** The tag number, if this is a tagged field. */
   tag?: number
-  /** A value that a version cannot carry is dropped in silence; without this, writing it is an error. */
+  /** Whether a value that a version cannot carry is silently dropped. Otherwise writing it throws. */
   ignorable?: true
-  /** The field belongs to the key by which entries of the array differ. */
+  /** Whether the field is part of the key that identifies an array entry. */
   mapKey?: true
-  /** What the value names, for tools that look for topics, brokers or groups in any message. */
+  /** The kind of entity that the value identifies, for tools that look for topics, brokers or groups in any message. */
   entity?: EntityType
   /** `none` keeps the old encoding of this field in versions where the message is flexible. */
   flexible?: 'none'
@@ -48,7 +48,7 @@ export interface Field extends FieldOptions {
   name: string
   type: FieldType
   versions: Versions
-  /** The fields of the struct, where it is not one of the `structs` of its message. */
+  /** The fields of the struct, unless it is one of the `structs` of its message. */
   fields?: readonly Field[]
 }
 
@@ -66,19 +66,19 @@ export interface Api {
   name: string
   /** One sentence, for `docs/reference/apis.md`. */
   about: string
-  /** Every version that either side can be decoded in. */
+  /** All versions in which the request and response can be decoded. */
   versions: Versions
   /** The versions with compact lengths and tagged fields. */
   flexible: Versions
-  /** Versions that are decoded but not offered. They lie at one end of `versions`. */
+  /** Versions that are decoded but not advertised. They are at one end of `versions`. */
   unstable?: Versions
   /** Versions that Kafka 3.x served with a warning and Kafka 4.x no longer serves. */
   deprecated?: Versions
-  /** Who serves it. `zkBroker` alone: only brokers in the time of ZooKeeper did. */
+  /** The listeners that serve the API. `zkBroker` means brokers in ZooKeeper mode. */
   listeners: readonly Listener[]
-  /** Needs the cluster action permission: brokers and controllers send it, clients do not. */
+  /** Whether the request needs the CLUSTER_ACTION permission, because only brokers and controllers send it. */
   clusterAction?: true
-  /** A broker hands it on to the controller, in an Envelope. */
+  /** Whether a broker forwards the request to the controller in an Envelope. */
   forwardable?: true
   request: Fields
   response: Fields
@@ -92,13 +92,13 @@ export type RecordKind =
   | 'remote-log-metadata'
   | 'data'
 
-/** A message that is not a request or a response: a header, or something that lives in a log or a file. */
+/** A message that is not a request or a response: a header, or a record in a log or a file. */
 export interface RecordSchema extends Fields {
   name: string
-  /** One sentence. */
+  /** A one-sentence description. */
   about: string
   kind: RecordKind
-  /** The number that stands before it in the log and says what it is. */
+  /** The record type id, which precedes the record in the log. */
   id?: number
   versions: Versions
   flexible: Versions
@@ -140,5 +140,5 @@ function isFields(value: FieldOptions | readonly Field[]): value is readonly Fie
   return Array.isArray(value)
 }
 
-/** The largest int64. A number cannot hold it exactly; the writer saturates, so that it comes out right. */
+/** The largest int64. A number cannot hold it exactly; the writer saturates, so the encoded value is exact. */
 export const INT64_MAX = 2 ** 63

@@ -29,7 +29,7 @@ describe('the table', () => {
     expect(loadApi(9999)).toBeUndefined()
   })
 
-  it('knows the headers that are unlike the others', () => {
+  it('has the special header versions of ApiVersions and ControlledShutdown', () => {
     const apiVersions = apisByKey.get(18)!
     expect([0, 3, 4].map(apiVersions.requestHeaderVersion)).toEqual([1, 2, 2])
     expect([0, 3, 4].map(apiVersions.responseHeaderVersion)).toEqual([0, 0, 0])

@@ -2,12 +2,12 @@ import type { MessageCodec } from './message.ts'
 
 export type Listener = 'broker' | 'controller' | 'zkBroker'
 
-/** What is known of an API without its codec. `apis` lists all of them. */
+/** The metadata of an API, without its codec. `apis` lists all APIs. */
 export interface ApiInfo {
   readonly key: number
   /** Kafka's name, such as `Produce`. */
   readonly name: string
-  /** The oldest version that is offered. Its messages may be decoded in older ones. */
+  /** The oldest advertised version. The codec may also decode older versions. */
   readonly oldest: number
   /** The newest version that is offered. */
   readonly latestStable: number
@@ -15,9 +15,9 @@ export interface ApiInfo {
   readonly latest: number
   readonly requestHeaderVersion: (version: number) => number
   readonly responseHeaderVersion: (version: number) => number
-  /** A broker hands the request on to the controller. */
+  /** Whether a broker forwards the request to the controller. */
   readonly forwardable: boolean
-  /** Needs the cluster action permission: brokers and controllers send it, clients do not. */
+  /** Whether the request needs the CLUSTER_ACTION permission, because only brokers and controllers send it. */
   readonly clusterAction: boolean
   readonly listeners: readonly Listener[]
 }
@@ -28,7 +28,7 @@ export interface ApiSpec<Request, Response> extends ApiInfo {
   readonly response: MessageCodec<Response>
 }
 
-/** The newest version that both sides offer; undefined where their ranges do not meet. */
+/** Returns the newest version that both sides support, or `undefined` if their ranges do not overlap. */
 export function negotiateVersion(
   api: ApiInfo,
   offered: { readonly min: number; readonly max: number },

@@ -16,7 +16,7 @@ describe('bytes in pieces', () => {
     expect(topicData[0]?.partitionData[0]?.records).toEqual(Uint8Array.of(1, 2, 3))
   })
 
-  it('are joined only where it takes a copy', () => {
+  it('are copied only if there is more than one piece', () => {
     expect(joinBytes(pieces)).toEqual(Uint8Array.of(1, 2, 3))
     expect(joinBytes([pieces[1]!])).toBe(pieces[1])
     expect(joinBytes(pieces[1]!)).toBe(pieces[1])

@@ -10,7 +10,7 @@ export function sizeOfBytes(bytes: BytesInput): number {
   return size
 }
 
-/** The bytes in one piece; copies only what came in several. */
+/** Returns the bytes as one array, copying only if there are several chunks. */
 export function joinBytes(bytes: BytesInput): Uint8Array {
   if (bytes instanceof Uint8Array) return bytes
   if (bytes.length === 1) return bytes[0]!

@@ -39,11 +39,11 @@ describe('records of coordinators', () => {
     expect(Buffer.from(encoded)).toEqual(value)
   })
 
-  it('refuse a key of another type', () => {
+  it('reject a key of another type', () => {
     expect(() => decodeCoordinatorKey(groupMetadataKey, key)).toThrow(DecodeError)
   })
 
-  it('refuse a value of a later release', () => {
+  it('reject a value with a newer version', () => {
     expect(() => decodeCoordinatorValue(offsetCommitValue, Uint8Array.of(0, 99, 0))).toThrow(UnsupportedVersionError)
   })
 })

@@ -4,16 +4,16 @@ import { Reader } from './reader.ts'
 import { Writer } from './writer.ts'
 
 /**
- * Keys and values of the records in the logs of coordinators: `__consumer_offsets`, `__transaction_state` and
- * `__share_group_state`.
+ * Encodes the keys and values of records in `__consumer_offsets`, `__transaction_state` and `__share_group_state`.
  *
- *   key   := type: int16      which kind of record; its codec has it as `apiKey`
- *            body             at version 0
- *   value := version: int16
- *            body             at that version
+ * ```
+ * key   := type: int16      the record type, which is the codec's `apiKey`
+ *          body             at version 0
+ * value := version: int16
+ *          body             at that version
+ * ```
  *
- * A record without a value says that what its key names is gone. A reader that meets an unknown type skips the
- * record: a later release wrote it, for a feature that this one does not have.
+ * A null value is a tombstone. Readers skip records of unknown types, which a newer release wrote.
  */
 const KEY_VERSION = 0
 
@@ -35,7 +35,7 @@ export function encodeCoordinatorValue<Value>(
   return writer.finish()
 }
 
-/** The type of a record; it chooses the codecs of key and value. */
+/** Returns the type of a coordinator record, which selects the codecs of its key and value. */
 export function coordinatorRecordType(key: Uint8Array): number {
   return new Reader(key).int16()
 }
@@ -48,7 +48,7 @@ export function decodeCoordinatorKey<Key>(codec: MessageCodec<Key>, key: Uint8Ar
   return codec.read(reader, KEY_VERSION)
 }
 
-/** Reads a value at the version that it names. Throws `UnsupportedVersionError` for one of a later release. */
+/** Decodes a value at the version in its prefix. Throws `UnsupportedVersionError` if that version is too new. */
 export function decodeCoordinatorValue<Value>(
   codec: MessageCodec<Value>,
   bytes: Uint8Array,

@@ -8,12 +8,12 @@ export type DecodeErrorKind =
   | 'bad-value'
 
 /**
- * Bytes that are not valid. The fault is never the reader's, so the reader of a request closes the
- * connection, and the reader of a file treats the file as damaged.
+ * The input is not a valid encoding. The reader of a request closes the connection, and the reader of a file treats the
+ * file as corrupt.
  */
 export class DecodeError extends Error {
   readonly kind: DecodeErrorKind
-  /** Where in the bytes the reader stood. */
+  /** The byte position at which decoding failed. */
   readonly position: number
 
   constructor(kind: DecodeErrorKind, position: number, detail: string, options?: { cause?: unknown }) {

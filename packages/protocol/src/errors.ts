@@ -7,7 +7,7 @@ const namesByCode = new Map<number, ErrorName>(
   (Object.keys(errorTable) as ErrorName[]).map((errorName) => [errorTable[errorName].code, errorName]),
 )
 
-/** An outcome that Kafka has a code for. `detail` says what happened, with values; without it the table speaks. */
+/** An error with a Kafka error code. The message is `detail`, or the code's standard description by default. */
 export class KafkaError extends Error {
   readonly errorName: ErrorName
   readonly code: number
@@ -23,18 +23,18 @@ export class KafkaError extends Error {
     this.retriable = retriable
   }
 
-  /** The error that a response carries: undefined for 0, and UNKNOWN_SERVER_ERROR for a code that we do not know. */
+  /** Returns the error for a response's code: `undefined` for 0, and UNKNOWN_SERVER_ERROR for an unknown code. */
   static fromCode(code: number, detail?: string): KafkaError | undefined {
     return code === 0 ? undefined : new KafkaError(errorNameOf(code), detail)
   }
 }
 
-/** The name of a code; UNKNOWN_SERVER_ERROR for one that we do not know. */
+/** Returns the name of an error code, or UNKNOWN_SERVER_ERROR if the code is unknown. */
 export function errorNameOf(code: number): ErrorName {
   return namesByCode.get(code) ?? 'UNKNOWN_SERVER_ERROR'
 }
 
-/** What the table says of an error, in one sentence; most responses with an error message carry this. */
+/** Returns the standard one-sentence description of an error, which most responses use as their error message. */
 export function errorText(errorName: ErrorName): string {
   return errorTable[errorName].text
 }

@@ -3,7 +3,7 @@ import { Reader } from './reader.ts'
 import type { UnknownTag } from './unknown-tag.ts'
 import { Writer } from './writer.ts'
 
-/** "ot" in ASCII. Kafka numbers its tags from 0, and skips those that it does not know. */
+/** The tag of Ottla's protocol extensions: "ot" in ASCII. Kafka numbers its tags from 0 and skips unknown ones. */
 const EXTENSION_TAG = 0x6f74
 
 /** The `unknownTags` of a message that carries one of Ottla's extensions. Its version must be flexible. */
@@ -13,7 +13,7 @@ export function asExtension<T>(codec: MessageCodec<T>, value: MessageInput<T>): 
   return [{ tag: EXTENSION_TAG, bytes: writer.finish() }]
 }
 
-/** The extension in a message; `undefined` where it has none. Throws `DecodeError`. */
+/** Decodes the Ottla extension of a message, or returns `undefined` if it has none. Throws `DecodeError`. */
 export function extensionIn<T>(
   codec: MessageCodec<T>,
   { unknownTags }: { readonly unknownTags?: readonly UnknownTag[] | undefined },

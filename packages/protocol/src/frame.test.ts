@@ -3,7 +3,7 @@ import { decodeRequestHeader, decodeResponse, encodeRequest, encodeResponse, res
 import { fetchApi, metadataApi, produceApi } from './generated/messages/index.ts'
 import { Reader } from './reader.ts'
 
-/** What a connection hands on: the frame without its size, which has to be right. */
+/** Checks a frame's size prefix and returns the frame without it. */
 function unframed(chunks: readonly Uint8Array[]): Uint8Array {
   const frame = Buffer.concat(chunks)
   expect(frame.readInt32BE(0)).toBe(frame.length - 4)
@@ -14,7 +14,7 @@ describe('a request', () => {
   it.each([
     [0, 'old header'],
     [9, 'flexible header'],
-  ])('comes back at version %d (%s)', (version) => {
+  ])('round-trips at version %d (%s)', (version) => {
     const options = { correlationId: 77, clientId: 'tëst' }
     const reader = new Reader(unframed(encodeRequest(metadataApi, version, options, { topics: [{ name: 'orders' }] })))
     const header = decodeRequestHeader(reader)
@@ -45,7 +45,7 @@ describe('a request', () => {
 })
 
 describe('a response', () => {
-  it('comes back with its correlation id', () => {
+  it('round-trips with its correlation id', () => {
     const chunk = new Uint8Array(50_000).fill(1)
     const response = {
       sessionId: 5,

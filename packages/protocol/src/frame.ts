@@ -8,14 +8,16 @@ import { shortenString } from './string-limit.ts'
 import { rejectOverlongString, Writer } from './writer.ts'
 
 /**
- * Requests and responses as they go over a connection:
+ * Framing of requests and responses on a connection:
  *
- *   frame    := size: int32      of what follows
- *               header           its version depends on API and version
- *               body
+ * ```
+ * frame := size: int32      the number of bytes that follow
+ *          header           its version depends on the API and API version
+ *          body
+ * ```
  *
- * Encoding gives the whole frame, in chunks for `writev`: long byte fields are not copied. Decoding takes a
- * frame without its size, which the caller has read already to split the stream into frames.
+ * Encoding returns the complete frame as chunks for `writev`, without copying long byte fields. Decoding takes a frame
+ * without its size prefix, which the caller has already consumed.
  */
 
 export interface RequestOptions {
@@ -27,9 +29,9 @@ export interface DecodedRequestHeader {
   readonly apiKey: number
   readonly apiVersion: number
   readonly correlationId: number
-  /** Null as well where the API is unknown: the form of the rest of the header is unknown then. */
+  /** Also null if the API is unknown, because the header version is then unknown too. */
   readonly clientId: string | null
-  /** Undefined for an unknown key. The version need not be one that the API has. */
+  /** `undefined` for an unknown API key. The request's version is not validated. */
   readonly api: ApiInfo | undefined
 }
 
@@ -43,7 +45,7 @@ export function encodeRequest<Request, Response>(
 ): Uint8Array[] {
   const { correlationId, clientId } = options
   const writer = new Writer()
-  // A broker would close the connection without a reason.
+  // Fail here with a clear error: a broker would just close the connection.
   writer.onOverlongString = rejectOverlongString
   writer.int32(0)
   const header = { requestApiKey: api.key, requestApiVersion: version, correlationId, clientId }
@@ -52,7 +54,10 @@ export function encodeRequest<Request, Response>(
   return sized(writer)
 }
 
-/** Shortens overlong strings, which end the network thread of Java clients. Throws `MessageTooLargeError` beyond `bytesMax`. */
+/**
+ * Encodes a response frame. Overlong strings are shortened, because they kill the network thread of Java clients.
+ * Throws `MessageTooLargeError` beyond `bytesMax`.
+ */
 export function encodeResponse<Request, Response>(
   api: ApiSpec<Request, Response>,
   version: number,
@@ -81,7 +86,7 @@ export function decodeRequestHeader(reader: Reader): DecodedRequestHeader {
   return { apiKey, apiVersion, correlationId, clientId, api }
 }
 
-/** The id of the request that a response answers; every header begins with it. */
+/** Returns a response's correlation id, which is the first field of every header version. */
 export function responseCorrelationId(frame: Uint8Array): number {
   return new Reader(frame).int32()
 }

@@ -6,8 +6,8 @@ export function javaHashCode(text: string): number {
 }
 
 /**
- * The partition, of `count`, of the offsets or transaction topic that keeps the state of the group or transactional
- * id `id`, and whose leader is therefore its coordinator.
+ * Returns the partition of the offsets or transaction topic that stores a group or transactional id. That partition's
+ * leader is the coordinator.
  */
 export function coordinatorPartition(id: string, count: number): number {
   const hash = javaHashCode(id)

@@ -26,7 +26,7 @@ describe('a codec', () => {
     expect(request.topics[0]?.partitions[0]).toMatchObject({ partition: 3, fetchOffset: 0, logStartOffset: -1 })
   })
 
-  it('reads the default where a version lacks the field', () => {
+  it('reads the default if the version lacks the field', () => {
     const response = roundTrip(fetchResponse, { responses: [{ topic: 'a', partitions: [{ highWatermark: 5 }] }] }, 0)
     expect(response.responses[0]?.partitions[0]).toMatchObject({
       highWatermark: 5,
@@ -39,7 +39,7 @@ describe('a codec', () => {
     expect(roundTrip(fetchRequest, { rackId: 'r1' }, 10).rackId).toBe('')
   })
 
-  it('refuses to lose a value that is not ignorable', () => {
+  it('throws if a version cannot carry a non-ignorable value', () => {
     const request = { topics: [{ partitions: [{ lastFetchedEpoch: 4 }] }] }
     expect(roundTrip(fetchRequest, request, 12).topics[0]?.partitions[0]?.lastFetchedEpoch).toBe(4)
     expect(() => encode(fetchRequest, request, 11)).toThrow(UnsupportedFieldError)
@@ -47,7 +47,7 @@ describe('a codec', () => {
     expect(() => encode(fetchRequest, { replicaState: { replicaId: 1 } }, 11)).toThrow('replicaState')
   })
 
-  it('refuses null in a version that does not have it', () => {
+  it('rejects null in a version in which the field is not nullable', () => {
     expect(roundTrip(metadataRequest, { topics: null }, 1).topics).toBeNull()
     expect(() => encode(metadataRequest, { topics: null }, 0)).toThrow(UnsupportedFieldError)
     const response = { responses: [{ partitions: [{ records: null }] }] }
@@ -61,7 +61,7 @@ describe('a codec', () => {
     expect(metadataRequest.read(reader, 1).topics).toBeNull()
   })
 
-  it('refuses a version that the message does not have', () => {
+  it('rejects an unsupported version', () => {
     expect(() => encode(fetchRequest, {}, 99)).toThrow(UnsupportedVersionError)
     expect(() => fetchRequest.read(new Reader(new Uint8Array(0)), -1)).toThrow(UnsupportedVersionError)
   })
@@ -83,7 +83,7 @@ describe('tagged fields', () => {
     expect(roundTrip(partitionChangeRecord, {}, 0).isr).toBeNull()
   })
 
-  it('that are unknown are kept and come out in order', () => {
+  it('that are unknown are preserved and written in tag order', () => {
     const tags = [
       { tag: 50, bytes: Uint8Array.of(1, 2) },
       { tag: 900, bytes: Uint8Array.of() },
@@ -98,7 +98,7 @@ describe('tagged fields', () => {
     expect(partitionChangeRecord.create(decoded)).toEqual(decoded)
   })
 
-  it('of a later version are unknown ones in an earlier', () => {
+  it('of a later version are read as unknown tags by an earlier one', () => {
     const later = encode(partitionChangeRecord, { directories: [ZERO_UUID] }, 1)
     const { directories, unknownTags } = partitionChangeRecord.read(new Reader(later), 0)
     expect(directories).toBeNull()
@@ -110,7 +110,7 @@ describe('tagged fields', () => {
     expect(() => encode(partitionChangeRecord, { unknownTags }, 0)).toThrow(UnsupportedFieldError)
   })
 
-  it('have no place in old versions', () => {
+  it('are rejected in non-flexible versions', () => {
     const unknownTags = [{ tag: 0, bytes: Uint8Array.of() }]
     expect(() => encode(metadataRequest, { unknownTags }, 8)).toThrow(UnsupportedFieldError)
   })

@@ -11,17 +11,20 @@ export interface MessageCodec<T> {
   readonly apiKey?: number
   readonly lowestVersion: number
   readonly highestVersion: number
-  /** The first version with compact lengths and tagged fields; Infinity where there is none. */
+  /** The first version with compact lengths and tagged fields, or Infinity if there is none. */
   readonly flexibleFrom: number
-  /** Fields that the version lacks come out with their defaults. Throws `DecodeError`. */
+  /** Decodes a message. Fields that the version lacks get their defaults. Throws `DecodeError`. */
   read(reader: Reader, version: number): T
-  /** Fields left out take their defaults. Throws `UnsupportedFieldError` where a value would be lost. */
+  /**
+   * Encodes a message. Omitted fields get their defaults. Throws `UnsupportedFieldError` if the version cannot carry a
+   * non-ignorable value.
+   */
   write(writer: Writer, value: MessageInput<T>, version: number): void
-  /** A whole message from what is given, defaults filled in at every depth. */
+  /** Creates a complete message from a partial one, filling in defaults recursively. */
   create(value?: MessageInput<T>): T
 }
 
-/** What it takes to write a message: every field may be left out, at every depth. */
+/** The input for encoding a message: a deep partial of it, in which every field is optional. */
 export type MessageInput<T> = T extends Uint8Array
   ? BytesInput
   : T extends UnknownTag
@@ -32,7 +35,7 @@ export type MessageInput<T> = T extends Uint8Array
         ? { readonly [Key in keyof T]?: MessageInput<T[Key]> }
         : T
 
-/** A value that the version at hand cannot carry, in a field that must not be dropped in silence. */
+/** The version being encoded cannot carry a value, and the field is not ignorable. */
 export class UnsupportedFieldError extends Error {
   readonly messageName: string
   readonly fieldName: string
@@ -60,7 +63,7 @@ export class UnsupportedVersionError extends Error {
   }
 }
 
-/** For generated code: a codec is asked for a version alone that its message has. */
+/** For generated code: throws if the message does not have this version. */
 export function checkVersion(messageName: string, version: number, lowest: number, highest: number): void {
   if (version < lowest || version > highest) throw new UnsupportedVersionError(messageName, version)
 }
@@ -72,7 +75,7 @@ export function refuseTag(tags: readonly UnknownTag[], known: number, messageNam
   }
 }
 
-/** For generated code: a version without tagged fields carries no unknown ones either. */
+/** For generated code: throws if unknown tags are given for a non-flexible version. */
 export function refuseTags(tags: readonly UnknownTag[] | undefined, messageName: string, version: number): void {
   if (tags !== undefined && tags.length > 0) throw new UnsupportedFieldError(messageName, 'unknownTags', version)
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { murmur2, partitionForKey } from './murmur2.ts'
 
-// Values that Kafka's own code gave. Together they end in 0, 1, 2 and 3 bytes after the last whole block.
+// The expected values come from Kafka's own code. The keys cover tails of 0, 1, 2 and 3 bytes.
 test.each([
   ['', 275646681, 2],
   ['a', -1563381124, 5],
@@ -19,7 +19,7 @@ test.each([
   expect(partitionForKey(bytes, 7)).toBe(partition)
 })
 
-test('a key of a length that is 3 over whole blocks hashes all its bytes', () => {
+test('hashes all bytes of a three-byte tail', () => {
   const hashes = ['abcdefg', 'abcdefh', 'abcdehg', 'abcdhfg'].map((key) => murmur2(new TextEncoder().encode(key)))
   expect(new Set(hashes).size).toBe(4)
 })

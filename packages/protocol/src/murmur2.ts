@@ -2,8 +2,8 @@ const SEED = 0x9747b28c
 const MULTIPLIER = 0x5bd1e995
 
 /**
- * The hash by which producers choose a partition for a key: 32-bit MurmurHash2 with Kafka's seed, as an int32. With a
- * `length` it is that of the first bytes, so that a view need not be made for each key.
+ * The hash that producers use to partition keys: 32-bit MurmurHash2 with Kafka's seed, as an int32. Pass `length` to
+ * hash a prefix without creating a view.
  */
 export function murmur2(bytes: Uint8Array, length: number = bytes.length): number {
   let hash = SEED ^ length
@@ -23,7 +23,7 @@ export function murmur2(bytes: Uint8Array, length: number = bytes.length): numbe
   return hash ^ (hash >>> 15)
 }
 
-/** The partition, of `count`, that every Kafka producer sends records with this key to. */
+/** Returns the partition that Kafka's default partitioner chooses for a key, among `count` partitions. */
 export function partitionForKey(key: Uint8Array, count: number): number {
   return (murmur2(key) & 0x7fffffff) % count
 }

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
 import { isMissingLibrary, requireLibrary, requireNative } from './native-library.ts'
 
-test('a library that is there is given', () => {
+test('loads an installed library', () => {
   expect(typeof requireLibrary<{ crc32c: unknown }>('@node-rs/crc32').crc32c).toBe('function')
 })
 
-test('one that is not there is told from one that is broken', () => {
+test('distinguishes a missing library from a broken one', () => {
   let thrown: unknown
   try {
     requireLibrary('@ottla/no-such-library')
@@ -17,7 +17,7 @@ test('one that is not there is told from one that is broken', () => {
   expect(isMissingLibrary(new TypeError('x is not a function'))).toBe(false)
 })
 
-test('a stand-in takes the place of one that is not there, once and for all', () => {
+test('replaces a missing library with a fallback that is created once', () => {
   const made: object[] = []
   const standIn = () => {
     const library = {}

@@ -1,15 +1,12 @@
 import { createRequire } from 'node:module'
 
-// Bundlers that make CommonJS of this leave `import.meta` empty.
+// `import.meta` is empty in CommonJS bundles.
 const require = createRequire(import.meta.url ?? __filename)
 const loaded = new Map<string, object>()
 
-/**
- * A native library by its name, loaded at the first call and not at start: each costs milliseconds and memory that
- * a process which never meets its codec does not pay.
- */
+/** Loads a native library on first use, so that a process that never needs its codec saves the time and memory. */
 export function requireLibrary<T>(name: string): T {
-  // Node remembers what it has loaded, but not where it has found it: to look that up costs more than a small batch.
+  // Cache the result: Node caches modules but resolves the path again, which costs more than compressing a small batch.
   let library = loaded.get(name)
   if (library === undefined) {
     library = require(pathOf(name)) as object
@@ -19,8 +16,8 @@ export function requireLibrary<T>(name: string): T {
 }
 
 /**
- * The same, or its stand-in where the library has no build that runs here: an odd platform, an install that left optional
- * dependencies out. The choice is made once.
+ * Loads a native library, or its fallback if no build runs here (an unusual platform, or optional dependencies were
+ * omitted). The choice is cached.
  */
 export function requireNative<T extends object>(name: string, standIn: () => T): T {
   const library = loaded.get(name)
@@ -56,8 +53,8 @@ export function isMissingLibrary(error: unknown): boolean {
   )
 }
 
-// A bundle that took in this code lies in the folder of another package, from where our libraries cannot be seen. Ours
-// is installed there under its name though, and the libraries are installed in it.
+// Resolves a library. If this code is bundled into another package, the libraries are not visible from there, so they
+// are also looked up from the installed @ottla/protocol.
 function pathOf(name: string): string {
   const here = resolveBy(require, name)
   if (typeof here === 'string') return here
@@ -70,7 +67,7 @@ function pathOf(name: string): string {
 
 const OUR_NAME = '@ottla/protocol'
 
-/** The path, or the error that says that it is not there. */
+/** Returns the resolved path, or the not-found error. */
 function resolveBy(by: NodeJS.Require, name: string): string | Error {
   try {
     return by.resolve(name)

@@ -28,14 +28,14 @@ describe('numbers', () => {
     expect(source.remaining).toBe(0)
   })
 
-  it('are rounded where 53 bits do not hold an int64', () => {
+  it('are rounded if an int64 exceeds 53 bits', () => {
     expect(reader('ffffffffffffffff').int64()).toBe(-1)
     expect(reader('001fffffffffffff').int64()).toBe(Number.MAX_SAFE_INTEGER)
     expect(reader('7fffffffffffffff').int64()).toBe(2 ** 63)
     expect(reader('8000000000000000').int64()).toBe(-(2 ** 63))
   })
 
-  it('may be floating', () => {
+  it('include float64', () => {
     expect(reader('3ff8000000000000').float64()).toBe(1.5)
   })
 })
@@ -70,7 +70,7 @@ describe('varints', () => {
     expect(reader(hex).varlong()).toBe(value)
   })
 
-  it('end', () => {
+  it('are rejected if overlong or truncated', () => {
     expect(kindOf(() => reader('8080808080 01').unsignedVarint())).toBe('bad-varint')
     expect(kindOf(() => reader('80'.repeat(11)).varlong())).toBe('bad-varint')
     expect(kindOf(() => reader('8080').unsignedVarint())).toBe('truncated')
@@ -95,7 +95,7 @@ describe('text', () => {
     expect(kindOf(() => reader('0003 eda080').string())).toBe('bad-utf8')
   })
 
-  it('is there where it has to be', () => {
+  it('is rejected if it is unexpectedly null or has an invalid length', () => {
     expect(kindOf(() => reader('ffff').string())).toBe('unexpected-null')
     expect(kindOf(() => reader('fffe').string())).toBe('negative-length')
     expect(kindOf(() => reader('00').compactString())).toBe('unexpected-null')
@@ -121,14 +121,14 @@ describe('bytes', () => {
 })
 
 describe('arrays', () => {
-  it('are believed only where their elements fit', () => {
+  it('are rejected if their elements cannot fit in the remaining bytes', () => {
     expect(reader('00000002 0000 0000').arrayLength(2)).toBe(2)
     expect(kindOf(() => reader('00000003 0000 0000').arrayLength(2))).toBe('absurd-length')
     expect(kindOf(() => reader('7fffffff').arrayLength(1))).toBe('absurd-length')
     expect(kindOf(() => reader('ffffffff07').compactArrayLength(1))).toBe('absurd-length')
   })
 
-  it('have no more elements than are accepted, in all of them together', () => {
+  it('share one limit on the total number of elements', () => {
     const source = reader('00000002 00000000 03 0000 02 0100 00000002 0000')
     source.elementsLeft = 5
     expect(source.arrayLength(1)).toBe(2)
@@ -145,7 +145,7 @@ describe('arrays', () => {
     expect(reader('00000002 0000').arrayLength(1)).toBe(2)
   })
 
-  it('are null at any negative length, as Kafka has it', () => {
+  it('are null for any negative length, as in Kafka', () => {
     expect(reader('ffffffff').nullableArrayLength(1)).toBe(-1)
     expect(reader('fffffffe').nullableArrayLength(1)).toBe(-1)
     expect(reader('00').compactNullableArrayLength(1)).toBe(-1)
@@ -155,7 +155,7 @@ describe('arrays', () => {
 })
 
 describe('tagged fields', () => {
-  it('are kept where they are unknown', () => {
+  it('are preserved if they are unknown', () => {
     expect(reader('00').unknownTags()).toBeUndefined()
     expect(reader('02 05 01 aa ffffffff0f 00').unknownTags()).toEqual([
       { tag: 5, bytes: Uint8Array.of(0xaa) },
@@ -163,7 +163,7 @@ describe('tagged fields', () => {
     ])
   })
 
-  it('lie within the bytes', () => {
+  it('must fit in the remaining bytes', () => {
     expect(kindOf(() => reader('7f 00 00').unknownTags())).toBe('absurd-length')
     expect(kindOf(() => reader('ffffffff0f 00').unknownTags())).toBe('absurd-length')
     expect(kindOf(() => reader('01 00 05 00').unknownTags())).toBe('absurd-length')

@@ -4,21 +4,21 @@ import type { UnknownTag } from './unknown-tag.ts'
 import { UUID_BYTES, type Uuid, uuidFromBytes } from './uuid.ts'
 
 /**
- * A cursor over bytes that trusts none of them.
+ * A decoder for untrusted bytes.
  *
- * Every method reads one value at `position` and moves on. Nothing is read past `end`, and a length is
- * believed only where the bytes that are left can hold that many elements. What is wrong is a `DecodeError`.
+ * Each method reads one value at `position` and advances. Nothing is read past `end`, and a length is accepted only if
+ * the remaining bytes can hold that many elements. Invalid input throws a `DecodeError`.
  *
- * Byte fields are views into the bytes that were given: a caller that keeps one keeps the whole frame alive.
- * docs/formats/message-encoding.md describes the encodings.
+ * Byte fields are views of the input, so keeping one keeps the whole frame alive. docs/formats/message-encoding.md
+ * describes the encodings.
  */
 export class Reader {
   readonly source: Uint8Array
   readonly end: number
   position: number
   /**
-   * How many elements of arrays, and tagged fields, may still be read. One of a few bytes becomes an object of a
-   * hundred or two, so for bytes of strangers their number has to be bounded as well as that of the bytes.
+   * The remaining budget of array elements and tagged fields. An element of a few bytes decodes to an object of 100 to
+   * 200 bytes, so untrusted input needs this limit in addition to a size limit.
    */
   elementsLeft = Number.POSITIVE_INFINITY
   /** Longer strings are a `DecodeError`. Stored records have no limit, because earlier releases wrote longer ones. */
@@ -61,7 +61,7 @@ export class Reader {
     return readInt32(this.source, this.#take(4)) >>> 0
   }
 
-  /** The nearest number: an int64 beyond 2^53 is rounded, and `Number.isSafeInteger` tells. */
+  /** Reads an int64 as a number. Values beyond 2^53 are rounded, which `Number.isSafeInteger` detects. */
   int64(): number {
     return readInt64(this.source, this.#take(8))
   }
@@ -74,13 +74,13 @@ export class Reader {
     return uuidFromBytes(this.source, this.#take(UUID_BYTES))
   }
 
-  /** Zigzag, 32 bits. */
+  /** Reads a 32-bit zigzag varint. */
   varint(): number {
     const zigzag = this.unsignedVarint()
     return (zigzag >>> 1) ^ -(zigzag & 1)
   }
 
-  /** Zigzag, 64 bits, as the nearest number. */
+  /** Reads a 64-bit zigzag varlong, rounded to the nearest number. */
   varlong(): number {
     let high = 0
     let low = 0
@@ -102,7 +102,7 @@ export class Reader {
     throw this.#error('bad-varint', 'a varlong does not end within ten bytes')
   }
 
-  /** As Kafka reads it: 32 bits, given as an int32, so that a huge one comes out negative. */
+  /** Reads an unsigned varint as an int32, as Kafka does, so values of 2^31 and above are negative. */
   unsignedVarint(): number {
     const first = this.source[this.#take(1)]!
     if (first < 0x80) return first
@@ -161,12 +161,12 @@ export class Reader {
     this.#take(size)
   }
 
-  /** How many elements follow, each of which takes `elementBytes` or more. */
+  /** Reads an array length, and checks that the input can hold that many elements of at least `elementBytes` each. */
   arrayLength(elementBytes: number): number {
     return this.#counted(this.#present(this.int32()), elementBytes)
   }
 
-  /** -1 stands for null. */
+  /** Reads the length of a nullable array; -1 means null. */
   nullableArrayLength(elementBytes: number): number {
     const length = this.int32()
     return length < 0 ? -1 : this.#counted(length, elementBytes)
@@ -176,13 +176,13 @@ export class Reader {
     return this.#counted(this.#present(this.unsignedVarint() - 1), elementBytes)
   }
 
-  /** -1 stands for null. */
+  /** Reads the length of a compact nullable array; -1 means null. */
   compactNullableArrayLength(elementBytes: number): number {
     const length = this.unsignedVarint() - 1
     return length < 0 ? -1 : this.#counted(length, elementBytes)
   }
 
-  /** How many tagged fields follow: each has a number and a size, so two bytes or more. */
+  /** Reads the number of tagged fields. Each takes at least two bytes, for its tag and size. */
   tagCount(): number {
     const count = this.unsignedVarint()
     if (count < 0) throw this.#error('absurd-length', 'more tagged fields than bytes')
@@ -193,14 +193,14 @@ export class Reader {
     return this.unsignedVarint() >>> 0
   }
 
-  /** The size of a tagged field; it lies within the bytes. */
+  /** Reads the size of a tagged field, and checks that it fits in the input. */
   tagSize(): number {
     const size = this.unsignedVarint()
     if (size < 0) throw this.#error('absurd-length', 'a tagged field longer than the message')
     return this.#fits(size, 1)
   }
 
-  /** The tagged fields of a struct that knows none; undefined where there are none, as nearly always. */
+  /** Reads the tagged fields of a struct that has no known tags. Returns `undefined` if there are none. */
   unknownTags(): UnknownTag[] | undefined {
     let count = this.tagCount()
     if (count === 0) return undefined
@@ -212,7 +212,7 @@ export class Reader {
     return tags
   }
 
-  /** Moves over `size` bytes and returns where they begin. */
+  /** Advances by `size` bytes and returns their start position. */
   #take(size: number): number {
     const start = this.position
     if (size > this.end - start) throw this.#error('truncated', `${size} bytes wanted, ${this.end - start} left`)
@@ -220,7 +220,7 @@ export class Reader {
     return start
   }
 
-  /** A length that may not stand for null. Lengths below -1 are read as null too, as Kafka does. */
+  /** Throws if the length of a non-nullable field is negative. */
   #present(length: number): number {
     if (length < 0) throw this.#error(length === -1 ? 'unexpected-null' : 'negative-length', `length ${length}`)
     return length
@@ -253,8 +253,8 @@ export class Reader {
     const start = this.#take(size)
     if (size === 0) return ''
     const text = this.#buffer().toString('utf8', start, start + size)
-    // A replacement character stands for bytes that are not UTF-8, unless it was sent as such; only the
-    // strict decoder can tell. In a string of one-byte characters the search ends before it begins.
+    // A replacement character means invalid UTF-8, unless it was in the input; only the strict decoder can distinguish
+    // the two. The search is free for one-byte strings.
     return text.includes('\ufffd') ? this.#strictString(start, size) : text
   }
 
@@ -267,7 +267,10 @@ export class Reader {
     }
   }
 
-  /** The bytes as a Buffer, whose decoders are native. Made for the first string: many messages have none. */
+  /**
+   * Returns the input as a Buffer, for its native decoders. It is created lazily, because many messages have no
+   * strings.
+   */
   #buffer(): Buffer {
     const { source } = this
     this.#text ??= source instanceof Buffer ? source : Buffer.from(source.buffer, source.byteOffset, source.byteLength)

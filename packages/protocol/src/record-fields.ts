@@ -1,14 +1,14 @@
-/** One field of a record, as `src/generated/record-fields.ts` lists them: in the order in which they are written. */
+/** One field of a record. `src/generated/record-fields.ts` lists the fields in wire order. */
 export interface RecordField {
   readonly name: string
-  /** The versions that have it. */
+  /** The first and last versions that have the field. */
   readonly from: number
   readonly to: number
-  /** Of a struct, or of the elements of an array of structs. */
+  /** The nested fields, if this is a struct or an array of structs. */
   readonly fields?: StructFields
   /**
-   * Of a tagged field: what it is where it is left out. `'empty'` stands for an array or bytes without content,
-   * `'defaults'` for a struct that says nothing.
+   * The default of a tagged field, at which it is omitted. `'empty'` means an empty array or byte field, and
+   * `'defaults'` a struct with only default values.
    */
   readonly unless?: string | number | boolean | null
 }

@@ -15,7 +15,7 @@ describe.each(['3.9.1', '4.3.1'])('records of %s as JSON', (release) => {
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line) as GoldenLine)
-    // This one had another form in 3.9.1 at the same version.
+    // ShareGroupMetadataValue had a different layout at the same version in 3.9.1.
     .filter(
       ({ message, json }) => json !== undefined && message in recordFields && message !== 'ShareGroupMetadataValue',
     )
@@ -24,7 +24,7 @@ describe.each(['3.9.1', '4.3.1'])('records of %s as JSON', (release) => {
     expect(lines.length).toBeGreaterThan(50)
     for (const { message, version, hex, json } of lines) {
       const codec = codecs.get(message)!
-      // 3.9.1 gave the type of a key as its version.
+      // Kafka 3.9.1 reports a key's type as its version.
       const at = message.endsWith('Key') ? 0 : version
       const value = codec.read(new Reader(Buffer.from(hex, 'hex')), at) as object
       const shown = jsonText(recordToJson(codec as MessageCodec<object>, value, at))
@@ -33,7 +33,7 @@ describe.each(['3.9.1', '4.3.1'])('records of %s as JSON', (release) => {
   })
 })
 
-it('shows the largest int64 whole', () => {
+it('prints the largest int64 exactly', () => {
   const value = producerIdsRecord.create({ brokerId: 1, brokerEpoch: 5, nextProducerId: 2 ** 63 })
   const json = recordToJson(producerIdsRecord, value, 0)
   expect(jsonText(json)).toBe('{"brokerId":1,"brokerEpoch":5,"nextProducerId":9223372036854775807}')
@@ -44,7 +44,7 @@ it('escapes text', () => {
   expect(jsonText(json)).toBe('{"name":"a\\"b\\n","featureLevel":1}')
 })
 
-it('knows records only', () => {
+it('rejects messages that are not records', () => {
   const other = { ...topicRecord, name: 'ProduceRequest' }
   expect(() => recordToJson(other, topicRecord.create(), 0)).toThrow('ProduceRequest is not a record type')
 })

@@ -5,11 +5,11 @@ import type { RecordField, StructFields } from './record-fields.ts'
 export type Json = string | number | bigint | boolean | null | readonly Json[] | { readonly [name: string]: Json }
 
 /**
- * A record as Kafka's tools show it in JSON: the fields that its version has, in the order of the schema, tagged
- * ones only where they say something, bytes as base64.
+ * Converts a record to JSON as Kafka's tools print it: the fields of its version in schema order, tagged fields only if
+ * they differ from their default, and bytes as base64.
  *
- * An int64 beyond the integers of a number comes as a bigint, because the largest of them is a common way to say
- * "never" and has to be shown whole.
+ * An int64 beyond the safe integers becomes a bigint, because the maximum int64 often means "never" and must be printed
+ * exactly.
  */
 export function recordToJson<T extends object>(codec: MessageCodec<T>, value: T, version: number): Json {
   const fields = recordFields[codec.name]

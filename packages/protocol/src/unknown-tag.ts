@@ -1,4 +1,4 @@
-/** A tagged field that this version of ours does not know. It is kept, and written back as it was. */
+/** A tagged field that the schema does not know. It is preserved and written back unchanged. */
 export interface UnknownTag {
   tag: number
   bytes: Uint8Array

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { isUuid, METADATA_TOPIC_ID, uuidFromBytes, uuidToBytes, writeUuid, ZERO_UUID } from './uuid.ts'
 
 describe('a uuid', () => {
-  it('is what base64url makes of its bytes', () => {
+  it('is the base64url encoding of its bytes', () => {
     for (let seed = 0; seed < 256; seed++) {
       const bytes = Uint8Array.from({ length: 16 }, (_, index) => (seed * 31 + index * 97) & 0xff)
       const uuid = uuidFromBytes(bytes)
@@ -20,7 +20,7 @@ describe('a uuid', () => {
   })
 
   it.each(['', 'short', 'AAAAAAAAAAAAAAAAAAAAA=', 'AAAAAAAAAAAAAAAAAAAAAB', 'AAAAAAAAAAAAAAAAAAAAAé', 'A'.repeat(23)])(
-    'is not any text: %s',
+    'rejects the invalid string %s',
     (text) => {
       expect(isUuid(text)).toBe(false)
       expect(() => writeUuid(new Uint8Array(16), 0, text)).toThrow(RangeError)

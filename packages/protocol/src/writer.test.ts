@@ -49,7 +49,7 @@ describe('numbers', () => {
 
 describe('text', () => {
   it.each(['', 'a', 'ä', '消费者', '😀', 'x'.repeat(126), 'x'.repeat(127), 'x'.repeat(5000), 'é'.repeat(100)])(
-    'comes back: %s',
+    'round-trips: %s',
     (text) => {
       const writer = new Writer(4)
       writer.string(text)

@@ -5,7 +5,7 @@ import { STRING_BYTES_MAX } from './string-limit.ts'
 import type { UnknownTag } from './unknown-tag.ts'
 import { UUID_BYTES, type Uuid, writeUuid } from './uuid.ts'
 
-/** Shorter byte fields are copied: a chunk of its own costs more in `writev` than the copy. */
+/** Shorter byte fields are copied, which is cheaper than a separate chunk in `writev`. */
 const BY_REFERENCE_BYTES = 4096
 
 /** The longest text whose length prefix is one byte: compact lengths are one more than the length. */
@@ -20,14 +20,13 @@ export class MessageTooLargeError extends RangeError {
 }
 
 /**
- * Writes a message into a buffer that grows, and carries long byte fields by reference.
+ * Encodes one message into a growing buffer, and keeps long byte fields by reference.
  *
- *   buffer   [ closed segment | .... | closed segment | open segment | free ]
- *   segments   view on it       a byte field, not copied
+ * The output is a list of segments: views of the buffer, interleaved with the uncopied byte fields. `chunks()` returns
+ * them for `writev`, and `finish()` joins them. When the buffer is full, only the open segment is copied to a larger
+ * one; closed segments remain views of the old buffer.
  *
- * `chunks()` gives segments and byte fields in order, for `writev`; `finish()` joins them. When the buffer is
- * full a larger one takes over the open segment alone; closed segments stay views on the old one.
- * A writer is for one message. docs/decisions/0002-growing-writer.md says why nothing is measured first.
+ * docs/decisions/0002-growing-writer.md explains why the size is not computed first.
  */
 export class Writer {
   /** The buffer does not grow beyond this size. Byte fields that are carried by reference do not count. */
@@ -40,11 +39,14 @@ export class Writer {
   #position = 0
   readonly #segments: Uint8Array[] = []
   #segmentBytes = 0
-  /** Inside a tagged field everything is copied, because its size is put before it afterwards. */
+  /**
+   * The nesting depth of tagged fields. Inside one, all bytes are copied, because its size prefix is written
+   * afterwards.
+   */
   #tagDepth = 0
 
   constructor(capacityBytes = 512) {
-    // Not zeroed: only what has been written is ever given out.
+    // The buffer need not be zeroed, because only written bytes are exposed.
     this.#buffer = Buffer.allocUnsafe(capacityBytes)
   }
 
@@ -98,13 +100,13 @@ export class Writer {
     writeUuid(this.#buffer, at, value)
   }
 
-  /** `value`, taken as an uint32. */
+  /** Writes `value` as an unsigned 32-bit varint. */
   unsignedVarint(value: number): void {
     const at = this.#advance(sizeOfUnsignedVarint(value))
     writeUnsignedVarint(this.#buffer, at, value)
   }
 
-  /** Zigzag, 32 bits. */
+  /** Writes a 32-bit zigzag varint. */
   varint(value: number): void {
     this.unsignedVarint((value << 1) ^ (value >> 31))
   }
@@ -185,12 +187,12 @@ export class Writer {
     else for (const chunk of value) this.#rawChunk(chunk)
   }
 
-  /** -1 stands for null. */
+  /** Writes an array length; -1 means null. */
   arrayLength(length: number): void {
     this.int32(length)
   }
 
-  /** -1 stands for null. */
+  /** Writes a compact array length; -1 means null. */
   compactArrayLength(length: number): void {
     this.unsignedVarint(length + 1)
   }
@@ -205,7 +207,7 @@ export class Writer {
 
   endTag(mark: number): void {
     const size = this.#position - this.#start - mark
-    // One byte was left for the size, enough for nearly all; a longer field moves up by what is missing.
+    // One byte was reserved for the size. If more are needed, shift the field's content.
     const missing = sizeOfUnsignedVarint(size) - 1
     if (missing > 0) {
       this.#advance(missing)
@@ -216,7 +218,7 @@ export class Writer {
     this.#tagDepth--
   }
 
-  /** All tagged fields of a struct that knows none, with their count. */
+  /** Writes the count and the tagged fields of a struct that has no known tags. */
   unknownTags(tags: readonly UnknownTag[] | undefined): void {
     if (tags === undefined) {
       this.unsignedVarint(0)
@@ -226,7 +228,7 @@ export class Writer {
     this.unknownTagsBetween(tags, 0, Number.POSITIVE_INFINITY)
   }
 
-  /** The unknown tagged fields from number `from` on and below `to`, in order, without their count. */
+  /** Writes the unknown tagged fields with `from <= tag < to` in tag order, without their count. */
   unknownTagsBetween(tags: readonly UnknownTag[], from: number, to: number): void {
     const wanted = tags.filter(({ tag }) => tag >= from && tag < to).sort((left, right) => left.tag - right.tag)
     for (const { tag, bytes } of wanted) {
@@ -302,7 +304,7 @@ export class Writer {
     return new Uint8Array(buffer, byteOffset + this.#start, this.#position - this.#start)
   }
 
-  /** Writes `value` at `at` if it is plain ASCII; room has been made. */
+  /** Writes `value` at `at` and returns true if it is ASCII. The space must already be reserved. */
   #ascii(value: string, at: number): boolean {
     const buffer = this.#buffer
     for (let index = 0; index < value.length; index++) {

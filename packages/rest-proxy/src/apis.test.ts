@@ -44,7 +44,7 @@ it('creates, grows and deletes a topic', async () => {
   await soon(async () => expect((await get('/topics')).data).toEqual([]))
 })
 
-it('places replicas as it is told', async () => {
+it('creates a topic with the given replica assignments', async () => {
   const { broker_id } = (await get('/brokers')).data[0]
   const assigned = (...ids: number[]) => ids.map((partition_id) => ({ partition_id, broker_ids: [broker_id] }))
   expect(await statusOf('POST', '/topics', { topic_name: 'placed', replicas_assignments: assigned(0, 2) })).toBe(400)
@@ -54,7 +54,7 @@ it('places replicas as it is told', async () => {
   )
 })
 
-it("takes replicas by partition and tells offsets, in the forms of Confluent's description", async () => {
+it("accepts assignments keyed by partition and returns offsets, as in Confluent's specification", async () => {
   const { broker_id } = (await get('/brokers')).data[0]
   const create = (replicas_assignments: object) =>
     statusOf('POST', '/topics', { topic_name: 'mapped', replicas_assignments })
@@ -70,7 +70,7 @@ it("takes replicas by partition and tells offsets, in the forms of Confluent's d
   expect((await get('/topics?includeAuthorizedOperations=true')).data[0].authorized_operations).toContain('READ')
 })
 
-it('lists the configs of a topic that is not there yet, and does not create it', async () => {
+it('lists the default configs of a nonexistent topic without creating it', async () => {
   expect((await get('/topics/planned/default-configs')).data).toContainEqual(
     expect.objectContaining({ topic_name: 'planned', name: 'cleanup.policy', value: 'delete', is_default: true }),
   )
@@ -189,7 +189,7 @@ it('serves one cluster, also under /kafka', async () => {
   ])
 })
 
-it('describes each route in OpenAPI, under a name of its own', async () => {
+it('describes each route in OpenAPI with a unique operation id', async () => {
   const { paths } = (await proxy.ask('GET /openapi.json')).json
   const ids = Object.values<object>(paths).flatMap((path) => Object.values(path).map(({ operationId }) => operationId))
   expect(new Set(ids).size).toBe(ids.length)

@@ -25,7 +25,7 @@ export const apis: readonly Api[] = [
     name: 'v3',
     mediaType: 'application/json',
     invalidStatus: 400,
-    // Confluent's brokers and its cloud serve the same routes there.
+    // Confluent Server and Confluent Cloud serve the same routes under /kafka.
     prefixes: ['/kafka'],
     routes: [
       clusterRoutes,

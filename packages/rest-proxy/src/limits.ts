@@ -1,28 +1,28 @@
 const MIB = 1024 * 1024
 
 export interface RestLimits {
-  /** One body, or one record of a streaming produce. */
+  /** The maximum size of a request body, or of one record in a streaming produce. */
   readonly bodyBytes: number
-  /** All bodies that are being read or worked on, and answers that their callers have not taken. */
+  /** The maximum total size of in-flight request bodies and unsent responses. */
   readonly heldBodyBytes: number
-  /** How long a body may take to arrive or to leave, and a streaming produce may be silent. */
+  /** The time limit for receiving a request body or sending a response, and the idle timeout of a streaming produce. */
   readonly bodyWithinMs: number
   readonly connections: number
-  /** Logins that have a Kafka client at the same time. */
+  /** The maximum number of logins that have a Kafka client at the same time. */
   readonly callers: number
-  /** After this time the broker is asked again whether a login is valid. */
+  /** How long a verified login is cached before it is checked with a broker again. */
   readonly loginValidMs: number
   readonly consumerInstances: number
-  /** An instance without a request for so long is closed. */
+  /** A consumer instance is closed after this long without a request. */
   readonly instanceIdleMs: number
   readonly streams: number
-  /** Streams that have a `filter`, each with an engine of its own. */
+  /** The maximum number of streams with a `filter`. Each has its own JavaScript engine. */
   readonly filters: number
-  /** Keys that all snapshots together keep in memory. */
+  /** The maximum number of keys that all snapshots together keep in memory. */
   readonly snapshotKeys: number
-  /** A client that takes nothing of a stream for so long is disconnected. */
+  /** A stream's client is disconnected after reading nothing for this long. */
   readonly stallMs: number
-  /** How often a silent stream sends its position and looks for new partitions. */
+  /** How often an idle stream sends its position and checks for new partitions. */
   readonly heartbeatMs: number
 }
 

@@ -1,6 +1,6 @@
 import { HttpError } from '@ottla/http-server'
 
-/** Counts something that all callers share, such as streams or bytes, and refuses what goes beyond its limit. */
+/** Limits a resource that all callers share, such as streams or bytes. Exceeding the limit throws a 429 error. */
 export class Quota {
   readonly #limit: number
   readonly #subject: string
@@ -18,12 +18,12 @@ export class Quota {
     this.#used += amount
   }
 
-  /** Counts what is there already and cannot be refused. */
+  /** Counts usage that already exists, even if it exceeds the limit. */
   add(amount: number): void {
     this.#used += amount
   }
 
-  giveBack(amount = 1): void {
+  release(amount = 1): void {
     this.#used -= amount
   }
 }

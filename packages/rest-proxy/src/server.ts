@@ -10,31 +10,37 @@ import { apis } from './apis.ts'
 import { defaultLimits, type RestLimits } from './limits.ts'
 import { Quota } from './quota.ts'
 import { Schemas } from './records/schemas.ts'
-import { errorFormat, JSON_TYPE } from './routing/answers.ts'
 import { mount } from './routing/mount.ts'
+import { errorFormat, JSON_TYPE } from './routing/responses.ts'
 import type { Services } from './services.ts'
 import { ConsumerInstances } from './v2/consumer-instances.ts'
 
 export interface RestServerOptions {
   readonly listener: Endpoint
-  /** How the brokers are reached, under Kafka's names. With a SASL `security.protocol`, each caller logs in as itself. */
+  /**
+   * The Kafka client settings, under Kafka's names. With a SASL `security.protocol`, each caller logs in with its own
+   * credentials.
+   */
   readonly client: SettingsByOwner['client']
   readonly producer?: SettingsByOwner['producer']
   readonly consumer?: SettingsByOwner['consumer']
   /** Requests without credentials act as the login or certificate in `client`. */
   readonly sharesLogin?: boolean | undefined
-  /** The SASL mechanisms that the brokers offer, where that is known. It saves trying each. */
+  /** The SASL mechanisms that the brokers offer, if known. Otherwise each mechanism is tried in turn. */
   readonly saslMechanisms?: readonly string[] | undefined
   readonly registry?: RegistryClient | undefined
   /** For a registry that knows Kafka's users: schemas are then registered and looked up with the caller's `Authorization` header. */
   readonly openRegistryAs?: ((authorization: string) => RegistryClient) | undefined
-  /** With a certificate the proxy speaks HTTPS alone. */
+  /** If set, the proxy serves only HTTPS. */
   readonly tls?: TlsIdentity | undefined
-  /** The address in links and in the `base_uri` of consumer instances; by default the one that a request came to. */
+  /**
+   * The base URL in links and in the `base_uri` of consumer instances. Defaults to the address that the request was
+   * sent to.
+   */
   readonly advertisedUrl?: string | undefined
-  /** Web pages that may call, as `https://app.example`, or `*`. */
+  /** The origins that are allowed by CORS, such as `https://app.example`, or `*`. */
   readonly allowedOrigins?: readonly string[] | undefined
-  /** Host names that the proxy serves. A listener beyond loopback serves all unless some are named. */
+  /** The accepted `Host` header values. A non-loopback listener accepts any host if none are given. */
   readonly allowedHosts?: readonly string[] | undefined
   readonly limits?: Partial<RestLimits> | undefined
   readonly platform: ClientPlatform & { readonly logger: Logger }
@@ -42,13 +48,16 @@ export interface RestServerOptions {
 
 /** Kafka over HTTP: Confluent's REST API in versions 2 and 3, and streams of records. */
 export class RestServer {
-  /** With the port that it got. */
+  /** The listener's address, with the bound port. */
   readonly listener: Endpoint
   readonly #http: HttpServer
   readonly #services: Services
   readonly #stopping: AbortController
 
-  /** Rejects with a `NetworkError` if the address cannot be had, and with the client's error if its settings do not work. */
+  /**
+   * Starts the proxy. Rejects with a `NetworkError` if it cannot listen, and with the client's error if the Kafka
+   * settings are invalid.
+   */
   static async start(options: RestServerOptions): Promise<RestServer> {
     const { listener, tls, platform } = options
     const stopping = new AbortController()
@@ -83,7 +92,10 @@ export class RestServer {
     this.#stopping = stopping
   }
 
-  /** Ends the streams, answers the requests under way, and has the consumer instances commit and leave their groups. */
+  /**
+   * Ends the streams, completes in-flight requests, and closes the consumer instances, which commit and leave their
+   * groups.
+   */
   async stop(): Promise<void> {
     this.#stopping.abort()
     await this.#http.stop()
@@ -108,7 +120,7 @@ function servicesOf(options: RestServerOptions, stopping: AbortSignal): Services
     }),
     limits,
     quotas: {
-      bodyBytes: new Quota(limits.heldBodyBytes, 'bytes of requests and answers under way'),
+      bodyBytes: new Quota(limits.heldBodyBytes, 'bytes of in-flight requests and responses'),
       streams: new Quota(limits.streams, 'streams'),
       filters: new Quota(limits.filters, 'streams with a filter'),
       snapshotKeys: new Quota(limits.snapshotKeys, 'keys in snapshots'),

@@ -35,7 +35,7 @@ it('checks host names on a loopback listener however its address is written', as
   }
 })
 
-it('refuses web pages that were not named, however they ask', async () => {
+it('rejects every kind of request from an origin that is not allowed', async () => {
   expect(await statusWith({ origin: 'https://other.example' })).toBe(403)
   expect(await statusWith({ origin: 'null' })).toBe(403)
   expect(await statusWith({ 'sec-fetch-site': 'cross-site' })).toBe(403)
@@ -49,7 +49,7 @@ it('refuses web pages that were not named, however they ask', async () => {
   expect((await once(socket, 'error'))[0].message).toContain('403')
 })
 
-it('lets a named page in, with a preflight', async () => {
+it('accepts an allowed origin and its preflight request', async () => {
   const headers = { origin: 'https://app.example' }
   const preflight = await proxy.ask('OPTIONS /topics/orders', { headers })
   expect(preflight.status).toBe(204)

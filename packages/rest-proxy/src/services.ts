@@ -5,7 +5,7 @@ import type { Quota } from './quota.ts'
 import type { Schemas } from './records/schemas.ts'
 import type { ConsumerInstances } from './v2/consumer-instances.ts'
 
-/** What the routes of one server share. */
+/** The dependencies that all routes of one server share. */
 export interface Services {
   readonly callers: Callers
   readonly instances: ConsumerInstances
@@ -14,7 +14,7 @@ export interface Services {
   readonly quotas: Readonly<Record<'bodyBytes' | 'streams' | 'filters' | 'snapshotKeys', Quota>>
   /** The producer's `max.request.size`. */
   readonly recordBytesMax: number
-  /** Where callers reach the proxy; the `Host` of each request where it is left out. */
+  /** The proxy's public URL. If it is not set, each request's `Host` header is used. */
   readonly advertisedUrl: string | undefined
   /** Aborted when the server stops. */
   readonly stopping: AbortSignal

@@ -1,14 +1,14 @@
 import { type Client, type Operation, succeeded, type TopicDescription } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
-import { isKafkaError, refusal } from './refusals.ts'
+import { isKafkaError, refusal } from './errors.ts'
 
-/** A topic as the brokers have it now, with what the caller may do to it. */
+/** Describes a topic, including the caller's authorized operations. */
 export async function describeTopic(client: Client, topic: string): Promise<TopicDescription> {
   const outcomes = await client.admin.topics.describe([topic], { includeAuthorizedOperations: true })
   return succeeded(outcomes)[0]!
 }
 
-/** The same with the error code that version 2 of the API has for a missing topic. */
+/** Like `describeTopic`, with the v2 API's error code for a missing topic. */
 export function existingTopic(client: Client, topic: string): Promise<TopicDescription> {
   return describeTopic(client, topic).catch((error: unknown) => {
     throw isKafkaError(error, 'UNKNOWN_TOPIC_OR_PARTITION') ? topicNotFound(topic) : error
@@ -29,14 +29,18 @@ export function partitionIn<P extends { readonly partition: number }>(
   throw refusal('partitionNotFound', `topic ${topic} has the partitions 0 to ${partitions.length - 1}, not ${id}`)
 }
 
-/** For a refusal before work is begun. The brokers still judge each read and write. */
-export function requireRight({ authorizedOperations }: TopicDescription, operation: Operation, topic: string): void {
+/** Rejects a request early if the caller lacks a permission. The brokers still authorize each read and write. */
+export function requirePermission(
+  { authorizedOperations }: TopicDescription,
+  operation: Operation,
+  topic: string,
+): void {
   if (authorizedOperations?.includes(operation) === false) {
     throw refusal('authorization', `the caller may not ${operation} the topic ${topic}`)
   }
 }
 
-/** The one that a path names. */
+/** Returns `item`, or throws a 404 error if it is undefined. */
 export function found<T>(item: T | undefined, subject: string): T {
   if (item === undefined) throw new HttpError(404, `there is no ${subject}`)
   return item

@@ -1,6 +1,6 @@
 import { maskUrlPasswords } from '@ottla/platform'
 
-/** Settings with which no connection can be secured; the message says what to give instead. */
+/** The security settings are invalid. The message explains how to fix them. */
 export class SecurityConfigError extends Error {
   override readonly name = 'SecurityConfigError'
 

@@ -5,16 +5,16 @@ export interface AuditEntry {
   readonly user: string | undefined
   readonly address: string
   readonly action: string
-  /** What was asked for, as JSON, without passwords and the content of records. */
+  /** The request's input as JSON, without passwords or record contents. */
   readonly details: string
-  /** `done`, or why it was refused. */
+  /** `done`, or the reason for the failure. */
   readonly outcome: string
 }
 
 const KEPT_MAX = 500
 const TEXT_MAX = 4_000
 
-/** Writes a line to the log for each change, sign-in and export, and keeps the last ones for the page. */
+/** Logs each change, sign-in and export, and keeps the most recent entries for the audit page. */
 export class Audit {
   readonly #clock: Clock
   readonly #logger: Logger
@@ -22,11 +22,11 @@ export class Audit {
 
   constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
     this.#clock = clock
-    // A quieter log must not lose these lines.
+    // Audit lines are written regardless of the configured log level.
     this.#logger = logger.withLevel?.('info') ?? logger
   }
 
-  /** Runs `work`, and records how it ended. */
+  /** Runs `work` and records its outcome. */
   async record<T>(
     { user, address, action }: Pick<AuditEntry, 'user' | 'address' | 'action'>,
     asked: unknown,
@@ -46,7 +46,7 @@ export class Audit {
     }
   }
 
-  /** Newest first. The log has those of other users. */
+  /** Returns one user's entries, newest first. Other users' entries are visible only in the log. */
   entriesOf(user: string | undefined): AuditEntry[] {
     return this.#entries.filter((entry) => entry.user === user)
   }

@@ -16,7 +16,7 @@ export interface Grant {
   readonly user: string
   readonly token: string
   readonly lifetimeMs: number
-  /** Gets the next one, where the provider has given a refresh token. */
+  /** Fetches a new access token. `undefined` if the provider issued no refresh token. */
   readonly renew: (() => Promise<Grant>) | undefined
 }
 
@@ -31,8 +31,8 @@ const hashOf = (text: string) => createHash('sha256').update(text).digest('base6
 const stateOf = (verifier: string) => hashOf(`state ${verifier}`)
 
 /**
- * The authorization code flow with PKCE. The browser keeps the verifier in a cookie, so a sign-in that is under way costs the
- * server nothing. The brokers verify the access token; the console trusts it only after they have.
+ * The OIDC authorization code flow with PKCE. The browser keeps the verifier in a cookie, so the server stores nothing
+ * for a pending sign-in. The console trusts an access token only after a broker has verified it.
  */
 export class OidcFlow {
   readonly #options: OidcOptions
@@ -75,7 +75,7 @@ export class OidcFlow {
   async #grant(asked: Readonly<Record<string, string>>): Promise<Grant> {
     const { clientId, clientSecret, parameters } = this.#options
     const body = new URLSearchParams({ ...asked, client_id: clientId })
-    // RFC 8707: without it here too, a provider may give a token for its own endpoints.
+    // RFC 8707: the token request must name the resource too, or the provider may issue a token for its own endpoints.
     for (const resource of new URLSearchParams(parameters).getAll('resource')) body.append('resource', resource)
     const login = clientSecret && `${encodeURIComponent(clientId)}:${encodeURIComponent(clientSecret)}`
     const headers = login ? { authorization: `Basic ${Buffer.from(login).toString('base64')}` } : {}
@@ -101,19 +101,22 @@ export class OidcFlow {
   }
 }
 
-/** Whether secrets may be sent there. */
+/** Whether secrets may be sent to this URL: it uses HTTPS, or HTTP on loopback. */
 export function isProtectedUrl(text: string): boolean {
   const { protocol, hostname } = URL.canParse(text) ? new URL(text) : { protocol: '', hostname: '' }
   return protocol === 'https:' || (protocol === 'http:' && isLoopback(hostname))
 }
 
-/** The subject, which is the principal for brokers by default. Users can often choose the other names in a token. */
+/**
+ * Returns the token's subject, which brokers use as the principal by default. Other name claims are often under the
+ * user's control.
+ */
 function userOf(token: string): string {
   try {
     const { sub } = decodeJwt(token)
     if (typeof sub === 'string') return sub
   } catch {
-    // Refused below.
+    // An invalid token is rejected below.
   }
   const advice = 'it may need an audience or a resource in --oidc-parameters'
   throw new HttpError(502, `${SERVICE} gave an access token that is not a JWT with a subject; ${advice}`)

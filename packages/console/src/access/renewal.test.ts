@@ -5,7 +5,10 @@ import { expect, it } from 'vitest'
 import type { Grant } from './oidc.ts'
 import { keepRenewed } from './renewal.ts'
 
-/** Lets a provider answer each renewal of a token of 100 s in turn: with a token of that user, or with that status. */
+/**
+ * Runs a session with 100-second tokens. The provider responds to each renewal with the next entry: a token for that
+ * user, or that status.
+ */
 async function sessionWith(answers: (string | number)[] | undefined, signOutAtSeconds = Number.POSITIVE_INFINITY) {
   let nowMs = 0
   const end = new AbortController()
@@ -35,19 +38,19 @@ async function sessionWith(answers: (string | number)[] | undefined, signOutAtSe
   return { tokens, seconds: Math.floor(nowMs / 1000) }
 }
 
-it('ends with the token where the provider gives no refresh token, or stays away', async () => {
+it('ends when the token expires if there is no refresh token or the provider is down', async () => {
   expect(await sessionWith(undefined)).toEqual({ tokens: [], seconds: 100 })
   expect(await sessionWith([])).toEqual({ tokens: [], seconds: 100 })
 })
 
-it('renews before the token ends, retries while the provider is away, and stops when it refuses', async () => {
+it('renews before expiry, retries while the provider is down, and stops when it rejects the renewal', async () => {
   expect(await sessionWith(['ann', 502, 'ann', 400, 'ann'])).toEqual({
     tokens: ['ann at 60', 'ann at 144'],
     seconds: 244,
   })
 })
 
-it('takes no token of another user, and none after the sign-out', async () => {
+it('accepts no token of another user, and none after sign-out', async () => {
   expect(await sessionWith(['bob', 'ann'])).toEqual({ tokens: [], seconds: 100 })
   expect(await sessionWith(['ann', 'ann'], 70)).toEqual({ tokens: ['ann at 60'], seconds: 70 })
 })

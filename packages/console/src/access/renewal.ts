@@ -3,18 +3,20 @@ import type { Platform } from '@ottla/platform'
 import type { Grant } from './oidc.ts'
 
 export interface RenewalOptions extends Pick<Platform, 'clock' | 'logger'> {
-  /** The end of the session. */
+  /** Aborted when the session ends. */
   readonly signal: AbortSignal
   readonly onToken: (token: string) => void
 }
 
-/** Of the time that a token has left, this share passes before the next attempt. */
+/** The fraction of a token's remaining lifetime to wait before the next renewal attempt. */
 const WAITED_SHARE = 0.6
 const PAUSE_MIN_MS = 1_000
-/** Above the longest session, and within what a timer can hold. */
+/** Caps a token's lifetime at a value above the longest session that a timer can still hold. */
 const LIFETIME_MAX_MS = 24 * 3600_000
 
-/** Renews a user's token for as long as the provider does. Resolves when the last token, or the session, has ended. */
+/**
+ * Keeps renewing a user's token while the provider allows it. Resolves when the last token expires or the session ends.
+ */
 export async function keepRenewed(first: Grant, { clock, logger, signal, onToken }: RenewalOptions): Promise<void> {
   const endOf = ({ lifetimeMs }: Grant) => clock.monotonicMs() + Math.min(lifetimeMs, LIFETIME_MAX_MS)
   let [renew, endMs] = [first.renew, endOf(first)]
@@ -35,8 +37,8 @@ export async function keepRenewed(first: Grant, { clock, logger, signal, onToken
       renew = grant.renew
       endMs = endOf(grant)
     } catch (error) {
-      logger.warn({ user: first.user, error }, 'the token of a user of the console was not renewed')
-      // A provider that is away or busy may come back in time. One that has refused would refuse again.
+      logger.warn({ user: first.user, error }, "could not renew a console user's token")
+      // Retry if the provider is down or busy, but not if it rejected the renewal.
       if (!(error instanceof HttpError && (error.statusCode >= 500 || error.statusCode === 429))) renew = undefined
     }
   }

@@ -10,7 +10,7 @@ export interface Session {
   /** `undefined` without sign-in. */
   readonly user: string | undefined
   readonly credentials: Credentials | undefined
-  /** Every change has to carry it. A foreign page cannot read it. */
+  /** The CSRF token, which every change must carry. Other sites cannot read it. */
   readonly token: string
   readonly client: Client
   readonly watch: ClusterWatch

@@ -11,7 +11,7 @@ import { keepRenewed } from './renewal.ts'
 import { newSecret, type Session } from './session.ts'
 
 interface Entry {
-  /** Replaced when its token is renewed. */
+  /** The session object, which is replaced when its access token is renewed. */
   session: Session
   readonly end: AbortController
   readonly expiry: Timer | undefined
@@ -21,11 +21,14 @@ export const SESSION_MS = 12 * 3600_000
 const SESSIONS_MAX = 100
 const SESSIONS_OF_USER_MAX = 5
 const SIGN_INS_AT_ONCE_MAX = 8
-/** With the limit on sign-ins at once, it bounds how fast passwords can be guessed. */
-const REFUSAL_DELAY_MS = 500
+/**
+ * The delay after a failed sign-in. Together with the limit on concurrent sign-ins, it bounds the rate of password
+ * guessing.
+ */
+const FAILED_SIGN_IN_DELAY_MS = 500
 const SESSION_POINTS_MAX = 100_000
 const SAMPLE_EVERY_MS = 3_000
-/** A page should soon say that a broker is away. */
+/** The retry timeout is short, so that the page quickly reports an unreachable broker. */
 const clientDefaults: ClientOptions = { 'client.id': 'ottla-console', retryTimeoutMs: 10_000, openTelemetry: false }
 
 /** The console shows failures in the page, so its clients do not write to stderr. */
@@ -35,7 +38,7 @@ function connectQuietly(options: ClientOptions): Promise<Client> {
 
 /** The users that are signed in, each with a client that has logged in as that user. */
 export class Sessions {
-  /** The console's own: that of all visitors without sign-in, else the one that only records the history. */
+  /** The console's own session. Without sign-in, all visitors share it; with sign-in, it only records the history. */
   own: Session | undefined
   readonly #options: ConsoleOptions
   readonly #entries = new Map<string, Entry>()
@@ -59,13 +62,13 @@ export class Sessions {
     return this.#options.signIn === undefined ? this.own : this.#entries.get(id ?? '')?.session
   }
 
-  /** Logs in at a broker, which alone decides. Gives the value of the cookie. */
+  /** Verifies a password by logging in to a broker, and returns the new session's cookie value. */
   signIn(login: { readonly username: string; readonly password: string }): Promise<string> {
     const logins = (this.#options.signIn?.mechanisms ?? []).map((mechanism) => ({ mechanism, ...login }) as SaslOptions)
     return this.#open(login.username, login, logins)
   }
 
-  /** The same with an access token. The session ends when that can no longer be renewed. */
+  /** Signs in with an access token. The session ends when the token can no longer be renewed. */
   async signInWith(grant: Grant): Promise<string> {
     const { platform, openRegistry } = this.#options
     let { token } = grant
@@ -73,7 +76,8 @@ export class Sessions {
     const entry = this.#entries.get(id)!
     const onToken = (renewed: string) => {
       token = renewed
-      // Closing the old client would fail its running requests. The registry ends its idle connections.
+      // The old registry client is not closed, because that would fail its in-flight requests. The registry closes its
+      // idle connections.
       entry.session = { ...entry.session, credentials: { token }, registry: openRegistry?.({ token }) }
     }
     void keepRenewed(grant, { ...platform, signal: entry.end.signal, onToken }).then(() => this.signOut(id))
@@ -118,7 +122,7 @@ export class Sessions {
         if (!(error instanceof KafkaError && /SASL/.test(error.errorName))) throw error
       }
     }
-    await this.#options.platform.clock.sleep(REFUSAL_DELAY_MS)
+    await this.#options.platform.clock.sleep(FAILED_SIGN_IN_DELAY_MS)
     throw new HttpError(403, `The cluster refused ${'token' in credentials ? 'the token' : 'this name and password'}`)
   }
 
@@ -126,7 +130,7 @@ export class Sessions {
     const { platform, openRegistry, sampleEveryMs: everyMs = SAMPLE_EVERY_MS } = this.#options
     const { user, credentials, expiry, history = new History(platform.clock, SESSION_POINTS_MAX) } = given
     const end = new AbortController()
-    // Each open page listens.
+    // Every open page adds a listener.
     setMaxListeners(0, end.signal)
     const watch = new ClusterWatch({ client, history, everyMs, isAlwaysOn: user === undefined })
     const [token, registry] = [newSecret(platform.random), openRegistry?.(credentials)]

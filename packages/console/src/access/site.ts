@@ -25,7 +25,7 @@ export function addSecurityHeaders(server: FastifyInstance, page: string): void 
   void server.register(helmet, {
     contentSecurityPolicy: { useDefaults: false, directives },
     referrerPolicy: { policy: 'same-origin' },
-    // It would force HTTPS on every other port of the host as well.
+    // HSTS would force HTTPS on every other port of the host as well.
     strictTransportSecurity: false,
     // The policy covers framing, and the page needs none of the other defaults.
     xFrameOptions: false,

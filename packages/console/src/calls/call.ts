@@ -6,12 +6,12 @@ import type { Masks } from '../messages/masks.ts'
 import type { ClusterWatch } from '../watch/cluster-watch.ts'
 import type { Sample } from '../watch/sample.ts'
 
-/** What a call works with. The client is that of the user who asks. */
+/** The context of an API call. Its client is logged in as the requesting user. */
 export interface CallContext extends Session {
   readonly masks: Masks
   readonly audit: Audit
   readonly connectUrl: string | undefined
-  /** The watch that has kept the history, which may see more than the user. */
+  /** The watch that records the history. It may have more permissions than the user. */
   readonly recorder: ClusterWatch | undefined
 }
 
@@ -19,7 +19,7 @@ export interface CallContext extends Session {
 export interface Call<Input = never, Result = unknown> {
   readonly schema: z.ZodType
   readonly run: (context: CallContext, input: Input) => Promise<Result>
-  /** What the audit line says of a change, where the input has secrets or the content of records. */
+  /** Returns the input to write to the audit log, for a change whose input contains secrets or record contents. */
   readonly audited?: ((input: Input) => unknown) | undefined
 }
 
@@ -32,11 +32,14 @@ export function call<Shape extends z.ZodRawShape, Result>(
 }
 
 export const name = z.string().min(1).max(32_767)
-/** A name that becomes one part of a path. `..` would lead elsewhere, however it is encoded. */
+/**
+ * A name that is used as a URL path segment. `.` and `..` are rejected, because no encoding stops them from changing
+ * the path.
+ */
 export const pathName = name.refine((text) => !/^\.\.?$/.test(text), 'is not a valid name')
 export const whole = z.coerce.number().int().min(0)
 
-/** Search, order and page of a list. A `-` before the column turns the order round. */
+/** The search, sort and page parameters of a list. A `-` before the column reverses the order. */
 export const listing = { q: z.string().max(1_000).default(''), sort: z.string().default(''), page: whole.default(0) }
 
 export interface Page<Row> {
@@ -48,7 +51,7 @@ export interface Page<Row> {
 
 const PAGE_ROWS = 50
 
-/** The rows whose text has all words of the search, in order, one page of them. */
+/** Filters rows to those that contain all search words, sorts them, and returns one page. */
 export function pageOf<Row extends object>(
   all: Iterable<Row>,
   { q, sort, page: wanted }: { readonly q: string; readonly sort: string; readonly page: number },
@@ -69,7 +72,7 @@ export function withRows<Row, Shown>(page: Page<Row>, show: (row: Row) => Shown)
   return { ...page, rows: page.rows.map(show) }
 }
 
-/** A topic or group of the last sample, or of a new one: it may have been created a moment ago. */
+/** Finds a topic or group in the latest sample. If it is missing, takes a new sample, in case it was just created. */
 export async function sampled<T>(
   { watch }: CallContext,
   what: string,

@@ -6,7 +6,7 @@ import { type CallContext, call, name, whole } from './call.ts'
 
 const CHART_POINTS = 240
 const TREND = { seconds: 900, points: 24 }
-/** A page does not wait longer for a broker that is away. */
+/** How long a page waits for lag history from an unreachable broker. */
 const BROKER_TIMEOUT_MS = 1_000
 
 export const chartReads = {
@@ -18,14 +18,14 @@ export const chartReads = {
       const sampled = chartOf(context, name === undefined ? of : `${of}:${name}`, span)
       const { groups } = context.client.admin
       const asked = { ...span, timeoutMs: BROKER_TIMEOUT_MS }
-      if (of === 'groups') return withKept(sampled, (await groups.totalLagHistory(asked)).chart, span)
+      if (of === 'groups') return withBrokerHistory(sampled, (await groups.totalLagHistory(asked)).chart, span)
       if (of !== 'group' || name === undefined) return sampled
-      return withKept(sampled, (await groups.lagHistory([name], asked)).charts[0]!, span)
+      return withBrokerHistory(sampled, (await groups.lagHistory([name], asked)).charts[0]!, span)
     },
   ),
 }
 
-/** The last quarter of an hour, for the small chart in a row. */
+/** Returns the last 15 minutes of a series, for a row's sparkline. */
 export function trendOf(context: CallContext, line: string): Chart['first'] {
   return chartOf(context, line, TREND).first
 }
@@ -35,17 +35,23 @@ export async function withLagTrends<Row extends { readonly id: string }>(context
   const ids = rows.map(({ id }) => id)
   const { charts } = await context.client.admin.groups.lagHistory(ids, { ...TREND, timeoutMs: BROKER_TIMEOUT_MS })
   return rows.map((row, index) => {
-    return { ...row, trend: withKept(chartOf(context, `group:${row.id}`, TREND), charts[index]!, TREND).first }
+    return { ...row, trend: withBrokerHistory(chartOf(context, `group:${row.id}`, TREND), charts[index]!, TREND).first }
   })
 }
 
-/** Ottla's brokers have the time in which the console did not run. The console's own samples are newer, and closer together. */
-function withKept(sampled: Chart, { times, records, seconds }: LagChart, span: ChartSpan): Chart {
+/**
+ * Merges in the lag history that Ottla's brokers keep, which covers times when the console was not running. The
+ * console's own samples are newer and denser.
+ */
+function withBrokerHistory(sampled: Chart, { times, records, seconds }: LagChart, span: ChartSpan): Chart {
   if (times.length === 0) return sampled
   return mergedChart([sampled, { times, first: records, second: seconds }].map(timelineOf), span, 'largest')
 }
 
-/** The recorder's line where the user sees all that went into it. Otherwise what the user's own session has sampled. */
+/**
+ * Returns the recorder's series if the user may see all of its inputs, and otherwise the series from the user's own
+ * session.
+ */
 function chartOf({ watch, recorder }: CallContext, line: string, span: ChartSpan): Chart {
   const isShared = watch.latest && recorder?.latest && isCovered(line, watch.latest, recorder.latest)
   return (isShared ? recorder : watch).history.chart(line, span)

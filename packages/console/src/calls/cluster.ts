@@ -132,7 +132,7 @@ export const clusterReads = {
     return pageOf(rows, { ...query, sort: query.sort || 'name' }, (row) => row.name)
   }),
 
-  /** Names for the search box of the whole console. */
+  /** Returns matching topic and group names for the global search box. */
   find: call({ q: listing.q }, async ({ watch }, { q }) => {
     const { topics, groups } = await watch.current()
     const best = (names: Iterable<string>) => {
@@ -149,7 +149,7 @@ export const clusterReads = {
 }
 
 export const clusterChanges = {
-  /** A `null` value goes back to the default. */
+  /** Changes a setting. A `null` value resets it to the default. */
   'change-setting': call(
     { ...resource, setting: name, value: z.string().nullable() },
     async ({ client }, { type, name, setting, value }) => {
@@ -167,7 +167,7 @@ export const clusterChanges = {
     (input) => (isSecretName(input.setting) ? { ...input, value: '(hidden)' } : input),
   ),
 
-  /** Without replicas, it cancels the move that is under way. */
+  /** Reassigns a partition. Without `replicas`, cancels the reassignment in progress. */
   'move-partition': call(
     { topic: name, partition: whole, replicas: z.array(whole).min(1).optional() },
     async ({ client }, { topic, partition, replicas }) => {

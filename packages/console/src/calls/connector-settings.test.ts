@@ -25,12 +25,12 @@ it.each([
   expect(withoutSecrets({ [setting]: value })).toEqual({ [setting]: '(hidden)' })
 })
 
-it('gets through a megabyte of colons', () => {
+it('handles a megabyte of colons', () => {
   const url = `://${':'.repeat(1_000_000)}`
   expect(withoutSecrets({ url }).url).toHaveLength(url.length)
 })
 
-it('keeps a hidden value through an edit, but gives it to no other setting', () => {
+it('preserves a hidden value through an edit, but never copies it to another setting', () => {
   const present = { 'db.password': 'p', url: 'postgres://u:p@db/shop', table: 'a' }
   const shown = withoutSecrets(present)
   expect(shown).toEqual({ 'db.password': '(hidden)', url: '(hidden)', table: 'a' })

@@ -5,7 +5,10 @@ import { isSecretName } from './cluster.ts'
 export type ConnectorSettings = Readonly<Record<string, string>>
 
 const HIDDEN = '(hidden)'
-/** As in `://user:password@`, Oracle's `thin:user/password@` and `?token=`. The bounds keep the time linear. */
+/**
+ * Matches credentials in a value, as in `://user:password@`, Oracle's `thin:user/password@` and `?token=`. The bounds
+ * keep matching linear.
+ */
 const LOGIN =
   /:\/\/[^/@:\s]*:([^/@\s]*|[^@\s]{0,256})@|:(thin|oci):[^@\s]{1,256}@|(password|pwd|secret|token|key|sig)=/i
 const isObject = (value: unknown) => typeof value === 'object' && value !== null
@@ -18,7 +21,7 @@ export function withoutSecrets(settings: ConnectorSettings): ConnectorSettings {
   return mapped(settings, (setting, value) => (isSecretName(setting) || LOGIN.test(value) ? HIDDEN : value))
 }
 
-/** Puts back the secrets that the user was not shown, and has left as they were. */
+/** Restores the real value of each setting that the user left as `(hidden)`. */
 export function withSecretsOf(present: ConnectorSettings, edited: ConnectorSettings): ConnectorSettings {
   return mapped(edited, (setting, value) => {
     if (value !== HIDDEN) return value
@@ -27,7 +30,7 @@ export function withSecretsOf(present: ConnectorSettings, edited: ConnectorSetti
   })
 }
 
-/** Reads what operators have at hand: properties, a JSON object, or the `name` and `config` of Connect's REST API. */
+/** Parses connector settings from properties, a JSON object, or the `name` and `config` form of Connect's REST API. */
 export function parseSettings(given: string): ConnectorSettings {
   const text = given.trim()
   if (!/^[{[]/.test(text)) return Object.fromEntries(parseProperties(text).entries)

@@ -2,7 +2,7 @@ import { HttpError } from '@ottla/http-server'
 import { z } from 'zod'
 import { fetchJson } from '../fetch-json.ts'
 import { type CallContext, call, listing, pageOf, pathName, whole } from './call.ts'
-import { clusterRights } from './cluster-rights.ts'
+import { clusterPermissions } from './cluster-permissions.ts'
 import { type ConnectorSettings, parseSettings, withoutSecrets, withSecretsOf } from './connector-settings.ts'
 
 export interface ConnectState {
@@ -19,15 +19,15 @@ interface ConnectorStatus {
 }
 
 /**
- * Gives a function that asks Connect for this user. A connector acts with the rights of its worker, and Connect often has no
- * login. So the user needs the right on the cluster that reading or changing its settings would need.
+ * Returns a function that calls Connect on the user's behalf. A connector runs with its worker's permissions, and
+ * Connect often has no authentication, so the user needs the corresponding config permission on the cluster.
  */
 async function connectFor(
   { connectUrl, client, credentials }: CallContext,
   needed: 'describe-configs' | 'alter-configs',
 ) {
   if (connectUrl === undefined) throw new HttpError(404, 'The console was started without Kafka Connect')
-  if (!(await clusterRights(client)).includes(needed)) {
+  if (!(await clusterPermissions(client)).includes(needed)) {
     throw new HttpError(403, `This needs the right ${needed} on the cluster`)
   }
   const headers: Record<string, string> = {}
@@ -100,7 +100,7 @@ const audited = <Input extends { settings: string }>(input: Input) => ({
 })
 
 export const connectorChanges = {
-  /** The settings may have the name and the plug-in themselves. A name that is given goes before theirs. */
+  /** Creates a connector. The settings may include its name and class; an explicit `name` takes precedence. */
   'create-connector': call(
     { name: z.string().optional(), plugin: z.string().optional(), settings },
     async (context, input) => {
@@ -115,7 +115,7 @@ export const connectorChanges = {
     audited,
   ),
 
-  /** Replaces all settings. One that is still hidden keeps its value. */
+  /** Replaces all of a connector's settings. A setting that is still hidden keeps its value. */
   'edit-connector': call(
     { name: pathName, settings },
     async (context, { name, settings }) => {

@@ -22,7 +22,7 @@ export function kindOf({ type, protocolType }: GroupSample): string {
   return kind === 'classic' && !['', 'consumer'].includes(protocolType) ? protocolType : kind
 }
 
-/** Asks the coordinator for a group of any kind, and gives all kinds one form. */
+/** Describes a group of any type in one common form. */
 export async function describeGroup({ admin: { groups } }: Client, group: GroupSample): Promise<DescribedGroup> {
   const memberOf = ({ memberId, clientId, host }: Omit<Member, 'assignment'>, assignment: Member['assignment']) => {
     return { memberId, clientId, host: host.replace(/^\//, ''), assignment }

@@ -9,7 +9,7 @@ import { findingsOf } from './lag-findings.ts'
 
 const TOPICS_IN_ROW = 3
 
-/** What a list is searched and sorted by. With `only`, the lag is that in one topic. */
+/** Returns the fields by which the group list is searched and sorted. With `only`, the lag covers just that topic. */
 function groupFigures(group: GroupSample, only?: string) {
   const { id, state, rate } = group
   const positions = only === undefined ? group.positions : group.positions.filter(({ topic }) => topic === only)
@@ -92,7 +92,7 @@ function topicNode(topic: string, { positions }: GroupSample, { topics }: Sample
   return { topic, rate: topics.get(topic)?.rate ?? 0, lag }
 }
 
-/** The offsets that a reset would set, each within what its partition holds. */
+/** Returns the offsets that a reset would set, clamped to each partition's range. */
 async function previewReset(
   client: Client,
   group: GroupSample,
@@ -122,7 +122,7 @@ async function previewReset(
 }
 
 export const groupChanges = {
-  /** Takes the offsets of the preview, so that the group gets what the user has seen. */
+  /** Resets offsets to those from the preview, so that the group gets exactly what the user saw. */
   'reset-offsets': call(
     { id: name, offsets: z.array(z.object({ topic: name, partition: whole, offset: whole })).min(1) },
     async (context, { id, offsets }) => {

@@ -56,7 +56,7 @@ afterAll(async () => {
   await first?.stop()
 })
 
-/** Makes a change, and checks its line in the log. Gives the answer. */
+/** Makes a change, checks its audit line, and returns the response. */
 async function change(action: ChangeName, input: object, audited = input): Promise<unknown> {
   const { status, text } = await served.ask(`/api/${action}`, input)
   expect([status, text]).toEqual([200, expect.anything()])
@@ -82,7 +82,7 @@ it.each([
   { type: 'topic', name: 'tuned', setting: 'retention.ms' },
   { type: 'broker', name: '2', setting: 'log.retention.ms' },
   { type: 'group', name: 'a/b', setting: 'consumer.session.timeout.ms' },
-] as const)('changes and resets a setting of a $type, and refuses a wrong value', async (resource) => {
+] as const)('changes and resets a setting of a $type, and rejects an invalid value', async (resource) => {
   const { type, name, setting } = resource
   if (type === 'topic') await create(name)
   const changed = async () => (await served.read('settings', { type, name })).rows.find((row) => row.name === setting)
@@ -170,7 +170,7 @@ it('fences a producer, whose open transaction is then aborted', async () => {
   expect((await served.search({ topic: 'paid', committed: 'true' })).messages).toEqual([])
 })
 
-it('shows how far a move has come, cancels it, and elects the preferred leader after another', async () => {
+it("shows a reassignment's progress, cancels it, and elects the preferred leader after another", async () => {
   const place = { topic: 'moving', partition: 0 }
   await create('moving')
   for (let count = 0; count < 4; count++) await client.produce('moving', [{ value: 'x'.repeat(900_000) }])
@@ -198,7 +198,7 @@ it('shows how far a move has come, cancels it, and elects the preferred leader a
   await expect.poll(() => partitionsOf('moving'), WITHIN).toMatchObject([{ leader: 2 }])
 })
 
-it('registers schemas with references, and says why the registry refuses one', async () => {
+it('registers schemas with references, and explains why the registry rejects one', async () => {
   const record = (name: string, ...fields: object[]) => JSON.stringify({ type: 'record', name, fields })
   const money = { subject: 'shop/money', schemaType: 'AVRO', schema: record('Money'), references: [] }
   const references = [{ name: 'Money', subject: 'shop/money', version: 1 }]

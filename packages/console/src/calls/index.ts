@@ -8,7 +8,7 @@ import { securityChanges, securityReads } from './security.ts'
 import { topicChanges, topicReads } from './topics.ts'
 import { transactionChanges, transactionReads } from './transactions.ts'
 
-/** `GET /api/NAME`, with the input in the query. */
+/** The read calls: `GET /api/NAME`, with the input in the query. */
 export const reads = {
   ...chartReads,
   ...clusterReads,
@@ -21,7 +21,10 @@ export const reads = {
   ...connectorReads,
 }
 
-/** `POST /api/NAME`, with the input as JSON. Each needs the CSRF token, is refused when read-only, and is audited. */
+/**
+ * The change calls: `POST /api/NAME`, with a JSON body. Each needs the CSRF token, is rejected in read-only mode, and
+ * is audited.
+ */
 export const changes = {
   ...clusterChanges,
   ...topicChanges,

@@ -3,7 +3,7 @@ import type { GroupSample, Sample } from '../watch/sample.ts'
 /** Consumers commit every five seconds by default, so a smaller lag in time is normal. */
 const BEHIND_SECONDS = 30
 
-/** Why a group lags, as far as offsets and members tell. */
+/** Returns likely explanations of a group's lag, based on its offsets and members. */
 export function findingsOf(
   { state, positions, lag, lagSeconds }: GroupSample,
   { members, sample }: { readonly members: number; readonly sample: Sample },

@@ -14,7 +14,7 @@ import { requireReadable } from './subject-permissions.ts'
 
 export const messagePlace = z.object({ topic: name, partition: whole, offset: whole, ...partTypes })
 
-/** One record, decoded and masked, and what went wrong with decoding it. */
+/** Reads one record, decoded and masked. The returned selection holds any decoding problems. */
 export async function recordAt(
   context: CallContext,
   { partition, offset, ...given }: z.output<typeof messagePlace>,
@@ -23,7 +23,7 @@ export async function recordAt(
   const { topic } = given
   const query = messageQuery.parse({ ...given, control: 'true' })
   const selection = await Selection.open(query, context, ended)
-  // Fails at once for a topic that is not there, where the next call would retry.
+  // This fails immediately for a missing topic, whereas the next call would retry.
   await client.topic(topic, { allowAutoTopicCreation: false })
   const { earliest, latest } = await client.admin.partitions.bounds({ topic, partition })
   const range = { partition, start: Math.max(offset, earliest), end: Math.min(offset + 1, latest) }
@@ -65,7 +65,10 @@ const content = z.object({
   format: z.enum(['text', 'json', 'hex', 'schema', 'null', ...primitiveTypes]),
   text: z.string(),
   messageType: z.string().optional(),
-  /** The message of the topic whose schema is used instead of the latest. An id would let errors quote any schema. */
+  /**
+   * Use the schema of this existing message instead of the latest one. A schema id is not accepted, because errors
+   * could then reveal any schema.
+   */
   schemaFrom: z.object({ partition: whole, offset: whole }).optional(),
 })
 
@@ -100,7 +103,7 @@ async function bytesOf(context: CallContext, topic: string, part: Part, given: z
     if (format === 'json' || format === 'text') return Buffer.from(text)
     if (format !== 'schema') return encodePrimitive(text, format)
     const registry = registryOf(context)
-    // Errors quote the schema.
+    // Check the permission first, because errors quote the schema.
     await requireReadable(context.client, [`${topic}-${part}`])
     const schema = await findSchema(context, topic, part, schemaFrom)
     return (await new JsonRecords(registry).writer(schema, messageType))(text)
@@ -133,7 +136,7 @@ export const messageChanges = {
 
   'copy-message': call({ ...messagePlace.shape, to: name }, async (context, { to, ...place }) => {
     const { key, value, headers, isMasked, isControl } = (await recordAt(context, place)).record
-    // The copy would either show the hidden fields, or have lost them.
+    // A copy would either reveal the masked fields or lose them.
     if (isMasked) throw new HttpError(403, 'A message with masked fields cannot be copied')
     if (isControl) throw new HttpError(400, 'Only brokers write control records')
     return writeRecords(context.client, to, [{ key, value, headers }])

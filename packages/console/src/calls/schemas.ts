@@ -23,7 +23,7 @@ export const schemaReads = {
     return { ...page, rows: await Promise.all(rows) }
   }),
 
-  /** A version, and the one to compare it with: by default the latest, and the one before. */
+  /** Returns a schema version and the one to compare it with; by default, the latest and its predecessor. */
   subject: call({ name: pathName, version: whole.optional(), against: whole.optional() }, async (context, query) => {
     await requireReadable(context.client, [query.name])
     const ask = <T>(path: string) => registryOf(context).request<T>('GET', path)
@@ -59,14 +59,14 @@ export const schemaChanges = {
     },
     async (context, { subject, ...schema }) => {
       await requireWritable(context.client, subject)
-      // A schema shows the schemas that it refers to.
+      // A schema reveals the schemas that it references.
       await requireReadable(
         context.client,
         schema.references.map((reference) => reference.subject),
       )
       const registry = registryOf(context)
       const { id, version } = await registry.register(subject, schema)
-      // Older registries answer with the id alone.
+      // Older registries return only the id.
       return { id, version: version ?? (await registry.lookUp(subject, schema)).version }
     },
   ),

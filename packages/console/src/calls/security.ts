@@ -62,7 +62,7 @@ export const securityChanges = {
     succeeded(await client.admin.scramUsers.delete([credential]))
   }),
 
-  /** Without a value, it removes the quota. */
+  /** Sets a quota, or removes it if there is no value. */
   'set-quota': call({ entity, quota: name, value: z.number().optional() }, async ({ client }, input) => {
     succeeded(await client.admin.quotas.alter([{ entity: input.entity, values: { [input.quota]: input.value } }]))
   }),

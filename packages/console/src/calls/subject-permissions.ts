@@ -1,13 +1,16 @@
-/** A registry often has no login, and acts with permissions of its own. So the brokers' ACLs decide about subjects too. */
+/**
+ * Maps a subject to the topic whose ACLs govern it. The console checks those ACLs, because a registry often has no
+ * authentication and uses its own permissions.
+ */
 import type { Client } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
-import { clusterRights } from './cluster-rights.ts'
+import { clusterPermissions } from './cluster-permissions.ts'
 
 const topicOf = (subject: string) => subject.replace(/-(key|value)$/, '')
 
 /** The subjects whose topic the user may describe. A subject without `-key` or `-value` counts as a topic of its own name. */
 export async function filterReadable(client: Client, subjects: readonly string[]): Promise<readonly string[]> {
-  if ((await clusterRights(client)).includes('alter-configs')) return subjects
+  if ((await clusterPermissions(client)).includes('alter-configs')) return subjects
   const topics = [...new Set(subjects.map(topicOf))].filter((topic) => /^[\w.-]{1,249}$/.test(topic))
   if (topics.length === 0) return []
   const described = await client.admin.topics.describe(topics)
@@ -30,7 +33,7 @@ export async function requireReadable(client: Client, subjects: readonly string[
 }
 
 export async function requireWritable(client: Client, subject: string): Promise<void> {
-  if ((await clusterRights(client)).includes('alter-configs')) return
+  if ((await clusterPermissions(client)).includes('alter-configs')) return
   const topic = /^(.+)-(key|value)$/.exec(subject)?.[1]
   const [found] = topic ? await client.admin.topics.describe([topic], { includeAuthorizedOperations: true }) : []
   if (found !== undefined && found.error === undefined && found.authorizedOperations?.includes('write')) return

@@ -59,7 +59,7 @@ export const topicChanges = {
     async ({ client }, { name, partitions, replicas, settings }) => {
       const sizes = { ...(partitions && { partitions }), ...(replicas && { replicationFactor: replicas }) }
       succeeded(await client.admin.topics.create([{ name, ...sizes, configs: settings }]))
-      // Brokers learn of it a moment after the controller has answered.
+      // Wait for the brokers, which learn of the topic shortly after the controller responds.
       await client.retrying(() => client.topic(name, { fresh: true, allowAutoTopicCreation: false }))
     },
   ),

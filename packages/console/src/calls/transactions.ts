@@ -20,7 +20,7 @@ export const transactionReads = {
     return { ...page, rows: await Promise.all(rows) }
   }),
 
-  /** Asks for producers only where readers of committed data are held back. */
+  /** Lists hanging transactions. Only partitions whose last stable offset is behind the end are checked. */
   hanging: call({ minutes: whole.default(SILENT_MINUTES) }, async ({ client: { admin }, watch }, { minutes }) => {
     const led = [...(await watch.current()).topics.values()].flatMap(({ name: topic, partitions }) =>
       partitions.flatMap(({ partition, end }) => (end ? [{ topic, partition, end, at: 'latest' as const }] : [])),

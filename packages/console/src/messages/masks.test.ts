@@ -32,7 +32,7 @@ it('keeps none of the bytes of a value that a schema has decoded', () => {
   expect([String(record.value), record.valueJson, record.isMasked]).toEqual(['{"card":"****"}', undefined, true])
 })
 
-it('refuses a rule that it cannot read', () => {
+it('rejects an invalid rule', () => {
   expect(() => new Masks(['a:b:c'])).toThrow('neither FIELD nor TOPIC:FIELD')
 })
 

@@ -11,7 +11,7 @@ const ANY_BYTES = '"@bytes"'
 /** Protobuf's `card_number` is `cardNumber` in JSON, and one rule has to hide both. */
 const plainName = (name: string) => name.toLowerCase().replace(/[_-]/g, '')
 
-/** Hides fields of records before anything else sees them, so a filter cannot guess them either. */
+/** Masks record fields before any other processing, so that filters cannot probe them either. */
 export class Masks {
   readonly #rules: readonly { topic: RegExp; field: string }[]
 
@@ -27,13 +27,13 @@ export class Masks {
     })
   }
 
-  /** The hidden fields of a topic, as plain names. */
+  /** Returns the normalized names of a topic's masked fields. */
   fieldsOf(topic: string): ReadonlySet<string> {
     return new Set(this.#rules.filter((rule) => rule.topic.test(topic)).map(({ field }) => field))
   }
 }
 
-/** The record itself where it has nothing to hide. Otherwise a record without the original bytes. */
+/** Returns a masked copy of the record without the original bytes, or the record itself if nothing needs masking. */
 export function masked(record: ShownRecord, fields: ReadonlySet<string>): MaskedRecord {
   if (fields.size === 0 || record.isControl) return record
   const key = maskedPart(record.key, record.keyJson, fields)
@@ -65,7 +65,10 @@ function maskedAvro(record: ShownRecord, avro: ReadableAvro, fields: ReadonlySet
   }
 }
 
-/** `undefined` where nothing is hidden. Data whose fields cannot be told apart is hidden whole. */
+/**
+ * Returns the masked bytes, or `undefined` if nothing needs masking. Data without recognizable fields is masked
+ * entirely.
+ */
 function maskedPart(bytes: Uint8Array | null, json: string | undefined, fields: ReadonlySet<string>) {
   if (bytes === null) return undefined
   if (json === undefined && (!isUtf8(bytes) || bytes.includes(0))) return MASK_BYTES
@@ -74,7 +77,7 @@ function maskedPart(bytes: Uint8Array | null, json: string | undefined, fields: 
   return hidden === text ? undefined : Buffer.from(hidden)
 }
 
-/** Text that names a field may hold its value anywhere. */
+/** Masks unstructured text entirely if it mentions a masked field, because the value could be anywhere in it. */
 function maskedText(text: string, fields: ReadonlySet<string>, mask: string): string {
   const plain = plainName(text)
   return [...fields].some((field) => plain.includes(field)) ? mask : text
@@ -89,7 +92,10 @@ export function isJson(text: string): boolean {
   }
 }
 
-/** Valid JSON with the values of these members replaced, at any depth. The rest keeps its text, so no number is rounded. */
+/**
+ * Replaces the values of masked members at any depth of valid JSON. The rest of the text is unchanged, so no number is
+ * rounded.
+ */
 function maskedJson(text: string, fields: ReadonlySet<string>): string {
   let [result, copied] = ['', 0]
   const colon = /\s*:\s*/y

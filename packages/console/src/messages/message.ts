@@ -8,10 +8,10 @@ export interface Content {
   readonly format: 'schema' | 'json' | 'text' | 'hex' | PrimitiveType
   readonly text: string
   readonly bytes: number
-  /** `text` is only the beginning. */
+  /** Whether `text` is truncated. */
   readonly isCut: boolean
   readonly schemaId: number | undefined
-  /** The full name of a Protobuf message. Only a message that is read on its own has it. */
+  /** The full name of the Protobuf message type. It is set only when a single record is read. */
   readonly messageType?: string
 }
 
@@ -28,11 +28,11 @@ export interface Message {
   readonly isMasked: boolean
 }
 
-/** How much of a record goes to the page. */
+/** Limits on how much of a record is sent to the page, for a list row and for the detail view. */
 export const ROW = { characters: 400, headers: 0 }
 export const WHOLE = { characters: 256 * 1024, headers: 200 }
 const HEADER_CHARACTERS = 2_000
-/** Larger text is judged by its first character. */
+/** Larger text is classified as JSON by its first character, without parsing. */
 const PARSED_BYTES_MAX = 1024 * 1024
 
 export function messageOf(record: MaskedRecord, limits: typeof ROW): Message {

@@ -3,7 +3,7 @@ import { HttpError } from '@ottla/http-server'
 import { KafkaError } from '@ottla/protocol'
 import type { MessageQuery } from './selection.ts'
 
-/** Offsets of a partition that are still to be read; `end` is not among them. */
+/** A range of a partition's offsets that is still to be read. `end` is exclusive. */
 export interface Range {
   readonly partition: number
   start: number
@@ -36,7 +36,7 @@ export async function rangesOf(client: Client, query: MessageQuery): Promise<{ r
   return { ranges, notes: offline === 0 ? [] : [`${offline} of the partitions have no leader, and are left out`] }
 }
 
-/** The records of a range, one fetch at a time. It goes past records that retention deletes meanwhile. */
+/** Yields the records of a range, one fetch at a time, skipping any that retention deletes meanwhile. */
 export async function* readRange(
   client: Client,
   query: MessageQuery,

@@ -4,17 +4,17 @@ import { type Message, messageOf, ROW } from './message.ts'
 import { isolationOf, type Range, rangesOf, readRange } from './ranges.ts'
 import type { MessageQuery, Selection } from './selection.ts'
 
-/** What a search tells the page, again and again until `isDone`. */
+/** A progress event of a search. Events are sent until one has `isDone`. */
 export interface SearchEvent {
   readonly messages: readonly Message[]
   readonly scanned: number
-  /** The offsets that the search covers. */
+  /** The number of offsets that the search covers. */
   readonly total: number
-  /** Messages that a live tail has left out to keep up. */
+  /** The number of messages that a live tail has skipped to keep up. */
   readonly skipped: number
   readonly notes: readonly string[]
   readonly isDone: boolean
-  /** Where the next page begins; empty at the end. */
+  /** The ranges that remain for the next page; empty at the end. */
   readonly rest?: readonly Range[]
 }
 
@@ -22,15 +22,15 @@ export interface Search {
   readonly client: Client
   readonly query: MessageQuery
   readonly selection: Selection
-  /** What the page before has left. */
+  /** The ranges that remained after the previous page. */
   readonly rest: readonly Range[] | undefined
   readonly signal: AbortSignal
-  /** Resolves when the event has left, so that a slow browser slows the search down. */
+  /** Sends an event and resolves when it is flushed, so that a slow browser slows the search down. */
   readonly emit: (event: SearchEvent) => Promise<void>
 }
 
-/** One partition in a search. */
-interface Lane {
+/** The search state of one partition. */
+interface PartitionScan {
   readonly range: Range
   /** Matches that were read and not sent yet, in the order of the page. */
   found: Message[]
@@ -43,7 +43,7 @@ const PAGE = 50
 const REPORT_EVERY_MS = 200
 const WINDOW_BYTES = 1024 * 1024
 const WINDOW_MAX = 20_000
-const LANES_AT_ONCE = 8
+const CONCURRENT_SCANS = 8
 const TAIL_EVERY_MS = 400
 const TAIL_MESSAGES_MAX = 100
 /** A filtered tail that falls further behind in a partition jumps ahead. */
@@ -54,25 +54,27 @@ export async function searchPage(search: Search): Promise<void> {
   const { client, query, selection, emit } = search
   const { ranges, notes } = await rangesOf(client, query)
   const isBackward = query.from === 'newest'
-  const lanes = narrowed(ranges, search.rest).map((range): Lane => ({ range, found: [], reachedMs: 0, window: 2 }))
-  const total = sumOf(lanes, ({ range }) => range.end - range.start)
+  const scans = narrowed(ranges, search.rest).map(
+    (range): PartitionScan => ({ range, found: [], reachedMs: 0, window: 2 }),
+  )
+  const total = sumOf(scans, ({ range }) => range.end - range.start)
   const messages: Message[] = []
   const eventOf = (isDone: boolean) => {
     const { scanned } = selection
     return { messages: messages.splice(0), scanned, total, skipped: 0, notes: [...notes, ...selection.notes], isDone }
   }
-  for (let index = 0; index < lanes.length; index += LANES_AT_ONCE) {
-    await Promise.all(lanes.slice(index, index + LANES_AT_ONCE).map((lane) => advance(lane, search)))
+  for (let index = 0; index < scans.length; index += CONCURRENT_SCANS) {
+    await Promise.all(scans.slice(index, index + CONCURRENT_SCANS).map((scan) => advance(scan, search)))
   }
-  const rankOf = ({ found, reachedMs }: Lane) => (found[0]?.timestampMs ?? reachedMs) * (isBackward ? -1 : 1)
+  const rankOf = ({ found, reachedMs }: PartitionScan) => (found[0]?.timestampMs ?? reachedMs) * (isBackward ? -1 : 1)
   let reportedMs = client.clock.monotonicMs()
   for (let count = 0; count < PAGE; ) {
-    const open = lanes.filter(({ found, range }) => found.length > 0 || range.start < range.end)
+    const open = scans.filter(({ found, range }) => found.length > 0 || range.start < range.end)
     if (open.length === 0) break
-    const lane = open.reduce((best, one) => (rankOf(one) < rankOf(best) ? one : best))
-    if (lane.found.length === 0) await advance(lane, search)
+    const scan = open.reduce((best, one) => (rankOf(one) < rankOf(best) ? one : best))
+    if (scan.found.length === 0) await advance(scan, search)
     else {
-      messages.push(lane.found.shift()!)
+      messages.push(scan.found.shift()!)
       count += 1
     }
     if (client.clock.monotonicMs() - reportedMs > REPORT_EVERY_MS) {
@@ -80,7 +82,7 @@ export async function searchPage(search: Search): Promise<void> {
       reportedMs = client.clock.monotonicMs()
     }
   }
-  const rest = lanes.map(({ range, found: [next] }) => ({
+  const rest = scans.map(({ range, found: [next] }) => ({
     ...range,
     ...(next && (isBackward ? { end: next.offset + 1 } : { start: next.offset })),
   }))
@@ -95,9 +97,12 @@ function narrowed(ranges: readonly Range[], rest: readonly Range[] | undefined):
   })
 }
 
-/** Reads the next window of a lane. The window grows until it holds about a megabyte, so huge messages are read few at a time. */
-async function advance(lane: Lane, { client, query, selection, signal }: Search): Promise<void> {
-  const { range, window } = lane
+/**
+ * Reads a partition's next window of offsets. The window grows until it holds about a megabyte, so huge messages are
+ * read a few at a time.
+ */
+async function advance(scan: PartitionScan, { client, query, selection, signal }: Search): Promise<void> {
+  const { range, window } = scan
   if (range.start >= range.end) return
   const isBackward = query.from === 'newest'
   const part = isBackward
@@ -107,21 +112,24 @@ async function advance(lane: Lane, { client, query, selection, signal }: Search)
   let found: Message[] = []
   let isFirst = true
   for await (const records of readRange(client, query, part, signal)) {
-    if (isFirst || !isBackward) lane.reachedMs = records.at(isBackward ? 0 : -1)!.timestampMs
+    if (isFirst || !isBackward) scan.reachedMs = records.at(isBackward ? 0 : -1)!.timestampMs
     isFirst = false
     bytes += sumOf(records, ({ key, value }) => (key?.length ?? 0) + (value?.length ?? 0))
     // One more than a page, so that the next page begins at a match that was kept.
     const page = <T>(all: T[]) => (isBackward ? all.slice(-PAGE - 1) : all.slice(0, PAGE + 1))
     found = page([...found, ...page(await selection.select(records, signal)).map((one) => messageOf(one, ROW))])
   }
-  lane.found = isBackward ? found.reverse() : found
+  scan.found = isBackward ? found.reverse() : found
   if (isBackward) range.end = part.start
   else range.start = part.end
   const windowMax = selection.isSelective || found.length === 0 ? WINDOW_MAX : PAGE
-  lane.window = Math.max(1, Math.min(windowMax, window * 8, Math.floor((window * WINDOW_BYTES) / (bytes + 1))))
+  scan.window = Math.max(1, Math.min(windowMax, window * 8, Math.floor((window * WINDOW_BYTES) / (bytes + 1))))
 }
 
-/** Sends new matches, oldest first, until the page goes away. It polls, so that it holds up no other fetch of the user. */
+/**
+ * Sends new matches, oldest first, until the page closes. It polls instead of long-polling, so that it does not block
+ * the user's other fetches.
+ */
 export async function tail({ client, query, selection, signal, emit }: Search): Promise<void> {
   const { ranges, notes } = await rangesOf(client, query)
   const partitions = ranges.map(({ partition }) => ({ topic: query.topic, partition }))

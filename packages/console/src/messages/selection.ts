@@ -22,7 +22,7 @@ const text = z.string().max(10_000).optional()
 /** The binary types of keys and values that have no schema. */
 export const partTypes = { keyType: z.enum(primitiveTypes).optional(), valueType: z.enum(primitiveTypes).optional() }
 
-/** Which messages a user wants. The fields are text, as the address of the page has them. */
+/** A message query. Its fields are parsed from strings, as in the page's URL. */
 export const messageQuery = z.object({
   topic: z.string().min(1).max(249),
   partition: z.coerce.number().int().min(0).optional(),
@@ -46,7 +46,7 @@ export interface SelectionSources {
 }
 
 const FILTER_LIMITS = { timeMs: 1_000, memoryBytes: 128 * 1024 * 1024 }
-/** Other requests get a turn after this much work. */
+/** A search yields to other requests after this much work. */
 const TURN_MS = 20
 
 /** Decodes, masks and filters the records of one topic, in that order. */
@@ -62,7 +62,7 @@ export class Selection {
   #filter: GuardedFilter | undefined
   #schemaProblem: string | undefined
 
-  /** A filter has a thread, which lives until `close` or until `signal` is aborted. */
+  /** Creates a selection. Its filter runs on a thread, which ends on `close` or when `signal` is aborted. */
   static async open(query: MessageQuery, sources: SelectionSources, signal: AbortSignal): Promise<Selection> {
     const { topic, keyType, valueType } = query
     if ((keyType ?? valueType) !== undefined && sources.masks.fieldsOf(topic).size > 0) {
@@ -97,7 +97,7 @@ export class Selection {
     return Boolean(this.#query.key || this.#query.text || this.#query.filter)
   }
 
-  /** What went wrong with single records, which did not end the search. */
+  /** Non-fatal problems with individual records. */
   get notes(): string[] {
     const { failedCount, firstFailure } = this.#filter?.failures ?? {}
     const thrown = firstFailure && `The filter threw for ${failedCount} of the messages, first ${firstFailure}`
@@ -111,7 +111,7 @@ export class Selection {
     for (const raw of records) {
       this.scanned += 1
       if (raw.isControl && !this.#query.control) continue
-      // Most need no promise.
+      // Await only if necessary, because most records decode synchronously.
       const pending = this.#show(raw, 'readable')
       const shown = pending instanceof Promise ? await pending : pending
       if (this.#matches(shown)) chosen.push(shown)
@@ -180,7 +180,7 @@ export class Selection {
     const bytes = record[part]
     if (bytes === null || record.isControl) return undefined
     const showBytes = (error: unknown) => {
-      // Otherwise each record would wait for a registry that is away.
+      // Stop decoding after a registry failure, or every record would wait for the unreachable registry.
       if (error instanceof RegistryClientError) this.#json = undefined
       const place = `partition ${record.partition}, offset ${record.offset}`
       // Decoding errors quote the data, which may belong to a masked field.

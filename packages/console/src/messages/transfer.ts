@@ -42,7 +42,7 @@ export async function* exportText(
   }
 }
 
-/** The records of a file as `ottla import` reads it. It throws for the first wrong line, before anything is written. */
+/** Parses a file as `ottla import` does. Throws at the first invalid line, before anything is written. */
 export async function recordsOfFile(file: ImportedFile): Promise<RecordToProduce[]> {
   const records: RecordToProduce[] = []
   try {
@@ -55,7 +55,7 @@ export async function recordsOfFile(file: ImportedFile): Promise<RecordToProduce
       }
     }
   } catch (error) {
-    // The readers name the flags of the command, which are fields here.
+    // The parsers' errors name CLI flags; replace them with the form's field names.
     const inFields = (text: string) => text.replace('--key-column', 'Key column').replace('--encoding', 'Encoding')
     if (error instanceof Error) error.message = inFields(error.message).replace(/, and --delimiter.*/, '')
     throw error
@@ -84,7 +84,7 @@ async function* jsonRecords({ bytes, keyColumn }: ImportedFile): AsyncGenerator<
   yield* read([...input.push(mark.end()), ...input.end()])
 }
 
-/** Writes to a topic that exists, and gives the place of the last record. */
+/** Produces to an existing topic, and returns the count and the last record's partition and offset. */
 export async function writeRecords(client: Client, topic: string, records: readonly RecordToProduce[]) {
   const { partitions } = await client.topic(topic, { fresh: true, allowAutoTopicCreation: false })
   const beyond = records.find(({ partition = 0 }) => partition >= partitions.length)

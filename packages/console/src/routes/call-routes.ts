@@ -27,7 +27,7 @@ export function addCallRoutes(server: FastifyInstance, gate: Gate): void {
     acceptsHead: true,
   })
   let changing = 0
-  // Before the body is read, so that a stranger cannot make the console hold an upload.
+  // Authenticate before reading the body, so that an anonymous client cannot make the console buffer an upload.
   const authenticate = ({ headers }: FastifyRequest, reply: FastifyReply) => {
     gate.requireToken(gate.contextOf(headers), headers['x-csrf-token'])
     if (gate.isReadOnly) throw new HttpError(403, 'This console is read-only; --allow-changes allows changes')

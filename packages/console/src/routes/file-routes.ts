@@ -13,7 +13,7 @@ const mediaTypes: Readonly<Record<string, string>> = {
 
 const COMPRESSED_FROM = 1_500
 
-/** A response with this text, compressed if that pays and the client accepts it. */
+/** Returns a text response, gzipped if it is large enough and the client accepts that. */
 export function textResponse(reply: FastifyReply, type: string, text: string, compressed?: Buffer): HttpResponse {
   const takesGzip = /\bgzip\b/.test(reply.request.headers['accept-encoding'] ?? '')
   if (text.length < COMPRESSED_FROM || !takesGzip) return new HttpResponse(200, text, type)
@@ -32,7 +32,7 @@ export function addFileRoutes(server: FastifyInstance, gate: Gate): void {
     }
     const file = served.get(path)
     if (file === undefined) throw new HttpError(404, 'There is no such file or call')
-    // Their names change with their content.
+    // Assets can be cached forever, because their names contain a content hash.
     void reply.header('cache-control', 'public, max-age=31536000, immutable').header('vary', 'accept-encoding')
     return textResponse(reply, mediaTypes[path.split('.').at(-1)!]!, file.text, file.gzip)
   }

@@ -2,18 +2,20 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { endsWithin } from '@ottla/platform'
 import type { Call } from '../calls/call.ts'
 import { reads } from '../calls/index.ts'
-import { refusalOf } from '../refusal.ts'
+import { toHttpError } from '../errors.ts'
 import type { Gate } from './gate.ts'
 import { type SessionInfo, sessionInfo } from './sign-in-routes.ts'
 
-/** What the page carries as JSON, so that it draws its first view without another request. */
+/** The JSON embedded in the page, so that it renders its first view without another request. */
 export interface FirstView {
   readonly session: SessionInfo
-  /** The answer to the main read of the view, with the parameters of the page's address. */
+  /** The result of the view's main read call, for the parameters in the page's URL. */
   readonly answer?: { readonly name: keyof typeof reads; readonly data: unknown } | undefined
 }
 
-/** A slower read would leave the browser without a page to show. The page then asks again. */
+/**
+ * How long to wait for the first view's data before serving the page without it. The page then fetches the data itself.
+ */
 const WAIT_MS = 250
 
 const readsByPath = new Map<string, keyof typeof reads>([
@@ -26,8 +28,8 @@ const readsByPath = new Map<string, keyof typeof reads>([
 ])
 
 /**
- * `undefined` where another site led here. Such a request has no session cookie, and must not get the CSRF token in a
- * compressed answer. The page then asks for itself.
+ * Returns the data to embed in the page, or `undefined` for a cross-site navigation. Such a request has no session
+ * cookie, and must not get the CSRF token in a compressed response. The page then fetches the data itself.
  */
 export async function firstView(gate: Gate, headers: IncomingHttpHeaders, url: string): Promise<FirstView | undefined> {
   if (!gate.isSameOrigin(headers)) return undefined
@@ -43,13 +45,13 @@ export async function firstView(gate: Gate, headers: IncomingHttpHeaders, url: s
     const isInTime = await endsWithin(gate.options.platform.clock, WAIT_MS, reading)
     return isInTime ? { session, answer: { name, data: await reading } } : { session }
   } catch (error) {
-    // The page asks again, and shows the refusal.
-    if (refusalOf(error) === undefined) throw error
+    // The page repeats the call and shows the error.
+    if (toHttpError(error) === undefined) throw error
     return { session }
   }
 }
 
-/** A block of data, which no browser runs. Without `<`, no text in it can end the element. */
+/** Formats the first view as an inert JSON script element. `<` is escaped, so that no data can close the element. */
 export function asElement(view: FirstView): string {
   return `<script type="application/json" id="first-view">${JSON.stringify(view).replaceAll('<', '\\u003c')}</script>`
 }

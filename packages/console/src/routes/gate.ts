@@ -10,10 +10,10 @@ import type { ConsoleOptions } from '../console-options.ts'
 import { Masks } from '../messages/masks.ts'
 
 const SCANS_MAX = 32
-/** Each has an engine with memory of its own. */
+/** The limit on concurrent filters, each of which has its own JavaScript engine and memory. */
 const FILTERS_MAX = 8
 
-/** What every route asks before it works: who calls, from where, and whether there is room. */
+/** The checks that precede every route: authentication, origin and concurrency limits. */
 export class Gate {
   readonly options: ConsoleOptions
   readonly sessions: Sessions
@@ -35,7 +35,7 @@ export class Gate {
     this.isReadOnly = options.isReadOnly ?? (!isLoopback(options.listener.host) || this.#publicUrl !== undefined)
   }
 
-  /** Any site may link to a page. Only our own pages may call the API. */
+  /** Checks the host and origin. Any site may link to a page, but only the console's own pages may call the API. */
   checkSite(headers: IncomingHttpHeaders, isApi: boolean): void {
     const { host = '' } = headers
     if (!isKnownHost(host, this.#hosts)) {
@@ -53,7 +53,10 @@ export class Gate {
     return this.#publicUrl?.origin ?? `${this.options.tls ? 'https' : 'http'}://${host}`
   }
 
-  /** Cookies do not tell ports apart, so the name does: two consoles on one host keep their sessions. */
+  /**
+   * Returns a cookie name that includes the port. Cookies ignore ports, so two consoles on one host would otherwise
+   * overwrite each other's sessions.
+   */
   cookieName(headers: IncomingHttpHeaders, purpose = 'session'): string {
     return `ottla-${purpose}-${/:(\d+)$/.exec(headers.host ?? '')?.[1] ?? ''}`
   }
@@ -73,7 +76,7 @@ export class Gate {
     if (!isSecret(given, token)) throw new HttpError(403, 'The CSRF token is not valid; reload the page')
   }
 
-  /** Runs a search, a tail or an export, where there is room for one more. */
+  /** Runs a search, tail or export, or throws a 429 error if too many are running. */
   async scanning<T>(hasFilter: boolean, work: () => Promise<T>): Promise<T> {
     if (this.#scans >= SCANS_MAX || (hasFilter && this.#filters >= FILTERS_MAX)) {
       throw new HttpError(

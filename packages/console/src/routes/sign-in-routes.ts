@@ -5,10 +5,10 @@ import { z } from 'zod'
 import { OidcFlow } from '../access/oidc.ts'
 import { SESSION_MS } from '../access/sessions.ts'
 import { cookieOf } from '../access/site.ts'
-import { refusalOf } from '../refusal.ts'
+import { toHttpError } from '../errors.ts'
 import type { Gate } from './gate.ts'
 
-/** What the page needs to know before anything else. */
+/** The session state and console features that the page needs at startup. */
 export interface SessionInfo {
   /** The CSRF token; `undefined` until the visitor has signed in. */
   readonly token: string | undefined
@@ -82,7 +82,7 @@ function oidcRoutes(gate: Gate, flow: OidcFlow): Route[] {
     const who = { user: grant.user, address: ip, action: 'sign-in' }
     const id = await gate.audit.record(who, { by: 'oidc' }, () => gate.sessions.signInWith(grant))
     setCookie(gate, reply, 'session', id, SESSION_MS)
-    // Only a path of ours, so that the console redirects to no other site.
+    // Accept only a local path, to prevent an open redirect.
     const next = Buffer.from(back, 'base64url').toString()
     return /^\/(?![/\\])[!-~]*$/.test(next) ? next : '/'
   }
@@ -96,7 +96,7 @@ function redirecting(
 ): Route {
   const handle = async ({ query, reply }: Call) => {
     const location = await work(query as Record<string, unknown>, reply).catch((error: unknown) => {
-      const refusal = refusalOf(error)
+      const refusal = toHttpError(error)
       if (refusal === undefined) throw error
       return `/?${new URLSearchParams({ problem: refusal.message })}`
     })
@@ -111,7 +111,7 @@ function setCookie(gate: Gate, reply: FastifyReply, purpose: 'session' | 'oidc',
   void reply.setCookie(gate.cookieName(headers, purpose), value, {
     path: '/',
     httpOnly: true,
-    // The identity provider sends the browser back from its own site, which Strict would leave without the cookie.
+    // The identity provider redirects from its own site, and a Strict cookie would not be sent with that request.
     sameSite: purpose === 'oidc' ? 'lax' : 'strict',
     maxAge: ms / 1000,
     secure: gate.originOf(headers).startsWith('https:'),

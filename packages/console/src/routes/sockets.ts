@@ -3,12 +3,12 @@ import { type Call, mountApi } from '@ottla/http-server/api'
 import { acceptWebSocket, closeWhenSilent, type WebSocket } from '@ottla/http-server/websocket'
 import { z } from 'zod'
 import type { CallContext } from '../calls/call.ts'
+import { toHttpError } from '../errors.ts'
 import { type SearchEvent, searchPage, tail } from '../messages/search.ts'
 import { messageQuery, Selection } from '../messages/selection.ts'
-import { refusalOf } from '../refusal.ts'
 import type { Gate } from './gate.ts'
 
-/** Sent after each sample. The page then asks again for what it shows. */
+/** An event that is sent after each sample. The page then reloads the data that it shows. */
 export interface LiveEvent {
   readonly atMs: number | undefined
   /** Why the cluster could not be sampled. */
@@ -20,7 +20,7 @@ const SOCKETS_MAX = 500
 const PING_EVERY_MS = 30_000
 const offset = z.number().int().min(0)
 
-/** The first and only message of a page. Without a query, it asks for live events. */
+/** The only message that a page sends on a socket. Without a query, it subscribes to live events. */
 const opening = z.object({
   token: z.string(),
   query: messageQuery.optional(),
@@ -62,14 +62,14 @@ export class Sockets {
     socket.once('close', () => this.#open.delete(socket))
     socket.on('error', () => socket.terminate()).once('close', () => closed.abort())
     context.ended.addEventListener('abort', () => socket.terminate(), { signal })
-    // A browser that has gone without closing would keep its search running.
+    // Detect a browser that vanished without closing, whose search would otherwise keep running.
     closeWhenSilent(socket, this.#gate.options.platform.clock, PING_EVERY_MS)
     socket.once('message', (data) => {
       this.#answer(socket, context, String(data), signal).catch((error: unknown) => {
         if (signal.aborted || socket.readyState !== socket.OPEN) return
-        const refusal = error instanceof SyntaxError ? error : refusalOf(error)
-        if (refusal === undefined) this.#gate.options.platform.logger.error({ error }, 'a search of the console failed')
-        socket.send(JSON.stringify({ error: refusal?.message ?? 'Internal error; the log of the console has it' }))
+        const refusal = error instanceof SyntaxError ? error : toHttpError(error)
+        if (refusal === undefined) this.#gate.options.platform.logger.error({ error }, 'a console search failed')
+        socket.send(JSON.stringify({ error: refusal?.message ?? "Internal error; see the console's log" }))
         socket.close()
       })
     })

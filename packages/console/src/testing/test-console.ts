@@ -30,7 +30,7 @@ export class TestConsole {
     this.running = running
   }
 
-  /** With a body it is a POST. Not by `fetch`, which sets `host` itself. */
+  /** Sends a GET, or a POST if there is a body. It avoids `fetch`, which does not allow a custom `host` header. */
   async ask(path: string, body?: object, headers: Headers = {}) {
     const sent = request({
       ...this.running.listener,

@@ -8,9 +8,9 @@ import { takeSample } from './take-sample.ts'
 export interface WatchOptions {
   readonly client: Client
   readonly history: History
-  /** The pause between two samples while a page is open. */
+  /** The interval between samples while a page is open. */
   readonly everyMs: number
-  /** Goes on sampling while no page is open, for the history. */
+  /** Whether to keep sampling for the history while no page is open. */
   readonly isAlwaysOn: boolean
 }
 
@@ -18,19 +18,25 @@ const UNWATCHED_EVERY_MS = 15_000
 const PAUSE_MAX_MS = 60_000
 /** A large cluster is sampled less often, so that sampling takes a tenth of the time at most. */
 const PAUSE_PER_WORK = 9
-/** A user does not wait for a sample where the last one is younger. */
+/** The maximum age of a sample that is served without waiting for a new one. */
 const USABLE_MS = 120_000
 
-/** Samples a cluster as one user. Pages are answered from the last sample, so none waits for the cluster. */
+/**
+ * Periodically samples a cluster as one user. Pages are served from the latest sample, so they do not wait for the
+ * cluster.
+ */
 export class ClusterWatch {
   readonly history: History
-  /** Why the last attempt failed; `undefined` after a good one. */
+  /** The error of the last attempt, or `undefined` if it succeeded. */
   failure: Error | undefined
   latest: Sample | undefined
   readonly #options: WatchOptions
   readonly #ages: RecordAges
   readonly #listeners = new Set<() => void>()
-  /** A change brings a sample right after another. A rate over that moment would be noise. */
+  /**
+   * The sample that rates are measured from. A change triggers an immediate extra sample, and a rate over so short an
+   * interval would be noise.
+   */
   #ratesFrom: Sample | undefined
   #sampling: Promise<void> | undefined
   #timer: Timer | undefined
@@ -45,12 +51,12 @@ export class ClusterWatch {
     if (options.isAlwaysOn) void this.#sample()
   }
 
-  /** Whether `current` answers without waiting for a sample. */
+  /** Whether `current` resolves without waiting for a new sample. */
   get isCurrent(): boolean {
     return this.latest !== undefined && (this.failure !== undefined || this.#ageMs() <= USABLE_MS)
   }
 
-  /** The last sample, even while the cluster is away. Throws where there has been none. */
+  /** Returns the latest sample, even while the cluster is unreachable. Throws if there has never been one. */
   async current(): Promise<Sample> {
     if (!this.isCurrent) await this.#sample()
     if (this.latest === undefined) throw this.failure
@@ -64,7 +70,7 @@ export class ClusterWatch {
     return this.current()
   }
 
-  /** Calls `listener` after each attempt. Gives a function that ends it. */
+  /** Calls `listener` after each sampling attempt. Returns a function that unsubscribes. */
   listen(listener: () => void): () => void {
     this.#listeners.add(listener)
     if (this.#listeners.size === 1) this.#schedule(Math.max(0, this.#pauseMs() - this.#ageMs()))
@@ -99,7 +105,7 @@ export class ClusterWatch {
       this.failure = error as Error
     }
     for (const listener of this.#listeners) listener()
-    // Waiting for a broker that is away is no work.
+    // Time spent waiting for an unreachable broker does not count as sampling work.
     const isWhole = this.failure === undefined && this.latest?.gaps.length === 0
     this.#workMs = isWhole ? client.clock.monotonicMs() - startMs : 0
     if (this.#listeners.size > 0 || isAlwaysOn) this.#schedule(this.#pauseMs())
@@ -116,7 +122,7 @@ export class ClusterWatch {
   }
 }
 
-/** The lines of a history: rate and size of topics, and lag of groups in records and in seconds. */
+/** Yields a sample's history series: each topic's rate and size, and each group's lag in records and seconds. */
 function* figuresOf({ topics, groups }: Sample): Generator<[string, number, number]> {
   const own = [...topics.values()].filter(({ isInternal }) => !isInternal)
   yield ['topics', sumOf(own, ({ rate }) => rate), sumOf(own, ({ bytes }) => bytes)]

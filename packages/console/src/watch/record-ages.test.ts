@@ -11,7 +11,7 @@ it('dates a record between the two samples around its arrival, also after a long
   expect([ages.arrivalMs(at(49)), ages.arrivalMs(at(104))]).toEqual([500, 1_000_500])
 })
 
-it('forgets what it knew of a partition that was created again', () => {
+it('discards its samples of a partition that was recreated', () => {
   const ages = new RecordAges({} as Client)
   for (const [atMs, end] of [
     [0, 0],

@@ -2,12 +2,12 @@ import type { Client, TopicPartition } from '@ottla/client'
 import { OffsetHistory } from '@ottla/platform/history'
 import { KafkaError } from '@ottla/protocol'
 
-/** A place in a partition that a group has not read yet. */
+/** A partition offset that a group has not consumed yet. */
 export interface Unread extends TopicPartition {
   readonly offset: number
 }
 
-/** Reads of one batch in one sample. Further places get their turn in the next. */
+/** The maximum number of timestamp reads per sample. Remaining offsets are read in the next sample. */
 const READS_MAX = 50
 const READ_BYTES_MAX = 16 * 1024 * 1024
 const MARKS_MAX = 64
@@ -16,20 +16,20 @@ const partitionKey = ({ topic, partition }: TopicPartition) => `${topic}/${parti
 const placeKey = (place: Unread) => `${partitionKey(place)}/${place.offset}`
 
 /**
- * Tells when the record at an offset arrived. It interpolates between the end offsets that it has seen, and reads the
- * timestamp of a record that is older than those.
+ * Estimates when the record at an offset arrived. It interpolates between observed end offsets, and reads the timestamp
+ * of a record that predates them.
  */
 export class RecordAges {
   readonly #client: Client
   #marks = new Map<string, OffsetHistory>()
-  /** `undefined` where the record could not be read. */
+  /** The cached record timestamps; `undefined` if the record could not be read. */
   #timestamps = new Map<string, number | undefined>()
 
   constructor(client: Client) {
     this.#client = client
   }
 
-  /** Notes where partitions end now. Partitions that are not named are forgotten. */
+  /** Records the current end offsets, and forgets the partitions that are not listed. */
   noteEnds(atMs: number, ends: Iterable<Unread>): void {
     const before = this.#marks
     this.#marks = new Map()
@@ -37,14 +37,14 @@ export class RecordAges {
       const key = partitionKey(partition)
       if (this.#marks.has(key)) continue
       const known = before.get(key)
-      // A partition that ends earlier than before was created again.
+      // A lower end offset means that the partition was recreated.
       const marks = known !== undefined && end >= known.endOffset ? known : new OffsetHistory(end, atMs)
       marks.add(end, atMs, MARKS_MAX)
       this.#marks.set(key, marks)
     }
   }
 
-  /** Reads the timestamps that `arrivalMs` needs for these places. */
+  /** Reads the record timestamps that `arrivalMs` needs for these offsets. */
   async prepare(places: readonly Unread[]): Promise<void> {
     const before = this.#timestamps
     this.#timestamps = new Map()
@@ -60,7 +60,7 @@ export class RecordAges {
     }
   }
 
-  /** Without a timestamp it gives the first time at which the record was known to be there. */
+  /** Returns a record's estimated arrival time, falling back to the first time that it was known to exist. */
   arrivalMs(place: Unread): number | undefined {
     const firstSeenMs = this.#marks.get(partitionKey(place))?.startMs
     return this.#interpolated(place) ?? this.#timestamps.get(placeKey(place)) ?? firstSeenMs
@@ -75,7 +75,7 @@ export class RecordAges {
     try {
       for await (const record of this.#client.read({ topic, partition, ...range })) return record
     } catch (error) {
-      // The user may describe a topic without the right to read it, and retention may have been faster.
+      // The user may be allowed to describe the topic but not to read it, or retention may have deleted the record.
       if (!(error instanceof KafkaError)) throw error
     }
     return undefined

@@ -7,20 +7,20 @@ export interface Sample {
   readonly brokers: readonly BrokerSample[]
   readonly topics: ReadonlyMap<string, TopicSample>
   readonly groups: ReadonlyMap<string, GroupSample>
-  /** Parts that could not be asked for, in words. */
+  /** Descriptions of the parts of the sample that could not be fetched. */
   readonly gaps: readonly string[]
 }
 
 export interface BrokerSample extends DescribedBroker {
-  /** Empty where the user may not describe the cluster. */
+  /** The broker's log directories; empty if the user may not describe the cluster. */
   readonly directories: readonly LogDirectory[]
 }
 
 export interface PartitionSample extends PartitionMetadata {
-  /** Both `undefined` while it has no leader. */
+  /** The log start and end offsets; `undefined` while the partition has no leader. */
   start?: number
   end?: number
-  /** Of the leader's replica. */
+  /** The size of the leader's replica. */
   bytes?: number
 }
 
@@ -31,9 +31,9 @@ export interface TopicSample {
   readonly groups: string[]
   records: number
   bytes: number | undefined
-  /** Records a second since the sample before. */
+  /** Records written per second since the previous sample. */
   rate: number
-  /** That of the group that is furthest behind. */
+  /** The largest lag of any group on this topic. */
   lag: number
 }
 
@@ -53,9 +53,9 @@ export interface GroupSample {
   readonly state: string
   readonly positions: readonly Position[]
   readonly lag: number
-  /** The age of the oldest record that it has not committed. */
+  /** The age of the oldest record that the group has not committed. */
   lagSeconds: number
-  /** Offsets committed a second since the sample before. */
+  /** Offsets committed per second since the previous sample. */
   rate: number
 }
 

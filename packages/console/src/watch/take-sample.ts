@@ -20,10 +20,13 @@ interface CommittedGroup extends GroupListing {
   readonly offsets: readonly (TopicPartition & { readonly offset: number; readonly lag?: number | undefined })[]
 }
 
-/** Groups or partitions in one request. A larger one would hold up the console and the broker while they work on it. */
+/**
+ * The maximum number of groups or partitions per request. Larger requests would block the event loops of the console
+ * and the broker.
+ */
 const AT_ONCE = 1_000
 
-/** Asks a cluster for all that the lists show, and lets requests be served meanwhile. Rates count from `before`. */
+/** Fetches everything that the lists show, yielding regularly to other requests. Rates are measured since `before`. */
 export async function takeSample(client: Client, ages: RecordAges, before: Sample | undefined): Promise<Sample> {
   const { clock } = client
   const gaps: string[] = []
@@ -33,7 +36,7 @@ export async function takeSample(client: Client, ages: RecordAges, before: Sampl
       gaps.push(`${what} could not be read: ${error.message}`)
       return []
     })
-  // Committed offsets come before the ends of the logs, so that no lag is below 0.
+  // Fetch committed offsets before end offsets, so that no lag is negative.
   const [cluster, topics, committed] = await Promise.all([
     describeCluster(client),
     listTopics(client),
@@ -54,7 +57,10 @@ export async function takeSample(client: Client, ages: RecordAges, before: Sampl
   return { atMs, clusterId: cluster.clusterId, brokers, topics, groups, gaps }
 }
 
-/** After an error the rest is asked for at once, so that a broker that is away is waited for twice at most. */
+/**
+ * Requests items in slices. After a retriable error, the rest goes in one request, so that an unreachable broker is
+ * waited for at most twice.
+ */
 async function inSlices<Item, Answer extends { readonly error: KafkaError | undefined }>(
   items: readonly Item[],
   ask: (slice: readonly Item[]) => Promise<Answer[]>,
@@ -69,14 +75,14 @@ async function inSlices<Item, Answer extends { readonly error: KafkaError | unde
 }
 
 function describeCluster({ admin }: Client) {
-  // Only brokers since Kafka 4.1 name the fenced ones.
+  // Only brokers of Kafka 4.1 and later can list fenced brokers.
   return admin.cluster.describe({ includeFencedBrokers: true }).catch(() => admin.cluster.describe())
 }
 
 async function listTopics(client: Client): Promise<Topics> {
   const topics = new Map<string, TopicSample>()
   await inTurns(client.clock, await client.admin.topics.list(), ({ name, isInternal, partitions: known }) => {
-    // In Node 20, each spread copy that then gets more fields has a shape of its own, and is slow to read.
+    // Avoid spread: in Node 20, each spread copy that later gains fields gets its own hidden class, which slows reads.
     const partitions = known.map((one): PartitionSample => Object.assign({}, one))
     topics.set(name, { name, isInternal, partitions, groups: [], records: 0, bytes: undefined, rate: 0, lag: 0 })
   })

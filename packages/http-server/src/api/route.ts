@@ -2,7 +2,10 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 
 export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
 
-/** The part of a zod schema that the kit uses. The kit does not import zod, so a server without schemas does not load it. */
+/**
+ * The subset of a zod schema that this package uses. It does not import zod, so a server without schemas never loads
+ * it.
+ */
 export interface Schema<T = unknown> {
   parse(value: unknown): T
   toJSONSchema(options: { io: 'input' | 'output'; unrepresentable: 'any' }): object
@@ -16,16 +19,16 @@ export interface Operation<Body = unknown, Query = unknown, Result = unknown> {
   readonly summary?: string
   readonly query?: Schema<Query>
   readonly body?: Schema<Body>
-  /** For the description. The default is the media type of the API. */
+  /** The body's media types in the OpenAPI description. Defaults to the API's media type. */
   readonly bodyTypes?: readonly string[]
-  /** For the description and the handler's type. Results are not checked at run time. */
+  /** The result's schema, for the OpenAPI description and the handler's type. Results are not checked at run time. */
   readonly result?: Schema<Result>
   readonly resultTypes?: readonly string[]
-  /** The status of success. The default is 200 with a result and 204 without. */
+  /** The success status. The default is 200 with a result and 204 without. */
   readonly status?: number
-  /** For the description: more statuses of success, which have the same result unless they are 204. */
+  /** Additional success statuses for the OpenAPI description. They have the same result, except for 204. */
   readonly otherStatuses?: readonly number[]
-  /** Replaces the server's limit. */
+  /** Overrides the server's body size limit. */
   readonly bodyBytesMax?: number
   /** The API's `authenticate` is not called for this route. */
   readonly isPublic?: boolean

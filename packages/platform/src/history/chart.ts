@@ -1,6 +1,8 @@
 import { NO_VALUE, POINT, resampled, type Timeline } from './timeline.ts'
 
-/** Two lines over the same evenly spaced times, in seconds since the epoch. `null` where nothing was measured. */
+/**
+ * Two series over the same evenly spaced times, in seconds since the epoch. A value is `null` if nothing was measured.
+ */
 export interface Chart {
   readonly times: readonly number[]
   readonly first: readonly (number | null)[]
@@ -10,14 +12,16 @@ export interface Chart {
 export interface ChartSpan {
   /** How far the chart reaches back from the newest point. */
   readonly seconds: number
-  /** It has this many times at most; 2 or more. */
+  /** The maximum number of points in the chart; at least 2. */
   readonly points: number
 }
 
-/** How the first values of several lines become one. Of the second values, the largest counts. */
+/**
+ * How the first values of several timelines are combined. The second values are always combined by taking the maximum.
+ */
 export type Merging = 'sum' | 'largest'
 
-/** Makes one chart of any number of lines, which are added one by one. */
+/** Merges any number of timelines, added one at a time, into one chart. */
 export class ChartBuilder {
   readonly #times: readonly number[]
   readonly #first: (number | null)[]
@@ -34,7 +38,7 @@ export class ChartBuilder {
     mergeInto(this.#second, resampled(line, 2, this.#times), 'largest')
   }
 
-  /** `isMeasured` tells whether there was a measurement between two times. */
+  /** Builds the chart. `isMeasured` returns whether a sample was taken between two times. */
   build(isMeasured: (after: number, until: number) => boolean = () => true): Chart {
     const times = this.#times
     const step = times.length > 1 ? times[1]! - times[0]! : 1
@@ -55,7 +59,7 @@ export function timelineOf({ times, first, second }: Chart): Timeline {
   return times.flatMap((at, index) => [at, first[index] ?? NO_VALUE, second[index] ?? NO_VALUE])
 }
 
-/** The times end at the newest point, and begin no earlier than the oldest. */
+/** Returns the chart's time axis, which ends at the newest point and starts no earlier than the oldest. */
 function timesOver(lines: readonly Timeline[], { seconds, points }: ChartSpan): number[] {
   let [oldest, to] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY]
   for (const line of lines) {

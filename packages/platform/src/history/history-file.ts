@@ -3,7 +3,7 @@ import type { Logger } from '../logger.ts'
 import { replaceContent } from '../replace-content.ts'
 import type { History } from './history.ts'
 
-/** Keeps a history over restarts. A file that cannot be read or written costs the charts their past, and stops nothing. */
+/** Persists a history across restarts. A read or write failure is only logged: the charts lose their past data. */
 export class HistoryFile {
   readonly #path: string
   readonly #disk: Disk

@@ -11,7 +11,7 @@ async function sampled(history: History, from: number, to: number, figures: (at:
   return history
 }
 
-it('shows a spike of the night in the morning, at its time and height', async () => {
+it('preserves the time and height of a spike that is hours old', async () => {
   const history = await sampled(new History(clock), 0, 12 * HOUR, (at) => [
     ['lag', at === 3 * HOUR ? 9_000 : at % 7, 0],
   ])
@@ -21,7 +21,7 @@ it('shows a spike of the night in the morning, at its time and height', async ()
   expect(first.filter((value) => value! > 7).length).toBeLessThan(8)
 })
 
-it('keeps two points for a line that does not change or only ages, and a step stays a step', async () => {
+it('stores two points for a constant or steadily aging series, and preserves steps', async () => {
   const history = await sampled(new History(clock), 0, 6 * HOUR, (at) => [
     ['idle', 0, 0],
     ['stopped', 5, 60 + at + (at % 2)],
@@ -32,7 +32,7 @@ it('keeps two points for a line that does not change or only ages, and a step st
   expect(history.chart('stopped', { seconds: 6 * HOUR, points: 3 }).second).toEqual([60, 60 + 3 * HOUR, 60 + 6 * HOUR])
 })
 
-it('stays within its points with busy lines, and with lines that come and go', async () => {
+it('respects the point limit with busy series and with short-lived series', async () => {
   const history = new History(clock, 2_000)
   await sampled(history, 0, 6 * HOUR, (at) => {
     expect(history.points).toBeLessThanOrEqual(2_000)
@@ -41,12 +41,12 @@ it('stays within its points with busy lines, and with lines that come and go', a
   expect(history.chart('busy 3', { seconds: HOUR, points: 10 }).first.at(-1)).toBe(6 * HOUR)
 })
 
-it('counts long names against its points', async () => {
+it('counts long names against the point limit', async () => {
   const history = await sampled(new History(clock, 10_000), 0, HOUR, (at) => [[`${at}`.padEnd(30_000), 1, 1]])
   expect([...history.names()].length).toBeLessThan(4)
 })
 
-it('keeps a gap in a line that was away while others went on, also when it is old', async () => {
+it('preserves a gap in a series that was missing from some samples, even after thinning', async () => {
   const history = await sampled(new History(clock), 0, 30 * HOUR, (at) => [
     ['stays', 1, 1],
     ...(at <= HOUR || at >= 4 * HOUR ? [['moves', 2 + (at % 2), 7] as const] : []),
@@ -56,7 +56,7 @@ it('keeps a gap in a line that was away while others went on, also when it is ol
   expect((await history.sum(['stays', 'moves'], span)).first.slice(1, 6)).toEqual([4, 1, 1, 3, 4])
 })
 
-it('comes back from its bytes, with a gap for the time in which it did not run', async () => {
+it('restores from its serialized form, with a gap for the downtime', async () => {
   const bytes = await (await sampled(new History(clock), 0, HOUR, () => [['a\nb', 5, 1.5]])).toBytes()
   const history = new History(clock)
   await expect(history.restore(bytes.subarray(0, -1))).rejects.toThrow('truncated')
@@ -68,7 +68,7 @@ it('comes back from its bytes, with a gap for the time in which it did not run',
   expect(history.points).toBe(0)
 })
 
-it('keeps no line of a very long name, so that such names push no other out', async () => {
+it('ignores series with very long names, so that they cannot evict others', async () => {
   const long = Array.from({ length: 400 }, (_, index): Figures => [`${index}`.padEnd(32_000, 'x'), 1, 0])
   const history = await sampled(new History(clock), 0, 30, (at) => (at === 0 ? [['lag', 1, 0]] : long))
   expect([...history.names()]).toEqual(['lag'])

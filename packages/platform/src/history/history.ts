@@ -6,13 +6,16 @@ import { append, NO_VALUE, POINT, type Timeline, thinned } from './timeline.ts'
 export type Figures = readonly [name: string, first: number, second: number]
 
 export const KEPT_SECONDS = 7 * 24 * 3600
-/** A longer pause between two samples is a gap in the charts. */
+/** A longer interval between two samples appears as a gap in the charts. */
 export const GAP_SECONDS = 180
 const POINTS_MAX = 1_000_000
-/** At this density a point of twelve hours ago stands for six minutes. */
+/** The ratio of a point's age to the interval that it covers: a point from twelve hours ago covers six minutes. */
 const DENSITY = 120
 const THIN_EVERY_SECONDS = 300
-/** A client chooses names, and a few hundred very long ones would push all other lines out. */
+/**
+ * Limits the length of series names. Clients choose the names, and a few hundred very long ones would evict all other
+ * series.
+ */
 const NAME_LENGTH_MAX = 600
 const RUNS_MAX = 1_000
 const FORMAT = 1
@@ -25,15 +28,15 @@ interface FileHead {
   readonly lines: [name: string, length: number][]
 }
 
-/** A line takes memory beside its points, and a client chooses the length of its name. */
+/** Estimates the memory of a series in points, including its fixed overhead and its client-chosen name. */
 const weightOf = (name: string, line: Timeline) => line.length / POINT + 6 + Math.ceil(name.length / 12)
 
 /**
- * Figures over time by name, for a week and within a fixed number of points. Older points lie further apart.
- * Work on all lines takes turns with the rest of the process. Calls of `add` and `restore` must not overlap.
+ * Named time series, kept for a week within a fixed total number of points. Older points are downsampled. Operations on
+ * all series yield to the event loop regularly. Calls of `add` and `restore` must not overlap.
  */
 export class History {
-  /** Counts the points that were ever added. It stays the same while all lines go on as they were. */
+  /** The number of points ever added. It does not change while all series only continue their current trend. */
   changes = 0
   readonly #clock: Clock
   readonly #pointsMax: number
@@ -59,7 +62,10 @@ export class History {
     return this.#lines.keys()
   }
 
-  /** Adds one sample. A line that the sample before did not have gets a gap. The history of another cluster is dropped. */
+  /**
+   * Adds one sample. A series that was missing from the previous sample gets a gap. A different cluster id clears the
+   * history.
+   */
   async add(clusterId: string, at: number, figures: Iterable<Figures>, gapSeconds = GAP_SECONDS): Promise<void> {
     if (clusterId !== this.#clusterId) {
       ;[this.#clusterId, this.#lines, this.#runs, this.#weight] = [clusterId, new Map(), [], 0]
@@ -80,7 +86,7 @@ export class History {
     if (at - this.#thinnedAt >= THIN_EVERY_SECONDS || this.#weight > this.#pointsMax) await this.#thin(at)
   }
 
-  /** The end of a line, or as much of it as there is. */
+  /** Returns the most recent part of a series, up to the length of `span`. */
   chart(name: string, span: ChartSpan): Chart {
     const line = this.#lines.get(name) ?? []
     const builder = new ChartBuilder([line], span)
@@ -88,7 +94,9 @@ export class History {
     return this.#measuredPartOf(builder)
   }
 
-  /** One chart of several lines: the sum of their first values, and the largest of their second. */
+  /**
+   * Merges several series into one chart, with the sum of their first values and the maximum of their second values.
+   */
   async sum(names: readonly string[], span: ChartSpan): Promise<Chart> {
     const lines = names.map((name) => this.#lines.get(name) ?? [])
     const builder = new ChartBuilder(lines, span)
@@ -96,7 +104,7 @@ export class History {
     return this.#measuredPartOf(builder)
   }
 
-  /** A line of JSON, then twelve bytes for each point. */
+  /** Serializes the history as one line of JSON followed by twelve bytes per point. */
   async toBytes(): Promise<Uint8Array> {
     const head: FileHead = { format: FORMAT, clusterId: this.#clusterId, runs: this.#runs, lines: [] }
     const bodies: Buffer[] = []
@@ -107,7 +115,7 @@ export class History {
     return Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), ...bodies])
   }
 
-  /** Rejects bytes that `toBytes` has not made, and then changes nothing. */
+  /** Loads the output of `toBytes`. Rejects any other input and leaves the history unchanged. */
   async restore(content: Uint8Array): Promise<void> {
     const bytes = Buffer.from(content.buffer, content.byteOffset, content.length)
     let position = bytes.indexOf('\n') + 1
@@ -145,7 +153,7 @@ export class History {
     this.#thinnedAt = now
     const oldest = now - KEPT_SECONDS
     const hasRoom = () => this.#weight <= this.#pointsMax * 0.8
-    // A history that was full last time would pass through the higher densities for nothing.
+    // Start near the previous density: if the history was full last time, the higher densities would fail again.
     for (let density = Math.min(DENSITY, this.#density * 1.5); density >= 1; density /= 1.5) {
       this.#density = density
       await inTurns(this.#clock, this.#lines, ([name, line]) => {
@@ -154,7 +162,7 @@ export class History {
       })
       if (hasRoom()) return
     }
-    // Too many lines, as where groups have random names: those that ended first go.
+    // There are too many series, for example because groups have random names. Evict those that ended first.
     for (const [name] of [...this.#lines].sort(([, a], [, b]) => a.at(-POINT)! - b.at(-POINT)!)) {
       if (hasRoom()) return
       this.#replace(name, undefined)

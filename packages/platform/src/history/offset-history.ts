@@ -1,16 +1,19 @@
 interface Point {
   readonly endOffset: number
-  /** When the partition was first and last seen to end there. */
+  /** When this end offset was first and last observed. */
   readonly firstSeenMs: number
   lastSeenMs: number
 }
 
-/** An hour of a busy partition that is measured every 15 seconds. */
+/** Enough for one hour of a busy partition that is sampled every 15 seconds. */
 const POINTS_MAX = 240
 
-/** Where a partition ended at recent times. It tells when an offset was written, without a read and whatever timestamps producers set. */
+/**
+ * Recent samples of a partition's end offset. They are used to estimate when an offset was written, without reading the
+ * record or trusting producer timestamps.
+ */
 export class OffsetHistory {
-  /** The oldest first, with rising offsets. */
+  /** The samples, oldest first, with increasing offsets. */
   readonly #points: Point[] = []
 
   constructor(endOffset: number, nowMs: number) {
@@ -21,15 +24,15 @@ export class OffsetHistory {
     return this.#points.at(-1)!.endOffset
   }
 
-  /** Offsets that `writtenMs` does not know were written before this time. */
+  /** The time of the oldest sample. Offsets too old for `writtenMs` were written before it. */
   get startMs(): number {
     return this.#points[0]!.firstSeenMs
   }
 
-  /** A caller with many partitions keeps fewer points of each. */
+  /** Adds a sample. A caller that tracks many partitions passes a smaller `pointsMax`. */
   add(endOffset: number, nowMs: number, pointsMax = POINTS_MAX): void {
     const points = this.#points
-    // An unclean election can move the end back.
+    // An unclean leader election can move the end offset back.
     while (points.length > 0 && this.endOffset > endOffset) points.pop()
     const last = points.at(-1)
     if (last?.endOffset === endOffset) last.lastSeenMs = nowMs
@@ -37,7 +40,10 @@ export class OffsetHistory {
     while (points.length > Math.min(pointsMax, POINTS_MAX)) points.shift()
   }
 
-  /** Interpolated between the two measurements around the offset; undefined where one of them is missing. */
+  /**
+   * Estimates when `offset` was written by interpolating between the surrounding samples. Returns `undefined` if either
+   * is missing.
+   */
   writtenMs(offset: number): number | undefined {
     const index = this.#points.findLastIndex(({ endOffset }) => endOffset <= offset)
     const before = this.#points[index]

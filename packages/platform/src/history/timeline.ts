@@ -1,9 +1,11 @@
-/** Points in time order, flat: a time in seconds since the epoch, and two values. */
+/**
+ * A time series as a flat array in time order. Each point is three numbers: seconds since the epoch, and two values.
+ */
 export type Timeline = number[]
 
 export const POINT = 3
 
-/** In place of a value that is not known. Real values are never negative. */
+/** Marks an unknown value. Real values are never negative. */
 export const NO_VALUE = -1
 
 /**
@@ -13,7 +15,7 @@ export const NO_VALUE = -1
 export function append(line: Timeline, at: number, first: number, second: number): void {
   const last = line.length - POINT
   if (last >= 0 && at < line[last]!) return
-  // The file has single precision, and a restored value must still count as equal.
+  // The history file stores single-precision floats, and a restored value must still compare as equal.
   const isSame = (index: number, value: number) => Math.fround(line[index]!) === Math.fround(value)
   const isFlat = (index: number) => isSame(index + 1, first) && isSame(index + 2, second)
   const isAging = (index: number) =>
@@ -34,7 +36,7 @@ export function thinned(line: Timeline, now: number, density: number, oldest: nu
     if (line[index + POINT]! < oldest) continue
     const [at, first, second] = [line[index]!, line[index + 1]!, line[index + 2]!]
     const last = kept.length - POINT
-    // Two points stay in each stretch, so that a step remains a step and becomes no slope.
+    // Keep two points per interval, so that a step does not turn into a slope.
     if (last >= POINT && at - kept[last - POINT]! < (2 * (now - at)) / density && isInside(line, index, now, density)) {
       kept[last + 1] = Math.max(kept[last + 1]!, first)
       kept[last + 2] = Math.max(kept[last + 2]!, second)
@@ -47,7 +49,10 @@ function isInside(line: Timeline, index: number, now: number, density: number): 
   return line[index + POINT]! - line[index]! < (2 * (now - line[index]!)) / density
 }
 
-/** One of the two values at each of these evenly spaced times: the largest since the time before, else the interpolated one. */
+/**
+ * Resamples one column at evenly spaced times. Each result is the maximum since the previous time, or an interpolated
+ * value if that interval has no point.
+ */
 export function resampled(line: Timeline, column: 1 | 2, times: readonly number[]): (number | null)[] {
   const step = times.length > 1 ? times[1]! - times[0]! : 1
   let next = 0

@@ -39,7 +39,10 @@ export function acceptTls(
   return socket
 }
 
-/** Node completes a handshake with any client certificate. OpenSSL's verdict must be read afterwards. */
+/**
+ * Exposes OpenSSL's verification result, which must be checked because Node completes the handshake with any client
+ * certificate.
+ */
 interface ServerSocket extends tls.TLSSocket {
   readonly ssl: { verifyError(): Error | null }
 }

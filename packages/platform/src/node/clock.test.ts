@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { NodeClock } from './clock.ts'
 
 describe('node clock', () => {
-  it('tells both times', async () => {
+  it('reports wall-clock and monotonic time', async () => {
     const clock = new NodeClock()
     const [wallMs, monotonicMs] = [clock.now(), clock.monotonicMs()]
     await clock.sleep(2)
@@ -10,7 +10,7 @@ describe('node clock', () => {
     expect(clock.monotonicMs()).toBeGreaterThan(monotonicMs)
   })
 
-  it('rings once, in order, and not when cancelled', async () => {
+  it('fires timers once and in order, and skips cancelled ones', async () => {
     const clock = new NodeClock()
     const rung: string[] = []
     const cancelled = clock.setTimer(1, () => rung.push('cancelled'))
@@ -26,10 +26,10 @@ describe('node clock', () => {
     expect(rung).toEqual(['first', 'second'])
   })
 
-  it('never rings before its time, by the clock that tells the time', async () => {
+  it('never fires a timer early according to the monotonic clock', async () => {
     const clock = new NodeClock()
     for (const delayMs of [0.4, 1.7, 3.2]) {
-      // Node counts the delay from the beginning of this turn, which is some milliseconds ago.
+      // Node measures the delay from the start of this event loop iteration, so let some milliseconds pass.
       const begin = clock.monotonicMs()
       while (clock.monotonicMs() - begin < 5);
       const dueMs = clock.monotonicMs() + delayMs
@@ -38,7 +38,7 @@ describe('node clock', () => {
     }
   })
 
-  it('does not take a delay of months or for ever for none', async () => {
+  it('does not fire a very long or infinite delay immediately', async () => {
     const clock = new NodeClock()
     let hasRung = false
     const timers = [2 ** 31, 2 ** 40, Number.POSITIVE_INFINITY].map((delayMs) =>

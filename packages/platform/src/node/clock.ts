@@ -1,10 +1,10 @@
 import type { Clock, Timer } from '../clock.ts'
 import { sleepOn } from '../sleep.ts'
 
-/** Node keeps delays in 32 bits and takes a longer one for 1 ms, so long delays are waited for in pieces. */
+/** Node treats a delay that exceeds 32 bits as 1 ms, so longer delays are split. */
 const LONGEST_DELAY_MS = 2 ** 31 - 1
 
-/** The clock of the machine. */
+/** The system clock. */
 export class NodeClock implements Clock {
   now(): number {
     return Date.now()
@@ -19,7 +19,7 @@ export class NodeClock implements Clock {
   }
 
   afterTurn(callback: () => void): void {
-    // Immediates run behind all callbacks of the sockets and files that were ready, in the same round of the loop.
+    // Immediates run after the ready socket and file callbacks, in the same event loop iteration.
     setImmediate(callback)
   }
 
@@ -47,15 +47,16 @@ class NodeTimer implements Timer {
   }
 
   #arm(delayMs: number): void {
-    this.#handle = setTimeout(() => this.#ring(), Math.min(Math.ceil(delayMs), LONGEST_DELAY_MS))
+    this.#handle = setTimeout(() => this.#fire(), Math.min(Math.ceil(delayMs), LONGEST_DELAY_MS))
     if (!this.#holdsProcess) this.#handle.unref()
   }
 
   /**
-   * Node counts from the beginning of the turn in which a timer was set, and so may ring some milliseconds early. A caller
-   * that looks at the clock then finds that it is not time yet, and might wait for ever.
+   * Fires the timer, or re-arms it if it is early. Node measures delays from the start of the event loop iteration, so
+   * a timeout can fire a few milliseconds early. A caller would then see that its deadline has not passed, and might
+   * wait forever.
    */
-  #ring(): void {
+  #fire(): void {
     const leftMs = this.#dueMs - performance.now()
     if (leftMs > 0) this.#arm(leftMs)
     else this.#callback()

@@ -53,7 +53,7 @@ it.each([
   ['env:SHOP_MISSING', 'is not set'],
   ['file:ROOT/secrets/db:user', 'no such key'],
   ['file:ROOT/secrets:user', 'not a regular file'],
-])('refuses %s', (reference, problem) => {
+])('rejects %s', (reference, problem) => {
   expect(() => resolved(limited, `\${${reference.replace('ROOT', root)}}`)).toThrow(problem)
 })
 
@@ -63,7 +63,7 @@ it('resolves settings from the network only under an allow-list (CVE-2024-31141)
   expect(() => resolved(open, text)).toThrow('only if config.providers.file.param.allowed.paths is set')
 })
 
-it('refuses any other class by its name', () => {
+it('rejects an unknown provider class and names it', () => {
   const settings = { ...open, 'config.providers.env.class': 'org.example.Vault' }
   expect(() => resolved(settings, '')).toThrow('config.providers.env.class: org.example.Vault is not built in')
 })

@@ -3,7 +3,7 @@ import { resolve, sep } from 'node:path'
 import { ConfigProviders, type ProviderSources } from '../config-providers.ts'
 import { decodeText } from '../decode-text.ts'
 
-/** Well above a bundle of certificates. */
+/** The size limit for a file that a provider reads, well above that of a certificate bundle. */
 const FILE_BYTES_MAX = 16 * 1024 * 1024
 
 const sources: ProviderSources = {
@@ -11,7 +11,7 @@ const sources: ProviderSources = {
   realPath: (path) => realpathSync(path).replaceAll(sep, '/'),
   variable: (name) => (Object.hasOwn(process.env, name) ? process.env[name] : undefined),
   readText(path) {
-    // To read a pipe or a device could block the process.
+    // Reading a pipe or a device could block the process.
     const status = statSync(path)
     if (!status.isFile()) throw new Error(`${path} is not a regular file`)
     if (status.size > FILE_BYTES_MAX) throw new Error(`${path} is larger than ${FILE_BYTES_MAX} bytes`)
@@ -19,7 +19,7 @@ const sources: ProviderSources = {
   },
 }
 
-/** The providers that these settings configure, over the files and the environment of this process. */
+/** Creates the config providers declared in `settings`, backed by this process's file system and environment. */
 export function nodeConfigProviders(settings: Iterable<readonly [string, string]>): ConfigProviders {
   return new ConfigProviders(new Map(settings), sources)
 }

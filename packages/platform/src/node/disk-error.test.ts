@@ -22,8 +22,8 @@ describe('errors of the operating system', () => {
     expect([error.kind, error.operation, error.path, error.cause]).toEqual([kind, 'write', '/a', cause])
   })
 
-  // The device that is always full exists on Linux alone.
-  it.runIf(existsSync('/dev/full'))('a full disk is told by a write', async () => {
+  // /dev/full exists only on Linux.
+  it.runIf(existsSync('/dev/full'))('a write to a full disk fails with the kind "full"', async () => {
     const file = await new NodeDisk().open('/dev/full', 'read-write')
     expect(await failureKindOf(file.write([new Uint8Array(10)], 0))).toBe('full')
     expect(await failureKindOf(file.write([new Uint8Array(10), new Uint8Array(10)], 0))).toBe('full')

@@ -1,7 +1,7 @@
 import { DiskError, type DiskErrorKind } from '../disk.ts'
 import { codeOf } from './system-error.ts'
 
-/** What the operating system says, and what it means to us. Whatever is not here is `io`. */
+/** Maps errno codes to error kinds. All other codes map to `io`. */
 const kindByCode: Readonly<Record<string, DiskErrorKind>> = {
   ENOENT: 'not-found',
   EEXIST: 'exists',
@@ -20,7 +20,7 @@ const kindByCode: Readonly<Record<string, DiskErrorKind>> = {
   EIO: 'io',
 }
 
-/** The error of the operating system as a `DiskError`. */
+/** Wraps an operating system error in a `DiskError`. */
 export function diskError(operation: string, path: string, cause: unknown): DiskError {
   const code = codeOf(cause)
   return new DiskError((code !== undefined && kindByCode[code]) || 'io', { operation, path, cause })

@@ -16,7 +16,7 @@ describeDisk({ describe, it, expect }, 'node disk', async () => {
 })
 
 describe('node disk: links', () => {
-  it('lists a link as what it leads to', async () => {
+  it('lists a symbolic link with the kind of its target', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'ottla-disk-'))
     const disk = new NodeDisk()
     await disk.makeDirectory(join(directory, 'folder'))

@@ -7,7 +7,10 @@ import { SyncThreads } from './sync-threads.ts'
 import { codeOf } from './system-error.ts'
 
 export interface NodeDiskOptions {
-  /** How many fsyncs may run at once, unless many wait; each on a thread of its own that starts when first needed. */
+  /**
+   * The number of concurrent fsyncs, which is exceeded only under a large backlog. Each runs on its own lazily started
+   * thread.
+   */
   syncThreadsMax?: number
 }
 
@@ -22,13 +25,13 @@ const flagsByMode: Record<OpenMode, number> = {
   create: O_RDWR | O_CREAT,
 }
 
-/** The files of the machine. */
+/** The real file system. */
 export class NodeDisk implements Disk {
   readonly openFilesMax = openFilesLimit()
   readonly #syncThreads: SyncThreads
 
   constructor(options: NodeDiskOptions = {}) {
-    // Two, so that the short sync of a metadata log does not wait behind that of a full segment.
+    // Two threads by default, so that a short sync of the metadata log does not wait for the sync of a full segment.
     this.#syncThreads = new SyncThreads(options.syncThreadsMax ?? 2)
   }
 
@@ -129,7 +132,7 @@ export class NodeDisk implements Disk {
     })
   }
 
-  /** A link counts as what it leads to; one that leads nowhere as a file. */
+  /** A symbolic link has the kind of its target. A dangling link counts as a file. */
   async #resolveEntry(directory: string, entry: fs.Dirent): Promise<{ name: string; isDirectory: boolean }> {
     if (!entry.isSymbolicLink()) return { name: entry.name, isDirectory: entry.isDirectory() }
     const status = await this.stat(`${directory}/${entry.name}`)

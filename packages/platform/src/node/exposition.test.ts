@@ -9,7 +9,7 @@ const metrics = defineMetrics({
   time: { name: 'wait', kind: 'histogram', unit: 'ratio', labels: [], text: 'Waiting.' },
 })
 
-it('writes what Prometheus reads', async () => {
+it('writes the Prometheus text format', async () => {
   const registry = new MetricRegistry()
   registry.counter(metrics.requests, { request: 'a "quoted" \\ name\n' }).add(3)
   registry.gauge(metrics.ratio).set(0.5)

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { NodeDisk } from './disk.ts'
 
 describe('an open file', () => {
-  it('keeps its descriptor until its operations are over, whatever is opened meanwhile', async () => {
+  it('keeps its descriptor open until in-flight operations finish', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'ottla-file-'))
     const disk = new NodeDisk()
     for (let round = 0; round < 50; round += 1) {

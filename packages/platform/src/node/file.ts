@@ -5,20 +5,20 @@ import { diskError } from './disk-error.ts'
 import { pageCache } from './page-cache.ts'
 import type { SyncThreads } from './sync-threads.ts'
 
-/** The most buffers that one `writev` takes on every system that we run on. */
+/** The largest number of buffers that `writev` accepts on all supported systems. */
 const BUFFERS_PER_WRITE_MAX = 1024
 
-/** Node refuses reads and writes of 2 GiB and more in one call. */
+/** Node rejects reads and writes of 2 GiB or more in one call. */
 const BYTES_PER_READ_MAX = 2 ** 30
 
 /**
- * An open file by its descriptor. The callback calls of `node:fs` are used as they are: a FileHandle
- * costs several promises and objects for each read, and this is the data path.
+ * An open file. It uses the callback API of `node:fs`, because a FileHandle allocates several promises and objects per
+ * read, and this is the data path.
  *
- * The descriptor is closed when the last operation on it has ended. Otherwise:
- *   1. a read waits for a thread of the pool; `close` gives the number back;
- *   2. another file is opened and gets the same number;
- *   3. the read runs, and answers with bytes of the wrong file.
+ * The descriptor is closed only after the last operation on it has finished. Otherwise:
+ * 1. A read waits for a thread of libuv's pool while `close` releases the descriptor.
+ * 2. Another file is opened and gets the same descriptor.
+ * 3. The read runs and returns bytes of the wrong file.
  */
 export class NodeFile implements DiskFile {
   readonly path: string
@@ -93,7 +93,7 @@ export class NodeFile implements DiskFile {
       const onWritten = (error: Error | null, count: number) => {
         if (error !== null || (count === 0 && restBytes > 0)) {
           this.#end()
-          reject(diskError('write', this.path, error ?? new Error(`${restBytes} bytes were not taken`)))
+          reject(diskError('write', this.path, error ?? new Error(`${restBytes} bytes were not written`)))
           return
         }
         restBytes -= count
@@ -128,8 +128,8 @@ export class NodeFile implements DiskFile {
           resolve()
         },
         (error: DiskError) => {
-          // Linux marks pages clean though writing them failed, so a second fsync would succeed and
-          // lie. Every later sync of this file fails with the first failure instead.
+          // Linux marks pages clean even if writing them failed, so a second fsync would falsely succeed. Every later
+          // sync of this file fails with the first error instead.
           this.#syncFailure ??= error
           this.#end()
           reject(error)
@@ -199,7 +199,7 @@ function sizeOf(buffers: readonly Uint8Array[]): number {
   return sizeBytes
 }
 
-/** The buffers that are left after their first `count` bytes were written. */
+/** Returns the buffers without their first `count` bytes. */
 function withoutFirst(buffers: readonly Uint8Array[], count: number): Uint8Array[] {
   let index = 0
   let leftBytes = count

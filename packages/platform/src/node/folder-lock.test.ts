@@ -14,7 +14,7 @@ describe('FolderLock', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
-  it('makes the folder, and leaves nothing behind', () => {
+  it('creates the directory, and removes the lock file on release', () => {
     const inner = join(folder, 'a', 'b')
     const lock = FolderLock.take(inner)
     expect(readFileSync(join(inner, '.lock'), 'utf8')).toMatch(new RegExp(`^${process.pid} \\d+\n$`))
@@ -22,7 +22,7 @@ describe('FolderLock', () => {
     expect(existsSync(join(inner, '.lock'))).toBe(false)
   })
 
-  it('says which folder cannot be used, and why', () => {
+  it('reports which directory is unusable, and why', () => {
     const file = join(folder, 'file')
     writeFileSync(file, '')
     expect(() => FolderLock.take(file)).toThrow(FolderUnusableError)
@@ -30,11 +30,14 @@ describe('FolderLock', () => {
     expect(() => FolderLock.take(join(file, 'inner'))).toThrow(FolderUnusableError)
   })
 
-  it.runIf(existsSync('/proc/self'))('ends where a folder is there in which none can be made', () => {
-    expect(() => FolderLock.take('/proc/ottla')).toThrow('/proc/ottla cannot be used as a data folder: ENOENT')
-  })
+  it.runIf(existsSync('/proc/self'))(
+    'fails instead of hanging if the parent directory allows no subdirectories',
+    () => {
+      expect(() => FolderLock.take('/proc/ottla')).toThrow('/proc/ottla cannot be used as a data folder: ENOENT')
+    },
+  )
 
-  it('refuses a folder in which another process works, until that is gone', async () => {
+  it('rejects a directory that another process uses, until that process exits', async () => {
     const other = spawn(process.execPath, ['-e', 'process.stdin.resume()'], { stdio: ['pipe', 'ignore', 'ignore'] })
     await once(other, 'spawn')
     writeFileSync(join(folder, '.lock'), `${other.pid} 0\n`)
@@ -45,7 +48,7 @@ describe('FolderLock', () => {
     FolderLock.take(folder).release()
   })
 
-  it('takes over the lock of a process that is gone, and an empty one as Kafka leaves it', () => {
+  it("takes over a dead process's lock, and an empty lock file left by Kafka", () => {
     for (const content of ['', '999999999 5\n', 'rubbish\n']) {
       writeFileSync(join(folder, '.lock'), content)
       FolderLock.take(folder).release()
@@ -53,13 +56,13 @@ describe('FolderLock', () => {
   })
 
   it.runIf(existsSync('/proc/locks') && existsSync('/usr/bin/flock'))(
-    'sees a lock of the kernel, also on a file that names a process that is gone',
+    'detects a kernel lock, even if the lock file names a dead process',
     async () => {
       const path = join(folder, '.lock')
       for (const text of ['', '999999999 1\n']) {
         writeFileSync(path, text)
         const other = spawn('/usr/bin/flock', ['--no-fork', path, 'cat'], { stdio: ['pipe', 'pipe', 'ignore'] })
-        // It answers once it has the lock.
+        // The child echoes its input once it holds the lock.
         other.stdin.write('held\n')
         await once(other.stdout, 'data')
         expect(() => FolderLock.take(folder)).toThrow(`${folder} is in use by process ${other.pid}`)
@@ -71,7 +74,7 @@ describe('FolderLock', () => {
     },
   )
 
-  it.runIf(existsSync('/proc/self/stat'))('knows a later process with the same id from the one that held it', () => {
+  it.runIf(existsSync('/proc/self/stat'))('is not fooled by a reused process id', () => {
     writeFileSync(join(folder, '.lock'), `${process.ppid} 1\n`)
     FolderLock.take(folder).release()
   })
@@ -89,7 +92,7 @@ describe('FolderLock', () => {
   })
 
   describe.runIf(kernelLocks() !== undefined)('with kernel locks', () => {
-    /** Locks through an open file of its own, as another process does. */
+    /** Locks the file through a separate descriptor, as another process would. */
     function lockAsOther() {
       const descriptor = openSync(join(folder, '.lock'), 'a')
       return { outcome: kernelLocks()!.tryLock(descriptor), close: () => closeSync(descriptor) }
@@ -125,14 +128,17 @@ describe('FolderLock', () => {
       expect(other.outcome).toBe('busy')
     })
 
-    it.each([undefined, null])('stays out while a process that it cannot see holds the lock (kernel: %s)', (kernel) => {
-      writeFileSync(join(folder, '.lock'), '999999999 1\n')
-      const other = lockAsOther()
-      const take = () => FolderLock.take(folder, kernel === null ? { kernel } : {})
-      expect(take).toThrow('is in use by a process of another container')
-      other.close()
-      take().release()
-    })
+    it.each([undefined, null])(
+      'fails while a process in another PID namespace holds the lock (kernel: %s)',
+      (kernel) => {
+        writeFileSync(join(folder, '.lock'), '999999999 1\n')
+        const other = lockAsOther()
+        const take = () => FolderLock.take(folder, kernel === null ? { kernel } : {})
+        expect(take).toThrow('is in use by a process of another container')
+        other.close()
+        take().release()
+      },
+    )
   })
 
   describe('without kernel locks', () => {
@@ -145,24 +151,21 @@ describe('FolderLock', () => {
       lock.release()
     })
 
-    it.each([{}, { kernel: null }])(
-      'stays out while another container renews its lease, and no longer (%j)',
-      async (options) => {
-        const path = join(folder, '.lock')
-        writeFileSync(path, FOREIGN_LEASE)
-        const renew = `setInterval(() => fs.utimesSync(process.argv[1], new Date(), new Date()), 20); console.log()`
-        const other = spawn(process.execPath, ['-e', renew, path], { stdio: ['ignore', 'pipe', 'ignore'] })
-        try {
-          await once(other.stdout, 'data')
-          expect(() => FolderLock.take(folder, { ...options, leaseMs: 60_000 })).toThrow(FolderInUseError)
-        } finally {
-          other.kill('SIGKILL')
-        }
-        await once(other, 'close')
-        FolderLock.take(folder, { ...options, leaseMs: 1 }).release()
-        expect(existsSync(path)).toBe(false)
-      },
-    )
+    it.each([{}, { kernel: null }])('fails only while another container renews its lease (%j)', async (options) => {
+      const path = join(folder, '.lock')
+      writeFileSync(path, FOREIGN_LEASE)
+      const renew = `setInterval(() => fs.utimesSync(process.argv[1], new Date(), new Date()), 20); console.log()`
+      const other = spawn(process.execPath, ['-e', renew, path], { stdio: ['ignore', 'pipe', 'ignore'] })
+      try {
+        await once(other.stdout, 'data')
+        expect(() => FolderLock.take(folder, { ...options, leaseMs: 60_000 })).toThrow(FolderInUseError)
+      } finally {
+        other.kill('SIGKILL')
+      }
+      await once(other, 'close')
+      FolderLock.take(folder, { ...options, leaseMs: 1 }).release()
+      expect(existsSync(path)).toBe(false)
+    })
 
     it('reports a lease that another process has taken, and leaves its file alone', async () => {
       let lock: FolderLock | undefined

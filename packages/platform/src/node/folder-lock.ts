@@ -29,11 +29,17 @@ import {
 } from './lock-owner.ts'
 
 export interface FolderLockOptions {
-  /** A lock of this process counts too. Otherwise the two callers share it until both have released it. */
+  /**
+   * If true, fails when this process already holds the lock. Otherwise both callers share the lock until both have
+   * released it.
+   */
   readonly excludesSelf?: boolean
-  /** Without a kernel lock: the lock file was removed, or another process took the folder while this one was paused. */
+  /**
+   * Called if a lease is lost: the lock file was removed, or another process took the directory while this one was
+   * paused. Never called for a kernel lock.
+   */
   readonly onLost?: (error: Error) => void
-  /** For tests: `null` does without kernel locks. */
+  /** For tests: `null` disables kernel locks. */
   readonly kernel?: KernelLocks | null
   /** For tests: how long a lease lasts. */
   readonly leaseMs?: number
@@ -56,11 +62,11 @@ type Rules = Required<Pick<FolderLockOptions, 'excludesSelf' | 'leaseMs'>> & { r
 const heldLocks = new Map<string, SharedLock>()
 
 /**
- * Keeps two processes out of one data folder, by a kernel lock on its file `.lock`, as Apache Kafka does. The lock holds across
- * containers and ends with its process.
+ * Prevents two processes from using one data directory, with a kernel lock on its `.lock` file, as Apache Kafka does.
+ * The lock works across containers and is released when the process exits.
  *
- * If kernel locks are not available, the file itself is the lock: it names its owner, who renews it as a lease (`lock-owner.ts`).
- * Kafka does not see that, so callers report `fallbackReason`.
+ * If kernel locks are unavailable, the file itself is the lock: it names its owner, which renews it as a lease
+ * (`lock-owner.ts`). Kafka does not detect a lease, so callers report `fallbackReason`.
  */
 export class FolderLock {
   /** Why this is not a kernel lock; `undefined` if it is one. */
@@ -68,15 +74,16 @@ export class FolderLock {
   #shared: SharedLock | undefined
 
   /**
-   * Creates the folder if there is none. Throws `FolderInUseError` while another process works in it, and `FolderUnusableError` if
-   * nothing can be written. Blocks for up to ten seconds if it finds the lease of a process in another container.
+   * Locks the directory, creating it if necessary. Throws `FolderInUseError` if another process uses it, and
+   * `FolderUnusableError` if it is not writable. Blocks for up to ten seconds if it finds the lease of a process in
+   * another container.
    */
   static take(folder: string, options: FolderLockOptions = {}): FolderLock {
     const { excludesSelf = false, leaseMs = LEASE_MS } = options
     try {
       makeFolder(folder)
       const path = join(realpathSync(folder), LOCK_FILE)
-      // A folder that was deleted has taken its lock along.
+      // If the directory was deleted, so was its lock.
       const known = existsSync(path) ? heldLocks.get(path) : undefined
       if (known !== undefined && excludesSelf) throw new FolderInUseError(folder, process.pid)
       const entry = known ?? { path, held: acquire(path, { folder, excludesSelf, leaseMs }, options), users: 0 }
@@ -88,7 +95,10 @@ export class FolderLock {
     }
   }
 
-  /** The other process that works in a folder: 0 if it has no id here, as in another container; `undefined` if there is none. */
+  /**
+   * Returns the id of another process that holds the lock, 0 if its id is not visible (as in another container), or
+   * `undefined` if there is none.
+   */
   static holder(folder: string): number | undefined {
     const path = join(folder, LOCK_FILE)
     const file = readLockFile(path)
@@ -101,7 +111,7 @@ export class FolderLock {
     this.fallbackReason = shared.held.fallbackReason
   }
 
-  /** Idempotent. */
+  /** Releases the lock. Idempotent. */
   release(): void {
     const entry = this.#shared
     if (entry === undefined) return
@@ -122,7 +132,7 @@ export class FolderInUseError extends Error {
   }
 }
 
-/** Not a folder, not ours to write, or on a volume that takes no files. */
+/** The path is not a directory, is not writable, or is on a volume that does not allow creating files. */
 export class FolderUnusableError extends Error {
   constructor(folder: string, cause: Error) {
     super(`${folder} cannot be used as a data folder: ${cause.message}`, { cause })
@@ -141,7 +151,7 @@ function acquire(path: string, rules: Rules, { kernel = kernelLocks(), onLost }:
   return typeof taken === 'string' ? takeLease(path, rules, taken, onLost) : taken
 }
 
-/** Returns the reason if the file system has no locks. */
+/** Takes the kernel lock, or returns the reason why the file system does not support it. */
 function takeKernelLock(path: string, kernel: KernelLocks, rules: Rules): Held | string {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     // Reading /proc/locks can take milliseconds, and is needless for a new file.
@@ -156,7 +166,7 @@ function takeKernelLock(path: string, kernel: KernelLocks, rules: Rules): Held |
       if (file?.inode !== fstatSync(descriptor, { bigint: true }).ino) continue
       // A worker thread that was terminated has lost its kernel lock, though its process lives.
       const ownerRules = { ...rules, excludesSelf: rules.excludesSelf && isLease(file) }
-      // An earlier release and a process without kernel locks show in the content alone.
+      // An older Ottla release, or a process without kernel locks, is visible only in the file's content.
       const holder =
         outcome === 'busy'
           ? (findOwner(file, true) ?? findListedHolder(path) ?? UNKNOWN_HOLDER)
@@ -182,8 +192,8 @@ function takeKernelLock(path: string, kernel: KernelLocks, rules: Rules): Held |
 }
 
 /**
- * People delete a lock file that they take for stale, and the lock on it then excludes no one. A lock on the directory itself still
- * does. Returns the function that releases it, or `undefined` if another process has one.
+ * Locks the directory itself, which still excludes others after someone deletes a lock file that looks stale. Returns a
+ * function that releases the lock, or `undefined` if another process holds it.
  */
 function claimDirectory(directory: string, kernel: KernelLocks): (() => void) | undefined {
   const descriptor = openSync(directory, 'r')
@@ -210,7 +220,7 @@ function openLockFile(path: string, rules: Rules): number {
   try {
     return openSync(path, flags)
   } catch (error) {
-    // A process of another user has left it.
+    // The lock file was left by a process of another user.
     const file = (error as NodeJS.ErrnoException).code === 'EACCES' ? readLockFile(path) : undefined
     if (file === undefined) throw error
     removeUnlessHeld(path, file, rules)
@@ -222,7 +232,7 @@ function writeOwner(descriptor: number): void {
   try {
     ftruncateSync(descriptor, writeSync(descriptor, formatOwner({ isLease: false }), 0))
   } catch (error) {
-    // The lock holds without the name, and a full disk is no reason to work in the folder unlocked.
+    // The kernel lock works without the owner's id in the file, so a full disk must not prevent locking.
     if (!['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
   }
 }
@@ -232,7 +242,7 @@ function takeLease(path: string, rules: Rules, fallbackReason: string, onLost: F
   const mine = `${path}.${randomUUID()}`
   try {
     writeFileSync(mine, content)
-    // A link is made only if no file is there: of two that start at once, one finds the other's.
+    // Creating a hard link fails if the file exists, so only one of two concurrent processes succeeds.
     while (!tryLink(mine, path)) takeOver(path, mine, rules)
   } finally {
     rmSync(mine, { force: true })
@@ -241,7 +251,7 @@ function takeLease(path: string, rules: Rules, fallbackReason: string, onLost: F
   let hasWarned = false
   const timer = setInterval(() => {
     try {
-      // First, because it needs no file descriptor, and a flood of connections may have used them all.
+      // Renew first, because that needs no file descriptor, and a flood of connections may have used them all.
       if (existsSync(path)) utimesSync(path, new Date(), new Date())
       if (isMine()) return
     } catch (cause) {
@@ -264,7 +274,10 @@ function takeLease(path: string, rules: Rules, fallbackReason: string, onLost: F
   return { fallbackReason, release }
 }
 
-/** Without the guard, two processes could both find the lock stale, and the second would remove the new lock of the first. */
+/**
+ * Removes a stale lock under a guard file. Without the guard, two processes could both find the lock stale, and the
+ * second would remove the first one's new lock.
+ */
 function takeOver(path: string, mine: string, rules: Rules): void {
   const stale = readLockFile(path)
   if (stale === undefined) return
@@ -287,7 +300,10 @@ function removeUnlessHeld(path: string, file: LockFile, rules: Rules): void {
   if (isSameLockFile(file, readLockFile(path))) rmSync(path, { force: true })
 }
 
-/** Kafka leaves the content of an earlier Ottla in the file that it locks, so the kernel is asked whatever the content says. */
+/**
+ * Throws if the lock is held. Always checks kernel locks too, because Kafka locks the file without clearing the owner
+ * that Ottla wrote earlier.
+ */
 function throwIfHeld(path: string, file: LockFile, rules: Rules): void {
   const holder = awaitOwner(path, file, rules) ?? findListedHolder(path)
   if (holder !== undefined) throw new FolderInUseError(rules.folder, holder)
@@ -304,8 +320,8 @@ function tryLink(from: string, to: string): boolean {
 }
 
 /**
- * Makes a folder and those above it. Node's own way of doing so never ends where a folder is there in which
- * nothing can be made, and says that a file is there already where it is in the way.
+ * Creates a directory and its parents. Node's recursive mkdir loops forever under a parent that allows no
+ * subdirectories, and reports a misleading EEXIST if a file is in the way.
  */
 function makeFolder(path: string): void {
   const status = statSync(path, { throwIfNoEntry: false })
@@ -315,7 +331,7 @@ function makeFolder(path: string): void {
   try {
     mkdirSync(path)
   } catch (error) {
-    // Another process was faster.
+    // Another process created the directory first.
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
   }
 }

@@ -20,7 +20,7 @@ async function listening(server: Server): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
-it('passes a request on as it is, and gives the answer as it came', async () => {
+it('forwards the request and returns the response unchanged', async () => {
   const server = createHttpServer(async (asked, answer) => {
     const body = Buffer.concat(await asked.toArray()).toString()
     answer.writeHead(201, { 'content-type': 'text/plain' }).end(`${asked.method} ${asked.url} ${body}`)
@@ -30,7 +30,7 @@ it('passes a request on as it is, and gives the answer as it came', async () => 
   expect([status, headers['content-type'], body.toString()]).toEqual([201, 'text/plain', 'POST /echo?a=1 {"b":"ü"}'])
 })
 
-it('tells whether the other server may have done what it was asked for', async () => {
+it('reports whether the server may have processed a failed request', async () => {
   const hangsUp = createServer((socket) => socket.once('data', () => socket.destroy()))
   const origin = await listening(hangsUp)
   await expect(forwarder.forward(origin, request)).rejects.toMatchObject({ isUncertain: true })

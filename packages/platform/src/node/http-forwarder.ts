@@ -8,7 +8,7 @@ export interface ForwardedRequest {
   readonly url: string
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>
   readonly body?: string
-  /** Gives up waiting for the answer. */
+  /** Aborts the request. */
   readonly signal?: AbortSignal
 }
 
@@ -20,15 +20,18 @@ export interface ForwardedResponse {
 
 export interface HttpForwarderOptions {
   readonly timeoutMs: number
-  /** Certificates of the authorities that vouch for the other servers, in PEM. The well-known ones where it is left out. */
+  /** The CA certificates that verify the target servers, in PEM. Defaults to Node's well-known CAs. */
   readonly authorities?: string
-  /** Gives all that encrypted connections need, instead of the authorities. Asked each time: the same object while nothing has changed. */
+  /**
+   * Supplies complete TLS options instead of `authorities`. Called for each request, and must return the same object
+   * while the options are unchanged.
+   */
   readonly tls?: () => Promise<TlsClientOptions>
 }
 
-/** The other server did not answer. */
+/** The target server did not respond. */
 export class ForwardingError extends Error {
-  /** Whether it may have done what it was asked for. */
+  /** Whether the server may have processed the request. */
   readonly isUncertain: boolean
 
   constructor(message: string, options: ErrorOptions & { readonly isUncertain: boolean }) {
@@ -38,7 +41,7 @@ export class ForwardingError extends Error {
   }
 }
 
-/** Passes requests on to another server, over connections that are kept open for the next ones. */
+/** Forwards HTTP requests to another server over keep-alive connections. */
 export class HttpForwarder {
   readonly #options: HttpForwarderOptions
   #agents: { readonly http: Agent; readonly https: Agent } | undefined
@@ -47,12 +50,15 @@ export class HttpForwarder {
     this.#options = options
   }
 
-  /** `origin` is scheme, host and port. Rejects with a `ForwardingError` where no whole answer came. */
+  /**
+   * Forwards a request to `origin` (scheme, host and port). Rejects with a `ForwardingError` unless a complete response
+   * arrives.
+   */
   async forward(
     origin: string,
     { method, url, headers, body = '', signal }: ForwardedRequest,
   ): Promise<ForwardedResponse> {
-    // Programs that forward nothing start without them.
+    // Imported lazily, so that processes that never forward start faster.
     const [http, https] = await Promise.all([import('node:http'), import('node:https')])
     const { timeoutMs, authorities, tls } = this.#options
     this.#agents ??= {

@@ -3,10 +3,10 @@ import { getSystemErrorName } from 'node:util'
 import { fromLibc, type Libc } from './libc.ts'
 
 /**
- * `fcntl` locks on a whole file. They conflict with the lock that Java's `FileChannel.tryLock` takes for Apache Kafka.
+ * Whole-file `fcntl` locks, which conflict with the lock that Apache Kafka takes through Java's `FileChannel.tryLock`.
  *
- * These belong to the open file (`F_OFD_SETLK`). Those of `F_SETLK` belong to the process: they would not exclude a second
- * broker in it, and would end whenever any part of it closes the file.
+ * They are open file description locks (`F_OFD_SETLK`). An `F_SETLK` lock belongs to the process, so it would not
+ * exclude a second broker in the same process, and would be released whenever any code closes the file.
  */
 export interface KernelLocks {
   /** `unsupported` is the name of the error with which the kernel or the file system rejects locks. */
@@ -19,7 +19,7 @@ export interface KernelLocks {
   claimDirectory?(descriptor: number): boolean
 }
 
-/** A holder without a process id that is valid here, as in another container. */
+/** Stands in for the id of a lock holder in another PID namespace, such as another container. */
 export const UNKNOWN_HOLDER = 0
 
 const F_OFD_GETLK = 36
@@ -30,7 +30,7 @@ const F_UNLCK = 2
 /** `struct flock` on 64-bit Linux: the type, then zeros for "the whole file". */
 const FLOCK_BYTES = 32
 
-/** Returns `undefined` off Linux and without `koffi`. */
+/** Returns the kernel lock functions, or `undefined` on systems other than Linux or without `koffi`. */
 export const kernelLocks = fromLibc(bind)
 
 function bind(libc: Libc): KernelLocks {
@@ -77,8 +77,9 @@ export function findListedHolder(path: string, { isOwnLockHeld = false } = {}): 
 }
 
 /**
- * The device comes from the mount table, because `stat` reports another one on btrfs and overlayfs. The inode alone is not
- * enough: the lock files on two new volumes usually have the same.
+ * Returns the device and inode of a file as /proc/locks lists them. The device comes from the mount table, because
+ * `stat` reports a different one on btrfs and overlayfs. The inode alone is ambiguous: lock files on two new volumes
+ * usually share it.
  */
 function identifyFile(path: string): { readonly device: string | undefined; readonly inode: bigint } | undefined {
   const descriptor = unlessAbsent(() => openSync(path, 'r'))

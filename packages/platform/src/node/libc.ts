@@ -1,18 +1,19 @@
 import { optionalPackage } from './optional-package.ts'
 
-/** The C library, as the package `koffi` gives it. */
+/** The C library, accessed through the `koffi` package. */
 export interface Libc {
   func(declaration: string): (...values: unknown[]) => number | bigint
-  /** Of the last call. */
+  /** The errno of the last call. */
   errno(): number
 }
 
-/** Offsets and addresses are declared with 64 bits. */
+/** The supported architectures. The bindings declare offsets and addresses as 64-bit. */
 const ARCHITECTURES = ['x64', 'arm64']
 
 /**
- * Binds calls of Linux at their first use, which takes some 10 ms (docs/decisions/0014-native-code.md). The result gives
- * `undefined` on other systems, and where `koffi` is not installed.
+ * Returns a getter that binds Linux system calls on first use, which takes about 10 ms
+ * (docs/decisions/0014-native-code.md). The getter returns `undefined` on other systems, or if `koffi` is not
+ * installed.
  */
 export function fromLibc<T>(bind: (libc: Libc) => T): () => T | undefined {
   let loaded: { readonly calls: T | undefined } | undefined
@@ -28,7 +29,7 @@ function load<T>(bind: (libc: Libc) => T): T | undefined {
     const library = koffi.load(null)
     return bind({ func: (declaration) => library.func(declaration), errno: () => koffi.errno() })
   } catch {
-    // It is an optional dependency, and may have no build that runs here. Callers then do what Node can.
+    // koffi is optional and may have no build for this system. Callers then fall back to plain Node.
     return undefined
   }
 }

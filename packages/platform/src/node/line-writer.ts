@@ -20,7 +20,8 @@ function writeAll(descriptor: number, bytes: Buffer): void {
       position += writeSync(descriptor, bytes, position)
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException
-      // The reader has gone or the disk is full. The log is where this would be reported, and the process must continue.
+      // The pipe's reader has exited or the disk is full. Drop the line: there is nowhere to report this, and the
+      // process must continue.
       if (code === 'EPIPE' || code === 'ENOSPC') return
       if (code !== 'EAGAIN' && code !== 'EBUSY') throw error
       // A non-blocking pipe is full until its reader catches up.

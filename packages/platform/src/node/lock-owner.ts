@@ -3,13 +3,13 @@ import { hostname } from 'node:os'
 import { readIfThere, UNKNOWN_HOLDER, unlessAbsent } from './kernel-lock.ts'
 
 /**
- * The content of a lock file names its owner:
+ * A lock file, whose content names its owner in one of two forms:
  *
- *   PID STARTED          with a kernel lock, and in earlier releases, which go by this line alone
- *   PID STARTED SCOPE    without a kernel lock; the owner renews the time of the file as a lease
+ * - `PID STARTED` is used with a kernel lock. Older releases rely on this line alone.
+ * - `PID STARTED SCOPE` is used without a kernel lock. The owner renews the file's modification time as a lease.
  *
- * STARTED tells a process from a later one with the same id, and is 0 if the system does not report it. SCOPE names the machine
- * and the container in which PID is valid.
+ * STARTED is the process's start time, which distinguishes it from a later process with the same id, or 0 if unknown.
+ * SCOPE identifies the machine and container in which PID is valid.
  */
 export interface LockFile {
   readonly content: string
@@ -17,7 +17,7 @@ export interface LockFile {
   readonly modifiedMs: number
 }
 
-/** A lease that is not renewed for this long is over. */
+/** A lease expires if it is not renewed for this long. */
 export const LEASE_MS = 10_000
 const LEASE_POLL_MS = 50
 const DEAD = -1
@@ -50,15 +50,18 @@ export function isSameLockFile(left: LockFile, right: LockFile | undefined): boo
   return left.inode === right?.inode && left.content === right.content && left.modifiedMs === right.modifiedMs
 }
 
-/** The owner if it is alive, without waiting. A lease that cannot be checked by its process id counts while it is recent. */
+/**
+ * Returns the lock owner's process id if it is alive, without blocking. A lease whose process cannot be checked is
+ * considered held until it expires.
+ */
 export function findOwner(file: LockFile, excludesSelf: boolean): number | undefined {
   const { pid, needsLease } = checkOwner(file.content, excludesSelf)
   return needsLease && Date.now() - file.modifiedMs >= LEASE_MS ? undefined : pid
 }
 
 /**
- * The owner if it is alive. If its process id cannot tell, this blocks until the lease is renewed or `leaseMs` have passed, and so
- * does not depend on the clock of another machine.
+ * Returns the lock owner's process id if it is alive. If the process cannot be checked, blocks until the lease is
+ * renewed or `leaseMs` have passed, which avoids relying on another machine's clock.
  */
 export function awaitOwner(
   path: string,
@@ -107,7 +110,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-/** In ticks since boot; 0 if the system does not report it, -1 for a process that has ended. */
+/** Returns a process's start time in ticks since boot, 0 if it is unknown, or -1 if the process has exited. */
 function readStartTime(pid: number): number {
   const status = readIfThere(`/proc/${pid}/stat`)
   if (status === undefined) return 0

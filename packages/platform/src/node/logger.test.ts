@@ -20,7 +20,7 @@ it('writes one object per line, with the fields of the parents', () => {
   expect(new Date(time).toISOString()).toBe(time)
 })
 
-it('leaves out what is below the level, and says so', () => {
+it('omits lines below the level, and reports that through isEnabled', () => {
   const lines = written({ level: 'warn' }, (logger) => {
     logger.info({}, 'no')
     logger.warn({}, 'yes')
@@ -29,7 +29,7 @@ it('leaves out what is below the level, and says so', () => {
   expect(lines.map((line) => JSON.parse(line).msg)).toEqual(['yes'])
 })
 
-it('shows an error with its cause, and no secret', () => {
+it('logs an error with its cause, and redacts secrets', () => {
   const error = new Error('could not open', { cause: new Error('no such file') })
   const [line] = written({}, (logger) => logger.error({ error, password: new Secret('hunter2') }, 'failed'))
   const parsed = JSON.parse(line as string)
@@ -37,7 +37,7 @@ it('shows an error with its cause, and no secret', () => {
   expect(parsed.password).toBe('[redacted]')
 })
 
-it('writes for a person at a terminal', () => {
+it('writes the plain format for terminals', () => {
   const lines = written({ format: 'plain' }, (logger) => {
     logger.warn({ topic: 'orders', text: 'two words', isr: [1, 2] }, 'shrank')
     logger.info({}, 'ready')
@@ -48,7 +48,7 @@ it('writes for a person at a terminal', () => {
   expect(lines[2]).toMatch(/^[\d:.]+ ERROR failed\nError: boom\n {4}at /)
 })
 
-it('says of an error with a remedy what happened and what helps, and leaves its stack out', () => {
+it('logs the message and remedy of an error that has a remedy, without its stack', () => {
   const cause = new Error('no space left')
   const error = Object.assign(new Error('cannot write', { cause }), { remedy: 'make room' })
   const [json] = written({}, (logger) => logger.warn({ error }, 'write failed'))

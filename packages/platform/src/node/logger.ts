@@ -6,11 +6,11 @@ import { formatFields } from './log-fields.ts'
 export type { LineWriter }
 
 export interface LogOptions {
-  /** The least important level that is written; 'info' unless told. */
+  /** The minimum level to write; 'info' by default. */
   level?: LogLevel | 'silent'
   /** 'json': one object per line, for machines. 'plain': for a person at a terminal. */
   format?: 'json' | 'plain'
-  /** A file descriptor, a path to append to, or whatever takes a line. Standard error unless told. */
+  /** A file descriptor, a path to append to, or a line writer. Defaults to stderr. */
   destination?: number | string | LineWriter
   /** @deprecated The logger does not use pino. */
   pino?: object
@@ -19,8 +19,8 @@ export interface LogOptions {
 const ranks = { trace: 0, debug: 1, info: 2, warn: 3, error: 4, fatal: 5, silent: 6 } as const
 
 /**
- * Returns a logger that writes each line at once, on the calling thread: the last lines before a crash are the important ones,
- * and nothing is logged per record.
+ * Creates a logger that writes each line synchronously, so that the last lines before a crash are not lost. That is
+ * affordable because nothing is logged per record.
  */
 export function createLogger(options: LogOptions = {}): Logger {
   const { level = 'info', format = 'json', destination = 2 } = options
@@ -35,7 +35,7 @@ function rankOf(level: string): number {
   throw new RangeError(`${level} is not a log level: expected trace, debug, info, warn, error or silent`)
 }
 
-/** `bound` holds the fields of the parents, formatted once. */
+/** Creates a logger. `bound` holds the preformatted fields of its parent loggers. */
 function loggerWith(write: (line: string) => void, rankMin: number, bound: string): Logger {
   const at = (level: LogLevel) => (fields: LogFields, message: string) => {
     if (ranks[level] < rankMin) return

@@ -7,7 +7,10 @@ export interface ThreadProgram<Data> {
   serve(port: MessagePort, data: Data): Promise<void>
 }
 
-/** Text instead of a file, so that it survives every bundler. CommonJS that a compiler made has its default one level down. */
+/**
+ * The thread's entry point, as a string so that it survives bundling. Transpiled CommonJS nests its default export one
+ * level deeper.
+ */
 const loader = `
 import { parentPort, workerData as given } from 'node:worker_threads'
 const { default: found } = await import(given.url)
@@ -18,13 +21,13 @@ process.exit(0)`
 
 export interface ModuleThreadOptions {
   readonly data: unknown
-  /** Names the right default export in the error for a wrong one. */
+  /** Describes the expected default export, for the error message. */
   readonly expected: string
   /** Node's options for the thread; those of the process by default. */
   readonly execArgv?: readonly string[] | undefined
 }
 
-/** A relative path starts at the working directory. */
+/** Runs a module's `ThreadProgram` on a worker thread. A relative path is resolved against the working directory. */
 export function startModuleThread(module: string | URL, { data, expected, execArgv }: ModuleThreadOptions): Worker {
   const url = module instanceof URL || module.startsWith('file:') ? String(module) : pathToFileURL(resolve(module)).href
   return new Worker(new URL(`data:text/javascript,${encodeURIComponent(loader)}`), {

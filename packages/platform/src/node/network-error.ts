@@ -1,7 +1,7 @@
 import { type Endpoint, NetworkError, type NetworkErrorKind } from '../network.ts'
 import { codeOf } from './system-error.ts'
 
-/** What the operating system says, and what it means to us. Whatever is not here is `other`. */
+/** Maps errno codes to error kinds. Unknown codes map to `other`. */
 const kindByCode: Readonly<Record<string, NetworkErrorKind>> = {
   ECONNREFUSED: 'refused',
   ECONNRESET: 'reset',
@@ -20,7 +20,10 @@ const kindByCode: Readonly<Record<string, NetworkErrorKind>> = {
   EPERM: 'denied',
 }
 
-/** What OpenSSL says, whose codes have changed their beginnings over its versions. An alert is what the other side says. */
+/**
+ * Maps OpenSSL codes to error kinds, by pattern because their prefixes differ between versions. ALERT codes come from
+ * the peer.
+ */
 const kindByPattern: readonly (readonly [RegExp, NetworkErrorKind])[] = [
   [/ALERT_(BAD_|UNSUPPORTED_)?CERTIFICATE|ALERT_(UNKNOWN_CA|ACCESS_DENIED|DECRYPT_ERROR)$/, 'certificate-refused'],
   [/ALERT_(PROTOCOL_VERSION|HANDSHAKE_FAILURE|INSUFFICIENT_SECURITY)$/, 'no-common-tls'],
@@ -29,7 +32,7 @@ const kindByPattern: readonly (readonly [RegExp, NetworkErrorKind])[] = [
   [/CERT|^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|^INVALID_(CA|PURPOSE)$|^PATH_LENGTH_EXCEEDED$/, 'untrusted'],
 ]
 
-/** The error of the operating system as a `NetworkError`. */
+/** Wraps an operating system or OpenSSL error in a `NetworkError`. */
 export function networkError(operation: string, { host, port }: Endpoint, cause: unknown): NetworkError {
   const kind = kindOf(codeOf(cause) ?? '')
   return new NetworkError(kind, { operation, host, port, cause })

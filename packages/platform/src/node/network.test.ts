@@ -12,7 +12,7 @@ describeNetwork({ describe, it, expect }, 'node network', async () => ({
 }))
 
 describe('node network: names', () => {
-  it('says so where a name does not resolve or an address is not ours', async () => {
+  it('reports an unresolvable host and a non-local listen address', async () => {
     const network = new NodeNetwork()
     const onConnection = () => undefined
     expect(await failureKindOf(network.connect({ host: 'no.such.invalid', port: 1, timeoutMs: 10_000 }))).toBe(
@@ -29,7 +29,7 @@ describe('node network: names', () => {
     expect(await failureKindOf(network.lookup('no.such.invalid'))).toBe('unresolved')
   })
 
-  it('listens on all addresses where no host is named', async () => {
+  it('listens on all addresses if the host is empty', async () => {
     const network = new NodeNetwork()
     const listener = await network.listen({ host: '', port: 0, onConnection: (socket) => socket.destroy() })
     const socket = await network.connect({ host: 'localhost', port: listener.port, timeoutMs: 10_000 })
@@ -38,11 +38,11 @@ describe('node network: names', () => {
   })
 })
 
-/** What Linux lists of its TCP connections over IPv4. */
+/** Linux's table of IPv4 TCP connections. */
 const CONNECTIONS = '/proc/net/tcp'
 
-describe('node network: silence', () => {
-  it.skipIf(!existsSync(CONNECTIONS))('has the kernel ask for peers that say nothing, at both ends', async () => {
+describe('node network: keep-alive', () => {
+  it.skipIf(!existsSync(CONNECTIONS))('enables TCP keep-alive on both ends', async () => {
     const network = new NodeNetwork()
     const handlers = { receiveInto: () => new Uint8Array(10), onData: () => undefined, onClose: () => undefined }
     const accepted: Socket[] = []
@@ -57,7 +57,7 @@ describe('node network: silence', () => {
     const [own, other] = [socket.local, socket.remote].map(({ port }) => {
       return `0100007F:${port.toString(16).toUpperCase().padStart(4, '0')}`
     })
-    // The sixth column begins with the kind of the timer that runs: 2 is that of keep-alive.
+    // The sixth column starts with the type of the active timer: 2 means keep-alive.
     const timers = readFileSync(CONNECTIONS, 'latin1')
       .split('\n')
       .map((line) => line.trim().split(/\s+/))

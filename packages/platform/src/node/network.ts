@@ -15,16 +15,16 @@ import { KEEP_ALIVE, openStream, openTcp, type StreamFactory } from './open-stre
 import { type Handshake, NodeSocket } from './socket.ts'
 
 export interface NodeNetworkOptions {
-  /** Hears of connections that could not be accepted (too many open files). */
+  /** Logs connections that could not be accepted, for example because of too many open files. */
   logger?: Logger
-  /** How connections are made; straight to the address, by default. */
+  /** Opens outgoing connections. Defaults to a direct TCP connection. */
   openStream?: StreamFactory | undefined
 }
 
 /** The kernel's queue of connections that wait for `accept`. */
 const BACKLOG = 1024
 
-/** The network of the machine: TCP, and TLS on it. */
+/** The real network: TCP, optionally with TLS. */
 export class NodeNetwork implements Network {
   readonly #options: NodeNetworkOptions
   readonly #factory: StreamFactory
@@ -59,7 +59,7 @@ export class NodeNetwork implements Network {
     try {
       const stream = await openStream(this.#factory, { host, port, signal: attempt.signal })
       if (tls === undefined) return new NodeSocket(stream)
-      // Loaded only when needed: most programs of one kind do without, and it is large.
+      // Imported lazily, because the TLS module is large and many processes never use it.
       const { secureStream } = await import('./secure-stream.ts')
       return new NodeSocket(await secureStream(stream, host, tls, attempt.signal))
     } catch (error) {

@@ -9,15 +9,15 @@ const limitsOf = (soft: string) =>
     'Max locked memory         8388608              8388608              bytes     ',
   ].join('\n')
 
-test('the limit in force counts', () => {
+test('returns the soft limit', () => {
   expect(parseOpenFilesLimit(limitsOf('256'))).toBe(256)
 })
 
-test('no limit, or none that is told, is none', () => {
+test('returns undefined if the limit is unlimited or missing', () => {
   expect(parseOpenFilesLimit(limitsOf('unlimited'))).toBeUndefined()
   expect(parseOpenFilesLimit('')).toBeUndefined()
 })
 
-test('this process has one that lets it run, or does not know it', () => {
+test('returns a plausible limit or undefined for this process', () => {
   expect(openFilesLimit() ?? Number.POSITIVE_INFINITY).toBeGreaterThan(10)
 })

@@ -11,7 +11,7 @@ afterEach(async () => {
   for (const listener of listeners.splice(0)) await listener.close()
 })
 
-/** A server that sends back what comes. */
+/** Starts an echo server and returns its port. */
 async function echoPort(): Promise<number> {
   const onConnection = (socket: Socket) =>
     socket.setHandlers({ onData: (chunk) => socket.write([Uint8Array.from(chunk)]), onClose: () => undefined })
@@ -28,7 +28,7 @@ function echoOf(socket: Socket, text: string): Promise<string> {
   })
 }
 
-it('goes the way that a program makes, be it connected already or not', async () => {
+it('uses a custom stream factory, whether or not its stream is already connected', async () => {
   const port = await echoPort()
   const straight = new NodeNetwork({ openStream: () => net.connect(port, '127.0.0.1') })
   const inside = new NodeNetwork({
@@ -46,7 +46,7 @@ it('goes the way that a program makes, be it connected already or not', async ()
   }
 })
 
-it('gives up a way that takes too long, and tells why one could not be made', async () => {
+it('times out a slow stream factory, and reports a failing one', async () => {
   const never = new NodeNetwork({ openStream: () => new Promise(() => undefined) })
   const address = { host: 'far', port: 1, timeoutMs: 1 }
   expect(await failureOf(never.connect(address))).toMatchObject({ kind: 'timeout', host: 'far' })

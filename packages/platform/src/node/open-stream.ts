@@ -4,26 +4,29 @@ import type { Duplex } from 'node:stream'
 import type { Endpoint } from '../network.ts'
 
 /**
- * Makes the way to an address, such as one through a proxy: a stream that is connected or about to be. With TLS it
- * gives the plain stream, which is encrypted afterwards.
+ * Opens a stream to an address, for example through a proxy. The stream may still be connecting. With TLS, return the
+ * plain stream: it is encrypted afterwards.
  */
 export type StreamFactory = (address: StreamAddress) => Duplex | Promise<Duplex>
 
 export interface StreamAddress extends Endpoint {
-  /** Aborted when the attempt has taken too long. */
+  /** Aborted when the connection attempt times out. */
   readonly signal: AbortSignal
 }
 
 /**
- * A peer whose machine or way is gone says nothing: the kernel asks after so long a silence. Often enough that gateways in
- * between, which forget silent connections after some minutes, keep them.
+ * TCP keep-alive detects peers that have become unreachable. The delay is short enough for gateways that drop idle
+ * connections after a few minutes.
  */
 export const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 120_000 } as const
 
 export const openTcp: StreamFactory = ({ host, port }) =>
   net.connect({ host, port, allowHalfOpen: true, noDelay: true, ...KEEP_ALIVE })
 
-/** Waits for the events of a stream that is being connected or encrypted; rejects with its error, or with that of the signal. */
+/**
+ * Waits until a stream is connected or its TLS handshake completes. Rejects with the stream's error or the signal's
+ * reason.
+ */
 export function whenReady(stream: Duplex, event: 'connect' | 'secureConnect', signal: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     const emitter: EventEmitter = stream
@@ -40,7 +43,7 @@ export function whenReady(stream: Duplex, event: 'connect' | 'secureConnect', si
       stream.destroy()
     })
     let failure: Error | undefined
-    // It stays: an error may come before the caller that gets the stream has begun to listen.
+    // This listener is never removed, because an error may occur before the caller attaches its own.
     emitter.on('error', (error: Error) => {
       failure = error
     })
@@ -51,7 +54,7 @@ export function whenReady(stream: Duplex, event: 'connect' | 'secureConnect', si
   })
 }
 
-/** A connected stream from a factory, which may be slow, or give one that is on its way still. */
+/** Calls a stream factory and waits until its stream is connected. */
 export async function openStream(factory: StreamFactory, address: StreamAddress): Promise<Duplex> {
   const { signal } = address
   const opening = Promise.resolve(factory(address))

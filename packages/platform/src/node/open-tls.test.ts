@@ -6,7 +6,7 @@ import { failureOf, TestAuthority } from '../testing/index.ts'
 import { NodeNetwork } from './network.ts'
 import { openTls } from './open-tls.ts'
 
-it('encrypts with what Node takes for options, and trusts no other server', async () => {
+it("encrypts with Node's TLS options, and rejects an untrusted server", async () => {
   const authority = new TestAuthority()
   const { certificate: cert, key } = authority.issue({ name: 'server', hosts: ['127.0.0.1'] })
   const server = tls.createServer({ cert, key }, (socket) => socket.pipe(socket)).listen(0, '127.0.0.1')

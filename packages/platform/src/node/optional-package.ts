@@ -1,8 +1,8 @@
 import { createRequire } from 'node:module'
 
 /**
- * A package that a program installs where it wants what we make of it. Bundlers do not see the name here, so that they can
- * bundle a program without it. Those that make CommonJS leave `import.meta` empty.
+ * Loads an optional dependency. The name is hidden from bundlers, so that an application can be bundled without the
+ * package. CommonJS bundles leave `import.meta` empty, hence the fallback to `__filename`.
  */
 export function optionalPackage(name: 'koffi'): object {
   return createRequire(import.meta.url ?? __filename)(name)

@@ -1,6 +1,6 @@
 import { fromLibc, type Libc } from './libc.ts'
 
-/** The two things that Linux can do with cached pages of a file and Node cannot (docs/decisions/0014-native-code.md). */
+/** Linux page cache operations that Node lacks: `mincore` and `sendfile` (docs/decisions/0014-native-code.md). */
 export interface PageCache {
   holds(descriptor: number, position: number, sizeBytes: number): boolean
   /** `sendfile`. Returns the bytes that the socket took: 0 when it is full, and on any error. */

@@ -15,8 +15,8 @@ export interface NodePlatformOptions {
 }
 
 /**
- * The outside world as it is. Making it costs next to nothing: threads start when they are first
- * needed. Logger and metrics are handed in, because a program sets them up from its settings.
+ * Creates the real platform. This is cheap, because threads start on first use. The caller supplies the logger and
+ * metrics, which depend on its settings.
  */
 export function nodePlatform({ logger, metrics, disk, workers }: NodePlatformOptions): Platform {
   return Object.freeze({

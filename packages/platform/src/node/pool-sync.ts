@@ -7,19 +7,21 @@ export type SyncTarget =
   | { kind: 'directory'; path: string }
   | { kind: 'replacement'; path: string; bytes: Uint8Array }
 
-export interface SyncAnswer {
+export interface SyncResult {
   /** `operation` is the step of a replacement that failed. */
   error?: { code?: string | undefined; message: string; operation?: string | undefined }
 }
 
-/** Where folders cannot be synced (Windows, some network file systems), their names are as safe as they get. */
-export const REFUSALS: readonly string[] = [
+/**
+ * Error codes that mean directories cannot be synced, as on Windows and some network file systems. They are ignored.
+ */
+export const UNSUPPORTED_SYNC_CODES: readonly string[] = [
   ...['EINVAL', 'EISDIR', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'],
   ...(process.platform === 'win32' ? ['EPERM', 'EACCES', 'EBADF'] : []),
 ]
 
-/** Does the job of a sync thread on Node's own pool. Never rejects. */
-export async function syncOnPool(target: SyncTarget): Promise<SyncAnswer> {
+/** Runs a sync job on libuv's thread pool instead of a sync thread. Never rejects. */
+export async function syncOnPool(target: SyncTarget): Promise<SyncResult> {
   let operation: string | undefined
   try {
     if (target.kind === 'file') await promisify(fdatasync)(target.fd)
@@ -38,7 +40,9 @@ export async function syncOnPool(target: SyncTarget): Promise<SyncAnswer> {
     return {}
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
-    return target.kind === 'directory' && REFUSALS.includes(code ?? '') ? {} : { error: { code, message, operation } }
+    return target.kind === 'directory' && UNSUPPORTED_SYNC_CODES.includes(code ?? '')
+      ? {}
+      : { error: { code, message, operation } }
   }
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { NodeRandom } from './random.ts'
 
 describe('node random', () => {
-  it('stays within its bounds and reaches all between', () => {
+  it('stays within its bounds and produces every value in between', () => {
     const random = new NodeRandom()
     const seen = new Set<number>()
     for (let draw = 0; draw < 2_000; draw += 1) {
@@ -15,7 +15,7 @@ describe('node random', () => {
     expect([...seen].sort()).toEqual([0, 1, 2, 3, 4, 5])
   })
 
-  it('gives fresh bytes', () => {
+  it('returns different bytes on each call', () => {
     const random = new NodeRandom()
     expect(random.bytes(0).length).toBe(0)
     expect(random.bytes(16)).not.toEqual(random.bytes(16))

@@ -4,8 +4,8 @@ import type { Random } from '../random.ts'
 const POOL_WORDS = 256
 
 /**
- * Randomness of the operating system, so that no client can guess an id from the ones before. Small
- * draws come from a pool that is filled again when it is used up: a system call per draw is dear.
+ * Cryptographic randomness, so that clients cannot predict ids. Small draws come from a prefilled buffer, because a
+ * system call per draw is expensive.
  */
 export class NodeRandom implements Random {
   readonly #pool = new Uint32Array(POOL_WORDS)

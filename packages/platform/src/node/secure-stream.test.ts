@@ -35,7 +35,7 @@ describeNetwork({ describe, it, expect }, 'node network, encrypted', async () =>
   }
 })
 
-/** Connects to a server with this certificate, and gives what the server is told of the client. */
+/** Connects to a TLS server that presents `certificate`. */
 async function connectTo(
   certificate: TestCertificate,
   options: TlsClientOptions,
@@ -50,11 +50,11 @@ async function connectTo(
 
 const good = authority.issue({ name: 'server', hosts: ['127.0.0.1', 'localhost'] })
 
-describe('whom a client trusts', () => {
+describe('server verification', () => {
   it.each([
     ['by name', 'localhost'],
     ['by address', '127.0.0.1'],
-  ])('a server with a certificate for the host, %s', async (_title, host) => {
+  ])('accepts a certificate that matches the host %s', async (_title, host) => {
     const { socket } = await connectTo(good, trusting, { host })
     socket.destroy()
   })
@@ -63,23 +63,23 @@ describe('whom a client trusts', () => {
     ['from another authority', new TestAuthority('other').issue({ name: 'x', hosts: ['127.0.0.1'] }), 'UNABLE_TO'],
     ['for another host', authority.issue({ name: '127.0.0.1', hosts: ['elsewhere.example'] }), 'ALTNAME'],
     ['that has expired', authority.issue({ name: 'x', hosts: ['127.0.0.1'], notAfter: new Date(0) }), 'EXPIRED'],
-  ])('no server with a certificate %s', async (_title, certificate, code) => {
+  ])('rejects a certificate %s', async (_title, certificate, code) => {
     const error = await failureOf(connectTo(certificate, trusting))
     expect(error).toMatchObject({ kind: 'untrusted', cause: { code: expect.stringContaining(code) } })
   })
 
-  it('a server for another host, where that is not looked at', async () => {
+  it('accepts a certificate for another host if host name verification is off', async () => {
     const elsewhere = authority.issue({ name: 'elsewhere' })
     const { socket } = await connectTo(elsewhere, { ...trusting, isHostChecked: false })
     socket.destroy()
   })
 })
 
-describe('who a client is', () => {
+describe('client certificates', () => {
   const wanted: tls.TlsOptions = { requestCert: true, ca: authority.certificate }
   const client = authority.issue({ name: 'ann' })
 
-  it('tells the server by its certificate, whose key may have a password', async () => {
+  it('presents a certificate whose key is password-protected', async () => {
     const subject = new Promise<unknown>((resolve) => {
       const server = tls.createServer({ cert: good.certificate, key: good.key, ...wanted }, (socket) => {
         resolve(socket.getPeerCertificate().subject.CN)
@@ -105,15 +105,15 @@ describe('who a client is', () => {
     expect(await subject).toBe('ann')
   })
 
-  it('is asked for by a server that refuses strangers', async () => {
+  it('reports that the server requires a client certificate', async () => {
     const { socket } = await connectTo(good, trusting, { server: wanted })
-    // The handshake is over for the client before the server has looked: it learns of it when it first reads.
+    // The client finishes the handshake before the server checks it, so the rejection arrives on the first read.
     const closed = new Promise((resolve) => socket.setHandlers({ onData: () => undefined, onClose: resolve }))
     expect(await closed).toMatchObject({ kind: 'certificate-refused' })
   })
 })
 
-it('names the host that it wants, where a server has several', async () => {
+it('sends the host name through SNI', async () => {
   const elsewhere = authority.issue({ name: 'elsewhere', hosts: ['elsewhere.example'] })
   const context = tls.createSecureContext({ cert: good.certificate, key: good.key })
   const SNICallback: tls.TlsOptions['SNICallback'] = (name, give) =>
@@ -122,7 +122,7 @@ it('names the host that it wants, where a server has several', async () => {
   socket.destroy()
 })
 
-it('says where the two sides have no version in common, and where the other one does not speak TLS', async () => {
+it('reports a TLS version mismatch, and a peer that does not speak TLS', async () => {
   const old = connectTo(good, { ...trusting, versionMin: 'TLSv1.3' }, { server: { maxVersion: 'TLSv1.2' } })
   expect(await failureOf(old)).toMatchObject({ kind: 'no-common-tls' })
   const server = net.createServer((socket) => socket.end('what?'))

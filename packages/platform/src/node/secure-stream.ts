@@ -4,10 +4,10 @@ import tls from 'node:tls'
 import type { TlsClientOptions } from '../tls.ts'
 import { whenReady } from './open-stream.ts'
 
-/** What OpenSSL has made of certificates and keys, which takes it longer than a handshake. */
+/** Caches secure contexts, because creating one takes longer than a handshake. */
 const contexts = new WeakMap<TlsClientOptions, tls.SecureContext>()
 
-/** Encrypts a connected stream. Rejects with what OpenSSL says about the other side, or that about ours. */
+/** Performs the client's TLS handshake on a connected stream. Rejects with OpenSSL's error or the peer's alert. */
 export async function secureStream(
   stream: Duplex,
   host: string,
@@ -17,7 +17,7 @@ export async function secureStream(
   const secured = tls.connect({
     socket: stream,
     host,
-    // Servers behind one address are told apart by the name; an address is not one.
+    // SNI takes a host name, never an IP address.
     ...(isIP(host) === 0 && { servername: host }),
     ...connectionOptions(options),
   })
@@ -25,7 +25,7 @@ export async function secureStream(
   return secured
 }
 
-/** What Node wants for a connection, whichever of its modules opens it. */
+/** Converts TLS client options to the connection options of `node:tls` and `node:https`. */
 export function connectionOptions(options: TlsClientOptions): tls.ConnectionOptions {
   return {
     secureContext: contextOf(options),

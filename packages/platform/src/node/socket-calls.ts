@@ -1,12 +1,15 @@
 import { fromLibc, type Libc } from './libc.ts'
 
-/** What Linux can do with a socket and Node cannot. */
+/** Linux socket operations that Node lacks. */
 export interface SocketCalls {
-  /** Sends bytes that wait for the next ones and share their packet. Returns how many the socket took: 0 on any error. */
+  /**
+   * Sends with `MSG_MORE`, so that the bytes share a packet with the next write. Returns the number of bytes sent, or 0
+   * on any error.
+   */
   sendAhead(socket: number, bytes: Uint8Array): number
   /**
-   * For a connection within one machine, where there is no congestion. BBR spaces packets out with a timer for each, which
-   * halves the rate there, so Reno replaces it. Any other algorithm stays, and so does BBR where the system refuses.
+   * Switches a same-host connection from BBR to Reno. BBR paces packets with timers, which halves throughput where
+   * there is no congestion. Other algorithms are left alone, and a failure is ignored.
    */
   stopPacing(socket: number): void
 }

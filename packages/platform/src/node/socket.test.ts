@@ -9,7 +9,7 @@ afterEach(() => {
   for (const closable of closables.splice(0)) closable.close()
 })
 
-/** The two ends of a connection, as Node makes them. */
+/** Returns both ends of a TCP connection. */
 async function connectedPair(): Promise<{ client: net.Socket; accepted: net.Socket }> {
   const server = net.createServer({ allowHalfOpen: true, pauseOnConnect: true })
   closables.push(server)
@@ -22,7 +22,7 @@ async function connectedPair(): Promise<{ client: net.Socket; accepted: net.Sock
   return { client, accepted }
 }
 
-/** Takes bytes by way of four bytes of memory, until all that is sent has come and the peer has ended. */
+/** Receives through a four-byte buffer until the peer ends the connection. */
 function receiveByFour(socket: NodeSocket): Promise<{ text: string; largest: number }> {
   const memory = new Uint8Array(4)
   let text = ''
@@ -44,16 +44,16 @@ function receiveByFour(socket: NodeSocket): Promise<{ text: string; largest: num
   })
 }
 
-it('has the kernel fill the memory of the receiver', async () => {
+it("reads directly into the receiver's buffer", async () => {
   const { client, accepted } = await connectedPair()
   const received = receiveByFour(new NodeSocket(accepted))
   client.end('twelve bytes')
   expect(await received).toEqual({ text: 'twelve bytes', largest: 4 })
-  // Node's own socket has been left empty-handed: nothing came through it.
+  // No data passed through Node's original socket.
   expect(accepted.bytesRead).toBe(0)
 })
 
-it('copies into the memory of the receiver where Node has begun to read by itself', async () => {
+it("copies into the receiver's buffer if Node has already started reading", async () => {
   const { client, accepted } = await connectedPair()
   accepted.resume()
   client.write('first ')
@@ -66,13 +66,13 @@ it('copies into the memory of the receiver where Node has begun to read by itsel
   expect(accepted.bytesRead).toBe(18)
 })
 
-it('stays paused where the caller paused it before listening', async () => {
+it('stays paused if it was paused before its handlers were set', async () => {
   const { client, accepted } = await connectedPair()
   const socket = new NodeSocket(accepted)
   socket.pause()
   let isResumed = false
   const received = receiveByFour(socket).then((result) => ({ ...result, isResumed }))
-  // Taken by the kernel of the other side, so that only the pause keeps it from being read.
+  // Wait until the kernel has the bytes, so that only the pause keeps them from being read.
   await new Promise<void>((resolve) => client.write('waits', () => resolve()))
   client.end()
   await new Promise((resolve) => setImmediate(resolve))

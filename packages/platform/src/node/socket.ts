@@ -6,8 +6,8 @@ import { networkError } from './network-error.ts'
 import { socketCalls } from './socket-calls.ts'
 
 /**
- * How long an ended connection waits for the peer's own end. Closing earlier, with bytes of the peer
- * unread, makes the kernel answer with a reset, and a reset can overtake and destroy our last bytes.
+ * How long an ended connection waits for the peer to close. Closing with unread bytes makes the kernel send a reset,
+ * which can discard the last bytes that were sent to the peer.
  */
 const LINGER_MS = 5_000
 
@@ -17,8 +17,8 @@ const EMPTY = new Uint8Array(0)
 export type Handshake = (stream: Duplex, onSecured: (certificate: Uint8Array | undefined) => void) => Duplex
 
 /**
- * A thin cover of a `net.Socket` (made with `allowHalfOpen`, and paused where a server has made it), or of another stream
- * that carries a connection.
+ * A thin wrapper around a `net.Socket` or another duplex stream. A `net.Socket` must be created with `allowHalfOpen`,
+ * and must be paused if a server accepted it.
  */
 export class NodeSocket implements Socket {
   readonly remote: Endpoint
@@ -40,7 +40,7 @@ export class NodeSocket implements Socket {
     this.#handshake = handshake
     this.#isSecuring = handshake !== undefined
     this.#socket = socket
-    // Asked for now: a socket that has closed no longer knows.
+    // Read the addresses now, because a closed socket no longer reports them.
     const { remoteAddress, remotePort, localAddress, localPort } = socket as Partial<net.Socket>
     this.remote = { host: remoteAddress ?? '', port: remotePort ?? 0 }
     this.local = { host: localAddress ?? '', port: localPort ?? 0 }
@@ -64,7 +64,7 @@ export class NodeSocket implements Socket {
     const { descriptor } = this
     if (descriptor === undefined) return 0
     const calls = socketCalls()
-    // Here the calls are loaded anyway, and the connection is one that moves much.
+    // Disable pacing only here: the native calls are already loaded, and this connection carries bulk data.
     if (!this.#hasSentAhead && this.remote.host === this.local.host) calls?.stopPacing(descriptor)
     this.#hasSentAhead = true
     return calls?.sendAhead(descriptor, bytes) ?? 0
@@ -110,13 +110,13 @@ export class NodeSocket implements Socket {
     if (this.#isPaused) this.#socket.pause()
     else this.#socket.resume()
     this.#socket.on('end', () => {
-      // After our own `end` the handlers need not know.
+      // Do not call `onEnd` after a local `end`.
       if (!this.#isEnding && handlers.onEnd !== undefined) handlers.onEnd()
       else this.end()
     })
   }
 
-  /** Has the kernel write into the receiver's memory. False where that cannot be had. */
+  /** Makes the kernel read directly into the receiver's buffer. Returns false if that is not possible. */
   #readInto(handlers: SocketHandlers): boolean {
     if (handlers.receiveInto === undefined) return false
     const handle = takeHandle(this.#socket)
@@ -141,8 +141,8 @@ export class NodeSocket implements Socket {
     if (lastIndex <= 0) {
       const chunk = chunks[0]
       if (chunk !== undefined) socket.write(chunk, onWritten)
-      // Nothing to write: behind what is queued, or else on a later turn, so that a caller who goes on
-      // from `onFlushed` to the next write leaves the event loop its turns.
+      // There is nothing to write. Call `onFlushed` after the queued bytes, or else asynchronously, so that a caller
+      // that writes again from `onFlushed` cannot starve the event loop.
       else if (socket.writableLength > 0) socket.write(EMPTY, onWritten)
       else if (onFlushed !== undefined) setImmediate(onFlushed)
       return
@@ -169,7 +169,7 @@ export class NodeSocket implements Socket {
     if (this.#isSecuring) this.destroy()
     if (this.#isEnding || this.#socket.destroyed) return
     this.#isEnding = true
-    // The peer's end is only seen by a socket that reads.
+    // The socket must keep reading to see the peer's FIN.
     this.#socket.resume()
     this.#socket.end(() => {
       if (this.#socket.destroyed) return
@@ -184,7 +184,7 @@ export class NodeSocket implements Socket {
   }
 
   readonly #onError = (error: Error): void => {
-    // What the kernel says about a connection that we gave up is no news.
+    // Ignore errors after a local `destroy`.
     if (!this.#isDestroyedByUs) this.#error ??= networkError('connection', this.remote, error)
   }
 
@@ -195,7 +195,7 @@ export class NodeSocket implements Socket {
   }
 }
 
-/** A `net.Socket` with the part that Node keeps to itself. */
+/** A `net.Socket` with its internal fields. */
 interface WithHandle {
   readonly bytesRead?: number
   readonly encrypted?: boolean
@@ -203,18 +203,17 @@ interface WithHandle {
 }
 
 /**
- * What a socket that has not read yet reads and writes with; the socket is without it afterwards. `undefined` where
- * Node does not have it in this form.
+ * Detaches and returns the internal handle of a socket that has not read yet, or returns `undefined` if that is not
+ * possible.
  *
- * Node lets a program say where bytes go (`onread`) when it makes a socket, but a server makes those that it accepts
- * itself, without that. So their handle moves into a socket of our own: it saves a fresh buffer for every 64 KB, a
- * system call for each of them, and the copy of large requests out of them.
+ * Node supports `onread` only when a socket is constructed, which rules out accepted sockets. Moving the handle into a
+ * new socket enables it. That saves an allocation and a system call per 64 KB, and a copy of each large request.
  */
 function takeHandle(socket: Duplex): object | undefined {
   const owner = socket as WithHandle
   const handle = owner._handle
   if (typeof handle?.useUserBuffer !== 'function' || owner.bytesRead !== 0) return undefined
-  // What comes from the kernel has to be decrypted first.
+  // TLS data must be decrypted first, so it cannot be read directly.
   if (owner.encrypted) return undefined
   owner._handle = null
   return handle

@@ -17,7 +17,7 @@ import { failureKindOf } from '../testing/index.ts'
 import { NodeDisk } from './disk.ts'
 import { SyncThreads } from './sync-threads.ts'
 
-/** As many as libuv's pool has threads. */
+/** The size of libuv's thread pool. */
 const POOL_THREADS = 4
 
 let directory: string
@@ -27,7 +27,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }))
 
 describe('sync', () => {
-  it('needs no thread of the pool that reads use, after the first few', async () => {
+  it("does not use libuv's thread pool after the first few syncs", async () => {
     const disk = new NodeDisk()
     const file = await disk.open(join(directory, 'file'), 'create')
     await file.write([new Uint8Array(10)], 0)
@@ -61,7 +61,7 @@ describe.each([
   ['on a thread', 0],
   ['on the pool', 32],
 ])('sync %s', (_where, poolJobs) => {
-  it('says what went wrong, and the thread works on', async () => {
+  it('reports an error and keeps working', async () => {
     const threads = new SyncThreads(1, poolJobs)
     const noDescriptor = 2 ** 20
     expect(await failureKindOf(threads.syncFile(noDescriptor, 'file'))).toBe('closed')
@@ -69,7 +69,7 @@ describe.each([
     await threads.syncDirectory(directory)
   })
 
-  it('shares what has not begun', async () => {
+  it('merges queued syncs of the same file', async () => {
     const threads = new SyncThreads(1, poolJobs)
     const fd = openSync(join(directory, 'file'), 'w')
     const first = threads.syncFile(fd, 'file')
@@ -81,7 +81,7 @@ describe.each([
     closeSync(fd)
   })
 
-  it('puts a file in the place of another, whatever is left of an earlier try', async () => {
+  it('replaces a file despite a leftover temporary file', async () => {
     const threads = new SyncThreads(1, poolJobs)
     const path = join(directory, 'file')
     writeFileSync(path, 'old')
@@ -91,7 +91,7 @@ describe.each([
     expect(readdirSync(directory)).toEqual(['file'])
   })
 
-  it('says at which step a replacement failed', async () => {
+  it('reports which step of a replacement failed', async () => {
     const threads = new SyncThreads(1, poolJobs)
     const missing = join(directory, 'missing', 'file')
     await expect(threads.replaceFile(missing, new Uint8Array(1))).rejects.toMatchObject({
@@ -104,7 +104,7 @@ describe.each([
     })
   })
 
-  it('has more threads as long as many wait', async () => {
+  it('starts extra threads under a backlog', async () => {
     const threads = new SyncThreads(1, poolJobs)
     // Opening a pipe without a writer blocks the only thread until one comes.
     const pipe = join(directory, 'pipe')

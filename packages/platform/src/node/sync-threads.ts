@@ -1,28 +1,33 @@
 import { Worker } from 'node:worker_threads'
 import { DiskError } from '../disk.ts'
 import { diskError } from './disk-error.ts'
-import { REFUSALS, type SyncAnswer, type SyncTarget, syncOnPool } from './pool-sync.ts'
+import { type SyncResult, type SyncTarget, syncOnPool, UNSUPPORTED_SYNC_CODES } from './pool-sync.ts'
 
-/** A stop of many logs has a whole queue of small files. The kernel brings those to the disk together that come together. */
+/**
+ * The maximum number of threads under a backlog. Closing many logs queues many small syncs, and the kernel batches
+ * concurrent ones.
+ */
 const BACKLOG_THREADS = 6
 const BACKLOG_PER_THREAD = 3
-/** A backlog comes in waves, and a new thread for each wave would cost more than the syncs. */
+/**
+ * How long extra threads are kept. Backlogs come in waves, and starting threads for each wave would cost more than the
+ * syncs.
+ */
 const TRIM_AFTER_MS = 5_000
-/** More than the start of an empty broker needs. */
+/** The number of initial jobs that run on libuv's pool; more than an empty broker needs to start. */
 const POOL_JOBS = 32
 
 /**
- * Threads of their own for `fsync`.
+ * Dedicated threads for `fsync`.
  *
- * Node runs file calls on a pool of four threads. An fsync may take seconds while the disk is busy,
- * and four of them in that pool would hold up every read of the broker. So they run elsewhere, one
- * after the other on each thread: an ordinary worker that blocks in `fdatasyncSync`, or replaces a small file.
- * File descriptors belong to the process, hence a number is all that has to cross over.
+ * Node runs file operations on a pool of four threads. An fsync can take seconds on a busy disk, so four of them would
+ * block every read of the broker. Instead, each sync thread is a worker that runs one blocking job at a time. File
+ * descriptors are shared across the process, so only the number is passed.
  *
- * A thread takes 50 ms to start. So the first few jobs run on the pool after all, one at a time, unless they pile up.
+ * A thread takes 50 ms to start, so the first few jobs do run on the pool, one at a time, unless a backlog builds up.
  *
- * A job waits here, not in the mailbox of a thread. So a second `sync` of a file whose first has not
- * begun shares it: whatever was written before either call is covered by the one fsync to come.
+ * Jobs are queued here rather than in the threads. A `sync` of a file therefore joins a queued sync of the same file,
+ * which covers the writes before both calls.
  */
 export class SyncThreads {
   readonly #threadsMax: number
@@ -42,17 +47,17 @@ export class SyncThreads {
     return this.#submit({ kind: 'file', fd }, 'sync', path)
   }
 
-  /** Makes the names in a folder survive a crash. */
+  /** Makes the entries of a directory durable. */
   syncDirectory(path: string): Promise<void> {
     return this.#submit({ kind: 'directory', path }, 'sync directory', path)
   }
 
   /**
-   * Puts a file in the place of another, whole and synced. All of it happens on the thread: where the processors are busy, each
-   * change of threads is a wait, and a stop replaces files by the thousand.
+   * Replaces a file atomically and syncs its content. All steps run on one thread, because each thread switch is slow
+   * under CPU load and a shutdown replaces thousands of files.
    */
   replaceFile(path: string, bytes: Uint8Array): Promise<void> {
-    // A copy of these bytes alone: the message would take all of the memory that they are a part of.
+    // Copy the bytes, because posting a view would clone its entire underlying buffer.
     return this.#submit({ kind: 'replacement', path, bytes: new Uint8Array(bytes) }, 'replace', path)
   }
 
@@ -120,7 +125,7 @@ export class SyncThreads {
 const threadSource = `
 const { parentPort } = require('node:worker_threads')
 const fs = require('node:fs')
-const refused = new Set(${JSON.stringify(REFUSALS)})
+const refused = new Set(${JSON.stringify(UNSUPPORTED_SYNC_CODES)})
 function syncDirectory(path) {
   let fd
   try {
@@ -169,13 +174,13 @@ class SyncThread {
     this.#worker = new Worker(threadSource, {
       eval: true,
       name: 'sync',
-      // Flags of the main thread (loaders, conditions) mean nothing to this source and cost time.
+      // The main thread's flags (loaders, conditions) are not needed here and slow down startup.
       execArgv: [],
       env: {},
       resourceLimits: { maxOldGenerationSizeMb: 16, maxYoungGenerationSizeMb: 2 },
     })
     this.#worker.unref()
-    this.#worker.on('message', (answer: SyncAnswer) => {
+    this.#worker.on('message', (answer: SyncResult) => {
       const job = this.#job
       this.#job = undefined
       // Only a thread with work to do keeps the process alive.
@@ -198,7 +203,7 @@ class SyncThread {
     return this.#job === undefined
   }
 
-  /** Gives its memory back. */
+  /** Terminates the thread to free its memory. */
   end(): void {
     this.#isGone = true
     void this.#worker.terminate()
@@ -229,7 +234,7 @@ class SyncJob {
     })
   }
 
-  settle({ error }: SyncAnswer): void {
+  settle({ error }: SyncResult): void {
     if (error === undefined) {
       this.#resolve()
       return

@@ -1,4 +1,4 @@
-/** The code (`ENOENT`, `ECONNRESET`, ...) of an error of the operating system, where it has one. */
+/** Returns the code of a system error, such as `ENOENT`, or `undefined` if it has none. */
 export function codeOf(error: unknown): string | undefined {
   if (typeof error !== 'object' || error === null || !('code' in error)) return undefined
   return typeof error.code === 'string' ? error.code : undefined

@@ -10,7 +10,7 @@ const taskModule = new URL('../../testdata/tasks.mjs', import.meta.url)
 let workers: NodeWorkers | undefined
 afterEach(() => workers?.close())
 
-/** The tasks of the tests are not in the registry of types. */
+/** Returns an untyped runner, because the test tasks are not declared in `WorkerTasks`. */
 function runnerOf(options: NodeWorkersOptions) {
   const pool = new NodeWorkers(options)
   workers = pool
@@ -19,14 +19,14 @@ function runnerOf(options: NodeWorkersOptions) {
 }
 
 describe('tasks on worker threads', () => {
-  it('give what the function gives, many at once', async () => {
+  it('return their results when run concurrently', async () => {
     const run = runnerOf({ taskModule, threadsMax: 2 })
     const sums = await Promise.all(Array.from({ length: 20 }, (_, value) => run('sum', new Uint8Array(10).fill(value))))
     expect(sums).toEqual(Array.from({ length: 20 }, (_, value) => value * 10))
     expect(await run('later', { deep: [1, 2] })).toEqual({ deep: [1, 2] })
   })
 
-  it('take and give memory without a copy', async () => {
+  it('transfer buffers in both directions without copying', async () => {
     const run = runnerOf({ taskModule, threadsMax: 1 })
     const input = new Uint8Array(1_000).fill(1)
     const sum = run('sum', input, [input.buffer])
@@ -35,7 +35,7 @@ describe('tasks on worker threads', () => {
     expect(await run('fill', { count: 3, value: 7 })).toEqual(new Uint8Array([7, 7, 7]))
   })
 
-  it('keep what a task throws', async () => {
+  it('preserve the errors that they throw', async () => {
     const run = runnerOf({ taskModule, threadsMax: 1 })
     const error = (await failureOf(run('fail', 'far too much'))) as Error & { kind: string }
     expect(error).toBeInstanceOf(Error)
@@ -47,7 +47,7 @@ describe('tasks on worker threads', () => {
     expect(await run('sum', [1, 2])).toBe(3)
   })
 
-  it('are lost with their thread, which another replaces', async () => {
+  it('fail if their thread dies, and the thread is replaced', async () => {
     const run = runnerOf({ taskModule, threadsMax: 1 })
     const lost = run('die', null)
     const next = run('sum', [1, 2, 3])
@@ -55,7 +55,7 @@ describe('tasks on worker threads', () => {
     expect(await next).toBe(6)
   })
 
-  it('end when the pool closes', async () => {
+  it('fail when the pool closes', async () => {
     const pool = new NodeWorkers({ taskModule, threadsMax: 1 })
     const pending = [1, 2].map((value) => failureOf(pool.run('later' as never, value as never)))
     await pool.close()
@@ -63,28 +63,28 @@ describe('tasks on worker threads', () => {
     expect(await failureOf(pool.run('later' as never, 1 as never))).toBeInstanceOf(WorkerLost)
   })
 
-  it.runIf(process.platform === 'linux')('stand back behind everything else', async () => {
+  it.runIf(process.platform === 'linux')('run at a lower CPU priority', async () => {
     const run = runnerOf({ taskModule, threadsMax: 1 })
     const before = os.getPriority()
     expect(await run('priority', null)).toBe(Math.max(before, 10))
     expect(os.getPriority()).toBe(before)
   })
 
-  it('run a script whose file is gone', async () => {
+  it('run from a script whose file no longer exists', async () => {
     const filename = fileURLToPath(new URL('../../testdata/gone.cjs', import.meta.url))
     const source = "exports.tasks = { where: () => [__filename, typeof require('node:path').join] }"
     const run = runnerOf({ taskScript: { filename, source } })
     expect(await run('where', null)).toEqual([filename, 'function'])
   })
 
-  it('fail where the module does not load', async () => {
+  it('fail if the module cannot be loaded', async () => {
     const run = runnerOf({ taskModule: new URL('../../testdata/missing.mjs', import.meta.url) })
     await expect(run('sum', [1])).rejects.toThrow('missing.mjs')
   })
 })
 
 describe('tasks without a module', () => {
-  it('run on this thread, later, and on a copy', async () => {
+  it('run asynchronously on the calling thread, on a copy of the input', async () => {
     const tasks = defineTasks({ sum: (bytes: Uint8Array) => bytes.reduce((sum, value) => sum + value, 0) } as TaskTable)
     const run = runnerOf({ tasks })
     const bytes = new Uint8Array(3).fill(1)

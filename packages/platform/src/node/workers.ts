@@ -9,11 +9,11 @@ export interface NodeWorkersOptions {
    */
   taskModule?: URL
   /**
-   * The same as CommonJS whose text the program has read: threads that start later run what the program was started with, whatever has
-   * become of the file.
+   * An alternative to `taskModule`: CommonJS source that was already read. Threads that start later then run the
+   * original code even if the file has changed.
    */
   taskScript?: TaskScript
-  /** Where there is no `taskModule`, tasks come from here and run on the calling thread, on a later turn. */
+  /** Tasks that run asynchronously on the calling thread if no module or script is given. */
   tasks?: TaskTable
   threadsMax?: number
 }
@@ -81,7 +81,7 @@ export class NodeWorkers implements Workers {
   }
 }
 
-/** The address of a module, or a script. */
+/** A module URL or a script. */
 type TaskCode = string | TaskScript
 
 interface Job {
@@ -98,19 +98,19 @@ interface ErrorParts {
   name: string
   message: string
   stack: string | undefined
-  /** `kind`, `code` and the like. */
+  /** The error's own primitive properties, such as `kind` and `code`. */
   properties: Record<string, unknown>
 }
 
-/** How much the threads stand back (`nice`): tasks are in no hurry, but a producer that waits for an append is. */
+/** The `nice` value of task threads. Background tasks are less urgent than produce requests. */
 const NICENESS = 10
 
 /**
- * Plain JavaScript in a string, so that an app bundled into one file needs no second file for it.
+ * The thread's source, as a string so that a single-file bundle needs no second file.
  *
- * Where tasks, the event loop and the threads of the file system want the same core, the scheduler lets each have it for some
- * milliseconds; then an append takes as long. Linux alone has priorities of single threads. Its /proc tells which thread
- * this is, unless that is the /proc of other processes. A system that refuses leaves the thread as it is.
+ * The thread lowers its own priority, because a task that shares a core with the event loop or the I/O threads delays
+ * appends by whole scheduler time slices. Only Linux has per-thread priorities. The thread id comes from /proc, unless
+ * that /proc belongs to another PID namespace. Failures are ignored.
  */
 const threadSource = `
 const { parentPort, workerData } = require('node:worker_threads')
@@ -120,14 +120,14 @@ const { getPriority, setPriority } = require('node:os')
 const { dirname } = require('node:path')
 const { compileFunction } = require('node:vm')
 let loading
-function standBack() {
+function lowerPriority() {
   try {
     const [processId, , threadId] = readlinkSync('/proc/thread-self').split('/')
     if (Number(processId) !== process.pid) return
     if (getPriority(Number(threadId)) < ${NICENESS}) setPriority(Number(threadId), ${NICENESS})
   } catch {}
 }
-if (process.platform === 'linux') standBack()
+if (process.platform === 'linux') lowerPriority()
 function load({ filename, source }) {
   const module = { exports: {} }
   const run = compileFunction(source, ['exports', 'require', 'module', '__filename', '__dirname'], { filename })
@@ -193,7 +193,7 @@ class TaskThread {
     try {
       this.#worker.postMessage({ name: job.name, input: job.input }, [...job.transfer])
     } catch (error) {
-      // Input that cannot be cloned is the caller's mistake; the thread is as good as before.
+      // The input cannot be cloned, which is the caller's error. The thread is still usable.
       job.reject(error)
       return
     }
@@ -213,7 +213,10 @@ function errorOf(parts: ErrorParts): Error {
   return Object.assign(error, parts.properties)
 }
 
-/** What a thread would do, on this one: the input is cloned and moved all the same, so that no code relies on sharing. */
+/**
+ * Runs a task on the calling thread. The input is still cloned and transferred, so that no code can rely on shared
+ * memory.
+ */
 async function runHere(
   tasks: TaskTable,
   { name, input, transfer }: { name: keyof WorkerTasks & string; input: unknown; transfer: readonly ArrayBuffer[] },

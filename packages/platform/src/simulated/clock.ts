@@ -1,13 +1,13 @@
 import type { Clock, Timer } from '../clock.ts'
 import { sleepOn } from '../sleep.ts'
-import type { Life } from './life.ts'
+import type { Incarnation } from './incarnation.ts'
 import type { Scheduler } from './scheduler.ts'
 
 /** The clock hardware of one node. It outlives the processes on it. */
 export class SimulatedTime {
   readonly #scheduler: Scheduler
   #wallOffsetMs: number
-  /** Seconds that this node counts while the world counts one. */
+  /** The clock's speed relative to simulation time; 1 is exact. */
   readonly rate: number
 
   constructor(scheduler: Scheduler, { wallMs, rate }: { wallMs: number; rate: number }) {
@@ -25,7 +25,7 @@ export class SimulatedTime {
     return Math.floor(this.#wallOffsetMs + this.elapsedMs)
   }
 
-  /** Milliseconds since the world began, as this node counts them. */
+  /** Milliseconds since the simulation started, by this node's clock. */
   get elapsedMs(): number {
     return this.#scheduler.nowMs * this.rate
   }
@@ -33,12 +33,12 @@ export class SimulatedTime {
 
 /** The clock as one process sees it. */
 export class SimulatedClock implements Clock {
-  readonly #life: Life
+  readonly #incarnation: Incarnation
   readonly #time: SimulatedTime
   readonly #bornMs: number
 
-  constructor(life: Life, time: SimulatedTime) {
-    this.#life = life
+  constructor(incarnation: Incarnation, time: SimulatedTime) {
+    this.#incarnation = incarnation
     this.#time = time
     this.#bornMs = time.elapsedMs
   }
@@ -52,12 +52,12 @@ export class SimulatedClock implements Clock {
   }
 
   setTimer(delayMs: number, callback: () => void): Timer {
-    // As in Node, the shortest delay is a millisecond: code that re-arms a timer of 0 lets time go on.
-    return this.#life.schedule(Math.max(1, delayMs) / this.#time.rate, 'timer', callback)
+    // As in Node, the minimum delay is 1 ms, so re-arming a zero-delay timer still advances time.
+    return this.#incarnation.schedule(Math.max(1, delayMs) / this.#time.rate, 'timer', callback)
   }
 
   afterTurn(callback: () => void): void {
-    this.#life.schedule(0, 'turn', callback)
+    this.#incarnation.schedule(0, 'turn', callback)
   }
 
   sleep(delayMs: number, signal?: AbortSignal): Promise<void> {

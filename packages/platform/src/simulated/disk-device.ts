@@ -12,19 +12,19 @@ export interface DiskDeviceOptions {
   writeBackMs?: number
 }
 
-/** A write that the process has asked for and that the kernel has not done yet. */
+/** A write that the process has issued and the kernel has not yet performed. */
 export interface PendingWrite {
   file: StoredFile
   buffers: readonly Uint8Array[]
   position: number
 }
 
-/** The drive of one node with all that tests do to it. It outlives the processes on the node. */
+/** A node's simulated drive, with its fault injection. It outlives the processes on the node. */
 export class DiskDevice {
   readonly volume: Volume
   readonly faults: DiskFaults
   latency: DiskLatency
-  /** In the order in which they were asked for. */
+  /** The in-flight writes, in the order in which they were issued. */
   readonly pendingWrites = new Set<PendingWrite>()
   readonly #node: string
   readonly #scheduler: Scheduler
@@ -49,7 +49,7 @@ export class DiskDevice {
     if (options.capacityBytes !== undefined) this.volume.setCapacity(options.capacityBytes)
   }
 
-  /** Flips a bit on the drive: a random one of the file, unless told which. */
+  /** Simulates bit rot by flipping one bit of a file, chosen at random by default. */
   rot(path: string, where: { position?: number; bit?: number } = {}): { position: number; bit: number } {
     const sizeBytes = this.volume.content(path).length
     const position = where.position ?? this.#random.integer(Math.max(1, sizeBytes))
@@ -80,7 +80,7 @@ export class DiskDevice {
     this.#scheduler.note(next)
   }
 
-  /** To be called after each change of a file. */
+  /** Updates a file's modification time and schedules write-back. Call it after each change. */
   touch(file: StoredFile): void {
     file.modifiedMs = this.#time.wallMs
     if (this.#isWriteBackDue || this.#writeBackMs === Number.POSITIVE_INFINITY) return
@@ -91,7 +91,7 @@ export class DiskDevice {
     })
   }
 
-  /** The process is killed: each write that it waits for was done, begun or not begun. */
+  /** Simulates a process kill: each in-flight write is applied fully, partly or not at all. */
   abandonWrites(): void {
     for (const write of this.pendingWrites) {
       const sizeBytes = write.buffers.reduce((sum, buffer) => sum + buffer.length, 0)

@@ -16,25 +16,25 @@ export type DiskOperation =
   | 'space'
 
 export interface DiskFault {
-  /** The operations that fail; all where absent. */
+  /** The operations that fail; all by default. */
   operations?: readonly DiskOperation[]
-  /** The paths whose operations fail; all where absent. */
+  /** The paths whose operations fail; all by default. */
   path?: RegExp
   kind: DiskErrorKind
-  /** How likely each of them fails; 1 unless told. */
+  /** The probability that a matching operation fails; 1 by default. */
   probability?: number
-  /** How many fail at most. */
+  /** The maximum number of failures. */
   times?: number
 }
 
-/** How long operations take, in milliseconds: each draws evenly from its range. */
+/** Latency ranges of disk operations, in milliseconds. Each latency is drawn uniformly from its range. */
 export interface DiskLatency {
   read: readonly [number, number]
   write: readonly [number, number]
   sync: readonly [number, number]
-  /** Names: open, rename, remove, list, stat. */
+  /** Metadata operations: open, rename, remove, list and stat. */
   name: readonly [number, number]
-  /** Now and then an operation takes longer by far, as on a drive that tidies up. */
+  /** The probability that an operation stalls, as during an SSD's garbage collection. */
   stallProbability: number
   stall: readonly [number, number]
 }
@@ -49,7 +49,7 @@ export const ssdLatency: DiskLatency = {
   stall: [5, 200],
 }
 
-/** The faults that are switched on for one disk. */
+/** The active injected faults of one disk. */
 export class DiskFaults {
   readonly #random: SeededRandom
   readonly #active = new Set<{ fault: DiskFault; leftCount: number }>()
@@ -58,7 +58,7 @@ export class DiskFaults {
     this.#random = random
   }
 
-  /** Switches a fault on; gives what switches it off again. */
+  /** Activates a fault and returns a function that deactivates it. */
   add(fault: DiskFault): () => void {
     const entry = { fault, leftCount: fault.times ?? Number.POSITIVE_INFINITY }
     this.#active.add(entry)
@@ -69,7 +69,7 @@ export class DiskFaults {
     this.#active.clear()
   }
 
-  /** How this operation fails, if it does. */
+  /** Returns the error kind to inject into this operation, if any. */
   strike(operation: DiskOperation, path: string): DiskErrorKind | undefined {
     for (const entry of this.#active) {
       const { fault } = entry

@@ -10,23 +10,29 @@ import {
 } from '../disk.ts'
 import { type DiskDevice, firstOf, type PendingWrite } from './disk-device.ts'
 import type { DiskOperation } from './disk-faults.ts'
-import type { Life } from './life.ts'
+import type { Incarnation } from './incarnation.ts'
 import { StoredFile } from './stored-file.ts'
 
 /** The disk as one process sees it. */
 export class SimulatedDisk implements Disk {
-  readonly #life: Life
+  readonly #incarnation: Incarnation
   readonly #device: DiskDevice
 
-  constructor(life: Life, device: DiskDevice) {
-    this.#life = life
+  constructor(incarnation: Incarnation, device: DiskDevice) {
+    this.#incarnation = incarnation
     this.#device = device
   }
 
   open(path: string, mode: OpenMode): Promise<DiskFile> {
     return this.#perform('open', path, () => {
       const stored = this.#device.volume.open(path, mode === 'create')
-      return new SimulatedFile({ path, stored, isWritable: mode !== 'read', life: this.#life, device: this.#device })
+      return new SimulatedFile({
+        path,
+        stored,
+        isWritable: mode !== 'read',
+        incarnation: this.#incarnation,
+        device: this.#device,
+      })
     })
   }
 
@@ -81,8 +87,8 @@ export class SimulatedDisk implements Disk {
   }
 
   #perform<Result>(operation: DiskOperation, path: string, perform: () => Result): Promise<Result> {
-    if (this.#life.isOver) return new Promise(() => undefined)
-    return this.#life.perform(this.#device.delayOf(operation), `disk ${operation}`, () => {
+    if (this.#incarnation.isOver) return new Promise(() => undefined)
+    return this.#incarnation.perform(this.#device.delayOf(operation), `disk ${operation}`, () => {
       const kind = this.#device.faults.strike(operation, path)
       if (kind !== undefined) throw injected(kind, operation, path)
       return perform()
@@ -94,7 +100,7 @@ interface FileParts {
   path: string
   stored: StoredFile
   isWritable: boolean
-  life: Life
+  incarnation: Incarnation
   device: DiskDevice
 }
 
@@ -102,18 +108,18 @@ class SimulatedFile implements DiskFile {
   readonly path: string
   readonly #stored: StoredFile
   readonly #isWritable: boolean
-  readonly #life: Life
+  readonly #incarnation: Incarnation
   readonly #device: DiskDevice
   #runningCount = 0
   #closed: Promise<void> | undefined
   #onIdle: (() => void) | undefined
   #syncFailure: DiskError | undefined
 
-  constructor({ path, stored, isWritable, life, device }: FileParts) {
+  constructor({ path, stored, isWritable, incarnation, device }: FileParts) {
     this.path = path
     this.#stored = stored
     this.#isWritable = isWritable
-    this.#life = life
+    this.#incarnation = incarnation
     this.#device = device
   }
 
@@ -130,14 +136,14 @@ class SimulatedFile implements DiskFile {
 
   write(buffers: readonly Uint8Array[], position: number): Promise<void> {
     const write: PendingWrite = { file: this.#stored, buffers, position }
-    // Only a write that is under way can be found half done after a kill.
-    if (this.#closed === undefined && !this.#life.isOver) this.#device.pendingWrites.add(write)
+    // Track in-flight writes, because a kill can leave them partly done.
+    if (this.#closed === undefined && !this.#incarnation.isOver) this.#device.pendingWrites.add(write)
     return this.#run(
       'write',
       () => {
         this.#device.pendingWrites.delete(write)
         if (!this.#isWritable) throw this.#failure('denied', 'write')
-        this.#takeWhatFits(write)
+        this.#writeUpToCapacity(write)
       },
       () => this.#device.pendingWrites.delete(write),
     )
@@ -145,7 +151,7 @@ class SimulatedFile implements DiskFile {
 
   sync(): Promise<void> {
     if (this.#syncFailure !== undefined) return Promise.reject(this.#syncFailure)
-    // Writes that are done between this call and its answer may be on the drive or not: not safe.
+    // Writes that complete while this sync is in flight are not guaranteed to be durable.
     const { syncPoint } = this.#stored
     return this.#run(
       'sync',
@@ -172,19 +178,19 @@ class SimulatedFile implements DiskFile {
 
   close(): Promise<void> {
     this.#closed ??= new Promise((resolve) => {
-      const close = () => this.#life.schedule(this.#device.delayOf('open'), 'disk close', resolve)
+      const close = () => this.#incarnation.schedule(this.#device.delayOf('open'), 'disk close', resolve)
       if (this.#runningCount === 0) close()
       else this.#onIdle = close
     })
     return this.#closed
   }
 
-  /** `onFault` hears of an injected error before the caller does. */
+  /** Runs a file operation after its latency. `onFault` sees an injected error before the caller does. */
   #run<Result>(operation: DiskOperation, perform: () => Result, onFault?: (error: DiskError) => void): Promise<Result> {
-    if (this.#life.isOver) return new Promise(() => undefined)
+    if (this.#incarnation.isOver) return new Promise(() => undefined)
     if (this.#closed !== undefined) return Promise.reject(this.#failure('closed', operation))
     this.#runningCount += 1
-    return this.#life.perform(this.#device.delayOf(operation), `disk ${operation}`, () => {
+    return this.#incarnation.perform(this.#device.delayOf(operation), `disk ${operation}`, () => {
       this.#runningCount -= 1
       if (this.#runningCount === 0) this.#onIdle?.()
       const kind = this.#device.faults.strike(operation, this.path)
@@ -197,8 +203,8 @@ class SimulatedFile implements DiskFile {
     })
   }
 
-  /** A full disk takes the first part of a write. */
-  #takeWhatFits(write: PendingWrite): void {
+  /** Performs a write. If the disk is full, writes the part that fits and throws. */
+  #writeUpToCapacity(write: PendingWrite): void {
     const sizeBytes = write.buffers.reduce((sum, buffer) => sum + buffer.length, 0)
     const { usableBytes } = this.#device.volume
     const freshBytes = write.position + sizeBytes - this.#stored.sizeBytes

@@ -1,14 +1,14 @@
 import type { SeededRandom } from './random.ts'
 
-/** The way from one host to another; the way back is a link of its own. */
+/** The properties of a one-way link between two hosts. */
 export interface LinkQuality {
   latencyMs: readonly [number, number]
-  /** What the link carries; the connections on it share this. */
+  /** The link's bandwidth, shared by its connections. */
   bytesPerMs: number
-  /** How likely a segment is lost and sent again, which holds up all behind it. */
+  /** The probability that a segment is lost and retransmitted, which delays all later segments. */
   lossProbability: number
   retransmitMs: readonly [number, number]
-  /** How likely a segment makes some box on the way reset the connection. */
+  /** The probability that a middlebox resets the connection on a segment. */
   resetProbability: number
 }
 
@@ -33,7 +33,7 @@ export class Link {
     this.#random = random
   }
 
-  /** When a segment that is sent now arrives. */
+  /** Returns the arrival time of a segment that is sent now. */
   arrivalMs(nowMs: number, sizeBytes: number): number {
     const { quality } = this
     this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs) + sizeBytes / quality.bytesPerMs

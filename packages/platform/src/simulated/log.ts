@@ -1,5 +1,5 @@
 import type { LogFields, Logger, LogLevel } from '../logger.ts'
-import type { Life } from './life.ts'
+import type { Incarnation } from './incarnation.ts'
 import type { Scheduler } from './scheduler.ts'
 
 export interface LogLine {
@@ -12,7 +12,7 @@ export interface LogLine {
 
 const rankByLevel: Record<LogLevel, number> = { error: 0, warn: 1, info: 2, debug: 3, trace: 4 }
 
-/** The last lines that all nodes of a world have logged, in the order in which they happened. */
+/** The most recent log lines of all simulated nodes, in order. */
 export class MemoryLog {
   readonly #scheduler: Scheduler
   readonly #level: LogLevel
@@ -26,7 +26,7 @@ export class MemoryLog {
     this.#linesMax = options.linesMax ?? 2_000
   }
 
-  /** Oldest first. */
+  /** Returns the retained lines, oldest first. */
   lines(): readonly LogLine[] {
     return this.#lines.slice(-this.#linesMax)
   }
@@ -39,13 +39,13 @@ export class MemoryLog {
   /** The last lines as text, for the message of a failed test. */
   tail(count: number): string[] {
     return this.#lines.slice(-count).map(({ timeMs, node, level, message, fields }) => {
-      const data = Object.entries(fields).map(([name, value]) => ` ${name}=${textOf(value)}`)
+      const data = Object.entries(fields).map(([name, value]) => ` ${name}=${formatField(value)}`)
       return `${timeMs.toFixed(3).padStart(12)} ${node} ${level} ${message}${data.join('')}`
     })
   }
 
-  loggerOf(life: Life): Logger {
-    return new MemoryLogger(this, life, {})
+  loggerOf(incarnation: Incarnation): Logger {
+    return new MemoryLogger(this, incarnation, {})
   }
 
   isEnabled(level: LogLevel): boolean {
@@ -62,12 +62,12 @@ export class MemoryLog {
 
 class MemoryLogger implements Logger {
   readonly #log: MemoryLog
-  readonly #life: Life
+  readonly #incarnation: Incarnation
   readonly #fields: LogFields
 
-  constructor(log: MemoryLog, life: Life, fields: LogFields) {
+  constructor(log: MemoryLog, incarnation: Incarnation, fields: LogFields) {
     this.#log = log
-    this.#life = life
+    this.#incarnation = incarnation
     this.#fields = fields
   }
 
@@ -96,16 +96,16 @@ class MemoryLogger implements Logger {
   }
 
   child(fields: LogFields): Logger {
-    return new MemoryLogger(this.#log, this.#life, { ...this.#fields, ...fields })
+    return new MemoryLogger(this.#log, this.#incarnation, { ...this.#fields, ...fields })
   }
 
   #write(level: LogLevel, fields: LogFields, message: string): void {
-    if (this.#life.isOver || !this.#log.isEnabled(level)) return
-    this.#log.add({ node: this.#life.node, level, message, fields: { ...this.#fields, ...fields } })
+    if (this.#incarnation.isOver || !this.#log.isEnabled(level)) return
+    this.#log.add({ node: this.#incarnation.node, level, message, fields: { ...this.#fields, ...fields } })
   }
 }
 
-function textOf(value: unknown): string {
+function formatField(value: unknown): string {
   if (value instanceof Error) return value.message
   return typeof value === 'object' && value !== null ? JSON.stringify(value) : String(value)
 }

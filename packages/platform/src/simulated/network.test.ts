@@ -63,8 +63,8 @@ function bytesOf(count: number): Uint8Array {
   return new Uint8Array(count)
 }
 
-describe('a simulated wire', () => {
-  it('carries bytes in pieces that have nothing to do with how they were written', async () => {
+describe('a simulated connection', () => {
+  it('delivers bytes in chunks that are independent of the writes', async () => {
     const world = new World(1)
     const { client, server } = await connected(world)
     client.socket.write([bytesOf(500_000)])
@@ -77,7 +77,7 @@ describe('a simulated wire', () => {
     expect(server.pieces - before).toBeLessThan(200)
   })
 
-  it('takes time, and a slow one more', async () => {
+  it('applies latency and bandwidth limits', async () => {
     const world = new World(1)
     const { client, server } = await connected(world)
     world.network.setQuality({ latencyMs: [20, 30], bytesPerMs: 100 }, { from: 'a', to: 'b' })
@@ -88,7 +88,7 @@ describe('a simulated wire', () => {
     expect(world.nowMs - beforeMs).toBeLessThan(1_100)
   })
 
-  it('loses no byte where it loses segments', async () => {
+  it('loses no bytes under packet loss', async () => {
     const world = new World(3)
     const { client, server } = await connected(world)
     world.network.setQuality({ lossProbability: 0.3 })
@@ -98,7 +98,7 @@ describe('a simulated wire', () => {
     expect(world.nowMs - beforeMs).toBeGreaterThan(200)
   })
 
-  it('holds bytes up while it is cut, and goes on when mended', async () => {
+  it('holds bytes while the link is cut, and delivers them when it is restored', async () => {
     const world = new World(1)
     const { client, server } = await connected(world)
     world.network.cut('a', 'b')
@@ -112,7 +112,7 @@ describe('a simulated wire', () => {
     expect([client.closed, server.closed]).toEqual([undefined, undefined])
   })
 
-  it('gives a connection up that was cut for too long; the other side learns when it writes', async () => {
+  it('times out after a long partition, and resets the peer on its next write', async () => {
     const world = new World(1)
     const { client, server } = await connected(world)
     world.network.partition([['a'], ['b']])
@@ -127,7 +127,7 @@ describe('a simulated wire', () => {
     expect(server.closed).toBe('reset')
   })
 
-  it('gives up too where only the acknowledgements are lost', async () => {
+  it('times out if only acknowledgements are lost', async () => {
     const world = new World(1)
     const { client, server } = await connected(world)
     world.network.cut('b', 'a')
@@ -136,7 +136,7 @@ describe('a simulated wire', () => {
     expect([server.bytes, client.closed]).toEqual([1_000, 'timeout'])
   })
 
-  it('delivers an end that was sent into a cut', async () => {
+  it('delivers a FIN that was sent while the link was cut', async () => {
     const world = new World(1)
     const { client, server } = await connected(world)
     world.network.cut('a', 'b')
@@ -149,7 +149,7 @@ describe('a simulated wire', () => {
     expect([server.bytes, server.ends, server.closed]).toEqual([10, 1, 'clean'])
   })
 
-  it('answers a connect by how things stand', async () => {
+  it('fails a connect according to the state of the host and link', async () => {
     const world = new World(1)
     const { network } = world.node('a').platform
     const other = world.node('b')
@@ -171,7 +171,7 @@ describe('a simulated wire', () => {
     ).toBe('address-not-available')
   })
 
-  it('connects when a cut is mended in time', async () => {
+  it('connects if the link is restored before the timeout', async () => {
     const world = new World(1)
     const { network } = world.node('b').platform
     await world.run(() => network.listen({ host: 'b', port: 1, onConnection: watch }))
@@ -182,7 +182,7 @@ describe('a simulated wire', () => {
     expect(world.nowMs).toBeGreaterThan(1_500)
   })
 
-  it('tells the peers of a killed process, after the bytes that it had sent', async () => {
+  it('closes the connections of a killed process after delivering its sent bytes', async () => {
     const endings = new Set<string | undefined>()
     for (let seed = 0; seed < 30; seed += 1) {
       const world = new World(seed)
@@ -197,7 +197,7 @@ describe('a simulated wire', () => {
     expect([...endings].sort()).toEqual(['clean', 'reset'])
   })
 
-  it('resets the connections of a machine that lost power only when it is back and asked', async () => {
+  it('resets the connections of a crashed machine only after it restarts and receives data', async () => {
     const world = new World(1)
     const { client } = await connected(world)
     const node = world.node('b')
@@ -210,7 +210,7 @@ describe('a simulated wire', () => {
     expect(client.closed).toBe('reset')
   })
 
-  it('resets connections when told, and by chance', async () => {
+  it('resets connections on demand and at random', async () => {
     const world = new World(1)
     const first = await connected(world)
     world.network.resetConnections('b')

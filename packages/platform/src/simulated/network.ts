@@ -9,7 +9,7 @@ import {
   type NetworkListener,
   type Socket,
 } from '../network.ts'
-import type { Life } from './life.ts'
+import type { Incarnation } from './incarnation.ts'
 import { Link, type LinkQuality, lanQuality, loopbackQuality } from './link.ts'
 import { Pipe, type PipeOptions } from './pipe.ts'
 import type { SeededRandom } from './random.ts'
@@ -17,7 +17,7 @@ import type { Scheduler } from './scheduler.ts'
 import { SimulatedSocket } from './socket.ts'
 
 export interface SimulatedNetworkOptions extends Partial<PipeOptions> {
-  /** How links between different nodes are, unless told otherwise. */
+  /** The default quality of links between different nodes. */
   quality?: Partial<LinkQuality>
 }
 
@@ -38,8 +38,8 @@ const ALL_ADDRESSES = new Set(['', '0.0.0.0', '::'])
 const SYN_AGAIN_MS = 1_000
 
 /**
- * All hosts and the links between them, with what tests do to links. A cut holds bytes up as a cut
- * cable does: they arrive when it is mended, unless a kernel has given the connection up by then.
+ * All simulated hosts and links, with fault injection. A cut link holds bytes until it is restored, unless the
+ * connection times out first.
  */
 export class SimulatedNetwork {
   readonly #scheduler: Scheduler
@@ -48,7 +48,7 @@ export class SimulatedNetwork {
   readonly #hosts = new Map<string, Host>()
   readonly #links = new Map<string, Link>()
   readonly #peers = new WeakMap<SimulatedSocket, SimulatedSocket>()
-  /** Directions of connections that something is held up in. */
+  /** The pipes that are waiting for a link or host to come back. */
   readonly #held = new Set<Pipe>()
   #quality: LinkQuality
 
@@ -59,7 +59,7 @@ export class SimulatedNetwork {
     this.#quality = { ...lanQuality, ...options.quality }
   }
 
-  /** Changes how a link is; without names, how all links between different nodes are. */
+  /** Changes the quality of one link, or of all links between different nodes if `between` is omitted. */
   setQuality(quality: Partial<LinkQuality>, between?: { from: string; to: string }): void {
     if (between !== undefined) {
       const link = this.#link(between.from, between.to)
@@ -77,12 +77,12 @@ export class SimulatedNetwork {
     return this.#link(between.from, between.to).quality
   }
 
-  /** Nothing gets from `from` to `to` any more; what goes the other way still does. */
+  /** Cuts the link from `from` to `to`. The opposite direction is not affected. */
   cut(from: string, to: string): void {
     this.#link(from, to).isCut = true
   }
 
-  /** No two nodes of different groups reach each other. Nodes that are in no group reach all. */
+  /** Cuts all links between the groups. Nodes that are in no group are not affected. */
   partition(groups: readonly (readonly string[])[]): void {
     for (const group of groups) {
       for (const other of groups) {
@@ -102,7 +102,7 @@ export class SimulatedNetwork {
     this.#recheck()
   }
 
-  /** Mends all cuts. */
+  /** Restores all cut links. */
   heal(): void {
     for (const link of this.#links.values()) link.isCut = false
     this.#recheck()
@@ -117,7 +117,7 @@ export class SimulatedNetwork {
     }
   }
 
-  // What follows is for the nodes, not for tests.
+  // The methods below are for `SimulatedNode`, not for tests.
 
   addHost(name: string): void {
     this.#hosts.set(name, {
@@ -129,15 +129,15 @@ export class SimulatedNetwork {
     })
   }
 
-  networkOf(life: Life): Network {
+  networkOf(incarnation: Incarnation): Network {
     return {
-      listen: (options) => this.#listen(life, options),
-      connect: (options) => this.#connect(life, options),
-      lookup: (host) => this.#lookup(life, host),
+      listen: (options) => this.#listen(incarnation, options),
+      connect: (options) => this.#connect(incarnation, options),
+      lookup: (host) => this.#lookup(incarnation, host),
     }
   }
 
-  /** The process on this host was killed: its kernel lives on and closes what it had open. */
+  /** Simulates a process kill: the host's kernel closes the process's listeners and sockets. */
   killProcess(name: string): void {
     const host = this.#host(name)
     host.listeners.clear()
@@ -145,7 +145,7 @@ export class SimulatedNetwork {
     host.sockets.clear()
   }
 
-  /** The machine lost power, or has it again. */
+  /** Powers a host on or off. */
   setUp(name: string, isUp: boolean): void {
     const host = this.#host(name)
     host.isUp = isUp
@@ -158,9 +158,9 @@ export class SimulatedNetwork {
     host.sockets.clear()
   }
 
-  #listen(life: Life, { host: address, port, onConnection }: ListenOptions): Promise<NetworkListener> {
-    const host = this.#host(life.node)
-    return life.perform(0, 'listen', () => {
+  #listen(incarnation: Incarnation, { host: address, port, onConnection }: ListenOptions): Promise<NetworkListener> {
+    const host = this.#host(incarnation.node)
+    return incarnation.perform(0, 'listen', () => {
       const fail = (kind: NetworkErrorKind) => new NetworkError(kind, { operation: 'listen', host: address, port })
       const isOwnOnly = OWN_NAMES.has(address)
       if (!isOwnOnly && !ALL_ADDRESSES.has(address) && address !== host.name) throw fail('address-not-available')
@@ -169,25 +169,32 @@ export class SimulatedNetwork {
       const close = () => {
         if (host.listeners.get(freePort) === listener) host.listeners.delete(freePort)
       }
-      const listener = new SimulatedListener({ host: address, port: freePort, life, isOwnOnly, onConnection, close })
+      const listener = new SimulatedListener({
+        host: address,
+        port: freePort,
+        incarnation,
+        isOwnOnly,
+        onConnection,
+        close,
+      })
       host.listeners.set(freePort, listener)
       return listener
     })
   }
 
   /** The name of a host is its address. */
-  #lookup(life: Life, host: string): Promise<readonly string[]> {
-    return life.perform(this.#random.between([0.1, 5]), 'lookup', () => {
-      if (OWN_NAMES.has(host)) return [life.node]
+  #lookup(incarnation: Incarnation, host: string): Promise<readonly string[]> {
+    return incarnation.perform(this.#random.between([0.1, 5]), 'lookup', () => {
+      if (OWN_NAMES.has(host)) return [incarnation.node]
       if (this.#hosts.has(host)) return [host]
       throw new NetworkError('unresolved', { operation: 'lookup', host, port: 0 })
     })
   }
 
-  #connect(life: Life, { host: address, port, timeoutMs }: ConnectOptions): Promise<Socket> {
+  #connect(incarnation: Incarnation, { host: address, port, timeoutMs }: ConnectOptions): Promise<Socket> {
     return new Promise((resolve, reject) => {
-      if (life.isOver) return
-      const from = this.#host(life.node)
+      if (incarnation.isOver) return
+      const from = this.#host(incarnation.node)
       const to = OWN_NAMES.has(address) || ALL_ADDRESSES.has(address) ? from : this.#hosts.get(address)
       const local: Endpoint = { host: from.name, port: this.#freePort(from) }
       let isSettled = false
@@ -197,28 +204,28 @@ export class SimulatedNetwork {
         timeout.cancel()
         reject(new NetworkError(kind, { operation: 'connect', host: address, port }))
       }
-      const timeout = life.schedule(timeoutMs, 'connect timeout', () => fail('timeout'))
+      const timeout = incarnation.schedule(timeoutMs, 'connect timeout', () => fail('timeout'))
       if (to === undefined) {
-        life.schedule(this.#random.between([0.1, 5]), 'connect unresolved', () => fail('unresolved'))
+        incarnation.schedule(this.#random.between([0.1, 5]), 'connect unresolved', () => fail('unresolved'))
         return
       }
       const forward = this.#link(from.name, to.name)
       const back = this.#link(to.name, from.name)
       const sendSyn = (againMs: number) => {
-        life.schedule(forward.latencyMs(), 'connect', () => {
+        incarnation.schedule(forward.latencyMs(), 'connect', () => {
           if (isSettled) return
           if (forward.isCut || back.isCut || !to.isUp) {
-            life.schedule(againMs, 'connect again', () => sendSyn(againMs * 2))
+            incarnation.schedule(againMs, 'connect again', () => sendSyn(againMs * 2))
             return
           }
           const listener = to.listeners.get(port)
           if (listener === undefined || (listener.isOwnOnly && from !== to)) {
-            life.schedule(back.latencyMs(), 'connect refused', () => fail('refused'))
+            incarnation.schedule(back.latencyMs(), 'connect refused', () => fail('refused'))
             return
           }
           const remote: Endpoint = { host: to.name, port }
-          const { client, accept } = this.#establish({ from, to, local, remote, life, listener, forward, back })
-          life.schedule(back.latencyMs(), 'connected', () => {
+          const { client, accept } = this.#establish({ from, to, local, remote, incarnation, listener, forward, back })
+          incarnation.schedule(back.latencyMs(), 'connected', () => {
             if (isSettled) client.destroy()
             else resolve(client)
             isSettled = true
@@ -237,7 +244,7 @@ export class SimulatedNetwork {
     to: Host
     local: Endpoint
     remote: Endpoint
-    life: Life
+    incarnation: Incarnation
     listener: SimulatedListener
     forward: Link
     back: Link
@@ -246,13 +253,13 @@ export class SimulatedNetwork {
     const client = new SimulatedSocket({
       local,
       remote,
-      life: parts.life,
+      incarnation: parts.incarnation,
       onGone: (socket) => from.sockets.delete(socket),
     })
     const server = new SimulatedSocket({
       local: remote,
       remote: local,
-      life: listener.life,
+      incarnation: listener.incarnation,
       onGone: (socket) => to.sockets.delete(socket),
     })
     const there = this.#pipe(client, server, { from, to, forward, back })
@@ -263,13 +270,14 @@ export class SimulatedNetwork {
     this.#peers.set(server, client)
     from.sockets.add(client)
     const accept = () => {
-      if (listener.isClosed || listener.life.isOver) {
-        // The port was given up while the handshake was on its way.
+      if (listener.isClosed || listener.incarnation.isOver) {
+        // The listener closed while the handshake was in flight.
         server.abandon(true)
       } else {
         to.sockets.add(server)
-        // A kernel accepts for a process that stands still.
-        if (listener.life.isPaused) listener.life.schedule(0, 'accept', () => listener.onConnection(server))
+        // The kernel accepts connections even while the process is paused.
+        if (listener.incarnation.isPaused)
+          listener.incarnation.schedule(0, 'accept', () => listener.onConnection(server))
         else listener.onConnection(server)
       }
       there.open()
@@ -333,7 +341,7 @@ export class SimulatedNetwork {
 class SimulatedListener implements NetworkListener {
   readonly host: string
   readonly port: number
-  readonly life: Life
+  readonly incarnation: Incarnation
   readonly isOwnOnly: boolean
   readonly onConnection: (socket: Socket) => void
   readonly #close: () => void
@@ -342,14 +350,14 @@ class SimulatedListener implements NetworkListener {
   constructor(parts: {
     host: string
     port: number
-    life: Life
+    incarnation: Incarnation
     isOwnOnly: boolean
     onConnection: (socket: Socket) => void
     close: () => void
   }) {
     this.host = parts.host
     this.port = parts.port
-    this.life = parts.life
+    this.incarnation = parts.incarnation
     this.isOwnOnly = parts.isOwnOnly
     this.onConnection = parts.onConnection
     this.#close = parts.close
@@ -361,8 +369,8 @@ class SimulatedListener implements NetworkListener {
 
   close(): Promise<void> {
     this.#isClosed = true
-    // A listener of a life that is over is gone already, and another one may have its port.
-    if (!this.life.isOver) this.#close()
-    return this.life.perform(0, 'listener closed', () => undefined)
+    // If the process has ended, its listener is already gone and a new one may be using the port.
+    if (!this.incarnation.isOver) this.#close()
+    return this.incarnation.perform(0, 'listener closed', () => undefined)
   }
 }

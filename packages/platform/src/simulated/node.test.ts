@@ -8,7 +8,7 @@ function bytesOf(value: number, count: number): Uint8Array {
 }
 
 describe('a killed process', () => {
-  it('never goes on, and reaches nothing', async () => {
+  it('never resumes and has no further effects', async () => {
     for (let seed = 0; seed < 20; seed += 1) {
       const world = new World(seed)
       const node = world.node('a')
@@ -34,7 +34,7 @@ describe('a killed process', () => {
       expect(steps).toBe(stepsAtKill)
       expect(node.disk.volume.content('/steps').length).toBe(sizeAtKill)
 
-      // What code of the old process asks for now is not done and never answers.
+      // Operations of the killed process are ignored and never settle.
       const answers: string[] = []
       for (const [name, ask] of Object.entries({
         open: () => old.disk.open('/late', 'create'),
@@ -56,7 +56,7 @@ describe('a killed process', () => {
     }
   })
 
-  it('keeps what it has written, synced or not; a write under way may be there in part', async () => {
+  it('keeps completed writes, synced or not, and possibly part of an in-flight write', async () => {
     const sizes = new Set<number>()
     for (let seed = 0; seed < 60; seed += 1) {
       const world = new World(seed)
@@ -88,7 +88,7 @@ describe('a killed process', () => {
 })
 
 describe('a machine that loses power', () => {
-  it('keeps what was synced, and not always what was not', async () => {
+  it('keeps synced data, and may lose unsynced data', async () => {
     const survivors = new Set<number>()
     for (let seed = 0; seed < 60; seed += 1) {
       const world = new World(seed)
@@ -114,7 +114,7 @@ describe('a machine that loses power', () => {
     expect(survivors).toContain(2_000)
   })
 
-  it('does not count a sync that was under way', async () => {
+  it('does not treat an in-flight sync as complete', async () => {
     const lost = new Set<boolean>()
     for (let seed = 0; seed < 60; seed += 1) {
       const world = new World(seed)
@@ -129,7 +129,7 @@ describe('a machine that loses power', () => {
     expect(lost.size).toBe(2)
   })
 
-  it('finds written what the system wrote back by itself', async () => {
+  it('keeps data that the kernel wrote back in the background', async () => {
     for (let seed = 0; seed < 20; seed += 1) {
       const world = new World(seed)
       const node = world.node('a', { disk: { writeBackMs: 5_000 } })
@@ -142,8 +142,8 @@ describe('a machine that loses power', () => {
   })
 })
 
-describe('faults of a disk', () => {
-  it('strike the operations and paths that they name, as often as told', async () => {
+describe('disk faults', () => {
+  it('affect only the given operations and paths, the given number of times', async () => {
     const world = new World(1)
     const node = world.node('a')
     await world.run(async () => {
@@ -166,7 +166,7 @@ describe('faults of a disk', () => {
     })
   })
 
-  it('a failed sync fails for good', async () => {
+  it('a failed sync fails permanently', async () => {
     const world = new World(1)
     const node = world.node('a')
     const file = await world.run(() => node.platform.disk.open('/f', 'create'))
@@ -183,7 +183,7 @@ describe('faults of a disk', () => {
     expect(node.disk.volume.content('/f').length).toBe(0)
   })
 
-  it('a full disk takes a part and says so', async () => {
+  it('a full disk writes what fits and then fails', async () => {
     const world = new World(1)
     const node = world.node('a', { disk: { capacityBytes: 40_960 } })
     await world.run(async () => {
@@ -199,7 +199,7 @@ describe('faults of a disk', () => {
     })
   })
 
-  it('rots where told', async () => {
+  it('rot() flips the requested bit', async () => {
     const world = new World(1)
     const node = world.node('a')
     await world.run(async () => {
@@ -215,7 +215,7 @@ describe('faults of a disk', () => {
     })
   })
 
-  it('takes as long as told', async () => {
+  it('operations take the configured latency', async () => {
     const world = new World(1)
     const node = world.node('a')
     node.disk.latency = { ...node.disk.latency, read: [50, 60], stallProbability: 1, stall: [100, 110] }
@@ -235,7 +235,7 @@ describe('workers', () => {
     },
   } as TaskTable)
 
-  it('run tasks some time later, on a copy', async () => {
+  it('run tasks after a delay, on a copy of the input', async () => {
     const world = new World(1)
     const { workers } = world.node('a', { workers: { tasks } }).platform
     const input = bytesOf(2, 10)
@@ -252,8 +252,8 @@ describe('workers', () => {
   })
 })
 
-describe('a process that stands still', () => {
-  it('does nothing until it goes on, and then all that came due, in order', async () => {
+describe('a paused process', () => {
+  it('runs nothing until resumed, and then runs all due events in order', async () => {
     const world = new World(7)
     const node = world.node('a')
     const { clock, network } = node.platform

@@ -4,7 +4,7 @@ import type { Platform } from '../platform.ts'
 import { SimulatedClock, SimulatedTime } from './clock.ts'
 import { SimulatedDisk } from './disk.ts'
 import { DiskDevice, type DiskDeviceOptions } from './disk-device.ts'
-import { Life } from './life.ts'
+import { Incarnation } from './incarnation.ts'
 import type { MemoryLog } from './log.ts'
 import type { SimulatedNetwork } from './network.ts'
 import type { SeededRandom } from './random.ts'
@@ -29,8 +29,8 @@ export interface NodeParts {
 }
 
 /**
- * A machine with one process on it. Its name is its address on the network. The disk and the clock stay;
- * each start of the process gets a platform of its own, and what held the old one can do nothing any more.
+ * A simulated machine that runs one process. Its name is its network address. The disk and clock survive restarts. Each
+ * run of the process gets a new platform, and the old platform stops working.
  */
 export class SimulatedNode {
   readonly name: string
@@ -40,7 +40,7 @@ export class SimulatedNode {
   readonly #parts: NodeParts
   readonly #random: SeededRandom
   readonly #options: NodeOptions
-  #process: { life: Life; platform: Platform; metrics: MetricRegistry } | undefined
+  #process: { incarnation: Incarnation; platform: Platform; metrics: MetricRegistry } | undefined
   #startCount = 0
 
   constructor(name: string, parts: NodeParts, options: NodeOptions = {}) {
@@ -58,7 +58,7 @@ export class SimulatedNode {
     this.restart()
   }
 
-  /** The outside world of the process that runs now. */
+  /** The platform of the currently running process. */
   get platform(): Platform {
     assert(this.#process !== undefined, `${this.name} does not run; restart it first`)
     return this.#process.platform
@@ -74,12 +74,12 @@ export class SimulatedNode {
   }
 
   /**
-   * kill -9: what the process waits for never happens, its sockets close, its writes under way are done
-   * in part. What its resolved calls have written stays.
+   * Simulates kill -9: pending operations never complete, sockets close, and in-flight writes may be partly applied.
+   * Completed writes are kept.
    */
   kill(): void {
     if (this.#process === undefined) return
-    this.#process.life.end()
+    this.#process.incarnation.end()
     this.#process = undefined
     this.disk.abandonWrites()
     this.#parts.network.killProcess(this.name)
@@ -87,41 +87,41 @@ export class SimulatedNode {
 
   /** SIGSTOP: the process does nothing, while its kernel keeps connections open and takes what fits into their buffers. */
   pause(): void {
-    this.#process?.life.pause()
+    this.#process?.incarnation.pause()
   }
 
   /** SIGCONT: everything that has come due meanwhile happens now. */
   resume(): void {
-    this.#process?.life.resume()
+    this.#process?.incarnation.resume()
   }
 
-  /** The machine loses power: the process ends, its peers hear nothing, the disk forgets what was not synced. */
+  /** Simulates a power loss: the process ends, its peers are not notified, and unsynced data may be lost. */
   crash(): void {
-    this.#process?.life.end()
+    this.#process?.incarnation.end()
     this.#process = undefined
     this.#parts.network.setUp(this.name, false)
     this.disk.crash()
   }
 
-  /** Starts the process (again), and the machine if it was down; kills the process if it runs. */
+  /** Starts a new process, after powering the machine on or killing the running process. */
   restart(): Platform {
     this.kill()
     const { scheduler, network, log } = this.#parts
     network.setUp(this.name, true)
     this.#startCount += 1
     const random = this.#random.fork(`process ${this.#startCount}`)
-    const life = new Life(this.name, scheduler)
+    const incarnation = new Incarnation(this.name, scheduler)
     const metrics = new MetricRegistry()
     const platform: Platform = Object.freeze({
-      clock: new SimulatedClock(life, this.time),
+      clock: new SimulatedClock(incarnation, this.time),
       random,
-      disk: new SimulatedDisk(life, this.disk),
-      network: network.networkOf(life),
-      workers: new SimulatedWorkers(life, random.fork('workers'), this.#options.workers ?? {}),
-      logger: log.loggerOf(life),
+      disk: new SimulatedDisk(incarnation, this.disk),
+      network: network.networkOf(incarnation),
+      workers: new SimulatedWorkers(incarnation, random.fork('workers'), this.#options.workers ?? {}),
+      logger: log.loggerOf(incarnation),
       metrics,
     })
-    this.#process = { life, platform, metrics }
+    this.#process = { incarnation, platform, metrics }
     return platform
   }
 }

@@ -3,7 +3,7 @@ import type { Socket } from '../network.ts'
 import { SeededRandom } from './random.ts'
 import { World } from './world.ts'
 
-/** Bytes whose value says where in the stream they belong. */
+/** Returns bytes whose values encode their position in the stream. */
 function streamOf(start: number, count: number): Uint8Array {
   return Uint8Array.from({ length: count }, (_, index) => (start + index) % 251)
 }

@@ -3,31 +3,31 @@ import type { Link } from './link.ts'
 import type { SeededRandom } from './random.ts'
 import type { Scheduler } from './scheduler.ts'
 
-/** What a direction of a connection carries, in order. */
+/** A unit of data or a control signal in one direction of a connection. */
 export type Segment = { kind: 'data'; bytes: Uint8Array } | { kind: 'end' } | { kind: 'reset' }
 
 export interface PipeEvents {
-  /** The receiving host has this segment; `pipe.consumed` tells when the process there took its bytes. */
+  /** A segment has reached the receiving host. Call `pipe.consumed` when the process has read its bytes. */
   onSegment(segment: Segment): void
-  /** The end has left the sending process behind all that it wrote. */
+  /** The FIN has been sent, after all written bytes. */
   onEndSent(): void
-  /** A box on the way has reset the connection, to both sides. */
+  /** A middlebox has reset the connection on both sides. */
   onBroken(): void
-  /** The sending kernel has given up: nothing that it sent was acknowledged for too long. */
+  /** The sender timed out waiting for an acknowledgement. */
   onTimeout(): void
-  /** Bytes left the process for its kernel; callbacks of writes that are done are due. */
+  /** The kernel has accepted bytes from the process. `callbacks` belong to the completed writes. */
   onTaken(callbacks: (() => void)[]): void
-  /** Whether the receiving host runs; segments to one that does not are lost and sent again. */
+  /** Whether the receiving host is up. Segments to a host that is down are retransmitted. */
   isReceiverUp(): boolean
   isSenderUp(): boolean
-  /** Something waits for a link or a host: `recheck` is wanted when they change. */
+  /** The pipe is waiting for a link or host. Call `recheck` when either changes. */
   onHeld(): void
 }
 
 export interface PipeOptions {
-  /** How much the two kernels hold between a process that writes and one that reads. */
+  /** The combined size of the sender's and receiver's kernel buffers. */
   windowBytes: number
-  /** How long a kernel sends again before it gives a connection up. */
+  /** How long the sender retransmits before the connection times out. */
   giveUpMs: number
 }
 
@@ -42,9 +42,9 @@ interface QueuedWrite {
 const SEGMENT_BYTES_MAX = 65_536
 
 /**
- * One direction of a connection, as TCP does it: bytes arrive in order and whole, in pieces that have
- * nothing to do with how they were written; what a cut or a loss holds up arrives later or never, and
- * then the sender's kernel gives up. The process's own queue is what `pendingBytes` counts.
+ * One direction of a simulated TCP connection. Bytes arrive intact and in order, in chunks that are independent of the
+ * writes. A cut link or packet loss delays them, until the connection times out. `pendingBytes` counts the bytes still
+ * queued in the sending process.
  */
 export class Pipe {
   readonly #label: string
@@ -58,11 +58,11 @@ export class Pipe {
   #pendingBytes = 0
   /** Sent and not yet acknowledged as taken by the receiving process. */
   #windowBytesUsed = 0
-  /** On the way, with arrival times that never decrease. */
-  #onTheWay: { segment: Segment; arrivalMs: number }[] = []
+  /** The in-flight segments, with non-decreasing arrival times. */
+  #inFlight: { segment: Segment; arrivalMs: number }[] = []
   #lastArrivalMs = 0
   #isArrivalDue = false
-  /** Taken by the receiving process while the way back was cut. */
+  /** Bytes that the receiver has read but not acknowledged, because the reverse link is cut. */
   #unacknowledgedBytes = 0
   #heldSinceMs: number | undefined
   #isEndQueued = false
@@ -93,7 +93,7 @@ export class Pipe {
     return this.#isEndSent
   }
 
-  /** Segments may arrive from now on: the receiving side exists. */
+  /** Starts delivering segments, once the receiving socket exists. */
   open(): void {
     this.#isOpen = true
     this.#planArrival()
@@ -107,19 +107,19 @@ export class Pipe {
     this.#pump()
   }
 
-  /** An end behind all that was written. */
+  /** Queues a FIN after all written bytes. */
   end(): void {
     this.#isEndQueued = true
     this.#pump()
   }
 
-  /** The process is done with this: what it has not handed to its kernel is dropped, and an end follows the rest. */
+  /** Drops the writes that the kernel has not accepted, and sends a FIN after the rest. */
   cutShort(): void {
     this.#dropWrites()
     this.end()
   }
 
-  /** A reset follows what was sent. */
+  /** Drops queued writes and sends a reset after the in-flight segments. */
   reset(): void {
     this.#dropWrites()
     this.#isEndQueued = true
@@ -128,27 +128,27 @@ export class Pipe {
     this.#isResetSent = true
   }
 
-  /** The kernel has given up on what it had sent. */
+  /** Drops all queued and in-flight data. */
   dropAll(): void {
     this.#dropWrites()
-    this.#onTheWay = []
+    this.#inFlight = []
   }
 
-  /** The sending machine loses power: what its kernel had not put on the wire is gone, without a word. */
+  /** Simulates the sender's power loss: bytes that were not yet on the wire are silently lost. */
   vanish(): void {
     this.#dropWrites()
-    this.#onTheWay.length = this.#random.integer(this.#onTheWay.length + 1)
+    this.#inFlight.length = this.#random.integer(this.#inFlight.length + 1)
     this.#isEndQueued = true
     this.#isEndSent = true
   }
 
-  /** The receiving process took bytes out of its kernel. */
+  /** Records that the receiving process has read `sizeBytes`. */
   consumed(sizeBytes: number): void {
     this.#unacknowledgedBytes += sizeBytes
     this.#acknowledge()
   }
 
-  /** The links or the hosts have changed. */
+  /** Retries delivery after a link or host has changed state. */
   recheck(): void {
     if (!this.#back.isCut && this.#isForwardUp) this.#heldSinceMs = undefined
     this.#acknowledge()
@@ -185,7 +185,7 @@ export class Pipe {
     this.#pendingBytes = 0
   }
 
-  /** Mostly what fits, sometimes a sliver: receivers have to cope with any piece. */
+  /** Picks a random segment size, occasionally a tiny one, because receivers must handle any split. */
   #segmentBytes(): number {
     return this.#random.chance(0.1) ? 1 + this.#random.integer(64) : 1 + this.#random.integer(SEGMENT_BYTES_MAX)
   }
@@ -205,12 +205,12 @@ export class Pipe {
   #send(segment: Segment): void {
     const sizeBytes = segment.kind === 'data' ? segment.bytes.length : 0
     this.#lastArrivalMs = Math.max(this.#lastArrivalMs, this.#forward.arrivalMs(this.#scheduler.nowMs, sizeBytes))
-    this.#onTheWay.push({ segment, arrivalMs: this.#lastArrivalMs })
+    this.#inFlight.push({ segment, arrivalMs: this.#lastArrivalMs })
     this.#planArrival()
   }
 
   #planArrival(extraMs = 0): void {
-    const next = this.#onTheWay[0]
+    const next = this.#inFlight[0]
     if (next === undefined || this.#isArrivalDue || !this.#isOpen) return
     this.#isArrivalDue = true
     this.#scheduler.schedule(next.arrivalMs - this.#scheduler.nowMs + extraMs, this.#label, () => this.#arrive())
@@ -218,15 +218,15 @@ export class Pipe {
 
   #arrive(): void {
     this.#isArrivalDue = false
-    if (this.#onTheWay.length === 0) return
+    if (this.#inFlight.length === 0) return
     if (!this.#isForwardUp) {
       this.#hold()
       return
     }
     if (this.#back.isCut) this.#hold()
     else this.#heldSinceMs = undefined
-    const { segment } = this.#onTheWay.shift()!
-    if (segment.kind === 'data') this.#deliver(this.#joined(segment.bytes))
+    const { segment } = this.#inFlight.shift()!
+    if (segment.kind === 'data') this.#deliver(this.#coalesce(segment.bytes))
     else this.#events.onSegment(segment)
     this.#planArrival()
   }
@@ -237,18 +237,18 @@ export class Pipe {
     else this.#events.onSegment({ kind: 'data', bytes })
   }
 
-  /** Bytes that have arrived meanwhile come in the same piece, up to what a read takes. */
-  #joined(first: Uint8Array): Uint8Array {
-    if (this.#onTheWay.length === 0) return first
+  /** Merges the segments that have already arrived into one chunk, up to the size of one read. */
+  #coalesce(first: Uint8Array): Uint8Array {
+    if (this.#inFlight.length === 0) return first
     const parts = [first]
     let sizeBytes = first.length
     for (;;) {
-      const next = this.#onTheWay[0]
+      const next = this.#inFlight[0]
       if (next === undefined || next.segment.kind !== 'data' || next.arrivalMs > this.#scheduler.nowMs) break
       if (sizeBytes + next.segment.bytes.length > SEGMENT_BYTES_MAX) break
       parts.push(next.segment.bytes)
       sizeBytes += next.segment.bytes.length
-      this.#onTheWay.shift()
+      this.#inFlight.shift()
     }
     if (parts.length === 1) return first
     const bytes = new Uint8Array(sizeBytes)
@@ -260,7 +260,7 @@ export class Pipe {
     return bytes
   }
 
-  /** The sender hears nothing back. It goes on trying for a while. */
+  /** Starts the connection timeout, because the sender receives no acknowledgements. */
   #hold(): void {
     this.#events.onHeld()
     if (this.#heldSinceMs !== undefined) return
@@ -287,7 +287,7 @@ export class Pipe {
       this.#windowBytesUsed -= sizeBytes
       return
     }
-    // A write waits for this room: it shows when the acknowledgement has travelled back.
+    // A write is waiting for window space, which opens when the acknowledgement arrives.
     this.#scheduler.schedule(this.#back.latencyMs(), `${this.#label} window`, () => {
       this.#windowBytesUsed -= sizeBytes
       if (this.#events.isSenderUp()) this.#pump()
@@ -295,7 +295,7 @@ export class Pipe {
   }
 }
 
-/** Moves the next bytes of a write to `target` from `position` on; gives how many. */
+/** Copies the next bytes of a write into `target` at `position`, and returns their number. */
 function copyInto(target: Uint8Array, position: number, write: QueuedWrite): number {
   let filled = position
   while (filled < target.length && write.chunkIndex < write.chunks.length) {

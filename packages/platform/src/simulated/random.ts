@@ -1,8 +1,8 @@
 import type { Random } from '../random.ts'
 
 /**
- * Randomness from a seed: the same seed gives the same numbers, for ever. The generator is sfc32:
- * small, fast, and good enough that no test will see through it.
+ * A deterministic random generator: the same seed always produces the same numbers. It uses sfc32, which is small, fast
+ * and random enough for tests.
  */
 export class SeededRandom implements Random {
   readonly #seed: string
@@ -16,13 +16,13 @@ export class SeededRandom implements Random {
     this.#a = hashOf(this.#seed, 0x9e3779b9)
     this.#b = hashOf(this.#seed, 0x85ebca6b)
     this.#c = hashOf(this.#seed, 0xc2b2ae35)
-    // The first numbers of similar seeds are similar; later ones are not.
+    // Discard the first outputs, which are correlated for similar seeds.
     for (let round = 0; round < 12; round += 1) this.#word()
   }
 
   /**
-   * A generator of its own for one purpose. It depends on the seed and the label alone, not on what was
-   * drawn before: so a draw more in one place does not change what happens in all the others.
+   * Returns an independent generator that depends only on the seed and the label. An extra draw in one component
+   * therefore does not affect the others.
    */
   fork(label: string): SeededRandom {
     return new SeededRandom(`${this.#seed}/${label}`)
@@ -48,7 +48,7 @@ export class SeededRandom implements Random {
   }
 
   chance(probability: number): boolean {
-    // No draw for what cannot or must happen: faults that are switched off cost nothing.
+    // Draw nothing for a probability of 0 or 1, so that disabled faults cost nothing.
     return probability > 0 && (probability >= 1 || this.float() < probability)
   }
 
@@ -77,7 +77,7 @@ export class SeededRandom implements Random {
   }
 }
 
-/** 32 bits of a text, spread well (the finish of murmur3 after an FNV pass). */
+/** Hashes a string to 32 bits with FNV followed by the murmur3 finalizer. */
 export function hashOf(text: string, start: number): number {
   let hash = start | 0
   for (let index = 0; index < text.length; index += 1) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193)

@@ -7,7 +7,7 @@ export interface ScheduledEvent {
 class Entry implements ScheduledEvent {
   // `declare` leaves out the field initializers, which would run for every event.
   declare readonly timeMs: number
-  /** Orders events of the same moment: drawn from the seed, so that every order comes up in some world. */
+  /** A random tie-breaker for simultaneous events, so that different seeds explore different orders. */
   declare readonly tie: number
   declare readonly sequence: number
   declare readonly label: string
@@ -29,10 +29,10 @@ class Entry implements ScheduledEvent {
 const RECENT_EVENTS = 64
 
 /**
- * Virtual time: a queue of events, of which `step` runs the next and moves the time on to it. Nothing
- * else moves time, so a simulated hour takes as long as its events.
+ * The event queue that drives virtual time. `step` advances the time to the next event and runs it, so idle time costs
+ * nothing.
  *
- * All that happens is mixed into `traceHash`: two runs of one seed that differ anywhere differ there.
+ * Every event is mixed into `traceHash`, which reveals any difference between two runs of one seed.
  */
 export class Scheduler {
   readonly #random: SeededRandom
@@ -51,7 +51,7 @@ export class Scheduler {
     this.#random = random
   }
 
-  /** Milliseconds since the world began, with fraction. */
+  /** Fractional milliseconds since the simulation started. */
   get nowMs(): number {
     return this.#nowMs
   }
@@ -64,7 +64,7 @@ export class Scheduler {
     return [this.#hashHigh, this.#hashLow].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('')
   }
 
-  /** Nothing is going to happen. */
+  /** Whether no events are pending. */
   get isIdle(): boolean {
     return this.#heap.every(({ run }) => run === undefined)
   }
@@ -77,7 +77,7 @@ export class Scheduler {
     return entry
   }
 
-  /** Runs the next event; false where there is none. Never reaches beyond `untilMs`. */
+  /** Runs the next event, or returns false if none is due by `untilMs`. */
   step(untilMs = Number.POSITIVE_INFINITY): boolean {
     for (;;) {
       const next = this.#heap[0]
@@ -93,18 +93,18 @@ export class Scheduler {
     }
   }
 
-  /** Moves time on where nothing happens up to then. */
+  /** Advances the time without running events. No event may be due before `timeMs`. */
   advanceTo(timeMs: number): void {
     this.#nowMs = Math.max(this.#nowMs, timeMs)
   }
 
-  /** Mixes a fact into the trace. */
+  /** Mixes a value into the trace hash. */
   note(value: number): void {
     this.#hashLow = Math.imul(this.#hashLow ^ value, 0x01000193)
     this.#hashHigh = Math.imul(this.#hashHigh ^ this.#hashLow ^ (this.#hashLow >>> 15), 0x85ebca6b)
   }
 
-  /** The last events, oldest first, for a person who looks at a failure. */
+  /** Returns the most recent events, oldest first, for failure reports. */
   recentEvents(): readonly { timeMs: number; label: string }[] {
     const start = this.#eventCount % RECENT_EVENTS
     return [...this.#recent.slice(start), ...this.#recent.slice(0, start)].map(({ timeMs, label }) => ({

@@ -1,41 +1,46 @@
 import { type Endpoint, NetworkError, type NetworkErrorKind, type Socket, type SocketHandlers } from '../network.ts'
 import { receive } from '../receive.ts'
-import type { Life } from './life.ts'
+import type { Incarnation } from './incarnation.ts'
 import type { Pipe, Segment } from './pipe.ts'
 import type { ScheduledEvent } from './scheduler.ts'
 
 /** As in the real network: how long an ended connection waits for the end of its peer. */
 const LINGER_MS = 5_000
 
-/** One end of a simulated connection: the process's view, and what its kernel does for it. */
+/** One end of a simulated connection, including its kernel state. */
 export class SimulatedSocket implements Socket {
   readonly remote: Endpoint
   readonly local: Endpoint
-  readonly life: Life
+  readonly incarnation: Incarnation
   readonly #onGone: (socket: SimulatedSocket) => void
   #outgoing!: Pipe
   #incoming!: Pipe
   #handlers: SocketHandlers | undefined
   #isPaused = false
-  /** What the kernel has and the process has not taken. */
+  /** Segments in the kernel's receive buffer that the process has not read. */
   #unread: Segment[] = []
   #isReadDue = false
   #flushed: (() => void)[] = []
   #isEnding = false
   #hasPeerEnded = false
   #isClosed = false
-  #isCloseTold = false
+  #isCloseNotified = false
   #error: NetworkError | undefined
   #linger: ScheduledEvent | undefined
 
-  constructor(parts: { local: Endpoint; remote: Endpoint; life: Life; onGone: (socket: SimulatedSocket) => void }) {
+  constructor(parts: {
+    local: Endpoint
+    remote: Endpoint
+    incarnation: Incarnation
+    onGone: (socket: SimulatedSocket) => void
+  }) {
     this.local = parts.local
     this.remote = parts.remote
-    this.life = parts.life
+    this.incarnation = parts.incarnation
     this.#onGone = parts.onGone
   }
 
-  /** Before anything else happens. */
+  /** Attaches the socket's two pipes. Must be called before any other method. */
   connectTo(outgoing: Pipe, incoming: Pipe): void {
     this.#outgoing = outgoing
     this.#incoming = incoming
@@ -47,12 +52,12 @@ export class SimulatedSocket implements Socket {
 
   setHandlers(handlers: SocketHandlers): void {
     this.#handlers = handlers
-    if (this.#isClosed) this.#tellClosed()
+    if (this.#isClosed) this.#notifyClosed()
     else this.#planRead()
   }
 
   write(chunks: readonly Uint8Array[], onFlushed?: () => void): void {
-    if (this.#isUseless || this.#isEnding) return
+    if (this.#isDead || this.#isEnding) return
     this.#outgoing.write(chunks, onFlushed)
   }
 
@@ -66,22 +71,22 @@ export class SimulatedSocket implements Socket {
   }
 
   end(): void {
-    if (this.#isUseless || this.#isEnding) return
+    if (this.#isDead || this.#isEnding) return
     this.#isEnding = true
     for (const segment of this.#unread.splice(0)) this.#drop(segment)
     this.#outgoing.end()
   }
 
   destroy(): void {
-    if (this.#isUseless) return
+    if (this.#isDead) return
     this.#isClosed = true
     this.#closeKernel()
     this.#close(undefined)
   }
 
-  // What follows is for the network, not for the process.
+  // The methods below are for `SimulatedNetwork`, not for the process.
 
-  /** The process was killed; its kernel closes for it. */
+  /** Closes the socket as the kernel does when its process is killed. */
   abandon(isReset: boolean): void {
     if (this.#isClosed) return
     this.#isClosed = true
@@ -90,7 +95,7 @@ export class SimulatedSocket implements Socket {
     this.#markClosed()
   }
 
-  /** The machine lost power: the peer is not told. */
+  /** Closes the socket without notifying the peer, as on a power loss. */
   vanish(): void {
     this.#outgoing.vanish()
     this.#markClosed()
@@ -98,24 +103,24 @@ export class SimulatedSocket implements Socket {
 
   onSegment(segment: Segment): void {
     if (this.#isClosed) {
-      // No reader is left for these bytes: the answer is a reset.
+      // Data for a closed socket causes a reset.
       if (segment.kind === 'data') this.#outgoing.reset()
       return
     }
     if (segment.kind === 'reset') this.fail('reset')
     else if (this.#isEnding) this.#drop(segment)
-    else if (this.#canRead && this.#unread.length === 0 && !this.life.isPaused) this.#take(segment)
+    else if (this.#canRead && this.#unread.length === 0 && !this.incarnation.isPaused) this.#take(segment)
     else {
       this.#unread.push(segment)
-      if (this.life.isPaused) this.#planRead()
+      if (this.incarnation.isPaused) this.#planRead()
     }
   }
 
   onTaken(callbacks: (() => void)[]): void {
     if (this.#flushed.length === 0) {
-      this.life.schedule(0, 'socket flushed', () => {
+      this.incarnation.schedule(0, 'socket flushed', () => {
         for (const callback of this.#flushed.splice(0)) {
-          // A callback may have closed the socket; the rest of its writes went nowhere then.
+          // An earlier callback may have closed the socket, which discards the remaining writes.
           if (!this.#isClosed) callback()
         }
       })
@@ -126,18 +131,18 @@ export class SimulatedSocket implements Socket {
   onEndSent(): void {
     if (this.#isClosed) return
     if (this.#hasPeerEnded) this.#close(undefined)
-    else this.#linger = this.life.schedule(LINGER_MS, 'socket linger', () => this.destroy())
+    else this.#linger = this.incarnation.schedule(LINGER_MS, 'socket linger', () => this.destroy())
   }
 
-  /** The connection broke. */
+  /** Closes the socket with an error. */
   fail(kind: NetworkErrorKind): void {
     if (this.#isClosed) return
     this.#outgoing.dropAll()
     this.#close(new NetworkError(kind, { operation: 'connection', ...this.remote }))
   }
 
-  get #isUseless(): boolean {
-    return this.#isClosed || this.life.isOver
+  get #isDead(): boolean {
+    return this.#isClosed || this.incarnation.isOver
   }
 
   get #canRead(): boolean {
@@ -147,7 +152,7 @@ export class SimulatedSocket implements Socket {
   #planRead(): void {
     if (this.#isReadDue || this.#unread.length === 0 || !this.#canRead) return
     this.#isReadDue = true
-    this.life.schedule(0, 'socket read', () => {
+    this.incarnation.schedule(0, 'socket read', () => {
       this.#isReadDue = false
       while (this.#canRead && !this.#isClosed) {
         const segment = this.#unread.shift()
@@ -178,7 +183,7 @@ export class SimulatedSocket implements Socket {
     if (this.#outgoing.hasSentEnd) this.#close(undefined)
   }
 
-  /** A kernel that throws away bytes of the peer says so with a reset. */
+  /** Sends a reset if received data is unread, as TCP does, and a FIN otherwise. */
   #closeKernel(): void {
     if (this.#unread.some((segment) => segment.kind === 'data')) this.#outgoing.reset()
     else this.#outgoing.cutShort()
@@ -187,7 +192,7 @@ export class SimulatedSocket implements Socket {
   #close(error: NetworkError | undefined): void {
     this.#error = error
     this.#markClosed()
-    this.#tellClosed()
+    this.#notifyClosed()
   }
 
   #markClosed(): void {
@@ -197,9 +202,9 @@ export class SimulatedSocket implements Socket {
     this.#onGone(this)
   }
 
-  #tellClosed(): void {
-    if (this.#handlers === undefined || this.#isCloseTold) return
-    this.#isCloseTold = true
-    this.life.schedule(0, 'socket closed', () => this.#handlers?.onClose(this.#error))
+  #notifyClosed(): void {
+    if (this.#handlers === undefined || this.#isCloseNotified) return
+    this.#isCloseNotified = true
+    this.incarnation.schedule(0, 'socket closed', () => this.#handlers?.onClose(this.#error))
   }
 }

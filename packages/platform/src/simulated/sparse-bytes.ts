@@ -2,10 +2,7 @@ import { allocate } from './allocate.ts'
 
 const PAGE_BYTES = 4096
 
-/**
- * Content of a file in pages that exist once something was written to them: a preallocated index of
- * 10 MiB costs nothing while it is empty.
- */
+/** File content stored in lazily allocated pages, so that an empty preallocated 10 MiB index uses no memory. */
 export class SparseBytes {
   readonly #pages = new Map<number, Uint8Array>()
   #sizeBytes = 0
@@ -14,12 +11,12 @@ export class SparseBytes {
     return this.#sizeBytes
   }
 
-  /** What the content takes on the volume. */
+  /** The space that the content occupies on the volume. */
   get allocatedBytes(): number {
     return this.#pages.size * PAGE_BYTES
   }
 
-  /** Reads into `target`; gives the bytes read, fewer only at the end. */
+  /** Reads into `target` and returns the number of bytes read, which is short only at the end. */
   read(target: Uint8Array, position: number): number {
     const length = Math.max(0, Math.min(target.length, this.#sizeBytes - position))
     let done = 0
@@ -45,7 +42,7 @@ export class SparseBytes {
     if (bytes.length > 0) this.#sizeBytes = Math.max(this.#sizeBytes, position + bytes.length)
   }
 
-  /** Cuts off, or grows with zeros. */
+  /** Shrinks the content, or extends it with zeros. */
   truncate(sizeBytes: number): void {
     if (sizeBytes < this.#sizeBytes) {
       for (const index of this.#pages.keys()) {

@@ -3,22 +3,21 @@ import { StoredFile } from './stored-file.ts'
 
 export type Stored = StoredFile | StoredDirectory
 
-/** What a name led to from some moment on; `sequence` tells two names of the same thing by age. */
+/** One historical target of a directory entry. `sequence` orders the changes across the volume. */
 interface Version {
   sequence: number
   stored: Stored | undefined
 }
 
 /**
- * A folder on a simulated volume: the names as they are, and for each name what it was since it was
- * last made safe. After a crash of the machine each name leads to any one of these, independent of all
- * other names. So a rename may have happened, not happened, or have lost both names; what a rename put
- * something else in place of is never missing.
+ * A simulated directory: its current entries, and each entry's versions since the last sync. After a machine crash,
+ * each entry independently takes any of those versions. A rename may therefore be applied, be undone, or lose both
+ * names, but the target of a rename over an existing file is never missing.
  */
 export class StoredDirectory {
   readonly kind = 'directory'
   readonly #names = new Map<string, Stored>()
-  /** By name, oldest first; the first is the safe one. */
+  /** The versions of each entry, oldest first. The first version is the durable one. */
   readonly #versions = new Map<string, Version[]>()
   modifiedMs: number
 
@@ -34,7 +33,7 @@ export class StoredDirectory {
     return this.#names.size === 0
   }
 
-  /** Sorted by name, so that nothing depends on the order in which names were made. */
+  /** Returns the entries sorted by name, so that nothing depends on creation order. */
   entries(): [string, Stored][] {
     return [...this.#names].sort(([left], [right]) => (left < right ? -1 : 1))
   }
@@ -56,8 +55,8 @@ export class StoredDirectory {
   }
 
   /**
-   * The names after a crash. A rename that was kept at both ends would leave one thing with two names,
-   * which no crash does: the older name goes. Hence `found`, across all folders of the volume.
+   * Picks the entries that survive a crash. If both names of a rename survive, which no real crash allows, the older
+   * name is removed. `found` tracks this across all directories of the volume.
    */
   crash(
     random: SeededRandom,
@@ -95,7 +94,7 @@ export class StoredDirectory {
 
   #forgetBefore(name: string, versions: Version[], index: number): void {
     versions.splice(0, index)
-    // A name that safely leads nowhere needs no memory.
+    // Forget an entry whose removal is durable.
     if (versions.length === 1 && versions[0]!.stored === undefined) this.#versions.delete(name)
   }
 }

@@ -16,7 +16,7 @@ function filled(value: number, count: number): Uint8Array {
 }
 
 describe('a stored file after a crash', () => {
-  it('has all that was synced', () => {
+  it('keeps all synced data', () => {
     for (let seed = 0; seed < 200; seed += 1) {
       const file = new StoredFile(0)
       file.write(filled(1, 5_000), 0)
@@ -28,7 +28,7 @@ describe('a stored file after a crash', () => {
     }
   })
 
-  it('has any of what was not: all, nothing, some sectors, zeros', () => {
+  it('keeps all, none or some sectors of unsynced data, or zeros', () => {
     const seen = new Set<string>()
     for (let seed = 0; seed < 300; seed += 1) {
       const file = new StoredFile(0)
@@ -37,7 +37,7 @@ describe('a stored file after a crash', () => {
       const sectors = [0, 1, 2].map((sector) => contentOf(file)[sector * SECTOR_BYTES])
       seen.add(sectors.join())
     }
-    // Without length; whole; the length alone; and every mixture of sectors.
+    // Expect an empty file, a file of zeros, a complete file, and every mix of sectors.
     expect(seen).toContain(',,')
     for (let mixture = 0; mixture < 8; mixture += 1) {
       expect(seen).toContain([0, 1, 2].map((sector) => (mixture & (1 << sector) ? 7 : 0)).join())
@@ -60,7 +60,7 @@ describe('a stored file after a crash', () => {
     expect([...seen].sort()).toEqual(['0,0,0', '0,0,2', '1,1,0', '1,1,2', '3,1,0', '3,1,2'])
   })
 
-  it('never shows what was written after a truncation that is not there', () => {
+  it('never keeps data written after a truncation that was lost', () => {
     for (let seed = 0; seed < 500; seed += 1) {
       const file = new StoredFile(0)
       file.write(filled(1, 4_000), 0)
@@ -74,7 +74,7 @@ describe('a stored file after a crash', () => {
     }
   })
 
-  it('does not bring back what a failed sync forgot, whatever is synced later', () => {
+  it('loses the data of a failed sync, even after a later sync', () => {
     for (let seed = 0; seed < 50; seed += 1) {
       const file = new StoredFile(0)
       file.write(filled(1, SECTOR_BYTES), 0)
@@ -87,7 +87,7 @@ describe('a stored file after a crash', () => {
     }
   })
 
-  it('keeps rot', () => {
+  it('keeps bit rot', () => {
     const file = new StoredFile(0)
     file.write(filled(0, 100), 0)
     file.makeSafe(file.syncPoint)
@@ -96,7 +96,7 @@ describe('a stored file after a crash', () => {
     expect(contentOf(file)[50]).toBe(8)
   })
 
-  it('behaves as an array of bytes until then', () => {
+  it('behaves like a byte array without a crash', () => {
     const change = fc.oneof(
       fc.record({ position: fc.nat(20_000), length: fc.nat(9_000), value: fc.integer({ min: 1, max: 255 }) }),
       fc.record({ sizeBytes: fc.nat(20_000) }),

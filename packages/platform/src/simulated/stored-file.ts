@@ -2,7 +2,7 @@ import { allocate } from './allocate.ts'
 import type { SeededRandom } from './random.ts'
 import { SparseBytes } from './sparse-bytes.ts'
 
-/** Disks write this much at once or not at all. */
+/** The unit that a disk writes atomically. */
 const SECTOR_BYTES = 512
 
 type Change = { sequence: number } & (
@@ -11,14 +11,13 @@ type Change = { sequence: number } & (
 )
 
 /**
- * A file on a simulated volume: what its readers see, what is safe, and the changes in between.
+ * A simulated file: its current content, its durable content, and the unsynced changes between them.
  *
- * After a crash of the machine the file is what some drive at some moment might have held:
- *  - its length is that after any number of the unsafe changes, taken in order;
- *  - each sector has, independent of all others, taken any number of the writes to it, in order: so a
- *    write may be there in part, and a later write without an earlier one;
- *  - a truncation is ordered with what follows it, as file systems do it: while the truncation is not
- *    there, nothing that was written after it is.
+ * After a machine crash:
+ * - The length is that after some prefix of the unsynced changes.
+ * - Each sector independently has some prefix of its writes. A write may be torn, and a later write may survive without
+ *   an earlier one.
+ * - A truncation is a barrier, as in real file systems: if it is lost, so is everything written after it.
  */
 export class StoredFile {
   readonly kind = 'file'
@@ -48,7 +47,7 @@ export class StoredFile {
     return this.#content.read(target, position)
   }
 
-  /** Takes the bytes as they are now. */
+  /** Writes a copy of `bytes` at `position`. */
   write(bytes: Uint8Array, position: number): void {
     if (bytes.length === 0) return
     this.#sequence += 1
@@ -62,7 +61,7 @@ export class StoredFile {
     this.#apply({ sequence: this.#sequence, kind: 'truncate', sizeBytes })
   }
 
-  /** Stands for all changes up to now, for `makeSafe` once the drive has taken them. */
+  /** A marker for all changes so far, to pass to `makeSafe` when a sync completes. */
   get syncPoint(): number {
     return this.#sequence
   }
@@ -72,14 +71,14 @@ export class StoredFile {
   }
 
   /**
-   * What Linux does when writing back fails: the pages count as clean. Readers go on seeing them, no
-   * later sync tries them again, and a crash loses them.
+   * Simulates a failed write-back on Linux, which marks the pages clean. Readers still see the data, no later sync
+   * retries it, and a crash loses it.
    */
   forgetToMakeSafe(syncPoint: number): void {
     this.#takeChanges(syncPoint)
   }
 
-  /** Rot goes through to the drive: no crash brings the right bit back. */
+  /** Flips a bit in both the current and the durable content, so that a crash does not undo it. */
   flipBit(position: number, bit: number): void {
     this.#content.flipBit(position, bit)
     if (position < this.#safe.sizeBytes) this.#safe.flipBit(position, bit)
@@ -87,7 +86,7 @@ export class StoredFile {
 
   crash(random: SeededRandom): void {
     const changes = this.#changes
-    // One crash in three each: all is lost, all was written back in time, and everything in between.
+    // Three equally likely outcomes: all unsynced changes are lost, all survive, or a random subset survives.
     const mode = random.pick(['nothing', 'all', 'any'] as const)
     const choose = (count: number) => (mode === 'any' ? random.integer(count + 1) : mode === 'all' ? count : 0)
 

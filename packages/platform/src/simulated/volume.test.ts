@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { SeededRandom } from './random.ts'
 import { Volume } from './volume.ts'
 
-/** Everything that a crash can leave, over many seeds. */
+/** Returns the distinct states that a crash leaves over many seeds. */
 function outcomesOf(prepare: (volume: Volume) => void): string[] {
   const outcomes = new Set<string>()
   for (let seed = 0; seed < 200; seed += 1) {
@@ -24,8 +24,8 @@ function put(volume: Volume, path: string, sizeBytes: number): void {
 
 const syncDirectory = (volume: Volume, path: string) => volume.directory(path, 'sync').makeSafe(volume.syncPoint)
 
-describe('names after a crash', () => {
-  it('a new file is there only for certain when its folder was synced', () => {
+describe('directory entries after a crash', () => {
+  it('a new file is durable only after its directory is synced', () => {
     expect(outcomesOf((volume) => put(volume, '/d/a', 1))).toEqual(['', '/d/a:1'])
     expect(
       outcomesOf((volume) => {
@@ -35,7 +35,7 @@ describe('names after a crash', () => {
     ).toEqual(['/d/a:1'])
   })
 
-  it('a synced file in a folder that was not synced into its parent may be gone', () => {
+  it("a synced file may be lost if its directory's parent was not synced", () => {
     expect(
       outcomesOf((volume) => {
         volume.makeDirectory('/e')
@@ -60,7 +60,7 @@ describe('names after a crash', () => {
     ).toEqual(['/d/b:1'])
   })
 
-  it('a rename over a name leaves what was there or what came, never nothing', () => {
+  it('a rename over a file leaves the old or the new file, never nothing', () => {
     const outcomes = outcomesOf((volume) => {
       put(volume, '/d/a', 1)
       put(volume, '/d/b', 2)
@@ -80,7 +80,7 @@ describe('names after a crash', () => {
     expect(outcomes).toEqual(['', '/d/a:1', '/e/a:1'])
   })
 
-  it('a rename is certain once the folder that it went to was synced', () => {
+  it('a rename is durable once the target directory is synced', () => {
     for (const target of ['/c', '/e']) {
       const outcomes = outcomesOf((volume) => {
         volume.makeDirectory(target)
@@ -93,7 +93,7 @@ describe('names after a crash', () => {
     }
   })
 
-  it('a folder that was renamed carries its files', () => {
+  it('a renamed directory keeps its files', () => {
     const outcomes = outcomesOf((volume) => {
       put(volume, '/d/a', 1)
       volume.settle()
@@ -102,7 +102,7 @@ describe('names after a crash', () => {
     expect(outcomes).toEqual(['', '/d/a:1', '/e/a:1'])
   })
 
-  it('a removal may not have happened, or in part', () => {
+  it('a removal may be undone, fully or partly', () => {
     const outcomes = outcomesOf((volume) => {
       put(volume, '/d/a', 1)
       put(volume, '/d/b', 1)
@@ -112,7 +112,7 @@ describe('names after a crash', () => {
     expect(outcomes).toEqual(['', '/d/a:1', '/d/a:1 /d/b:1', '/d/b:1'])
   })
 
-  it('goes on from there', () => {
+  it('stays consistent over repeated crashes', () => {
     const volume = new Volume(() => 0)
     for (let seed = 0; seed < 50; seed += 1) {
       volume.makeDirectory('/d')
@@ -132,7 +132,7 @@ describe('names after a crash', () => {
 })
 
 describe('space', () => {
-  it('is limited when told', () => {
+  it('is limited by setCapacity', () => {
     const volume = new Volume(() => 0)
     volume.setCapacity(100_000)
     const before = volume.usableBytes

@@ -3,7 +3,7 @@ import type { SeededRandom } from './random.ts'
 import { type Stored, StoredDirectory } from './stored-directory.ts'
 import { StoredFile } from './stored-file.ts'
 
-/** What is on the disk of one simulated node: no time, no errors of the drive, only what is stored. */
+/** The stored content of one node's disk, without latency or injected faults. */
 export class Volume {
   readonly #root: StoredDirectory
   readonly #partsByPath = new Map<string, readonly string[]>()
@@ -25,7 +25,7 @@ export class Volume {
     return Math.min(this.#capacityBytes, 2 ** 40)
   }
 
-  /** Bytes that can still be taken; counted only where there is a limit. */
+  /** The free space. Usage is counted only if a capacity is set. */
   get usableBytes(): number {
     if (this.#capacityBytes === Number.POSITIVE_INFINITY) return 2 ** 40
     let usedBytes = 0
@@ -42,7 +42,7 @@ export class Volume {
     }
   }
 
-  /** The content of a file now, for a test that looks. */
+  /** Returns the current content of a file, for assertions in tests. */
   content(path: string): Uint8Array {
     const file = this.file(path, 'read')
     const content = new Uint8Array(file.sizeBytes)
@@ -55,13 +55,13 @@ export class Volume {
     this.file(path, 'rot').flipBit(position, bit)
   }
 
-  /** Everything is safe now, as after a clean shutdown of the machine. */
+  /** Makes all changes durable, as a clean shutdown of the machine does. */
   settle(): void {
     for (const { file } of this.files()) file.makeSafe(file.syncPoint)
     for (const directory of this.#directories()) directory.makeSafe(this.syncPoint)
   }
 
-  /** The machine loses power: what is not safe is lost, kept or torn, as `random` has it. */
+  /** Simulates a power loss: unsynced changes are randomly lost, kept or torn. */
   crash(random: SeededRandom): void {
     this.#root.crash(random, new Map())
   }
@@ -143,7 +143,7 @@ export class Volume {
     this.#link(directory, name, undefined)
   }
 
-  /** Stands for all changes of names up to now, for `StoredDirectory.makeSafe`. */
+  /** A marker for all directory changes so far, to pass to `StoredDirectory.makeSafe`. */
   get syncPoint(): number {
     return this.#sequence
   }

@@ -87,7 +87,7 @@ describe('a world', () => {
     expect(other.traceHash).not.toBe(first.traceHash)
   })
 
-  it('lets a day go by at once', async () => {
+  it('skips a day of virtual time instantly', async () => {
     const world = new World(1)
     const { clock } = world.node('a').platform
     const before = clock.now()
@@ -95,7 +95,7 @@ describe('a world', () => {
     expect(clock.now() - before).toBe(86_400_000)
   })
 
-  it('advances by just so much', async () => {
+  it('advances by exactly the requested time', async () => {
     const world = new World(1)
     const { clock } = world.node('a').platform
     const rung: number[] = []
@@ -110,7 +110,7 @@ describe('a world', () => {
     expect(world.nowMs).toBe(120)
   })
 
-  it('tries every order of what happens at one moment', async () => {
+  it('explores every order of simultaneous events across seeds', async () => {
     const orders = new Set<string>()
     for (let seed = 0; seed < 40; seed += 1) {
       const world = new World(seed)
@@ -122,12 +122,12 @@ describe('a world', () => {
     expect(orders.size).toBe(6)
   })
 
-  it('says when nothing can happen any more, with its seed', async () => {
+  it('reports a deadlock with its seed', async () => {
     const world = new World('some seed')
     await expect(world.run(() => new Promise<void>(() => undefined))).rejects.toThrow(/nothing is going to.*some seed/s)
   })
 
-  it('says when a run takes too long', async () => {
+  it('fails when a run exceeds its time or event limit', async () => {
     const world = new World(1)
     const { clock } = world.node('a').platform
     const forever = async () => {
@@ -137,7 +137,7 @@ describe('a world', () => {
     await expect(world.run(forever, { eventsMax: 10 })).rejects.toThrow('events')
   })
 
-  it('fails where a callback of a program throws', async () => {
+  it('fails if a timer callback throws', async () => {
     const world = new World(1)
     world.node('a').platform.clock.setTimer(1, () => {
       throw new Error('broken program')
@@ -171,7 +171,7 @@ describe('a world', () => {
     expect(right.platform.clock.now() - slow.platform.clock.now()).toBe(6_600)
   })
 
-  it('drives promises to rest between events', async () => {
+  it('drains microtasks between events', async () => {
     const world = new World(1)
     const { clock } = world.node('a').platform
     const order: string[] = []
@@ -186,7 +186,7 @@ describe('a world', () => {
     expect(order).toEqual(['first', 'second'])
   })
 
-  it('keeps what was logged, and numbers', async () => {
+  it('records log lines and metrics', async () => {
     const world = new World(1, { logLevel: 'info' })
     const { logger, metrics } = world.node('a').platform
     logger.child({ topic: 't' }).warn({ offset: 3 }, 'odd')

@@ -19,34 +19,30 @@ export interface WorldOptions {
 }
 
 export interface RunLimits {
-  /** Virtual time that a run may take. */
+  /** The maximum virtual duration of a run. */
   limitMs?: number
   eventsMax?: number
 }
 
-/** The beginning of every world, unless told otherwise: any fixed moment will do. */
+/** The default start time of a simulation; any fixed time would do. */
 const START_MS = Date.UTC(2026, 0, 1)
 
 const HOUR_MS = 3_600_000
 
 /**
- * A whole outside world from one seed: nodes with clocks, disks and processes, and the network between
- * them. Time is virtual and moves only in `run`, `until` and `advance`; the same seed and the same
- * program give the same world, event by event.
+ * A deterministic simulation of nodes, with their clocks, disks and processes, and of the network between them. Virtual
+ * time advances only in `run`, `until` and `advance`. The same seed and program produce the same events.
  *
  * @example
  * const world = new World(42)
  * const node = world.node('broker-1')
- * await world.run(async () => {
- *   const file = await node.platform.disk.open('/data/log', 'create')
- *   ...
- * })
+ * await world.run(() => node.platform.disk.open('/log', 'create'))
  */
 export class World {
   readonly seed: string
   readonly random: SeededRandom
   readonly network: SimulatedNetwork
-  /** What the nodes have logged. */
+  /** The log lines of all nodes. */
   readonly log: MemoryLog
   readonly #scheduler: Scheduler
   readonly #nodes = new Map<string, SimulatedNode>()
@@ -76,15 +72,15 @@ export class World {
     return this.#scheduler.eventCount
   }
 
-  /** Stands for everything that has happened: equal for two runs of a seed that were equal. */
+  /** A hash of all events so far. Two runs with identical events have the same hash. */
   get traceHash(): string {
     return this.#scheduler.traceHash
   }
 
-  /** The node of this name, made (with `options`) when first asked for. */
+  /** Returns the node with this name, creating it with `options` on first use. */
   node(name: string, options?: NodeOptions): SimulatedNode {
     let node = this.#nodes.get(name)
-    assert(node === undefined || options === undefined, `${name} was made before, its options are fixed`)
+    assert(node === undefined || options === undefined, `node ${name} already exists, so its options cannot be changed`)
     if (node === undefined) {
       const parts = {
         scheduler: this.#scheduler,
@@ -99,19 +95,19 @@ export class World {
     return node
   }
 
-  /** Does something to the world at a moment to come: a kill, a cut, a fault. */
+  /** Schedules an action outside of any node, such as a kill, a link cut or a disk fault. */
   after(delayMs: number, label: string, action: () => void): ScheduledEvent {
     return this.#scheduler.schedule(delayMs, label, action)
   }
 
-  /** Waits as the test itself, outside of all nodes. */
+  /** Sleeps in virtual time on behalf of the test, independently of any node. */
   sleep(delayMs: number): Promise<void> {
     return new Promise((resolve) => {
       this.#scheduler.schedule(delayMs, 'test', resolve)
     })
   }
 
-  /** Lets time go on until `body` has come to its end; gives what it gave. */
+  /** Advances virtual time until `body` settles, and returns its result. */
   async run<Result>(body: () => Promise<Result>, limits: RunLimits = {}): Promise<Result> {
     let outcome: { isDone: true; value: Result } | { isDone: false; error: unknown } | undefined
     body().then(
@@ -124,10 +120,10 @@ export class World {
     )
     await this.until(() => outcome !== undefined, limits)
     if (outcome!.isDone) return outcome!.value
-    throw this.#explained(outcome!.error)
+    throw this.#addDiagnostics(outcome!.error)
   }
 
-  /** Lets time go on until `condition` holds. It is asked between events. */
+  /** Advances virtual time until `condition` holds. The condition is checked between events. */
   async until(condition: () => boolean, limits: RunLimits = {}): Promise<void> {
     const limitMs = this.nowMs + (limits.limitMs ?? HOUR_MS)
     const eventsMax = this.eventCount + (limits.eventsMax ?? 5_000_000)
@@ -143,7 +139,7 @@ export class World {
     })
   }
 
-  /** Lets this much time go by. */
+  /** Advances virtual time by `byMs`. */
   async advance(byMs: number): Promise<void> {
     const endMs = this.nowMs + byMs
     await this.#drive(() => !this.#scheduler.step(endMs))
@@ -151,11 +147,11 @@ export class World {
   }
 
   /**
-   * Calls `step` again and again, each time after everything that the event before has set going in
-   * promises has come to rest. Node runs all microtasks, and reports unhandled rejections, between two immediates.
+   * Calls `step` repeatedly, each time after the previous event's microtasks have finished. Node runs all microtasks,
+   * and reports unhandled rejections, between two immediates.
    */
   #drive(step: () => boolean): Promise<void> {
-    assert(!this.#isDriven, 'the world is driven from one place at a time')
+    assert(!this.#isDriven, 'calls of run, until and advance must not overlap')
     this.#isDriven = true
     return new Promise((resolve, reject) => {
       let queuedCount = 0
@@ -173,7 +169,7 @@ export class World {
           }
           resolve()
         } catch (error) {
-          reject(this.#explained(error))
+          reject(this.#addDiagnostics(error))
         }
         isDone = true
         this.#isDriven = false
@@ -182,8 +178,8 @@ export class World {
     })
   }
 
-  /** Adds to a failure what one needs to understand it and to see it again. */
-  #explained(error: unknown): unknown {
+  /** Appends the seed, the recent events and the last log lines to an error's message. */
+  #addDiagnostics(error: unknown): unknown {
     if (!(error instanceof Error) || error.message.includes(SEED_MARK)) return error
     const events = this.#scheduler.recentEvents().slice(-12)
     error.message = [

@@ -12,13 +12,13 @@ export interface CertificateRequest {
   readonly name: string
   /** The whole subject in place of `name`, in the order of the certificate. */
   readonly subject?: Readonly<Partial<Record<keyof typeof attributeIds, string>>>
-  /** Hosts that it is made out to: names, and IPv4 addresses. */
+  /** The subject alternative names: host names and IPv4 addresses. */
   readonly hosts?: readonly string[]
   readonly notBefore?: Date
   readonly notAfter?: Date
 }
 
-/** An authority that signs certificates in a test, each with a fresh key; no file and no other program has part in it. */
+/** An in-memory certificate authority for tests. Each certificate gets a new key. */
 export class TestAuthority implements TestCertificate {
   readonly certificate: string
   readonly key: string
@@ -70,7 +70,7 @@ export class TestAuthority implements TestCertificate {
   }
 }
 
-/** The same key behind a password, as files for other programs have it. */
+/** Encrypts a PEM private key with a password. */
 export function encryptedKey(key: string, password: string): string {
   return createPrivateKey(key)
     .export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: password })
@@ -81,11 +81,11 @@ function pemOf(key: KeyObject): string {
   return key.export({ type: 'pkcs8', format: 'pem' }).toString()
 }
 
-/** Tag, length, content: all that DER is made of. */
+/** Encodes a DER element: tag, length and content. */
 function der(tag: number, ...content: readonly Uint8Array[]): Buffer {
   const body = Buffer.concat(content)
   const size = body.length
-  // The shortest form that holds the length: Java takes no other.
+  // Use the shortest length encoding, because Java accepts no other.
   const length = size < 128 ? [size] : size < 256 ? [0x81, size] : [0x82, size >> 8, size & 0xff]
   return Buffer.concat([Buffer.of(tag, ...length), body])
 }

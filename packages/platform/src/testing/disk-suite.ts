@@ -5,12 +5,12 @@ export interface DiskSubject {
   disk: Disk
   /** An empty folder for this test alone. */
   directory: string
-  /** Runs a test to its end; where time has to be driven, this drives it. */
+  /** Runs a test body to completion, advancing virtual time if necessary. */
   run(body: () => Promise<void>): Promise<void>
   close?(): Promise<void>
 }
 
-/** What every `Disk` does while nothing crashes. `make` is called for each test. */
+/** The contract tests that every `Disk` must pass, without crashes. `make` is called for each test. */
 export function describeDisk({ describe, it, expect }: TestApi, name: string, make: () => Promise<DiskSubject>): void {
   const test = (title: string, body: (subject: DiskSubject) => Promise<void>) => {
     it(title, async () => {
@@ -58,7 +58,7 @@ export function describeDisk({ describe, it, expect }: TestApi, name: string, ma
       await file.close()
     })
 
-    test('takes more buffers than one system call', async ({ disk, directory }) => {
+    test('writes more buffers than one system call accepts', async ({ disk, directory }) => {
       const file = await disk.open(`${directory}/a`, 'create')
       const buffers = Array.from({ length: 3_000 }, (_, index) => bytesOf(index & 255, (index % 7) + 1))
       const expected = Buffer.concat(buffers)
@@ -69,7 +69,7 @@ export function describeDisk({ describe, it, expect }: TestApi, name: string, ma
       await file.close()
     })
 
-    test('takes large buffers whole', async ({ disk, directory }) => {
+    test('writes large buffers completely', async ({ disk, directory }) => {
       const file = await disk.open(`${directory}/a`, 'create')
       await file.write([bytesOf(5, 3_000_000), bytesOf(6, 2_000_000)], 0)
       const target = new Uint8Array(5_000_000)
@@ -78,7 +78,7 @@ export function describeDisk({ describe, it, expect }: TestApi, name: string, ma
       await file.close()
     })
 
-    test('writes nothing without complaint', async ({ disk, directory }) => {
+    test('accepts empty writes', async ({ disk, directory }) => {
       const file = await disk.open(`${directory}/a`, 'create')
       await file.write([], 10)
       await file.write([new Uint8Array(0)], 10)
@@ -127,7 +127,7 @@ export function describeDisk({ describe, it, expect }: TestApi, name: string, ma
       await file.close()
     })
 
-    test('two openings see the same bytes', async ({ disk, directory }) => {
+    test('two handles of one file see the same bytes', async ({ disk, directory }) => {
       const one = await disk.open(`${directory}/a`, 'create')
       const other = await disk.open(`${directory}/a`, 'read-write')
       await one.write([bytesOf(1, 4)], 0)
@@ -139,7 +139,7 @@ export function describeDisk({ describe, it, expect }: TestApi, name: string, ma
   })
 
   describe(`${name}: open, sync and close`, () => {
-    test('opens only what is there, unless told to create', async ({ disk, directory }) => {
+    test('opens a missing file only in create mode', async ({ disk, directory }) => {
       expect(await failureKindOf(disk.open(`${directory}/a`, 'read'))).toBe('not-found')
       expect(await failureKindOf(disk.open(`${directory}/a`, 'read-write'))).toBe('not-found')
       expect(await failureKindOf(disk.open(`${directory}/missing/a`, 'create'))).toBe('not-found')
@@ -172,7 +172,7 @@ export function describeDisk({ describe, it, expect }: TestApi, name: string, ma
       await file.close()
     })
 
-    test('closes after the operations that run, and refuses later ones', async ({ disk, directory }) => {
+    test('closes after in-flight operations, and rejects later ones', async ({ disk, directory }) => {
       const file = await disk.open(`${directory}/a`, 'create')
       const write = file.write([bytesOf(1, 100_000)], 0)
       const sync = file.sync()
@@ -215,7 +215,7 @@ export function describeDisk({ describe, it, expect }: TestApi, name: string, ma
       expect(await failureKindOf(disk.list(`${directory}/a`))).toBe('not-directory')
     })
 
-    test('makes folders with their parents, also where they exist', async ({ disk, directory }) => {
+    test('creates directories recursively, and accepts existing ones', async ({ disk, directory }) => {
       await disk.makeDirectory(`${directory}/x/y/z`)
       await disk.makeDirectory(`${directory}/x/y/z`)
       await disk.makeDirectory(`${directory}/x`)
@@ -239,7 +239,7 @@ export function describeDisk({ describe, it, expect }: TestApi, name: string, ma
       expect([...(await disk.readFile(`${directory}/f`))]).toEqual([3])
     })
 
-    test('refuses renames that make no sense', async ({ disk, directory }) => {
+    test('rejects invalid renames', async ({ disk, directory }) => {
       expect(await failureKindOf(disk.rename(`${directory}/a`, `${directory}/b`))).toBe('not-found')
       await touch(disk, `${directory}/a`)
       expect(await failureKindOf(disk.rename(`${directory}/a`, `${directory}/missing/b`))).toBe('not-found')
@@ -259,7 +259,7 @@ export function describeDisk({ describe, it, expect }: TestApi, name: string, ma
       expect([...(await disk.readFile(`${directory}/b`))]).toEqual([8, 8])
     })
 
-    test('removes files and whole folders, and what is not there', async ({ disk, directory }) => {
+    test('removes files and directories, and ignores missing paths', async ({ disk, directory }) => {
       await disk.makeDirectory(`${directory}/d/e`)
       await touch(disk, `${directory}/d/e/f`)
       await touch(disk, `${directory}/g`)
@@ -282,7 +282,7 @@ export function describeDisk({ describe, it, expect }: TestApi, name: string, ma
       expect(await disk.stat(`${directory}/a`)).toBe(undefined)
     })
 
-    test('stats files, folders and nothing', async ({ disk, directory }) => {
+    test('stats files, directories and missing paths', async ({ disk, directory }) => {
       await touch(disk, `${directory}/a`)
       const status = await disk.stat(`${directory}/a`)
       expect([status?.kind, status?.sizeBytes]).toEqual(['file', 1])
@@ -299,7 +299,7 @@ export function describeDisk({ describe, it, expect }: TestApi, name: string, ma
       expect(await failureKindOf(disk.readFile(directory))).toBe('is-directory')
     })
 
-    test('syncs folders, and not those that are missing', async ({ disk, directory }) => {
+    test('syncs directories, and fails for a missing one', async ({ disk, directory }) => {
       await disk.makeDirectory(`${directory}/d`)
       await disk.syncDirectory(`${directory}/d`)
       await disk.syncDirectory(directory)

@@ -6,7 +6,7 @@ import { networkError } from '../node/network-error.ts'
 import { NodeSocket } from '../node/socket.ts'
 import type { TestCertificate } from './certificates.ts'
 
-/** The network of the machine, with listeners that speak TLS. */
+/** Returns the real network, with listeners that use TLS. */
 export function encryptedNetwork({ certificate, key }: TestCertificate, options: TlsOptions = {}): Network {
   const listen = ({ host, port, onConnection }: ListenOptions) => {
     const server = createServer({ cert: certificate, key, allowHalfOpen: true, ...options })

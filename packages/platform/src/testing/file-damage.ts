@@ -1,10 +1,13 @@
 import type { Disk } from '../disk.ts'
 
-/** What becomes of files: a loss of power or rot leaves them empty, full of zeros or short, and people remove them. */
+/**
+ * Kinds of file damage: a power loss or bit rot leaves a file empty, zeroed or truncated, and an operator may delete
+ * it.
+ */
 export const fileDamages = ['emptied', 'zeroed', 'truncated', 'missing'] as const
 export type FileDamage = (typeof fileDamages)[number]
 
-/** Does that to a file, of which `truncated` leaves the first half. */
+/** Damages a file. `truncated` keeps the first half. */
 export async function damageFile(disk: Disk, path: string, damage: FileDamage): Promise<void> {
   const { length } = await disk.readFile(path)
   if (damage === 'missing') {

@@ -2,17 +2,20 @@ import { type Network, NetworkError, type NetworkListener, type Socket } from '.
 import { failureKindOf, failureOf, type TestApi } from './test-api.ts'
 
 export interface NetworkSubject {
-  /** The side that listens, and the name under which the other side finds it. */
+  /** The listening side's network, and the host name by which the client reaches it. */
   server: Network
   serverHost: string
   /** The side that connects. */
   client: Network
-  /** Runs a test to its end; where time has to be driven, this drives it. */
+  /** Runs a test body to completion, advancing virtual time if necessary. */
   run(body: () => Promise<void>): Promise<void>
   close?(): Promise<void>
 }
 
-/** What every `Network` does while the wire is sound, wherever a receiver wants the bytes. `make` is called for each test. */
+/**
+ * The contract tests that every `Network` must pass without faults, with and without `receiveInto`. `make` is called
+ * for each test.
+ */
 export function describeNetwork(api: TestApi, name: string, make: () => Promise<NetworkSubject>): void {
   describeReceiving(api, name, make, 'in chunks')
   describeReceiving(api, `${name}, into memory of the receiver`, make, 'in memory')
@@ -66,7 +69,7 @@ function describeReceiving(
       await client.until(() => client.socket.pendingWriteBytes === 0)
     })
 
-    test('knows both ends', async (bench) => {
+    test('reports the addresses of both ends', async (bench) => {
       const { client, server, listener } = await bench.connectPair()
       expect(listener.port).toBeGreaterThan(0)
       expect(client.socket.remote.port).toBe(listener.port)
@@ -82,7 +85,7 @@ function describeReceiving(
       for (const [index, { server }] of pairs.entries()) expect([...server.bytes()]).toEqual([...bytesOf(index, 5)])
     })
 
-    test('loses nothing that came before the handlers', async (bench) => {
+    test('loses no bytes that arrive before the handlers are set', async (bench) => {
       const { client, server } = await bench.connectPair({ serverSpeaksFirst: bytesOf(5, 7) })
       await client.received(7)
       expect([...client.bytes()]).toEqual([...bytesOf(5, 7)])
@@ -91,7 +94,7 @@ function describeReceiving(
   })
 
   describe(`${name}: back-pressure`, () => {
-    test('tells when bytes were taken', async (bench) => {
+    test('calls onFlushed in write order', async (bench) => {
       const { client } = await bench.connectPair()
       const order: string[] = []
       client.socket.write([bytesOf(1, 10), bytesOf(1, 10)], () => order.push('first'))
@@ -103,7 +106,7 @@ function describeReceiving(
       expect(client.socket.pendingWriteBytes).toBe(0)
     })
 
-    test('a reader that pauses holds the writer, and resuming lets it go on', async (bench) => {
+    test('a paused reader blocks the writer until it resumes', async (bench) => {
       const { client, server } = await bench.connectPair()
       server.socket.pause()
       const sizeBytes = 32 * 1024 * 1024
@@ -112,7 +115,7 @@ function describeReceiving(
         isFlushed = true
       })
       expect(client.socket.pendingWriteBytes).toBeGreaterThan(0)
-      // Another connection going to and fro shows that the world went on meanwhile.
+      // Traffic on another connection proves that time has passed.
       const other = await bench.connectPair()
       for (let round = 1; round <= 20; round += 1) {
         other.client.socket.write([bytesOf(1, 100)])
@@ -164,7 +167,7 @@ function describeReceiving(
       expect(client.receivedBytes).toBe(0)
     })
 
-    test('destroy closes at once; the other side hears of it', async (bench) => {
+    test('destroy closes immediately and notifies the peer', async (bench) => {
       const { client, server } = await bench.connectPair()
       client.socket.destroy()
       client.socket.destroy()
@@ -201,7 +204,7 @@ function describeReceiving(
   })
 
   describe(`${name}: listening`, () => {
-    test('refuses where there is no listener', async (bench) => {
+    test('refuses a connection to a port without a listener', async (bench) => {
       const { listener } = await bench.listen()
       await listener.close()
       const error = await failureOf(bench.connect(listener.port))
@@ -230,7 +233,7 @@ function describeReceiving(
   })
 }
 
-/** One side of a connection with what it has seen. */
+/** One side of a connection, with the events that it has received. */
 class Side {
   readonly socket: Socket
   readonly #chunks: Uint8Array[] = []
@@ -245,7 +248,7 @@ class Side {
     let memory = new Uint8Array(0)
     socket.setHandlers({
       ...(receives === 'in memory' && {
-        // Of another size each time, and used again, as a receiver does that copies out of it.
+        // Reuse one buffer with a different size each time, like a receiver that copies the data out.
         receiveInto: () => {
           memory = SHARED_MEMORY.subarray(0, 1 + ((memory.length * 7) % SHARED_MEMORY.length))
           return memory
@@ -253,7 +256,7 @@ class Side {
       }),
       onData: (chunk) => {
         if (receives === 'in memory' && (chunk.buffer !== memory.buffer || chunk.byteOffset !== memory.byteOffset)) {
-          throw new Error('these bytes are not where the receiver wants them')
+          throw new Error('the chunk is not in the buffer that receiveInto returned')
         }
         this.#chunks.push(receives === 'in memory' ? chunk.slice() : chunk)
         this.receivedBytes += chunk.length
@@ -293,7 +296,7 @@ class Side {
     return this.until(() => this.isClosed)
   }
 
-  /** Resolves when `condition` holds; asked whenever something happens here and whenever bytes were taken. */
+  /** Resolves when `condition` holds. It is checked on every socket event and flush. */
   until(condition: () => boolean): Promise<void> {
     return new Promise((resolve) => {
       this.#waiters.push({ condition, resolve })
@@ -302,7 +305,7 @@ class Side {
     })
   }
 
-  /** An empty write calls back on a later turn, on every platform: that is all the polling there is. */
+  /** Polls with empty writes, whose callback is asynchronous on every platform. */
   #ask(): void {
     if (this.#waiters.length === 0 || this.isClosed) return
     this.socket.write([], () => {

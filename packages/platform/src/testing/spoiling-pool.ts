@@ -1,12 +1,12 @@
 import { assert } from '../assert.ts'
 import { letGo, MemoryPool } from '../memory-pool.ts'
 
-/** What all memory holds that a pool of this kind gives or was given. */
+/** The byte with which a `SpoilingPool` fills its buffers. */
 export const SPOILED = 0xdd
 
 /**
- * Keeps nothing, and spoils whatever is given back, small memory too: who still writes it to a file or a socket writes
- * rubbish, and who looks at it afterwards finds that it has no bytes.
+ * A pool that exposes use-after-free bugs. It overwrites and detaches every returned buffer, including small ones, so a
+ * pending write sends garbage and a later access finds an empty buffer.
  */
 export class SpoilingPool extends MemoryPool {
   readonly #given = new WeakSet<ArrayBufferLike>()
@@ -21,7 +21,7 @@ export class SpoilingPool extends MemoryPool {
 
   override give(memory: Uint8Array): void {
     const buffer = memory.buffer as ArrayBuffer
-    assert(!this.#given.has(buffer), 'memory is given back once')
+    assert(!this.#given.has(buffer), 'a buffer was returned to the pool twice')
     this.#given.add(buffer)
     new Uint8Array(buffer).fill(SPOILED)
     letGo(buffer)

@@ -1,7 +1,4 @@
-/**
- * What the suites need of a test runner, so that these exports depend on none: vitest's `describe`,
- * `it` and `expect` fit.
- */
+/** The subset of a test runner that the contract suites need. Vitest's `describe`, `it` and `expect` satisfy it. */
 export interface TestApi {
   describe(name: string, body: () => void): void
   it(name: string, body: () => Promise<void>): void
@@ -16,7 +13,7 @@ export interface Expectation {
   toBeInstanceOf(expected: new (...parameters: never[]) => unknown): void
 }
 
-/** What `promise` rejects with; an error of its own where it does not reject. */
+/** Returns the rejection reason of `promise`, and throws if it resolves. */
 export async function failureOf(promise: Promise<unknown>): Promise<unknown> {
   let value: unknown
   try {

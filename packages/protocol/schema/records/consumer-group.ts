@@ -3,7 +3,7 @@ import { field, record } from '../notation.ts'
 
 export const consumerGroupMetadataKey = record({
   name: 'ConsumerGroupMetadataKey',
-  about: 'Names a group of the consumer protocol.',
+  about: 'The key for a group of the consumer protocol.',
   kind: 'coordinator-key',
   id: 3,
   versions: '0',
@@ -23,7 +23,7 @@ export const consumerGroupMetadataValue = record({
 
 export const consumerGroupPartitionMetadataKey = record({
   name: 'ConsumerGroupPartitionMetadataKey',
-  about: 'Names a group whose subscribed topics are remembered.',
+  about: 'The key for a group whose subscribed topics are stored.',
   kind: 'coordinator-key',
   id: 4,
   versions: '0',
@@ -33,7 +33,7 @@ export const consumerGroupPartitionMetadataKey = record({
 
 export const consumerGroupPartitionMetadataValue = record({
   name: 'ConsumerGroupPartitionMetadataValue',
-  about: 'The partition counts that the last assignment of a group was made from.',
+  about: 'The partition counts from which the last assignment of a group was computed.',
   kind: 'coordinator-value',
   id: 4,
   versions: '0',
@@ -53,7 +53,7 @@ export const consumerGroupPartitionMetadataValue = record({
 
 export const consumerGroupMemberMetadataKey = record({
   name: 'ConsumerGroupMemberMetadataKey',
-  about: 'Names a member of a group of the consumer protocol.',
+  about: 'The key for a member of a group of the consumer protocol.',
   kind: 'coordinator-key',
   id: 5,
   versions: '0',
@@ -63,7 +63,7 @@ export const consumerGroupMemberMetadataKey = record({
 
 export const consumerGroupMemberMetadataValue = record({
   name: 'ConsumerGroupMemberMetadataValue',
-  about: 'What a member of a group of the consumer protocol has subscribed to.',
+  about: 'The subscription of a member of a consumer protocol group.',
   kind: 'coordinator-value',
   id: 5,
   versions: '0',
@@ -89,7 +89,7 @@ export const consumerGroupMemberMetadataValue = record({
 
 export const consumerGroupTargetAssignmentMetadataKey = record({
   name: 'ConsumerGroupTargetAssignmentMetadataKey',
-  about: 'Names a group that has a target assignment.',
+  about: 'The key for a group that has a target assignment.',
   kind: 'coordinator-key',
   id: 6,
   versions: '0',
@@ -112,7 +112,7 @@ export const consumerGroupTargetAssignmentMetadataValue = record({
 
 export const consumerGroupTargetAssignmentMemberKey = record({
   name: 'ConsumerGroupTargetAssignmentMemberKey',
-  about: 'Names a member that has a target assignment.',
+  about: 'The key for a member that has a target assignment.',
   kind: 'coordinator-key',
   id: 7,
   versions: '0',
@@ -122,7 +122,7 @@ export const consumerGroupTargetAssignmentMemberKey = record({
 
 export const consumerGroupTargetAssignmentMemberValue = record({
   name: 'ConsumerGroupTargetAssignmentMemberValue',
-  about: 'The partitions that a member shall own.',
+  about: 'The target assignment of a member.',
   kind: 'coordinator-value',
   id: 7,
   versions: '0',
@@ -137,7 +137,7 @@ export const consumerGroupTargetAssignmentMemberValue = record({
 
 export const consumerGroupCurrentMemberAssignmentKey = record({
   name: 'ConsumerGroupCurrentMemberAssignmentKey',
-  about: 'Names a member that owns partitions.',
+  about: 'The key for a member that owns partitions.',
   kind: 'coordinator-key',
   id: 8,
   versions: '0',
@@ -147,7 +147,7 @@ export const consumerGroupCurrentMemberAssignmentKey = record({
 
 export const consumerGroupCurrentMemberAssignmentValue = record({
   name: 'ConsumerGroupCurrentMemberAssignmentValue',
-  about: 'The partitions that a member owns now or has to give up.',
+  about: 'The partitions that a member owns or must revoke.',
   kind: 'coordinator-value',
   id: 8,
   versions: '0',
@@ -170,7 +170,7 @@ export const consumerGroupCurrentMemberAssignmentValue = record({
 
 export const consumerGroupRegularExpressionKey = record({
   name: 'ConsumerGroupRegularExpressionKey',
-  about: 'Names a regular expression that members of a group have subscribed to.',
+  about: 'The key for a regular expression that members of a group have subscribed to.',
   kind: 'coordinator-key',
   id: 16,
   versions: '0',

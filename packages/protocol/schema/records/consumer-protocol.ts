@@ -1,9 +1,9 @@
-/** What members of a classic consumer group tell each other. Each is preceded by an int16 version. */
+/** The subscription and assignment of the classic consumer protocol. Each is preceded by an int16 version. */
 import { field, record } from '../notation.ts'
 
 export const consumerProtocolSubscription = record({
   name: 'ConsumerProtocolSubscription',
-  about: 'What a member of a classic consumer group subscribes to.',
+  about: 'The subscription of a member of a classic consumer group.',
   kind: 'data',
   versions: '0-3',
   flexible: 'none',
@@ -21,7 +21,7 @@ export const consumerProtocolSubscription = record({
 
 export const consumerProtocolAssignment = record({
   name: 'ConsumerProtocolAssignment',
-  about: 'The partitions that a member of a classic consumer group gets.',
+  about: 'The assignment of a member of a classic consumer group.',
   kind: 'data',
   versions: '0-3',
   flexible: 'none',

@@ -5,10 +5,10 @@ const extension = { kind: 'data', versions: '0', flexible: '0+' } as const
 
 export const lagHistoryQuery = record({
   name: 'LagHistoryQuery',
-  about: 'Ottla only, in a DescribeGroups request: asks a broker for the lag that it has recorded.',
+  about: 'Ottla only, in a DescribeGroups request: asks a broker for its recorded lag history.',
   ...extension,
   fields: [
-    // Null asks for one line of all groups together.
+    // Null asks for one series for all groups together.
     field('groupIds', '[]string', '0+', { nullable: '0+', entity: 'groupId' }),
     field('seconds', 'int32', '0+'),
     field('points', 'int32', '0+'),
@@ -17,12 +17,12 @@ export const lagHistoryQuery = record({
 
 export const lagHistoryAnswer = record({
   name: 'LagHistoryAnswer',
-  about: 'Ottla only, in a DescribeGroups response: lag over time, one line for each group of the query.',
+  about: 'Ottla only, in a DescribeGroups response: one lag series for each group of the query.',
   ...extension,
   fields: [
     field('errorCode', 'int16', '0+'),
     field('lines', '[]LagLine', '0+', [
-      // Three numbers for each point: seconds since the epoch, lag in records, lag in seconds. -1 where not known.
+      // Three numbers for each point: seconds since the epoch, lag in records, lag in seconds. -1 means unknown.
       field('points', '[]float64', '0+'),
     ]),
   ],
@@ -30,18 +30,18 @@ export const lagHistoryAnswer = record({
 
 export const settingTimeQuery = record({
   name: 'SettingTimeQuery',
-  about: 'Ottla only, in a DescribeConfigs request: asks since when settings have their values.',
+  about: 'Ottla only, in a DescribeConfigs request: asks when each setting was last changed.',
   ...extension,
   fields: [],
 })
 
 export const settingTime = record({
   name: 'SettingTime',
-  about: 'Ottla only, in a setting of a DescribeConfigs response: when it got its value.',
+  about: 'Ottla only, in a setting of a DescribeConfigs response: when the setting was last changed.',
   ...extension,
   fields: [
     field('timeMs', 'int64', '0+'),
-    // False where the metadata log begins at that time, and the value is older.
+    // False if the metadata log begins at that time, and the value is older.
     field('isExact', 'bool', '0+'),
   ],
 })
@@ -55,7 +55,7 @@ export const deliveryLimitQuery = record({
 
 export const deliveryLimit = record({
   name: 'DeliveryLimit',
-  about: 'Ottla only, in a ShareFetch response: how often the group delivers a record at most.',
+  about: 'Ottla only, in a ShareFetch response: the maximum number of delivery attempts per record.',
   ...extension,
   fields: [field('count', 'int32', '0+')],
 })

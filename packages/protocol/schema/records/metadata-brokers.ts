@@ -34,7 +34,7 @@ export const registerBrokerRecord = record({
 
 export const unregisterBrokerRecord = record({
   name: 'UnregisterBrokerRecord',
-  about: 'The registration of a broker is gone.',
+  about: 'A broker was unregistered.',
   kind: 'metadata',
   id: 1,
   versions: '0',
@@ -64,7 +64,7 @@ export const unfenceBrokerRecord = record({
 
 export const brokerRegistrationChangeRecord = record({
   name: 'BrokerRegistrationChangeRecord',
-  about: 'Something about a registered broker has changed.',
+  about: 'A change to the registration of a broker.',
   kind: 'metadata',
   id: 17,
   versions: '0-3',

@@ -3,7 +3,7 @@ import { field, record } from '../notation.ts'
 
 export const noOpRecord = record({
   name: 'NoOpRecord',
-  about: 'Nothing; written so that the log moves on.',
+  about: 'A no-op, written to advance the metadata log.',
   kind: 'metadata',
   id: 20,
   versions: '0',
@@ -13,7 +13,7 @@ export const noOpRecord = record({
 
 export const zkMigrationStateRecord = record({
   name: 'ZkMigrationStateRecord',
-  about: 'How far the migration from ZooKeeper has come.',
+  about: 'The state of the migration from ZooKeeper.',
   kind: 'metadata',
   id: 21,
   versions: '0',
@@ -23,7 +23,7 @@ export const zkMigrationStateRecord = record({
 
 export const beginTransactionRecord = record({
   name: 'BeginTransactionRecord',
-  about: 'Records up to the end or the abort belong together.',
+  about: 'Begins a metadata transaction.',
   kind: 'metadata',
   id: 23,
   versions: '0',
@@ -33,7 +33,7 @@ export const beginTransactionRecord = record({
 
 export const endTransactionRecord = record({
   name: 'EndTransactionRecord',
-  about: 'The records since the begin take effect.',
+  about: 'Commits a metadata transaction.',
   kind: 'metadata',
   id: 24,
   versions: '0',
@@ -43,7 +43,7 @@ export const endTransactionRecord = record({
 
 export const abortTransactionRecord = record({
   name: 'AbortTransactionRecord',
-  about: 'The records since the begin are void.',
+  about: 'Aborts a metadata transaction.',
   kind: 'metadata',
   id: 25,
   versions: '0',

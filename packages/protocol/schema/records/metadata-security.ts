@@ -1,4 +1,4 @@
-/** Records of `__cluster_metadata` about tokens, credentials and access rules. */
+/** Records of `__cluster_metadata` about tokens, credentials and ACLs. */
 import { field, record } from '../notation.ts'
 
 export const delegationTokenRecord = record({
@@ -21,7 +21,7 @@ export const delegationTokenRecord = record({
 
 export const removeDelegationTokenRecord = record({
   name: 'RemoveDelegationTokenRecord',
-  about: 'A delegation token is gone.',
+  about: 'A delegation token was removed.',
   kind: 'metadata',
   id: 26,
   versions: '0',
@@ -48,7 +48,7 @@ export const userScramCredentialRecord = record({
 
 export const removeUserScramCredentialRecord = record({
   name: 'RemoveUserScramCredentialRecord',
-  about: 'A SCRAM credential of a user is gone.',
+  about: 'A SCRAM credential was removed.',
   kind: 'metadata',
   id: 22,
   versions: '0',
@@ -58,7 +58,7 @@ export const removeUserScramCredentialRecord = record({
 
 export const accessControlEntryRecord = record({
   name: 'AccessControlEntryRecord',
-  about: 'An access rule.',
+  about: 'An ACL.',
   kind: 'metadata',
   id: 18,
   versions: '0',
@@ -77,7 +77,7 @@ export const accessControlEntryRecord = record({
 
 export const removeAccessControlEntryRecord = record({
   name: 'RemoveAccessControlEntryRecord',
-  about: 'An access rule is gone.',
+  about: 'An ACL was removed.',
   kind: 'metadata',
   id: 19,
   versions: '0',

@@ -46,7 +46,7 @@ export const clientQuotaRecord = record({
 
 export const producerIdsRecord = record({
   name: 'ProducerIdsRecord',
-  about: 'Producer ids below this one have been given to brokers.',
+  about: 'Producer ids below this one have been allocated to brokers.',
   kind: 'metadata',
   id: 15,
   versions: '0',

@@ -3,7 +3,7 @@ import { field, record } from '../notation.ts'
 
 export const topicRecord = record({
   name: 'TopicRecord',
-  about: 'A topic exists.',
+  about: 'A topic was created.',
   kind: 'metadata',
   id: 2,
   versions: '0',
@@ -37,7 +37,7 @@ export const partitionRecord = record({
 
 export const partitionChangeRecord = record({
   name: 'PartitionChangeRecord',
-  about: 'Something about a partition has changed. Fields that are absent stay as they were.',
+  about: 'A change to a partition. Absent fields are unchanged.',
   kind: 'metadata',
   id: 5,
   versions: '0-2',
@@ -59,7 +59,7 @@ export const partitionChangeRecord = record({
 
 export const removeTopicRecord = record({
   name: 'RemoveTopicRecord',
-  about: 'A topic is gone.',
+  about: 'A topic was deleted.',
   kind: 'metadata',
   id: 9,
   versions: '0',
@@ -69,7 +69,7 @@ export const removeTopicRecord = record({
 
 export const clearElrRecord = record({
   name: 'ClearElrRecord',
-  about: 'The eligible leader replicas of one topic, or of all, are forgotten.',
+  about: 'Clears the eligible leader replicas of one topic, or of all topics.',
   kind: 'metadata',
   id: 28,
   versions: '0',

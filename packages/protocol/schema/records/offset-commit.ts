@@ -3,7 +3,7 @@ import { field, record } from '../notation.ts'
 
 export const legacyOffsetCommitKey = record({
   name: 'LegacyOffsetCommitKey',
-  about: 'The oldest key of a committed offset, record type 0.',
+  about: 'The legacy key of a committed offset, record type 0.',
   kind: 'coordinator-key',
   id: 0,
   versions: '0',
@@ -13,7 +13,7 @@ export const legacyOffsetCommitKey = record({
 
 export const legacyOffsetCommitValue = record({
   name: 'LegacyOffsetCommitValue',
-  about: 'The value that belonged to the oldest key of a committed offset.',
+  about: 'The legacy value of a committed offset.',
   kind: 'coordinator-value',
   id: 0,
   versions: '0',
@@ -23,7 +23,7 @@ export const legacyOffsetCommitValue = record({
 
 export const offsetCommitKey = record({
   name: 'OffsetCommitKey',
-  about: 'Names the partition whose offset a group has committed.',
+  about: 'The key for the partition whose offset a group has committed.',
   kind: 'coordinator-key',
   id: 1,
   versions: '0',
@@ -50,7 +50,7 @@ export const offsetCommitValue = record({
 
 export const groupMetadataKey = record({
   name: 'GroupMetadataKey',
-  about: 'Names a classic group.',
+  about: 'The key for a classic group.',
   kind: 'coordinator-key',
   id: 2,
   versions: '0',

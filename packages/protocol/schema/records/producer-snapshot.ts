@@ -1,4 +1,4 @@
-/** The `.snapshot` file beside a segment: what the partition remembers of its producers. */
+/** The `.snapshot` file beside a segment: the partition's producer state. */
 import { field, record } from '../notation.ts'
 
 export const producerSnapshot = record({

@@ -3,7 +3,7 @@ import { field, record } from '../notation.ts'
 
 export const quorumStateData = record({
   name: 'QuorumStateData',
-  about: 'What a node knows of the election. Kafka keeps it as JSON in the file `quorum-state`.',
+  about: 'The election state of a node. Kafka stores it as JSON in the file `quorum-state`.',
   kind: 'data',
   versions: '0-1',
   flexible: '0+',

@@ -3,7 +3,7 @@ import { field, record } from '../notation.ts'
 
 export const shareGroupPartitionMetadataKey = record({
   name: 'ShareGroupPartitionMetadataKey',
-  about: 'Names a share group whose subscribed topics are remembered. Only 3.9 writes it.',
+  about: 'The key for a share group whose subscribed topics are stored. Only 3.9 writes it.',
   kind: 'coordinator-key',
   id: 9,
   versions: '0',
@@ -13,7 +13,7 @@ export const shareGroupPartitionMetadataKey = record({
 
 export const shareGroupPartitionMetadataValue = record({
   name: 'ShareGroupPartitionMetadataValue',
-  about: 'The partition counts that the last assignment of a share group was made from. Only 3.9 writes it.',
+  about: 'The partition counts from which the last assignment of a share group was computed. Only 3.9 writes it.',
   kind: 'coordinator-value',
   id: 9,
   versions: '0',
@@ -31,7 +31,7 @@ export const shareGroupPartitionMetadataValue = record({
 
 export const shareGroupMemberMetadataKey = record({
   name: 'ShareGroupMemberMetadataKey',
-  about: 'Names a member of a share group.',
+  about: 'The key for a member of a share group.',
   kind: 'coordinator-key',
   id: 10,
   versions: '0',
@@ -41,7 +41,7 @@ export const shareGroupMemberMetadataKey = record({
 
 export const shareGroupMemberMetadataValue = record({
   name: 'ShareGroupMemberMetadataValue',
-  about: 'What a member of a share group has subscribed to.',
+  about: 'The subscription of a member of a share group.',
   kind: 'coordinator-value',
   id: 10,
   versions: '0',
@@ -56,7 +56,7 @@ export const shareGroupMemberMetadataValue = record({
 
 export const shareGroupMetadataKey = record({
   name: 'ShareGroupMetadataKey',
-  about: 'Names a share group.',
+  about: 'The key for a share group.',
   kind: 'coordinator-key',
   id: 11,
   versions: '0',
@@ -74,7 +74,7 @@ export const shareGroupMetadataValue = record({
   fields: [field('epoch', 'int32', '0+'), field('metadataHash', 'int64', '0+')],
 })
 
-/** The value as 3.9.1 wrote it, which was before it was stable: there is no metadata hash yet. */
+/** The value as 3.9.1 wrote it, before it was stable. It has no metadata hash. */
 export const shareGroupMetadataValue391 = record({
   name: 'ShareGroupMetadataValue391',
   about: 'The epoch of a share group, as 3.9.1 wrote it.',
@@ -86,7 +86,7 @@ export const shareGroupMetadataValue391 = record({
 
 export const shareGroupTargetAssignmentMetadataKey = record({
   name: 'ShareGroupTargetAssignmentMetadataKey',
-  about: 'Names a share group that has a target assignment.',
+  about: 'The key for a share group that has a target assignment.',
   kind: 'coordinator-key',
   id: 12,
   versions: '0',
@@ -109,7 +109,7 @@ export const shareGroupTargetAssignmentMetadataValue = record({
 
 export const shareGroupTargetAssignmentMemberKey = record({
   name: 'ShareGroupTargetAssignmentMemberKey',
-  about: 'Names a member of a share group that has a target assignment.',
+  about: 'The key for a member of a share group that has a target assignment.',
   kind: 'coordinator-key',
   id: 13,
   versions: '0',
@@ -119,7 +119,7 @@ export const shareGroupTargetAssignmentMemberKey = record({
 
 export const shareGroupTargetAssignmentMemberValue = record({
   name: 'ShareGroupTargetAssignmentMemberValue',
-  about: 'The partitions that a member of a share group shall read.',
+  about: 'The target assignment of a member of a share group.',
   kind: 'coordinator-value',
   id: 13,
   versions: '0',
@@ -134,7 +134,7 @@ export const shareGroupTargetAssignmentMemberValue = record({
 
 export const shareGroupCurrentMemberAssignmentKey = record({
   name: 'ShareGroupCurrentMemberAssignmentKey',
-  about: 'Names a member of a share group that reads partitions.',
+  about: 'The key for a member of a share group that reads partitions.',
   kind: 'coordinator-key',
   id: 14,
   versions: '0',
@@ -144,7 +144,7 @@ export const shareGroupCurrentMemberAssignmentKey = record({
 
 export const shareGroupCurrentMemberAssignmentValue = record({
   name: 'ShareGroupCurrentMemberAssignmentValue',
-  about: 'The partitions that a member of a share group reads now.',
+  about: 'The current assignment of a member of a share group.',
   kind: 'coordinator-value',
   id: 14,
   versions: '0',
@@ -162,7 +162,7 @@ export const shareGroupCurrentMemberAssignmentValue = record({
 
 export const shareGroupStatePartitionMetadataKey = record({
   name: 'ShareGroupStatePartitionMetadataKey',
-  about: 'Names a share group whose state is being created or deleted.',
+  about: 'The key for a share group whose state is being created or deleted.',
   kind: 'coordinator-key',
   id: 15,
   versions: '0',

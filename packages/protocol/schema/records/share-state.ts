@@ -3,7 +3,7 @@ import { field, record } from '../notation.ts'
 
 export const shareSnapshotKey = record({
   name: 'ShareSnapshotKey',
-  about: 'Names a share partition, for a whole picture of its state.',
+  about: 'The key of a snapshot of the state of a share partition.',
   kind: 'coordinator-key',
   id: 0,
   versions: '0',
@@ -13,7 +13,7 @@ export const shareSnapshotKey = record({
 
 export const shareSnapshotValue = record({
   name: 'ShareSnapshotValue',
-  about: 'The whole state of a share partition.',
+  about: 'A snapshot of the state of a share partition.',
   kind: 'coordinator-value',
   id: 0,
   versions: '0',
@@ -37,7 +37,7 @@ export const shareSnapshotValue = record({
 
 export const shareUpdateKey = record({
   name: 'ShareUpdateKey',
-  about: 'Names a share partition, for a change of its state.',
+  about: 'The key of an update to the state of a share partition.',
   kind: 'coordinator-key',
   id: 1,
   versions: '0',
@@ -47,7 +47,7 @@ export const shareUpdateKey = record({
 
 export const shareUpdateValue = record({
   name: 'ShareUpdateValue',
-  about: 'A change of the state of a share partition.',
+  about: 'An update to the state of a share partition.',
   kind: 'coordinator-value',
   id: 1,
   versions: '0',

@@ -3,7 +3,7 @@ import { field, record } from '../notation.ts'
 
 export const streamsGroupMetadataKey = record({
   name: 'StreamsGroupMetadataKey',
-  about: 'Names a Streams group.',
+  about: 'The key for a Streams group.',
   kind: 'coordinator-key',
   id: 17,
   versions: '0',
@@ -31,7 +31,7 @@ export const streamsGroupMetadataValue = record({
 
 export const streamsGroupMemberMetadataKey = record({
   name: 'StreamsGroupMemberMetadataKey',
-  about: 'Names a member of a Streams group.',
+  about: 'The key for a member of a Streams group.',
   kind: 'coordinator-key',
   id: 19,
   versions: '0',
@@ -41,7 +41,7 @@ export const streamsGroupMemberMetadataKey = record({
 
 export const streamsGroupMemberMetadataValue = record({
   name: 'StreamsGroupMemberMetadataValue',
-  about: 'What a member of a Streams group has told of itself.',
+  about: 'The metadata of a member of a Streams group.',
   kind: 'coordinator-value',
   id: 19,
   versions: '0',
@@ -65,7 +65,7 @@ export const streamsGroupMemberMetadataValue = record({
 
 export const streamsGroupTargetAssignmentMetadataKey = record({
   name: 'StreamsGroupTargetAssignmentMetadataKey',
-  about: 'Names a Streams group that has a target assignment.',
+  about: 'The key for a Streams group that has a target assignment.',
   kind: 'coordinator-key',
   id: 20,
   versions: '0',
@@ -88,7 +88,7 @@ export const streamsGroupTargetAssignmentMetadataValue = record({
 
 export const streamsGroupTargetAssignmentMemberKey = record({
   name: 'StreamsGroupTargetAssignmentMemberKey',
-  about: 'Names a member of a Streams group that has a target assignment.',
+  about: 'The key for a member of a Streams group that has a target assignment.',
   kind: 'coordinator-key',
   id: 21,
   versions: '0',
@@ -98,7 +98,7 @@ export const streamsGroupTargetAssignmentMemberKey = record({
 
 export const streamsGroupTargetAssignmentMemberValue = record({
   name: 'StreamsGroupTargetAssignmentMemberValue',
-  about: 'The tasks that a member of a Streams group shall own.',
+  about: 'The target tasks of a member of a Streams group.',
   kind: 'coordinator-value',
   id: 21,
   versions: '0',
@@ -115,7 +115,7 @@ export const streamsGroupTargetAssignmentMemberValue = record({
 
 export const streamsGroupCurrentMemberAssignmentKey = record({
   name: 'StreamsGroupCurrentMemberAssignmentKey',
-  about: 'Names a member of a Streams group that owns tasks.',
+  about: 'The key for a member of a Streams group that owns tasks.',
   kind: 'coordinator-key',
   id: 22,
   versions: '0',
@@ -125,7 +125,7 @@ export const streamsGroupCurrentMemberAssignmentKey = record({
 
 export const streamsGroupCurrentMemberAssignmentValue = record({
   name: 'StreamsGroupCurrentMemberAssignmentValue',
-  about: 'The tasks that a member of a Streams group owns now or has to give up.',
+  about: 'The tasks that a member of a Streams group owns or must revoke.',
   kind: 'coordinator-value',
   id: 22,
   versions: '0',
@@ -152,7 +152,7 @@ export const streamsGroupCurrentMemberAssignmentValue = record({
 
 export const streamsGroupTopologyKey = record({
   name: 'StreamsGroupTopologyKey',
-  about: 'Names a Streams group that has a topology.',
+  about: 'The key for a Streams group that has a topology.',
   kind: 'coordinator-key',
   id: 23,
   versions: '0',

@@ -1,9 +1,9 @@
-/** What Streams clients of the classic protocol tell each other. */
+/** The subscription data of Streams clients that use the classic protocol. */
 import { field, record } from '../notation.ts'
 
 export const subscriptionInfoData = record({
   name: 'SubscriptionInfoData',
-  about: 'What a Streams client tells the leader of its classic group.',
+  about: 'The subscription data that a Streams client sends to the leader of its classic group.',
   kind: 'data',
   versions: '1-11',
   flexible: 'none',

@@ -3,7 +3,7 @@ import { field, record } from '../notation.ts'
 
 export const transactionLogKey = record({
   name: 'TransactionLogKey',
-  about: 'Names a transactional id.',
+  about: 'The key for a transactional id.',
   kind: 'coordinator-key',
   id: 0,
   versions: '0',

@@ -1,33 +1,33 @@
-/** Bytes now, or a promise of them where the work is done on another thread. */
+/** A value, or a promise of it if the work runs on another thread. */
 export type MaybePromise<T> = T | Promise<T>
 
 /**
- * The most that a broker lets the records of one batch take decompressed, wherever it has to look at them. What a few
- * kilobytes can stand for has no bound otherwise. docs/formats/compression.md says what becomes of more.
+ * The broker's limit on the decompressed size of one batch, which protects against decompression bombs.
+ * docs/formats/compression.md describes what happens to larger batches.
  */
 export const DECOMPRESSED_BYTES_MAX = 1024 * 1024 * 1024
 
 export interface CompressOptions {
   /** The codec's own level. Without one the codec's default; a codec without levels ignores it. */
   readonly level?: number
-  /** The magic of the batch or message around the bytes; lz4 differs in magic 0. Default 2. */
+  /** The magic of the enclosing batch or message; 2 by default. It matters because lz4 framing differs in magic 0. */
   readonly magic?: number
 }
 
 export interface DecompressOptions {
-  /** The most that may come out. More is refused with a `DecompressionError` of kind 'too-large'. */
+  /** The maximum output size. A larger output throws a `DecompressionError` of kind 'too-large'. */
   readonly limitBytes: number
   readonly magic?: number
   /**
-   * Gives memory for so many bytes, or more, to decompress into. Without it, and where the codec brings its own, what
-   * comes out lies in fresh memory.
+   * Supplies an output buffer of at least the requested size. If it is absent, or the codec allocates its own output,
+   * the result is a new buffer.
    */
   readonly room?: Room
 }
 
 export type Room = (sizeBytes: number) => Uint8Array
 
-/** What every codec module gives. Nothing throws but `DecompressionError` for the bytes of a peer. */
+/** A compression codec. Invalid input only ever causes a `DecompressionError`. */
 export interface Codec {
   compress(bytes: Uint8Array, options: CompressOptions): MaybePromise<Uint8Array>
   decompress(bytes: Uint8Array, options: DecompressOptions): MaybePromise<Uint8Array>

@@ -47,7 +47,7 @@ test('ids and names are each other’s inverse', () => {
 })
 
 describe.each(compressionById)('%s', (type) => {
-  test.each([0, 1, 100, 5_000, 16_385, 32_768, 65_536, 65_537, 700_000])('%i bytes come back', async (sizeBytes) => {
+  test.each([0, 1, 100, 5_000, 16_385, 32_768, 65_536, 65_537, 700_000])('round-trips %i bytes', async (sizeBytes) => {
     const bytes = wordy(sizeBytes)
     const compressed = await compress(type, bytes)
     const compressedSync = compressSync(type, bytes)
@@ -57,7 +57,7 @@ describe.each(compressionById)('%s', (type) => {
     }
   })
 
-  test('a view into larger bytes is read and written as what it shows', async () => {
+  test('respects the offset and length of a view', async () => {
     const around = wordy(10_000)
     const compressed = await compress(type, around.subarray(100, 5_100))
     const shifted = new Uint8Array(compressed.length + 77)
@@ -66,7 +66,7 @@ describe.each(compressionById)('%s', (type) => {
     expect(Buffer.compare(decompressSync(type, input, { limitBytes: 5_000 }), around.subarray(100, 5_100))).toBe(0)
   })
 
-  test('any bytes come back, and any limit under their length is refused', async () => {
+  test('round-trips any bytes, and rejects any limit below their length', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.uint8Array({ maxLength: 300 }),
@@ -93,26 +93,26 @@ describe.each(compressionById)('%s in parts', (type) => {
 
   async function joinedParts(bytes: Uint8Array, limitBytes: number): Promise<Uint8Array> {
     const parts: Uint8Array[] = []
-    // A part may lie where the next one will.
+    // Copy each part, because the next one may reuse its buffer.
     for await (const part of decompressParts(type, bytes, { limitBytes })) parts.push(part.slice())
     return new Uint8Array(Buffer.concat(parts))
   }
 
-  test('gives the same as a whole, and no more than the limit', async () => {
+  test('yields the same bytes as a single call, and enforces the limit', async () => {
     expect(Buffer.compare(await joinedParts(compressed(), content.length), content)).toBe(0)
     if (type !== 'none') expect(await joinedParts(compressSync(type, new Uint8Array(0)), 0)).toHaveLength(0)
     expect(await outcomeOf(() => joinedParts(compressed(), content.length - 1))).toBe('too-large')
-    // The next one has its turn, whatever became of the last.
+    // A failed decompression must not block the next one.
     expect(await joinedParts(compressed(), content.length)).toHaveLength(content.length)
   })
 
-  test('finds damage', async () => {
+  test('detects corruption', async () => {
     if (type === 'none') return
     expect(await outcomeOf(() => joinedParts(compressed().subarray(0, 50_000), content.length))).toBe('corrupt')
   })
 })
 
-test('promises are those of the program, which under jest has a `Promise` of its own', async () => {
+test("returns promises of the caller's realm, which differs under Jest", async () => {
   const own = runInNewContext('Promise') as PromiseConstructor
   vi.stubGlobal('Promise', own)
   try {
@@ -124,7 +124,7 @@ test('promises are those of the program, which under jest has a `Promise` of its
   }
 })
 
-test('lz4 blocks that copy from the ones before them do so over the ends of parts', async () => {
+test('linked lz4 blocks can reference data across part boundaries', async () => {
   const sizeBytes = 60_000
   const first = new Uint8Array(sizeBytes).map((_, index) => Math.imul(index, 0x9e3779b1) >>> 24)
   const block = (bytes: Uint8Array, isStored: boolean) => {
@@ -160,24 +160,24 @@ test('lz4 blocks that copy from the ones before them do so over the ends of part
 describe.each(packing)('%s against hostile bytes', (type) => {
   const limitBytes = 1024 * 1024
 
-  test('cut off anywhere, it is refused', async () => {
+  test('rejects input that is truncated at any point', async () => {
     const compressed = compressSync(type, wordy(3_000))
     for (let length = 0; length < compressed.length; length += length < 40 ? 1 : 13) {
       const cut = compressed.subarray(0, length)
-      // A xerial stream may end after any chunk, its header alone included, and with less than the length of another.
+      // A xerial stream is valid if it ends after the header or any chunk, even with a partial chunk length.
       if (type === 'snappy' && length >= 16 && length < 20) continue
-      // No frames of zstd are no content.
+      // Empty zstd input is valid and decompresses to nothing.
       if (type === 'zstd' && length === 0) continue
       expect([length, await outcomeOf(() => decompress(type, cut, { limitBytes }))]).toEqual([length, 'corrupt'])
       expect([length, await outcomeOf(() => decompressSync(type, cut, { limitBytes }))]).toEqual([length, 'corrupt'])
     }
   })
 
-  // The large one goes the way over another thread, which for zstd is another library.
+  // The large input is decompressed on another thread, for which zstd uses a different library.
   test.each([
     [2_000, 300],
     [400_000, 40],
-  ])('damaged anywhere, %i bytes give bytes within the limit or a DecompressionError', async (sizeBytes, numRuns) => {
+  ])('returns bounded output or a DecompressionError for %i corrupted bytes', async (sizeBytes, numRuns) => {
     const compressed = compressSync(type, wordy(sizeBytes))
     await fc.assert(
       fc.asyncProperty(
@@ -195,7 +195,7 @@ describe.each(packing)('%s against hostile bytes', (type) => {
     )
   })
 
-  test('noise, with and without the codec’s own beginning, gives a DecompressionError or bytes within the limit', async () => {
+  test('returns bounded output or a DecompressionError for random input, with and without a valid header', async () => {
     const beginning = compressSync(type, new Uint8Array(0))
     await fc.assert(
       fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), fc.nat(beginning.length), async (noise, kept) => {
@@ -209,7 +209,7 @@ describe.each(packing)('%s against hostile bytes', (type) => {
     )
   })
 
-  test('a small input that stands for 16 MB is refused', async () => {
+  test('rejects a small input that expands to 16 MB', async () => {
     const bomb = compressSync(type, new Uint8Array(16 * 1024 * 1024))
     expect(await outcomeOf(() => decompress(type, bomb, { limitBytes }))).toBe('too-large')
     expect(await outcomeOf(() => decompressSync(type, bomb, { limitBytes }))).toBe('too-large')
@@ -231,7 +231,7 @@ describe('levels', () => {
     },
   )
 
-  test.each(['snappy', 'lz4'] as const)('%s has none and ignores it', (type) => {
+  test.each(['snappy', 'lz4'] as const)('%s ignores the level', (type) => {
     expect(compressSync(type, wordy(1_000), { level: 9 })).toEqual(compressSync(type, wordy(1_000)))
   })
 })

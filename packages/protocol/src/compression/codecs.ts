@@ -1,4 +1,4 @@
-/** The codecs by name. What they read and write, and how output is bounded: docs/formats/compression.md. */
+/** The codecs by name. docs/formats/compression.md describes their formats and output limits. */
 import type { Codec, CompressOptions, DecompressOptions, MaybePromise } from './codec.ts'
 import type { CompressionType } from './compression-type.ts'
 import { gzip, gzipContentBytes, gzipParts } from './gzip.ts'
@@ -20,29 +20,29 @@ const partsBy: Readonly<Record<CompressionType, typeof gzipParts>> = {
   zstd: zstdParts,
 }
 
-/** Compresses on another thread where the codec has one and the input is large, and at once otherwise. */
+/** Compresses large input on another thread if the codec supports that, and synchronously otherwise. */
 export function compress(
   type: CompressionType,
   bytes: Uint8Array,
   options: CompressOptions = {},
 ): MaybePromise<Uint8Array> {
   const result = codecs[type].compress(bytes, options)
-  return result instanceof Uint8Array ? plain(result) : ownPromise(result).then(plain)
+  return result instanceof Uint8Array ? plain(result) : toLocalPromise(result).then(plain)
 }
 
-/** Throws, or rejects with, a `DecompressionError`. */
+/** Decompresses bytes, possibly on another thread. Throws or rejects with a `DecompressionError`. */
 export function decompress(
   type: CompressionType,
   bytes: Uint8Array,
   options: DecompressOptions,
 ): MaybePromise<Uint8Array> {
   const result = codecs[type].decompress(bytes, options)
-  return result instanceof Uint8Array ? plain(result) : ownPromise(result).then(plain)
+  return result instanceof Uint8Array ? plain(result) : toLocalPromise(result).then(plain)
 }
 
 /**
- * How much may come out at the most, where the bytes tell it before they are decompressed; 0 where the codec finds out at
- * no cost. A guess: bytes behind a gzip member may be taken for its length.
+ * Estimates the maximum decompressed size from the headers, or returns 0 for codecs that determine it cheaply
+ * themselves. The gzip estimate can be wrong, because trailing bytes may be mistaken for the length.
  */
 export function expectedBytes(type: CompressionType, bytes: Uint8Array): number {
   if (type === 'gzip') return gzipContentBytes(bytes)
@@ -50,8 +50,8 @@ export function expectedBytes(type: CompressionType, bytes: Uint8Array): number 
 }
 
 /**
- * The content in parts of about a megabyte, for one that is too large to be had at once. A part is good until the next is
- * asked for. Throws a `DecompressionError`, perhaps after some parts.
+ * Decompresses large content in parts of about a megabyte. Each part is valid until the next one is requested. May
+ * throw a `DecompressionError` after yielding some parts.
  */
 export async function* decompressParts(
   type: CompressionType,
@@ -61,27 +61,27 @@ export async function* decompressParts(
   for await (const part of partsBy[type](bytes, options)) yield plain(part)
 }
 
-/** `compress` without a promise. */
+/** The synchronous form of `compress`. */
 export function compressSync(type: CompressionType, bytes: Uint8Array, options: CompressOptions = {}): Uint8Array {
   return plain(codecs[type].compressSync(bytes, options))
 }
 
-/** `decompress` without a promise. */
+/** The synchronous form of `decompress`. */
 export function decompressSync(type: CompressionType, bytes: Uint8Array, options: DecompressOptions): Uint8Array {
   return plain(codecs[type].decompressSync(bytes, options))
 }
 
-/** What the synchronous forms need to have loaded. To be awaited once before them; costs nothing the second time. */
+/** Loads the libraries that the synchronous functions need. Await it once before using them; further calls are free. */
 export async function loadSyncCodecs(): Promise<void> {
   await loadZstdSync()
 }
 
-/** Under jest the libraries have another `Promise` than the rest of the program, which `instanceof` does not know. */
-function ownPromise<T>(promise: Promise<T>): Promise<T> {
+/** Converts a library's promise to this realm's `Promise`. Under Jest the two differ, which breaks `instanceof`. */
+function toLocalPromise<T>(promise: Promise<T>): Promise<T> {
   return Promise.resolve(promise)
 }
 
-// The libraries answer with a Buffer, and everything cut out of one is a Buffer too, whose `slice` is no copy.
+// Converts a library's Buffer to a plain Uint8Array, because `Buffer.slice` does not copy.
 function plain(bytes: Uint8Array): Uint8Array {
   if (bytes.constructor === Uint8Array) return bytes
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)

@@ -1,9 +1,9 @@
 import type { CompressionType } from './compression-type.ts'
 
 /**
- * Whether compressed bytes have a form that every client reads. Java's client is lenient where librdkafka is strict,
- * which gives up, or passes over records: at what stands behind a frame or a member, and at a content size that is not
- * true. What decompression has shown to be sound is judged by lengths alone.
+ * Whether compressed bytes are in a form that every client can read. Java's client tolerates trailing bytes after a
+ * frame or member, and a wrong content size, but librdkafka fails or skips records. The bytes must already have
+ * decompressed successfully, because only lengths are checked.
  */
 export function hasCommonForm(type: CompressionType, bytes: Uint8Array, contentBytes: number): boolean {
   switch (type) {
@@ -18,7 +18,7 @@ export function hasCommonForm(type: CompressionType, bytes: Uint8Array, contentB
   }
 }
 
-/** Whether blocks of an lz4 frame may copy from those before them, by its flags alone. Java's client reads none of these. */
+/** Whether an lz4 frame's flags allow blocks to reference earlier blocks. Java's client cannot read such frames. */
 export function hasLinkedBlocks(bytes: Uint8Array, frameStart: number): boolean {
   return (bytes[frameStart + LZ4_FLAGS_AT]! & LZ4_INDEPENDENT) === 0
 }
@@ -27,7 +27,10 @@ const GZIP_RESERVED_FLAGS = 0xe0
 /** A member without content has 20 bytes, or a few more with a name. */
 const EMPTY_MEMBER_BYTES_MAX = 64
 
-/** A member ends with the length of its content, so that of the last one tells whether it is alone, but for empty ones. */
+/**
+ * Whether the bytes are a single gzip member. The last member's trailer must match the total content size, and a scan
+ * of the start rules out leading empty members.
+ */
 function isOneMember(bytes: Uint8Array, contentBytes: number): boolean {
   if ((bytes[3]! & GZIP_RESERVED_FLAGS) !== 0) return false
   if (readUint32(bytes, bytes.length - 4) !== contentBytes >>> 0) return false
@@ -44,7 +47,7 @@ function isRawBlock(bytes: Uint8Array): boolean {
   return bytes[0] !== 0x82 || bytes[1] !== 0x53 || bytes[2] !== 0x4e
 }
 
-/** Only chunks after the header: a second header would be a chunk of a negative length. */
+/** Whether a xerial stream has only chunks after its header. A second header would parse as a negative chunk length. */
 function isOneStream(bytes: Uint8Array): boolean {
   let position = XERIAL_HEADER_BYTES
   while (position < bytes.length) {
@@ -67,7 +70,7 @@ function isOneFrame(bytes: Uint8Array, contentBytes: number): boolean {
   let position = 7
   if ((flags & LZ4_CONTENT_SIZE) !== 0) {
     const contentSize = readUint32(bytes, 6) + readUint32(bytes, 10) * 2 ** 32
-    // To librdkafka 0 stands for a size that is not known.
+    // librdkafka treats 0 as an unknown size.
     if (contentSize !== contentBytes && contentSize !== 0) return false
     position += 8
   }
@@ -76,7 +79,7 @@ function isOneFrame(bytes: Uint8Array, contentBytes: number): boolean {
     const length = readUint32(bytes, position) & 0x7fffffff
     position += 4
     if (length === 0) break
-    // A block of one byte has no content, which Java's client takes for the end.
+    // Java's client mistakes an empty one-byte block for the end of the frame.
     if (length === 1 && bytes[position] === 0) return false
     position += length + rest
   }

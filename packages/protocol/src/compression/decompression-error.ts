@@ -1,13 +1,14 @@
 import type { CompressionType } from './compression-type.ts'
 
 /**
- * - `too-large`: the output would be more than the caller's limit; nothing of that size was allocated
- * - `corrupt`: the bytes are not what the codec writes
- * - `unknown`: the codec failed for a reason of its own
+ * The reason for a decompression failure:
+ * - `too-large`: the output would exceed the caller's limit. No buffer of that size was allocated.
+ * - `corrupt`: the input is not valid for the codec.
+ * - `unknown`: the codec failed for another reason.
  */
 export type DecompressionErrorKind = 'too-large' | 'corrupt' | 'unknown'
 
-/** Why bytes could not be decompressed. */
+/** Bytes could not be decompressed. */
 export class DecompressionError extends Error {
   readonly kind: DecompressionErrorKind
   readonly codec: CompressionType

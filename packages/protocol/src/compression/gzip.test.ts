@@ -30,20 +30,20 @@ test.each([
   ['one member', gzipSync(Buffer.from('abc')), 'abc'],
   ['two members', Buffer.concat([gzipSync(Buffer.from('abc')), gzipSync(Buffer.from('def'))]), 'abcdef'],
   ['a member with a long header', withFullHeader(Buffer.from('abc')), 'abc'],
-])('what comes after %s is left alone', async (_, bytes, expected) => {
+])('ignores trailing bytes after %s', async (_, bytes, expected) => {
   for (const input of [bytes, Buffer.concat([bytes, rest]), Buffer.concat([bytes, Buffer.alloc(30)])]) {
     expect(Buffer.from(gzip.decompressSync(input, limit)).toString()).toBe(expected)
   }
 })
 
-test('flags of a header that mean nothing are left alone', () => {
+test('ignores reserved header flags', () => {
   const members = Buffer.concat([gzipSync(Buffer.from('abc')), gzipSync(Buffer.from('def')), rest])
   members[3] = 0xe0
   expect(Buffer.from(gzip.decompressSync(members, limit)).toString()).toBe('abcdef')
   expect(members[3]).toBe(0xe0)
 })
 
-test('the same in parts, and damage is found there too', async () => {
+test('ignores trailing bytes and detects corruption when decompressing in parts', async () => {
   const contentOf = async (bytes: Uint8Array) => {
     const parts: Uint8Array[] = []
     for await (const part of gzipParts(bytes, limit)) parts.push(part)
@@ -62,7 +62,7 @@ test('the same in parts, and damage is found there too', async () => {
   await expect(contentOf(rest)).rejects.toThrow('gzip: no member')
 })
 
-test('the same beside the main thread', async () => {
+test('ignores trailing bytes and detects corruption when decompressing asynchronously', async () => {
   const content = Buffer.from(
     Array.from({ length: 60_000 }, (_, index) => Math.imul(index ^ (index << 7), 0x9e3779b1) >>> 13),
   )
@@ -74,7 +74,7 @@ test('the same beside the main thread', async () => {
   await expect(gzip.decompress(damaged, limit)).rejects.toThrow(DecompressionError)
 })
 
-test('damage before the rest is still found', () => {
+test('detects corruption before trailing bytes', () => {
   const bytes = Buffer.concat([gzipSync(Buffer.from('abc')), rest])
   bytes[bytes.length - rest.length - 6]! ^= 1
   expect(() => gzip.decompressSync(bytes, limit)).toThrow(DecompressionError)

@@ -4,14 +4,14 @@ import type { Codec, CompressOptions, DecompressOptions } from './codec.ts'
 import { DecompressionError } from './decompression-error.ts'
 import { PART_BYTES } from './parts.ts'
 
-/** Below this much input the work takes less time than the way to another thread and back. */
+/** Smaller input is processed synchronously, which is faster than a round trip to another thread. */
 const SYNC_BYTES_MAX = 16 * 1024
-/** Where the length at the end is that of something else. */
+/** The minimum output chunk size, in case the last four bytes are not the real content length. */
 const PIECE_BYTES_MIN = 1024
-/** What a byte of deflate can stand for at the most. */
+/** The maximum expansion ratio of deflate. */
 const EXPANSION_MAX = 1032
 
-/** gzip by way of `node:zlib`, which takes the limit itself. */
+/** The gzip codec. It uses `node:zlib`, which enforces the output limit itself. */
 export const gzip: Codec = {
   compressSync(bytes, options) {
     return gzipSync(bytes, { level: levelOf(options) })
@@ -30,7 +30,7 @@ export const gzip: Codec = {
     try {
       return gunzipSync(bytes, outputOptions(bytes, limitBytes))
     } catch (error) {
-      return withoutRest(bytes, limitBytes, error)
+      return retryWithoutTrailingBytes(bytes, limitBytes, error)
     }
   },
 
@@ -39,15 +39,17 @@ export const gzip: Codec = {
     const { limitBytes } = options
     return new Promise((resolve, reject) => {
       gunzip(bytes, outputOptions(bytes, limitBytes), (error, result) =>
-        error === null ? resolve(result) : settle(() => withoutRest(bytes, limitBytes, error), resolve, reject),
+        error === null
+          ? resolve(result)
+          : settle(() => retryWithoutTrailingBytes(bytes, limitBytes, error), resolve, reject),
       )
     })
   },
 }
 
 /**
- * The content in parts, each in memory of its own. The members are taken apart here, because the library would lose a part
- * of the content when it comes to bytes that are not a member.
+ * Decompresses in parts, each in its own buffer. Members are split here, because zlib drops some output when it reaches
+ * trailing bytes that are not a member.
  */
 export async function* gzipParts(bytes: Uint8Array, { limitBytes }: DecompressOptions): AsyncGenerator<Uint8Array> {
   let total = 0
@@ -79,15 +81,17 @@ export async function* gzipParts(bytes: Uint8Array, { limitBytes }: DecompressOp
   if (end === 0) throw new DecompressionError('corrupt', 'gzip', 'no member')
 }
 
-/** How long the content is, if there is one member and nothing behind it. Never more than the bytes can stand for. */
+/**
+ * Returns the content length from the trailer, capped by the maximum expansion. It is correct only for a single member
+ * without trailing bytes.
+ */
 export function gzipContentBytes(bytes: Uint8Array): number {
   return Math.min(readUint32(bytes, bytes.length - 4), bytes.length * EXPANSION_MAX)
 }
 
 /**
- * The library collects the content in pieces, with a way to another thread and back for each, and joins them. So it gets
- * room for all of it at once: a member ends with the length of its content. One byte more spares it the look for the end
- * in a second piece.
+ * Sizes zlib's output chunk for the whole content, from the length in the trailer. Each extra chunk would cost a thread
+ * round trip and a final concatenation. One spare byte lets zlib find the end within the same chunk.
  */
 function outputOptions(bytes: Uint8Array, limitBytes: number) {
   const at = bytes.length - 4
@@ -100,10 +104,10 @@ function outputOptions(bytes: Uint8Array, limitBytes: number) {
 }
 
 /**
- * Bytes after the last member are no error to Java's reader, nor are flags of a header that mean nothing, but both are to
- * this library. So where it fails because of them it is asked again, for members without them.
+ * Retries a failed decompression without trailing bytes and reserved header flags. Java's reader accepts both, but zlib
+ * rejects them.
  */
-function withoutRest(bytes: Uint8Array, limitBytes: number, error: unknown): Uint8Array {
+function retryWithoutTrailingBytes(bytes: Uint8Array, limitBytes: number, error: unknown): Uint8Array {
   const failure = decompressionErrorOf(error, limitBytes)
   if (failure.kind !== 'corrupt') throw failure
   const members = plainMembers(bytes, limitBytes)
@@ -115,7 +119,10 @@ function withoutRest(bytes: Uint8Array, limitBytes: number, error: unknown): Uin
   }
 }
 
-/** The members of `bytes` without what the library refuses; undefined where that is nothing, or a member is damaged. */
+/**
+ * Returns the members without trailing bytes and reserved flags, or `undefined` if there is nothing to remove or a
+ * member is corrupt.
+ */
 function plainMembers(bytes: Uint8Array, limitBytes: number): Uint8Array | undefined {
   const reserved: number[] = []
   let end = 0
@@ -177,7 +184,7 @@ function levelOf(options: CompressOptions): number {
   return options.level ?? constants.Z_DEFAULT_COMPRESSION
 }
 
-// zlib takes a limit of at least 1, and none above the largest buffer.
+// zlib requires a limit between 1 and the maximum buffer size.
 function maxOutputLength(limitBytes: number): number {
   return Math.min(Math.max(limitBytes, 1), 0x7fffffff)
 }

@@ -1,19 +1,21 @@
 import { DecompressionError } from './decompression-error.ts'
 
 /**
- * One block of lz4: a run of sequences, each of some literal bytes and then a copy of bytes that came before.
+ * An lz4 block is a series of sequences, each with literal bytes followed by a copy of earlier output.
  *
- *   sequence := token                    high nibble: literal count, low nibble: copy length - 4; 15 continues
- *               literal count bytes*     added while they are 255
- *               literals
- *               offset: uint16 LE        how far back the copy begins; absent in the last sequence
- *               copy length bytes*       added while they are 255
+ * ```
+ * sequence := token                    high nibble: literal count, low nibble: copy length - 4; 15 continues
+ *             literal count bytes*     added while they are 255
+ *             literals
+ *             offset: uint16 LE        how far back the copy begins; absent in the last sequence
+ *             copy length bytes*       added while they are 255
+ * ```
  *
- * In TypeScript, for what `lz4-wasm.ts` cannot do (a block that copies from the one before it), or not any sooner (a
- * short one).
+ * This TypeScript decoder handles linked blocks, which `lz4-wasm.ts` does not support, and short blocks, for which
+ * WebAssembly is no faster.
  */
 
-/** Where blocks are read from and written to, each with a view on the same bytes for copies of four at a time. */
+/** The source and target buffers, each with a DataView for copying four bytes at a time. */
 export interface Lz4BlockInput {
   readonly source: Uint8Array
   readonly sourceView: DataView
@@ -21,7 +23,7 @@ export interface Lz4BlockInput {
   readonly targetView: DataView
 }
 
-/** Copies in strides of eight bytes may write this far beyond their end, into room that is still to be filled. */
+/** Fast copies may overshoot by this many bytes, into output that is overwritten later. */
 const SLACK_BYTES = 16
 /** Above this length one call that copies is quicker than a loop. */
 const LOOP_BYTES_MAX = 64

@@ -21,7 +21,7 @@ function readInTypeScript(block: Uint8Array, limitBytes: number): Uint8Array | u
 
 const hexOf = (bytes: Uint8Array | undefined) => bytes && Buffer.from(bytes).toString('hex')
 
-test('takes and refuses exactly what the reader in TypeScript does, with patterns of every short length', () => {
+test('accepts and rejects the same blocks as the TypeScript decoder, for all short pattern lengths', () => {
   const run = fc.tuple(fc.uint8Array({ minLength: 1, maxLength: 70, size: 'max' }), fc.nat(400))
   const content = fc
     .array(run, { minLength: 1, maxLength: 12 })
@@ -46,6 +46,6 @@ test('takes and refuses exactly what the reader in TypeScript does, with pattern
 test('reads the largest block that a frame can have', () => {
   const bytes = Buffer.alloc(4 * 1024 * 1024, 'ebb and flow, ')
   expect(bytes.equals(quickBlockReader()!(compressSync(bytes).subarray(4), bytes.length)!)).toBe(true)
-  // Nothing but bytes that lengthen a count.
+  // A block that consists only of length continuation bytes.
   expect(quickBlockReader()!(Buffer.alloc(bytes.length, 0xff), bytes.length)).toBeUndefined()
 })

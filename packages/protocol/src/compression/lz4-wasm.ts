@@ -1,6 +1,9 @@
 import { LZ4_BLOCK_WASM } from './lz4-wasm-code.ts'
 
-/** Decompresses an independent block. The content is good until the next call; `undefined` means that it is corrupt. */
+/**
+ * Decompresses an independent block. The result is valid until the next call, or is `undefined` if the block is
+ * corrupt.
+ */
 export type QuickBlockReader = (block: Uint8Array, limitBytes: number) => Uint8Array | undefined
 
 interface Exports {
@@ -13,12 +16,15 @@ declare const WebAssembly: {
   Instance: new (module: object) => { exports: Exports }
 }
 
-/** Behind the largest block that a frame can have, and the room that copies need. */
+/** The output position in WebAssembly memory: after the largest possible block, plus slack for overshooting copies. */
 const TARGET_START = 4 * 1024 * 1024 + 64
 
 let loaded: { readonly reader: QuickBlockReader | undefined } | undefined
 
-/** `undefined` where WebAssembly does not run: under `--jitless`, without SIMD, or with little virtual memory. */
+/**
+ * Returns the WebAssembly decoder, or `undefined` if it cannot run: under `--jitless`, without SIMD, or with little
+ * virtual memory.
+ */
 export function quickBlockReader(): QuickBlockReader | undefined {
   loaded ??= { reader: load() }
   return loaded.reader

@@ -11,7 +11,7 @@ const hex = (...parts: string[]) => new Uint8Array(Buffer.from(parts.join(''), '
 const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes)
 const limit = { limitBytes: 1_000_000 }
 
-/** A frame of 64 KiB blocks with these flags and blocks, its header checksum right. */
+/** Builds a frame with a 64 KiB block size and a valid header checksum. */
 function frameOf(flags: number, blocks: string, descriptor = ''): Uint8Array {
   const head = hex('04224d18', flags.toString(16), '40', descriptor)
   const checksum = (xxhash32(head, 4) >>> 8) & 0xff
@@ -36,7 +36,7 @@ const le = (value: number) => Buffer.from(Uint32Array.of(value).buffer).toString
 
 describe('header checksum', () => {
   // The same empty frame as Java's client writes it around magic 1 and 2, and around magic 0.
-  test('is right in magic 1 and 2, and in magic 0 covers the magic of the frame too', () => {
+  test("is standard in magic 1 and 2, and also covers the frame's magic number in magic 0", () => {
     const [right, wrong] = [lz4.compressSync(new Uint8Array(0), {}), lz4.compressSync(new Uint8Array(0), { magic: 0 })]
     expect(Buffer.from(right).toString('hex')).toBe('04224d1860408200000000')
     expect(wrong[6]).not.toBe(right[6])
@@ -46,7 +46,7 @@ describe('header checksum', () => {
     expect(kindOf(right, { ...limit, magic: 0 })).toBe('none')
   })
 
-  test('is that of magic 0 from the asynchronous form too', async () => {
+  test('uses the magic 0 checksum in asynchronous compression too', async () => {
     const bytes = new Uint8Array(300_000)
     const frame = await lz4.compress(bytes, { magic: 0 })
     expect(frame[6]).toBe((xxhash32(frame, 0, 6) >>> 8) & 0xff)
@@ -54,7 +54,7 @@ describe('header checksum', () => {
   })
 })
 
-describe('what a frame may hold', () => {
+describe('frame contents', () => {
   test('stored and compressed blocks', () => {
     const frame = frameOf(0x60, storedAbc + le(compressedBlock.length / 2) + compressedBlock + end)
     expect(text(lz4.decompressSync(frame, limit))).toBe('abcabcdabcdabcdxyz')
@@ -68,7 +68,7 @@ describe('what a frame may hold', () => {
     expect(kindOf(frameOf(0x60, blocks))).toMatch(/^corrupt: .*before the beginning/)
   })
 
-  test('checksums of blocks, which must fit; a checksum and a size of the content, which need not', () => {
+  test('verifies block checksums, but not the content checksum or size', () => {
     const abc = new TextEncoder().encode('abc')
     const checksum = le(xxhash32(abc))
     expect(text(lz4.decompressSync(frameOf(0x70, storedAbc + checksum + end), limit))).toBe('abc')
@@ -81,7 +81,7 @@ describe('what a frame may hold', () => {
     }
   })
 
-  test('what the native library writes, with every checksum', () => {
+  test("reads the native library's frames, with all checksums", () => {
     const { compressFrameSync } = createRequire(import.meta.url)('lz4-napi')
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), fc.nat(8_000), fc.boolean(), (piece, repetitions, checked) => {
@@ -94,7 +94,7 @@ describe('what a frame may hold', () => {
   })
 })
 
-test('what this writes, the native library reads', () => {
+test('writes frames that the native library reads', () => {
   const { decompressFrameSync } = createRequire(import.meta.url)('lz4-napi')
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 64 }), fc.nat(4_000), (piece, repetitions) => {
@@ -130,7 +130,7 @@ test.each([
   expect(kindOf(bytes)).toMatch(/^corrupt: /)
 })
 
-test('the limit is exact where blocks are not full', () => {
+test('enforces the limit exactly if blocks are not full', () => {
   const blocks = Array.from({ length: 20 }, () => le(compressedBlock.length / 2) + compressedBlock).join('')
   const frame = frameOf(0x60, blocks + end)
   expect(lz4.decompressSync(frame, { limitBytes: 300 }).length).toBe(300)
@@ -141,7 +141,7 @@ describe('large blocks', () => {
   /** A frame of one block, which WebAssembly reads where the block is large. */
   const frameAround = (block: Uint8Array) => frameOf(0x60, le(block.length) + Buffer.from(block).toString('hex') + end)
 
-  /** What the reader in TypeScript makes of a block, for which its size makes no difference. */
+  /** Decodes a block with the TypeScript decoder, regardless of its size. */
   const readHere = (block: Uint8Array): Uint8Array | 'corrupt' => {
     const target = new Uint8Array(64 * 1024)
     const view = (bytes: Uint8Array) => new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
@@ -181,7 +181,7 @@ describe('large blocks', () => {
   })
 })
 
-test('comes out in the memory that is given, from its beginning', () => {
+test('decompresses into the start of the supplied buffer', () => {
   const bytes = Buffer.from('to and fro, '.repeat(20_000))
   const room = new Uint8Array(bytes.length + 1000).fill(1)
   let asked = 0
@@ -199,7 +199,7 @@ test('comes out in the memory that is given, from its beginning', () => {
   expect([...room.subarray(0, 500), ...room.subarray(500 + bytes.length)].every((byte) => byte === 1)).toBe(true)
 })
 
-test('the native library reads what its stand-in writes', () => {
+test('the native library reads the output of the WebAssembly fallback', () => {
   const bytes = new TextEncoder().encode('tide and time '.repeat(2_000))
   const block = lz4ByWasm().compressSync(bytes)
   expect(

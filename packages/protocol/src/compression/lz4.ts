@@ -8,21 +8,22 @@ import { PART_BYTES } from './parts.ts'
 import { xxhash32 } from './xxhash32.ts'
 
 /**
- * One lz4 frame:
+ * The lz4 codec, which reads and writes one frame:
  *
- *   frame      := magic: uint32 LE (0x184D2204), descriptor, block*, endMark: uint32 LE (0), [contentChecksum]
- *   descriptor := flags, blockSizeCode, [contentSize: uint64 LE], headerChecksum
- *   block      := length: uint32 LE (top bit: stored, not compressed), bytes, [blockChecksum]
+ * ```
+ * frame      := magic: uint32 LE (0x184D2204), descriptor, block*, endMark: uint32 LE (0), [contentChecksum]
+ * descriptor := flags, blockSizeCode, [contentSize: uint64 LE], headerChecksum
+ * block      := length: uint32 LE (top bit: stored, not compressed), bytes, [blockChecksum]
+ * ```
  *
- * The header checksum is the second byte of XXH32 over the descriptor. Around magic 0 Kafka's Java client took it over
- * the magic of the frame as well, and that mistake became the format: magic 0 writes it so, and does not look at it
- * when reading.
+ * The header checksum is the second byte of the descriptor's XXH32. For messages of magic 0, Kafka's Java client
+ * mistakenly included the frame's magic number. This codec writes that variant for magic 0, and does not verify it.
  *
- * The library has block and frame compression without levels, so that a level is ignored here. Blocks are
- * decompressed in WebAssembly, and in TypeScript where they are short or copy from the one before.
+ * The compression level is ignored, because the library has none. Blocks are decompressed in WebAssembly, or in
+ * TypeScript if they are short or linked.
  *
- * The size and checksum that a frame gives for its whole content are not checked. Java's reader does not either, and
- * the batch has a checksum over all of it.
+ * The frame's content size and content checksum are not verified. Java's reader skips them too, and the batch CRC
+ * covers the data.
  */
 export const lz4: Codec = {
   compressSync: (bytes, options) => compressFrame(bytes, options),
@@ -33,7 +34,7 @@ export const lz4: Codec = {
     return inBackground(bytes).then((frame) => withHeaderChecksum(frame, options))
   },
 
-  // Decompression runs at two gigabytes per second, so that no batch is worth the way to another thread.
+  // Decompression is always synchronous: it is too fast to be worth a round trip to another thread.
   decompress: (bytes, options) => decompressFrame(bytes, options),
   decompressSync: (bytes, options) => decompressFrame(bytes, options),
 }
@@ -54,17 +55,17 @@ const BLOCK_BYTES = 64 * 1024
 const BLOCK_SIZE_CODE = 4
 const SYNC_BYTES_MAX = 256 * 1024
 const HEADER_BYTES = 7
-/** A smaller block is read sooner than it is copied into WebAssembly and out. */
+/** Smaller blocks are decoded in TypeScript, which is faster than copying them into and out of WebAssembly memory. */
 const QUICK_BYTES_MIN = 256
-/** A byte of a compressed block stands for at most this many. */
+/** The maximum expansion ratio of an lz4 block. */
 const EXPANSION_MAX = 255
 /** How far back a copy may reach. */
 const HISTORY_BYTES = 64 * 1024
 
 export interface Lz4Library {
-  /** The length as uint32 LE, then one block. */
+  /** Returns the uncompressed length as uint32 LE, followed by one block. */
   compressSync(bytes: Uint8Array): Uint8Array
-  /** On another thread; the stand-in has none. */
+  /** Compresses a frame on another thread. The fallbacks do not implement it. */
   compressFrame?(bytes: Uint8Array): Promise<Uint8Array>
 }
 
@@ -96,7 +97,7 @@ function decompressFrame(bytes: Uint8Array, options: DecompressOptions): Uint8Ar
   return to === target.length ? target : target.subarray(0, to)
 }
 
-/** The content in parts of a megabyte or somewhat more, all of them in the same memory: each is good until the next. */
+/** Decompresses in parts of about a megabyte. All parts share one buffer, so each is valid only until the next. */
 export async function* lz4Parts(bytes: Uint8Array, options: DecompressOptions): AsyncGenerator<Uint8Array> {
   const frame = readDescriptor(bytes, options.magic ?? 2)
   outputSizeMax(bytes, frame, options.limitBytes)
@@ -108,7 +109,7 @@ export async function* lz4Parts(bytes: Uint8Array, options: DecompressOptions): 
     to = end
     if (to - start < PART_BYTES) continue
     yield target.subarray(start, to)
-    // What comes next may copy from the end of this part.
+    // Keep the end of this part, because the next block may reference it.
     start = Math.min(HISTORY_BYTES, to)
     target.copyWithin(0, to - start, to)
     to = start
@@ -137,7 +138,10 @@ class BlockReader {
     this.#from = frame.blocksStart
   }
 
-  /** Writes the content of the next block to `to` in the target, and gives where it ends; `undefined` after the last. */
+  /**
+   * Decompresses the next block to position `to` of the target. Returns the end position, or `undefined` after the last
+   * block.
+   */
   next(to: number, sizeMax: number): number | undefined {
     const { target } = this.#input
     const bytes = this.#bytes
@@ -155,7 +159,7 @@ class BlockReader {
     } else {
       const content = this.#quick?.(bytes.subarray(from, from + length), limit - to)
       if (content !== undefined) target.set(content, to)
-      // The reader in TypeScript also says what is wrong with a corrupt block.
+      // Fall back to the TypeScript decoder, which also explains why a block is corrupt.
       end =
         content === undefined
           ? decompressBlock(this.#input, from, from + length, to, limit, frame.isIndependent ? to : 0)
@@ -193,9 +197,9 @@ function readDescriptor(bytes: Uint8Array, magic: number): Frame {
 }
 
 /**
- * How much to reserve for the content: no less than it takes, not much more, and never over the limit. All but the
- * last block of a frame are full as a rule, so that only the last is measured; where that gives more than the limit,
- * all are. Checks on the way that every block is there.
+ * Returns a tight upper bound on the content size, at most the limit, and checks that all blocks are complete. Usually
+ * all blocks but the last are full, so only the last is measured. If that estimate exceeds the limit, all blocks are
+ * measured.
  */
 function outputSizeMax(bytes: Uint8Array, frame: Frame, limitBytes: number): number {
   let position = frame.blocksStart
@@ -208,7 +212,7 @@ function outputSizeMax(bytes: Uint8Array, frame: Frame, limitBytes: number): num
     const header = readUint32(bytes, position)
     position += 4
     const length = header & ~STORED_BIT
-    // Java's reader takes a stored block of no bytes for the end as well.
+    // Java's reader also treats an empty stored block as the end mark.
     if (length === 0) break
     const rest = frame.hasBlockChecksum ? 4 : 0
     if (length > frame.blockBytesMax || length + rest > bytes.length - position) throw corrupt('block passes the end')
@@ -219,7 +223,7 @@ function outputSizeMax(bytes: Uint8Array, frame: Frame, limitBytes: number): num
     bound += lastBound
     position += length + rest
   }
-  // As for Java's reader the content ends with the frame, whatever comes after it.
+  // Trailing bytes after the frame are ignored, as in Java's reader.
   if (frame.hasContentChecksum && bytes.length - position < 4) throw corrupt('content checksum is cut off')
   if (lastStart > 0)
     bound += Math.min(decompressedBlockSize(bytes, lastStart, lastEnd), frame.blockBytesMax) - lastBound

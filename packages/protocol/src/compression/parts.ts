@@ -1,2 +1,2 @@
-/** How much of a large content comes out at once, about. */
+/** The approximate size of each part when large content is decompressed in parts. */
 export const PART_BYTES = 1024 * 1024

@@ -36,14 +36,14 @@ describe('xerial framing', () => {
     expect(chunks).toBe(4)
   })
 
-  test('chunks follow each other, and so do whole streams', () => {
+  test('reads consecutive chunks and concatenated streams', () => {
     const chunk = `00000005${abc}`
     expect(text(snappy.decompressSync(hex(header, chunk, chunk), limit))).toBe('abcabc')
     expect(text(snappy.decompressSync(hex(header, chunk, header, chunk), limit))).toBe('abcabc')
     expect(text(snappy.decompressSync(hex(header), limit))).toBe('')
   })
 
-  test('what is less than a chunk length at the end is left out', () => {
+  test('ignores a partial chunk length at the end', () => {
     for (const rest of ['00', '0000', '010101']) {
       expect(text(snappy.decompressSync(hex(header, `00000005${abc}`, rest), limit))).toBe('abc')
     }
@@ -67,14 +67,14 @@ test.each([
   expect(kindOf(() => snappy.decompressSync(bytes, limit))).toMatch(/^corrupt: /)
 })
 
-test('the promised lengths are added up before anything is decompressed', () => {
+test('checks the sum of declared lengths before decompressing', () => {
   const chunk = `00000005${abc}`
-  // The second chunk is damaged: only the sum can tell before it.
+  // The second chunk is corrupt, so 'too-large' proves that the sum was checked first.
   const bytes = hex(header, chunk, '00000005', '03ffffffff')
   expect(kindOf(() => snappy.decompressSync(bytes, { limitBytes: 5 }))).toMatch(/^too-large: /)
 })
 
-test('the stand-in and the native library read each other', async () => {
+test("the WebAssembly fallback and the native library read each other's output", async () => {
   const bytes = new TextEncoder().encode('tide and time '.repeat(2_000))
   const copied = { copyOutputData: true, asBuffer: true } as const
   const libraries = [requireLibrary<SnappyLibrary>('snappy'), snappyByWasm()]

@@ -34,21 +34,21 @@ export const snappy: Codec = {
     return Promise.all(blocks).then(framed)
   },
 
-  // Decompression runs at about a gigabyte per second, so that no batch is worth the way to another thread.
+  // Decompression is always synchronous: it is too fast to be worth a round trip to another thread.
   decompress: (bytes, options) => decompressSync(bytes, options),
   decompressSync: (bytes, options) => decompressSync(bytes, options),
 }
 
-/** What xerial's library takes at once, and so what the buffers of Java's readers are made for. */
+/** The block size of xerial's library, for which Java's readers size their buffers. */
 const BLOCK_BYTES = 32 * 1024
 const SYNC_BYTES_MAX = 512 * 1024
 const HEADER = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00, 0, 0, 0, 1, 0, 0, 0, 1)
-/** The part of the header that must be there; the versions say nothing that changes how it is read. */
+/** The length of the header's magic. The version fields after it do not affect parsing. */
 const MAGIC_BYTES = 8
-/** An element of three bytes yields at most 64, so no honest block promises more than this many times its size. */
+/** The maximum expansion ratio of a valid block: a three-byte element yields at most 64 bytes. */
 const EXPANSION_MAX = 22
 
-// Without this the library hands out memory of its own, whose release costs more than the copy does.
+// Without this option the library returns external buffers, which cost more to free than a copy does.
 const COPY_OUTPUT = { copyOutputData: true }
 
 export interface SnappyLibrary {
@@ -67,7 +67,7 @@ const inTypeScript: SnappyLibrary = {
   uncompressSync: decompressSnappyBlock,
 }
 
-/** For platforms without a native build. */
+/** The WebAssembly fallback for platforms without a native build. */
 export function snappyByWasm(): SnappyLibrary {
   const wasm = requireLibrary<{
     compress_raw(bytes: Uint8Array): Uint8Array
@@ -86,7 +86,7 @@ interface Block {
   readonly sizeBytes: number
 }
 
-/** The content block by block. A raw one is a single block, whatever its size. */
+/** Decompresses block by block. Raw snappy is a single block of any size. */
 export async function* snappyParts(bytes: Uint8Array, options: DecompressOptions): AsyncGenerator<Uint8Array> {
   const blocks = blocksOf(bytes)
   sizeWithin(blocks, options)
@@ -135,7 +135,7 @@ function blocksOf(bytes: Uint8Array): Block[] {
       position += HEADER.length
       continue
     }
-    // Java's reader leaves out what is less than a length.
+    // Java's reader ignores a partial chunk length at the end.
     if (position + 4 > bytes.length) return blocks
     const length =
       ((bytes[position]! << 24) | (bytes[position + 1]! << 16) | (bytes[position + 2]! << 8) | bytes[position + 3]!) >>>

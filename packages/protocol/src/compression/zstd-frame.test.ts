@@ -35,7 +35,7 @@ describe('bounds', () => {
     expect(boundZstd(hex(`${magic}e00001000000000000`, block(true, 2, 2, '0000')))).toMatchObject({ least: 256 })
   })
 
-  test('of several frames add up, and what is to be skipped does not count', () => {
+  test('of several frames add up, excluding skippable frames', () => {
     const frame = streamed + block(true, 1, 10, '61')
     const bounds = boundZstd(hex(frame, '502a4d18', '02000000', '0000', frame))
     expect(bounds).toMatchObject({ least: 20, most: 20 })
@@ -64,7 +64,7 @@ test.each([
   expect(() => boundZstd(bytes)).toThrow(DecompressionError)
 })
 
-test('what the library writes lies within the bounds', () => {
+test("contain the real size of the library's output", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), fc.nat(5_000), fc.integer({ min: 1, max: 9 }), (piece, n, level) => {
       const bytes = Buffer.concat(Array.from({ length: n + 1 }, () => piece))

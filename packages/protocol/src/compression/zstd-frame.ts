@@ -1,23 +1,25 @@
 import { DecompressionError } from './decompression-error.ts'
 
 /**
- * What zstd frames would decompress to, judged by their headers alone:
+ * Bounds on the decompressed size of zstd frames, derived from their headers:
  *
- *   stream  := (frame | skippable)*
- *   frame   := magic: uint32 LE (0xFD2FB528), descriptor: uint8, [window: uint8], [dictionaryId], [contentSize],
- *              block*, [checksum: uint32 LE]
- *   block   := header: uint24 LE (bit 0: last, bits 1-2: type, then 21 bits of size), bytes
- *   type    := 0 raw: size bytes, 1 run: one byte that stands for size bytes, 2 compressed: size bytes
+ * ```
+ * stream  := (frame | skippable)*
+ * frame   := magic: uint32 LE (0xFD2FB528), descriptor: uint8, [window: uint8], [dictionaryId], [contentSize],
+ *            block*, [checksum: uint32 LE]
+ * block   := header: uint24 LE (bit 0: last, bits 1-2: type, then 21 bits of size), bytes
+ * type    := 0 raw: size bytes, 1 run: one byte repeated size times, 2 compressed: size bytes
+ * ```
  *
- * A compressed block stands for at most 128 KiB (or the window, if that is less), so a few kilobytes of input can
- * stand for hundreds of megabytes; this is where that is noticed, before anything is reserved.
+ * A compressed block expands to at most 128 KiB (or the window size, if smaller), so a few kilobytes can expand to
+ * hundreds of megabytes. The bounds detect that before any memory is allocated.
  */
 export interface ZstdBounds {
-  /** The content is at least this long ... */
+  /** The minimum content size. */
   readonly least: number
-  /** ... and at most this long. */
+  /** The maximum content size. */
   readonly most: number
-  /** Where each frame that is not to be skipped begins and ends, and what it holds at most. */
+  /** The position and maximum content size of each non-skippable frame. */
   readonly frames: readonly ZstdFrame[]
 }
 
@@ -30,11 +32,14 @@ export interface ZstdFrame {
 const FRAME_MAGIC = 0xfd2fb528
 const SKIPPABLE_MAGIC = 0x184d2a50
 const BLOCK_BYTES_MAX = 128 * 1024
-/** What readers reserve unless they are told otherwise, Java's among them. */
+/** The default window size limit of zstd decoders, including Java's. */
 const WINDOW_BYTES_MAX = 128 * 1024 * 1024 + 1
 const DICTIONARY_ID_BYTES = [0, 1, 2, 4] as const
 
-/** Walks the headers. Throws a `DecompressionError` of kind 'corrupt' where they cannot be those of zstd frames. */
+/**
+ * Computes size bounds from the frame and block headers. Throws a `DecompressionError` of kind 'corrupt' if they are
+ * invalid.
+ */
 export function boundZstd(bytes: Uint8Array): ZstdBounds {
   const frames: ZstdFrame[] = []
   let least = 0
@@ -96,7 +101,7 @@ function readFrameHeader(bytes: Uint8Array, start: number) {
     const base = 2 ** (10 + (window >>> 3))
     windowBytes = base + (base / 8) * (window & 7)
   }
-  // Only the library knows its dictionaries (it has none), so it is the one to refuse the frame.
+  // Skip the dictionary id. The library has no dictionaries and rejects a frame that needs one.
   position += DICTIONARY_ID_BYTES[descriptor & 3]!
   let contentSize: number | undefined
   if (contentSizeCode === 0) {

@@ -6,7 +6,7 @@ const limitBytes = 16_000_000
 const textOf = (seed: number) => Buffer.from(Array.from({ length: 60_000 }, (_, index) => index * seed).join())
 const MISSING = 'needs Linux, koffi and libzstd.so.1'
 
-it('decompresses into the room that is given, and asks for room only when a thread is free', async ({ skip }) => {
+it('decompresses into the supplied buffer, and requests it only when a thread is free', async ({ skip }) => {
   skip(systemZstd() === undefined, MISSING)
   const texts = [1, 2, 3, 4, 5, 6, 7].map(textOf)
   const frames = await Promise.all(texts.map((text) => compress('zstd', text)))
@@ -20,7 +20,7 @@ it('decompresses into the room that is given, and asks for room only when a thre
   )
 })
 
-it('refuses a corrupt frame as the other library does, and goes on afterwards', async ({ skip }) => {
+it('rejects a corrupt frame with the same error as the other library, and keeps working', async ({ skip }) => {
   skip(systemZstd() === undefined, MISSING)
   const room = (sizeBytes: number) => new Uint8Array(sizeBytes)
   const sound = await compress('zstd', textOf(7))

@@ -6,7 +6,7 @@ export type RoomDecompressor = (bytes: Uint8Array, sizeMax: number, room: Room) 
 
 type Callback = (error: Error | null, result: number | bigint) => void
 
-/** What is used of the package `koffi`. */
+/** The subset of the `koffi` API that is used here. */
 interface Koffi {
   load(path: string): { func(declaration: string): CFunction }
 }
@@ -16,16 +16,19 @@ interface CFunction {
   async(...values: [...unknown[], Callback]): void
 }
 
-/** 1.4.5. Older ones had faults in their checks of corrupt frames. */
+/** libzstd 1.4.5. Older versions have bugs in their handling of corrupt frames. */
 const VERSION_MIN = 10405
-/** One less than the threads of Node's pool, so that appends always find one. */
+/**
+ * The number of concurrent decompressions: one fewer than libuv's pool has threads, so that one stays free for appends.
+ */
 const CONTEXT_COUNT = 3
 
 let loaded: { readonly decompress: RoomDecompressor | undefined } | undefined
 
 /**
- * The system's own library, which alone writes into memory that is given (docs/decisions/0014-native-code.md).
- * `undefined` off Linux, and where that library or `koffi` is missing.
+ * Returns a decompressor backed by the system's libzstd, the only library that writes into a supplied buffer
+ * (docs/decisions/0014-native-code.md). Returns `undefined` on systems other than Linux, or if libzstd or `koffi` is
+ * missing.
  */
 export function systemZstd(): RoomDecompressor | undefined {
   loaded ??= {
@@ -42,7 +45,7 @@ function load(): RoomDecompressor | undefined {
     const run = library.func('int64_t ZSTD_decompressDCtx(int64_t, uint8_t *, size_t, const uint8_t *, size_t)')
     return contexts.includes(0) ? undefined : decompressorOf(run, contexts)
   } catch {
-    // Both are optional. Callers then take a library that brings its own memory.
+    // libzstd and koffi are optional. Callers fall back to a library that allocates its own output.
     return undefined
   }
 }
@@ -50,7 +53,7 @@ function load(): RoomDecompressor | undefined {
 function decompressorOf(run: CFunction, contexts: (number | bigint)[]): RoomDecompressor {
   const waiting: ((context: number | bigint) => void)[] = []
   return async (bytes, sizeMax, room) => {
-    // The room is taken only with a context: a few kilobytes that wait may stand for megabytes.
+    // Allocate the output only after getting a context, because each small queued input may need megabytes.
     const context = contexts.pop() ?? (await new Promise<number | bigint>((resolve) => waiting.push(resolve)))
     try {
       const target = room(sizeMax)

@@ -9,7 +9,7 @@ await loadZstdSync()
 const hex = (...parts: string[]) => new Uint8Array(Buffer.from(parts.join(''), 'hex'))
 const streamed = '28b52ffd0058'
 
-/** A frame of `count` run blocks of 128 KiB each: four bytes of input stand for 131,072. */
+/** Builds a frame of `count` run-length blocks, each of which expands from four bytes to 128 KiB. */
 function bombOf(count: number): Uint8Array {
   const blocks: string[] = []
   for (let index = 0; index < count; index += 1) blocks.push(index === count - 1 ? '03001061' : '02001061')
@@ -25,13 +25,13 @@ async function kindOf(work: () => Uint8Array | Promise<Uint8Array>): Promise<str
   }
 }
 
-test('no frames have no content', async () => {
+test('empty input decompresses to nothing', async () => {
   const options = { limitBytes: 0 }
   expect([zstd.decompressSync(hex(), options), await zstd.decompress(hex(), options)]).toEqual([hex(), hex()])
 })
 
-describe('16 KB that stand for 512 MB', () => {
-  test('are refused without reserving them', async () => {
+describe('16 KB that expand to 512 MB', () => {
+  test('are rejected without allocating the output', async () => {
     const bomb = bombOf(4_096)
     expect(bomb.length).toBe(16_390)
     const limitBytes = 100 * 1024 * 1024
@@ -42,14 +42,14 @@ describe('16 KB that stand for 512 MB', () => {
     expect(after.rss - before.rss).toBeLessThan(limitBytes / 2)
   })
 
-  test('decompress where the limit allows', async () => {
+  test('decompress if the limit allows', async () => {
     const small = bombOf(16)
     expect(await kindOf(() => zstd.decompress(small, { limitBytes: 16 * 131_072 }))).toBe('2097152 bytes')
     expect(await kindOf(() => zstd.decompressSync(small, { limitBytes: 16 * 131_072 }))).toBe('2097152 bytes')
   })
 })
 
-describe('where the headers leave it open', () => {
+describe('if the headers do not determine the size', () => {
   // Frames without content sizes, of blocks that are compressed and not full: the bound is over the limit, the
   // content is not.
   const content = new TextEncoder().encode('to and fro and to and fro and '.repeat(20))
@@ -57,7 +57,7 @@ describe('where the headers leave it open', () => {
   const frames = new Uint8Array(Buffer.concat(Array.from({ length: 12 }, () => one)))
   const sizeBytes = content.length * 12
 
-  test('the limit is exact all the same', async () => {
+  test('the limit is still exact', async () => {
     expect(boundZstd(frames).most).toBeGreaterThan(sizeBytes)
     for (const work of [zstd.decompress, zstd.decompressSync]) {
       expect(await kindOf(() => work(frames, { limitBytes: sizeBytes }))).toBe(`${sizeBytes} bytes`)
@@ -66,7 +66,7 @@ describe('where the headers leave it open', () => {
     }
   })
 
-  test('frames that follow each other give their contents one after the other', async () => {
+  test('concatenated frames decompress to concatenated content', async () => {
     const expected = Buffer.concat(Array.from({ length: 12 }, () => content))
     const limitBytes = 10_000_000
     expect(Buffer.compare(await zstd.decompress(frames, { limitBytes }), expected)).toBe(0)
@@ -74,7 +74,7 @@ describe('where the headers leave it open', () => {
   })
 })
 
-test('content that is 300 times its compressed size, without a content size, comes back', async () => {
+test('round-trips content with a ratio of 300 and no content size', async () => {
   const content = new TextEncoder().encode('to and fro and '.repeat(400_000))
   const frame = streamedFrameOf(content)
   expect(Buffer.compare(await zstd.decompress(frame, { limitBytes: content.length }), content)).toBe(0)
@@ -82,7 +82,7 @@ test('content that is 300 times its compressed size, without a content size, com
   expect(await kindOf(() => zstd.decompressSync(frame, { limitBytes: content.length - 1 }))).toBe('too-large')
 })
 
-test('small work is done at once, and large work is a promise', () => {
+test('handles small input synchronously and large input asynchronously', () => {
   const [small, large] = [new Uint8Array(1_000), new Uint8Array(1_000_000)]
   const compressed = zstd.compress(small, {})
   expect(compressed).toBeInstanceOf(Uint8Array)
@@ -103,7 +103,7 @@ function streamedFrameOf(content: Uint8Array): Uint8Array {
   return new Uint8Array([...frame.subarray(0, 4), descriptor & 0x04, 0x68, ...frame.subarray(blocksStart)])
 }
 
-test('the stand-in and the native library read each other', async () => {
+test("the WebAssembly fallback and the native library read each other's output", async () => {
   const bytes = new TextEncoder().encode('tide and time '.repeat(2_000))
   const libraries = [requireLibrary<NativeZstd>('@mongodb-js/zstd/bindings.js'), zstdByWasm()]
   for (const [writer, reader] of [libraries, libraries.toReversed()]) {

@@ -7,17 +7,17 @@ import { boundZstd, type ZstdBounds } from './zstd-frame.ts'
 import { systemZstd } from './zstd-system.ts'
 
 /**
- * zstd by one of three libraries:
+ * The zstd codec. It uses one of three libraries:
  *
- * - `node:zlib`, from Node 22.15 on: with and without promises, and with a limit;
- * - `@mongodb-js/zstd` on older ones: promises only, and no limit;
- * - WebAssembly on older ones where there must be no promise, or where only a limit can tell (after `loadSyncCodecs`), and
- *   where the second has no build for the platform.
+ * - `node:zlib` on Node 22.15 and later, which is synchronous or asynchronous and enforces an output limit.
+ * - `@mongodb-js/zstd` on older versions, which is only asynchronous and has no limit.
+ * - WebAssembly on older versions, for synchronous calls (after `loadSyncCodecs`), if a limit must be enforced during
+ *   decompression, or if the native library has no build for the platform.
  *
- * A caller that gives room for the content, as a broker does, gets the system's library first where there is one.
+ * If the caller supplies an output buffer, as the broker does, the system's libzstd is preferred.
  *
- * The headers of the frames are walked first (zstd-frame.ts). They alone decide most cases; only where the content
- * may or may not be within the limit does the work stop at it.
+ * The frame headers are checked first (zstd-frame.ts). They usually show whether the content is within the limit;
+ * otherwise decompression stops at the limit.
  */
 export const zstd: Codec = {
   compressSync(bytes, options) {
@@ -51,7 +51,7 @@ export const zstd: Codec = {
     const { room, limitBytes } = options
     const intoRoom = room && bounds.most <= limitBytes ? systemZstd()?.(bytes, bounds.most, room) : undefined
     if (intoRoom === undefined) return decompressLarge(bytes, bounds, options)
-    // The other library says what is wrong, so that errors are the same on every system.
+    // On failure, retry with the portable library, so that error messages are the same on every system.
     return intoRoom.then((content) => content ?? decompressLarge(bytes, bounds, options))
   },
 }
@@ -67,17 +67,17 @@ function decompressLarge(bytes: Uint8Array, bounds: ZstdBounds, options: Decompr
 }
 
 /**
- * The content in parts, each in memory of its own. Without Node's library there is none that gives parts: then all of it
- * comes at once, but no two contents of that size are there at the same time.
+ * Decompresses in parts, each in its own buffer. Only `node:zlib` can stream. Without it the content is yielded in one
+ * part, and such calls run one at a time to bound memory.
  */
 export async function* zstdParts(bytes: Uint8Array, options: DecompressOptions): AsyncGenerator<Uint8Array> {
   if (bytes.length === 0) return
   const { limitBytes } = options
   const bounds = boundWithin(bytes, options)
   if (!hasNodeZstd) {
-    // Nothing but memory for all of it could tell whether less comes out than the headers allow.
+    // Finding the real size would require decompressing everything, so reject by the upper bound.
     if (bounds.most > limitBytes) throw tooLarge(limitBytes)
-    const leave = await oneLargeContent()
+    const leave = await acquireLargeContentLock()
     try {
       yield await decompressNatively(bytes, options)
     } finally {
@@ -103,8 +103,8 @@ export async function* zstdParts(bytes: Uint8Array, options: DecompressOptions):
 
 let lastLargeContent: Promise<void> = Promise.resolve()
 
-/** Waits until no other call has a large content. The caller calls the result when the next may come. */
-async function oneLargeContent(): Promise<() => void> {
+/** Acquires the mutex for large decompressions, and returns the function that releases it. */
+async function acquireLargeContentLock(): Promise<() => void> {
   const before = lastLargeContent
   let leave = () => {}
   lastLargeContent = new Promise((resolve) => {
@@ -119,11 +119,11 @@ export async function loadZstdSync(): Promise<void> {
   if (!hasNodeZstd) await loadWasm()
 }
 
-/** No frames have no content, for Java's reader too. */
+/** The result for empty input, which Java's reader also accepts. */
 const NO_BYTES = new Uint8Array(0)
 /** Kafka's default level, and that of the library. */
 const DEFAULT_LEVEL = 3
-/** Below this much input the work takes less time than the way to another thread and back. */
+/** Smaller input is processed synchronously, which is faster than a round trip to another thread. */
 const SYNC_BYTES_MAX = 16 * 1024
 const SYNC_OUTPUT_BYTES_MAX = 256 * 1024
 
@@ -145,12 +145,12 @@ export interface NativeZstd {
   decompress(bytes: Uint8Array): Promise<Uint8Array>
 }
 
-// The package's own entry drops the level on the way to its binding, so the binding is asked itself.
+// Use the binding directly, because the package's entry point drops the compression level.
 function native(): NativeZstd {
   return requireNative('@mongodb-js/zstd/bindings.js', zstdByWasm)
 }
 
-/** For platforms without a native build. */
+/** The WebAssembly fallback for platforms without a native build. */
 export function zstdByWasm(): NativeZstd {
   return {
     async compress(bytes, level) {
@@ -190,13 +190,13 @@ async function loadWasm(): Promise<void> {
   wasm = library
 }
 
-/** Whether there is a library without promises: Node's own, or the WebAssembly once it is loaded. */
+/** Whether a synchronous library is available: `node:zlib`, or WebAssembly once it is loaded. */
 function canWorkSync(): boolean {
   return hasNodeZstd || wasm !== undefined
 }
 
 function wasmOrThrow(): WasmZstd {
-  if (wasm === undefined) throw new Error('zstd without promises before loadSyncCodecs has been awaited')
+  if (wasm === undefined) throw new Error('await loadSyncCodecs() before using zstd synchronously')
   return wasm
 }
 
@@ -218,7 +218,8 @@ function decompressNatively(bytes: Uint8Array, options: DecompressOptions): Prom
     )
 }
 
-// Node's library ends at the end of the first frame, and the other must be told the room for each: so they go one by one.
+// Decompresses frame by frame, because `node:zlib` stops after the first frame and WebAssembly needs each frame's
+// output size.
 function decompressFrames(
   bytes: Uint8Array,
   bounds: ZstdBounds,
@@ -252,7 +253,7 @@ function decompressByNodeSync(frame: Uint8Array, limitBytes: number): Uint8Array
 }
 
 function decompressByNode(frame: Uint8Array, limitBytes: number, most: number): Promise<Uint8Array> {
-  // Each piece of the content is a trip to another thread, and the library's own pieces have 16 KB.
+  // Use large chunks: each one costs a thread round trip, and the default is only 16 KB.
   const chunkSize = Math.max(Math.min(most + 1, PART_BYTES), SYNC_BYTES_MAX)
   return new Promise((resolve, reject) => {
     nodeZlib.zstdDecompress(frame, { chunkSize, maxOutputLength: maxOutputLength(limitBytes) }, (error, result) =>
@@ -266,7 +267,7 @@ function nodeParams({ level }: CompressOptions): object {
   return { params: { 100: level ?? DEFAULT_LEVEL } }
 }
 
-// zlib takes a limit of at least 1, and none above the largest buffer.
+// zlib requires a limit between 1 and the maximum buffer size.
 function maxOutputLength(limitBytes: number): number {
   return Math.min(Math.max(limitBytes, 1), 0x7fffffff)
 }
@@ -279,7 +280,7 @@ function nodeErrorOf(error: unknown, limitBytes: number): DecompressionError {
 
 /** The memory of the WebAssembly module ends at 2 GiB and does not shrink again. */
 const WASM_ROOM_MAX = 1024 * 1024 * 1024
-/** zstd's own number for an output that takes more than its room. */
+/** The zstd error code for an output buffer that is too small. */
 const TOO_SMALL = -70
 
 function decompressByWasm(frame: Uint8Array, limitBytes: number, most: number): Uint8Array {
@@ -287,7 +288,7 @@ function decompressByWasm(frame: Uint8Array, limitBytes: number, most: number): 
   if (room > WASM_ROOM_MAX) throw tooLarge(WASM_ROOM_MAX)
   const library = wasmOrThrow()
   try {
-    // The library takes a reservation of no bytes for a failed one.
+    // The library treats a zero-byte allocation as a failure.
     return library.decompress(frame, { defaultHeapSize: Math.max(room, 1) })
   } catch (error) {
     const { message } = error as Error

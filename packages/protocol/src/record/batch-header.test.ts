@@ -8,11 +8,11 @@ test.each([
   [0x7fffffff, 1, 0],
   [0x7ffffffe, 3, 1],
   [0, 0x7fffffff, 0x7fffffff],
-])('%i and %i more is sequence %i', (sequence, delta, expected) => {
+])('sequence %i plus %i is %i', (sequence, delta, expected) => {
   expect(sequenceAfter(sequence, delta)).toBe(expected)
 })
 
-test('the lowest three bits are the codec, whatever the others say', () => {
+test('reads the codec from the lowest three bits only', () => {
   expect([0, 1, 2, 3, 4, 5, 6, 7].map(compressionOf)).toEqual([
     'none',
     'gzip',

@@ -3,25 +3,26 @@ import { CorruptBatchError } from './corrupt-batch-error.ts'
 import { readInt32 } from './fixed-int.ts'
 
 /**
- * Where the fields of a record batch are, and what the bits of its attributes mean. docs/formats/record-batch.md
- * has the same as a page.
+ * The field positions and attribute bits of a record batch. See also docs/formats/record-batch.md.
  *
- *   batch := baseOffset: int64            0    the broker's to rewrite
- *            batchLength: int32           8    bytes after this field
- *            partitionLeaderEpoch: int32  12   the broker's to rewrite
- *            magic: int8                  16
- *            crc: uint32                  17   CRC-32C of everything from `attributes` to the end
- *            attributes: int16            21
- *            lastOffsetDelta: int32       23
- *            baseTimestamp: int64         27
- *            maxTimestamp: int64          35
- *            producerId: int64            43
- *            producerEpoch: int16         51
- *            baseSequence: int32          53
- *            recordCount: int32           57
- *            records                      61
+ * ```
+ * batch := baseOffset: int64            0    set by the broker
+ *          batchLength: int32           8    bytes after this field
+ *          partitionLeaderEpoch: int32  12   set by the broker
+ *          magic: int8                  16
+ *          crc: uint32                  17   CRC-32C of everything from `attributes` to the end
+ *          attributes: int16            21
+ *          lastOffsetDelta: int32       23
+ *          baseTimestamp: int64         27
+ *          maxTimestamp: int64          35
+ *          producerId: int64            43
+ *          producerEpoch: int16         51
+ *          baseSequence: int32          53
+ *          recordCount: int32           57
+ *          records                      61
+ * ```
  *
- * Message sets of magic 0 and 1 share the first two fields and the place of `magic`; see legacy-message.ts.
+ * Messages of magic 0 and 1 share the first two fields and the position of `magic`; see legacy-message.ts.
  */
 export const LENGTH_AT = 8
 export const LEADER_EPOCH_AT = 12
@@ -38,7 +39,7 @@ export const RECORD_COUNT_AT = 57
 
 /** Bytes of a whole batch header of magic 2. */
 export const BATCH_HEADER_BYTES = 61
-/** Base offset and length: what must be there before the size of a batch can be told. */
+/** The size of the base offset and length fields, which are needed to determine a batch's size. */
 export const BATCH_PREFIX_BYTES = 12
 
 /** Where the fields of a message of magic 0 and 1 are. */
@@ -54,7 +55,7 @@ export const TRANSACTIONAL_BIT = 0x10
 export const CONTROL_BIT = 0x20
 export const DELETE_HORIZON_BIT = 0x40
 
-/** Whose clock the timestamps are: the producer's ('create') or that of the broker that appended ('append'). */
+/** Kafka's timestamp types: CreateTime, set by the producer, or LogAppendTime, set by the broker. */
 export type TimestampType = 'create' | 'append'
 
 export const NO_TIMESTAMP = -1
@@ -68,7 +69,7 @@ export function compressionOf(attributes: number): CompressionType | undefined {
   return compressionById[attributes & CODEC_BITS]
 }
 
-/** The least that `batchLength` of a well-formed batch can be, by magic. */
+/** Returns the minimum `batchLength` of a valid batch with this magic. */
 export function batchLengthMin(magic: number): number {
   return magic === 2 ? BATCH_HEADER_BYTES - BATCH_PREFIX_BYTES : magic === 1 ? 22 : 14
 }
@@ -82,8 +83,8 @@ export function sequenceAfter(sequence: number, delta: number): number {
 }
 
 /**
- * The size of the batch that begins at `position`, whether or not all of it is there; undefined if too few bytes
- * are there to tell. Throws a `CorruptBatchError` if no batch can begin like this.
+ * Returns the size of the batch at `position`, even if the batch is incomplete, or `undefined` if too little of the
+ * header is available. Throws a `CorruptBatchError` for an invalid length or magic.
  */
 export function batchSizeAt(
   bytes: Uint8Array,

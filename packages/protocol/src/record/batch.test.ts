@@ -27,7 +27,7 @@ function kindOf(work: () => unknown): string {
 }
 
 describe('header fields', () => {
-  test('are what the builder was told', () => {
+  test("match the builder's options", () => {
     const bytes = batchOf({
       baseOffset: 2 ** 40,
       partitionLeaderEpoch: 7,
@@ -61,7 +61,7 @@ describe('header fields', () => {
     })
   })
 
-  test('are -1 where the batch has none', () => {
+  test('are -1 if they are not set', () => {
     expect(fieldsOf(new BatchView(batchOf()))).toMatchObject({
       baseOffset: 0,
       partitionLeaderEpoch: -1,
@@ -73,7 +73,7 @@ describe('header fields', () => {
     })
   })
 
-  test('of a message of an older magic are what such a message can say', () => {
+  test('of a legacy message have equivalent or default values', () => {
     for (const magic of [0, 1] as const) {
       const builder = new MessageSetBuilder({ magic })
       builder.append(77, 5_000, bytesOf('k'), bytesOf('v'))
@@ -95,7 +95,7 @@ describe('header fields', () => {
     }
   })
 
-  test('say what the attributes mean', () => {
+  test('decode the attribute bits', () => {
     const control = new BatchView(
       batchOf({ isControl: true, deleteHorizonMs: 500, timestampType: 'append', appendTimeMs: 9 }),
     )
@@ -105,7 +105,7 @@ describe('header fields', () => {
       timestampType: 'append',
       maxTimestamp: 9,
     })
-    // The horizon stands where the base timestamp was, and the deltas count from it.
+    // The delete horizon replaces the base timestamp, and the deltas are relative to it.
     expect(control.recordCursor()).toMatchObject({ baseTimestamp: 500 })
     const bytes = batchOf()
     bytes[22] = 0x05
@@ -113,8 +113,8 @@ describe('header fields', () => {
   })
 })
 
-describe('what a broker rewrites', () => {
-  test('base offset and leader epoch leave the checksum as it fits', () => {
+describe('fields that the broker rewrites', () => {
+  test('setting the base offset and leader epoch keeps the CRC valid', () => {
     const batch = new BatchView(batchOf())
     batch.setBaseOffset(123_456_789_012)
     batch.setPartitionLeaderEpoch(42)
@@ -124,7 +124,7 @@ describe('what a broker rewrites', () => {
     expect(batch.baseOffset).toBe(100)
   })
 
-  test('the append time needs a new checksum, and every record then has it', () => {
+  test('setting the log append time requires a new CRC and applies to every record', () => {
     const batch = new BatchView(batchOf())
     batch.setMaxTimestamp('append', 9_000)
     expect(batch.isCrcValid()).toBe(false)
@@ -136,7 +136,7 @@ describe('what a broker rewrites', () => {
     expect(cursor.timestampLow).toBe(1_000)
   })
 
-  test('the checksum sees a byte that differs', () => {
+  test('the CRC detects a changed byte', () => {
     const bytes = batchOf()
     bytes[bytes.length - 1]! ^= 1
     expect(new BatchView(bytes).isCrcValid()).toBe(false)
@@ -148,7 +148,7 @@ describe('walking batches', () => {
   const second = batchOf({ baseOffset: 3 }, ['d'])
   const both = new Uint8Array([...first, ...second])
 
-  test('gives each with its place', () => {
+  test('yields each batch with its position', () => {
     expect([...batches(both)].map(({ position, baseOffset }) => [position, baseOffset])).toEqual([
       [0, 0],
       [first.length, 3],
@@ -174,7 +174,7 @@ describe('walking batches', () => {
     ['an unknown magic', 16, [3], 'bad-magic'],
     ['a negative magic', 16, [0xff], 'bad-magic'],
     ['a length over the limit', 8, [0, 1, 0, 0], 'too-large'],
-  ])('refuses %s', (_, position, damage, kind) => {
+  ])('rejects %s', (_, position, damage, kind) => {
     const bytes = Uint8Array.from(both)
     bytes.set(damage, first.length + position)
     const seen: number[] = []
@@ -186,7 +186,7 @@ describe('walking batches', () => {
     expect(seen).toEqual([0])
   })
 
-  test('errors say where', () => {
+  test('errors include the position', () => {
     const bytes = Uint8Array.from(both)
     bytes[first.length + 16] = 9
     expect(() => [...batches(bytes)]).toThrow(new CorruptBatchError('bad-magic', first.length, 'Magic 9'))
@@ -194,28 +194,31 @@ describe('walking batches', () => {
 })
 
 describe('records', () => {
-  test.each(['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const)('of %s come by either form', async (compression) => {
-    const batch = new BatchView(batchOf({ compression, baseOffset: 50 }))
-    const expected = [
-      [50, 'a'],
-      [51, 'b'],
-      [52, 'c'],
-    ]
-    for (const records of [await batch.decodedRecords(1_000), batch.decodedRecordsSync(1_000)]) {
-      expect([...records].map(({ offset, value }) => [offset, new TextDecoder().decode(value!)])).toEqual(expected)
-    }
-  })
+  test.each(['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const)(
+    'of %s are decoded both synchronously and asynchronously',
+    async (compression) => {
+      const batch = new BatchView(batchOf({ compression, baseOffset: 50 }))
+      const expected = [
+        [50, 'a'],
+        [51, 'b'],
+        [52, 'c'],
+      ]
+      for (const records of [await batch.decodedRecords(1_000), batch.decodedRecordsSync(1_000)]) {
+        expect([...records].map(({ offset, value }) => [offset, new TextDecoder().decode(value!)])).toEqual(expected)
+      }
+    },
+  )
 
   test('of a compressed batch are not read without decompression', () => {
     expect(kindOf(() => new BatchView(batchOf({ compression: 'gzip' })).recordCursor())).toBe('unknown-codec')
   })
 
-  test('over the limit are refused', () => {
+  test('over the limit are rejected', () => {
     const batch = new BatchView(batchOf({ compression: 'lz4' }, ['x'.repeat(1_000)]))
     expect(kindOf(() => batch.decodedRecords(999))).toBe('too-large')
   })
 
-  test('of an unknown codec are refused', () => {
+  test('of an unknown codec are rejected', () => {
     const bytes = batchOf()
     bytes[22] = 0x07
     expect(kindOf(() => new BatchView(bytes).decodedRecords(1_000))).toBe('unknown-codec')

@@ -45,11 +45,11 @@ import { type RecordContext, RecordCursor, type RecordIterator, type RecordView 
 const LZ4 = compressionIds.lz4
 
 /**
- * A window on the header of one batch inside bytes. It copies and decodes nothing: each getter reads its field
- * when asked, and `moveTo` makes the same object a window on another batch.
+ * A zero-copy view of one batch's header. Each getter reads its field on demand, and `moveTo` reuses the object for
+ * another batch.
  *
- * The fields are those of magic 2. For a message of magic 0 or 1 each getter answers with what such a message has
- * to say (its only offset for base and last offset, -1 for producer and epochs); legacy-message.ts reads those.
+ * The fields are those of magic 2. For a message of magic 0 or 1, the getters return the closest equivalent: its offset
+ * as both base and last offset, and -1 for the producer fields and epochs.
  */
 export class BatchView {
   bytes: Uint8Array
@@ -60,18 +60,18 @@ export class BatchView {
     this.position = position
   }
 
-  /** Makes this a window on the batch that begins at `position`. */
+  /** Points this view at the batch that starts at `position`. */
   moveTo(position: number): this {
     this.position = position
     return this
   }
 
-  /** For a legacy message the offset that it carries; that of a compressed one is the offset of its last record. */
+  /** The base offset. For a compressed legacy message, this is the offset of its last record. */
   get baseOffset(): number {
     return readInt64(this.bytes, this.position)
   }
 
-  /** The whole batch, prefix included. */
+  /** The size of the batch, including its offset and length fields. */
   get sizeBytes(): number {
     return readInt32(this.bytes, this.position + LENGTH_AT) + BATCH_PREFIX_BYTES
   }
@@ -93,7 +93,7 @@ export class BatchView {
     return readInt16(this.bytes, this.position + ATTRIBUTES_AT)
   }
 
-  /** Undefined if the attributes name no codec that exists. */
+  /** The batch's codec, or `undefined` if the codec id is unknown. */
   get compression(): CompressionType | undefined {
     return compressionOf(this.attributes)
   }
@@ -110,7 +110,10 @@ export class BatchView {
     return this.magic > 1 && (this.attributes & CONTROL_BIT) !== 0
   }
 
-  /** When tombstones of this batch may go, once compaction has decided so; it then stands in place of the base timestamp. */
+  /**
+   * The time after which compaction may remove this batch's tombstones, if it has been set. It is stored in the base
+   * timestamp field.
+   */
   get deleteHorizonMs(): number | undefined {
     if (this.magic < 2 || (this.attributes & DELETE_HORIZON_BIT) === 0) return undefined
     return readInt64(this.bytes, this.position + BASE_TIMESTAMP_AT)
@@ -124,7 +127,7 @@ export class BatchView {
     return this.baseOffset + this.lastOffsetDelta
   }
 
-  /** What the timestamps of the records are relative to. */
+  /** The timestamp to which the records' timestamp deltas are relative. */
   get baseTimestamp(): number {
     if (this.magic < 2) return this.maxTimestamp
     return readInt64(this.bytes, this.position + BASE_TIMESTAMP_AT)
@@ -158,7 +161,7 @@ export class BatchView {
     return this.producerId > NO_PRODUCER_ID
   }
 
-  /** As the header says it; -1 for a compressed legacy message, which does not say. */
+  /** The record count from the header, or -1 for a compressed legacy message, which has none. */
   get recordCount(): number {
     if (this.magic < 2) return this.compression === 'none' ? 1 : -1
     return readInt32(this.bytes, this.position + RECORD_COUNT_AT)
@@ -181,7 +184,7 @@ export class BatchView {
     return this.bytes.subarray(this.position, this.position + this.sizeBytes)
   }
 
-  /** What follows the header, as it is in the bytes (so compressed or not), as a view. Magic 2 only. */
+  /** A view of the bytes after the header, which may be compressed. Magic 2 only. */
   get recordsBytes(): Uint8Array {
     return this.bytes.subarray(this.position + BATCH_HEADER_BYTES, this.position + this.sizeBytes)
   }
@@ -190,37 +193,37 @@ export class BatchView {
     writeInt64(this.bytes, this.position, offset)
   }
 
-  // The CRC begins at the attributes, so this field and the base offset are the broker's to rewrite without
-  // touching the checksum. Nor is it recomputed: a fresh one would bless any damage done since the producer sent it.
+  // The CRC starts at the attributes, so the broker can rewrite this field and the base offset without changing it.
+  // Recomputing the CRC would hide any corruption since the producer sent the batch.
   setPartitionLeaderEpoch(leaderEpoch: number): void {
     writeInt32(this.bytes, this.position + LEADER_EPOCH_AT, leaderEpoch)
   }
 
-  /** Sets the last offset in place of the base offset, which is what an appending broker knows. */
+  /** Sets the base offset so that the batch ends at `offset`. */
   setLastOffset(offset: number): void {
     this.setBaseOffset(offset - this.lastOffsetDelta)
   }
 
-  /** Magic 2 only. The checksum does not fit any more until `recomputeCrc`. */
+  /** Sets the timestamp type and maximum timestamp. Magic 2 only. The CRC is invalid until `recomputeCrc` is called. */
   setMaxTimestamp(timestampType: TimestampType, timestampMs: number): void {
     const bit = timestampType === 'append' ? TIMESTAMP_TYPE_BIT : 0
     writeInt16(this.bytes, this.position + ATTRIBUTES_AT, (this.attributes & ~TIMESTAMP_TYPE_BIT) | bit)
     writeInt64(this.bytes, this.position + MAX_TIMESTAMP_AT, timestampMs)
   }
 
-  /** Magic 2 only. */
+  /** Recomputes and stores the CRC. Magic 2 only. */
   recomputeCrc(): void {
     writeInt32(this.bytes, this.position + CRC_AT, this.computeCrc() | 0)
   }
 
-  /** Whether the checksum fits. The whole batch must be there. */
+  /** Whether the stored CRC matches. The batch must be complete. */
   isCrcValid(): boolean {
     return this.computeCrc() === this.crc
   }
 
   /**
-   * A cursor over the records of an uncompressed batch of magic 2. One object for all records: see `RecordCursor`.
-   * Throws a `CorruptBatchError` for a compressed batch: its records are behind `decodedRecords`.
+   * Returns a cursor over the records of an uncompressed batch of magic 2. Throws a `CorruptBatchError` for any other
+   * batch; use `decodedRecords` for those.
    */
   recordCursor(): RecordCursor {
     if (this.compression !== 'none' || this.magic !== 2) {
@@ -236,13 +239,13 @@ export class BatchView {
   }
 
   /**
-   * The records whatever the codec and magic. A promise only where decompression takes one. Records that would take
-   * more than `limitBytes` are refused with a `DecompressionError`. `room` gives memory to decompress into.
+   * Returns the records of a batch of any codec and magic, as a promise only if decompression is asynchronous. Throws a
+   * `DecompressionError` if they exceed `limitBytes`. `room` supplies the output buffer.
    */
   decodedRecords(limitBytes: number, room?: Room): MaybePromise<RecordIterator> {
     const compression = this.knownCompression()
     if (compression === 'none') return this.plainRecords()
-    // Header fields are read before the promise: the view may have moved on when it is kept.
+    // Read the header fields now: the view may have moved by the time the promise resolves.
     const open = this.openerOfDecompressed()
     const decompressed = decompress(
       compression,
@@ -252,7 +255,7 @@ export class BatchView {
     return decompressed instanceof Uint8Array ? open(decompressed) : decompressed.then(open)
   }
 
-  /** `decodedRecords` without a promise. For zstd `loadSyncCodecs` must have run. */
+  /** The synchronous form of `decodedRecords`. For zstd, await `loadSyncCodecs` first. */
   decodedRecordsSync(limitBytes: number, room?: Room): RecordIterator {
     const compression = this.knownCompression()
     if (compression === 'none') return this.plainRecords()
@@ -261,7 +264,7 @@ export class BatchView {
   }
 
   /**
-   * The records of a compressed batch of magic 2 as parts of their bytes, for `PartedRecords` with the same batch's
+   * Decompresses the records of a magic 2 batch in parts, to be parsed by a `PartedRecords` with this batch's
    * `recordContext`.
    */
   decodedParts(limitBytes: number): AsyncGenerator<Uint8Array> {
@@ -292,15 +295,15 @@ export class BatchView {
       const offsetBase = lastOffset - lastOffsetIn(bytes)
       return new LegacyRecordCursor(bytes, 0, bytes.length, {
         magic,
-        // In magic 0 the offsets inside are true already, and that of the message around them need not be that of
-        // the last: brokers of that time wrote it so, but no reader relied on it.
+        // In magic 0 the inner offsets are absolute. The wrapper's offset usually equals the last of them, but readers
+        // never relied on that.
         offsetBase: magic === 1 ? offsetBase : 0,
         appendTime,
       })
     }
   }
 
-  /** What the records take from the header, as it is now. */
+  /** Returns a snapshot of the header fields that are needed to decode the records. */
   recordContext(): RecordContext {
     const timestampAt = this.position + BASE_TIMESTAMP_AT
     return {
@@ -331,14 +334,14 @@ function decompressOptions(limitBytes: number, magic: number, room: Room | undef
 }
 
 /**
- * Walks the batches in `bytes` with one `BatchView` for all of them.
+ * Iterates over the batches in `bytes`, reusing one `BatchView`.
  *
- * It stops before a torn tail, that is a last batch whose end is not there: `position` then tells where the whole
- * batches end. What cannot be the beginning of a batch throws a `CorruptBatchError`.
+ * It stops before an incomplete last batch, leaving `position` at the end of the complete batches. An invalid batch
+ * header throws a `CorruptBatchError`.
  */
 export class BatchCursor {
   readonly view: BatchView
-  /** Where the batches that `moveNext` has come to end; all before it are whole. */
+  /** The end position of the complete batches visited so far. */
   position: number
   private readonly end: number
   private readonly batchBytesMax: number
@@ -359,13 +362,15 @@ export class BatchCursor {
     return true
   }
 
-  /** Bytes after the last whole batch, once `moveNext` has answered false. */
+  /** The number of bytes after the last complete batch, once `moveNext` has returned false. */
   get tornBytes(): number {
     return this.end - this.position
   }
 }
 
-/** The batches in `bytes`, each as a view of its own. Stops before a torn tail; throws `CorruptBatchError` for nonsense. */
+/**
+ * Yields a separate view of each complete batch in `bytes`. Throws a `CorruptBatchError` for an invalid batch header.
+ */
 export function* batches(bytes: Uint8Array, options?: { batchBytesMax?: number }): IterableIterator<BatchView> {
   const cursor = new BatchCursor(bytes, options)
   while (cursor.moveNext()) yield new BatchView(bytes, cursor.view.position)

@@ -11,7 +11,7 @@ import {
 } from './control-record.ts'
 import { CorruptBatchError } from './corrupt-batch-error.ts'
 
-test('the end of a transaction is the bytes that Kafka writes', () => {
+test("a transaction marker has the same bytes as Kafka's", () => {
   const bytes = endTransactionBatch({
     result: 'COMMIT',
     baseOffset: 50,
@@ -27,7 +27,7 @@ test('the end of a transaction is the bytes that Kafka writes', () => {
   )
 })
 
-test('a batch of control records says so, and holds them in order', () => {
+test('a control batch has the control flag and keeps its records in order', () => {
   const bytes = controlBatch({ baseOffset: 1_000, partitionLeaderEpoch: 4, timestampMs: 5 }, [
     { type: 'SNAPSHOT_HEADER', value: Uint8Array.of(1) },
     { type: 'KRAFT_VERSION', value: Uint8Array.of(2) },
@@ -56,13 +56,13 @@ describe('keys and markers', () => {
     expect(decodeControlRecordKey(Uint8Array.of(0, 0, 0, id))).toEqual({ version: 0, type })
   })
 
-  test('a younger type or version is read as far as it is known', () => {
+  test('tolerates newer types and versions', () => {
     expect(decodeControlRecordKey(Uint8Array.of(0, 3, 0, 99, 1, 2))).toEqual({ version: 3, type: undefined })
     expect(decodeControlRecordKey(Uint8Array.of(0, 0, 0xff, 0xff))).toEqual({ version: 0, type: undefined })
     expect(decodeEndTransactionMarker(Uint8Array.of(0, 1, 0, 0, 0, 9, 7))).toEqual({ version: 1, coordinatorEpoch: 9 })
   })
 
-  test('a marker comes back', () => {
+  test('a marker round-trips', () => {
     expect(decodeEndTransactionMarker(encodeEndTransactionMarker(2 ** 31 - 1))).toEqual({
       version: 0,
       coordinatorEpoch: 2 ** 31 - 1,
@@ -76,7 +76,7 @@ describe('keys and markers', () => {
     ['no marker', () => decodeEndTransactionMarker(null)],
     ['a short marker', () => decodeEndTransactionMarker(new Uint8Array(5))],
     ['a negative marker version', () => decodeEndTransactionMarker(Uint8Array.of(0xff, 0xff, 0, 0, 0, 0))],
-  ])('%s is refused', (_, work) => {
+  ])('%s is rejected', (_, work) => {
     expect(work).toThrow(CorruptBatchError)
   })
 })

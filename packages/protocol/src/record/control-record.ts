@@ -3,12 +3,14 @@ import { readInt16, readInt32, writeInt16, writeInt32 } from './fixed-int.ts'
 import { RecordBatchBuilder } from './record-batch-builder.ts'
 
 /**
- * Control records: what brokers write into a log for each other, in batches that are marked so. Consumers skip them.
+ * The types of control records, which brokers write in batches with the control flag. Consumers skip them.
  *
- *   key   := version: int16 (0), type: int16
- *   value := EndTransactionMarker for ABORT and COMMIT; a message of its own for each of the others
+ * ```
+ * key   := version: int16 (0), type: int16
+ * value := EndTransactionMarker for ABORT and COMMIT; a separate message for each other type
  *
- *   EndTransactionMarker := version: int16 (0), coordinatorEpoch: int32
+ * EndTransactionMarker := version: int16 (0), coordinatorEpoch: int32
+ * ```
  */
 export type ControlRecordType =
   | 'ABORT'
@@ -19,7 +21,7 @@ export type ControlRecordType =
   | 'KRAFT_VERSION'
   | 'KRAFT_VOTERS'
 
-/** By the number that stands in the key. */
+/** The control record types, indexed by their id in the key. */
 export const controlRecordTypes: readonly ControlRecordType[] = [
   'ABORT',
   'COMMIT',
@@ -37,7 +39,7 @@ const END_TRANSACTION_BYTES = 6
 
 export interface ControlRecordKey {
   readonly version: number
-  /** Undefined for a type that is younger than this code; such a record is skipped like any other. */
+  /** `undefined` for an unknown, newer type. Such a record is skipped like any control record. */
   readonly type: ControlRecordType | undefined
 }
 
@@ -58,14 +60,14 @@ export interface ControlBatchOptions {
   readonly timestampMs: number
 }
 
-/** What a control record is, by its key alone. */
+/** Returns the type of a control record from its key. */
 export function controlRecordType(key: Uint8Array | null): ControlRecordType | undefined {
   return decodeControlRecordKey(key).type
 }
 
 /** Reads the key. Throws a `CorruptBatchError` if it is not that of a control record. */
 export function decodeControlRecordKey(key: Uint8Array | null): ControlRecordKey {
-  // A later version may have more behind these two fields, but not less.
+  // A newer version may append fields, but always has these two.
   if (key === null || key.length < KEY_BYTES) {
     throw new CorruptBatchError('bad-control-record', 0, `Control record key of ${key?.length ?? 'no'} bytes`)
   }
@@ -113,7 +115,7 @@ export function endTransactionBatch(
   return builder.buildSync()
 }
 
-/** A batch of control records of the metadata log: a leader change, or what a snapshot begins and ends with. */
+/** Builds a control batch for the metadata log, such as a leader change or a snapshot's header or footer. */
 export function controlBatch(options: ControlBatchOptions, records: readonly ControlRecord[]): Uint8Array {
   const { timestampMs, ...batchOptions } = options
   const builder = new RecordBatchBuilder({ ...batchOptions, isControl: true, initialBytes: 256 })

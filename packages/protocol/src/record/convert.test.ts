@@ -45,7 +45,7 @@ describe('down-conversion, as Kafka 3.9.1 does it', () => {
     }
   })
 
-  /** All but the bytes that a codec may choose. */
+  /** Returns a batch's content without the compressed bytes, which may differ between libraries. */
   function shapeOf(bytes: Uint8Array): unknown {
     const batch: BatchView | undefined = [...batches(bytes)][0]
     if (batch === undefined || batch.compression === 'none') return hexOf(bytes)
@@ -58,7 +58,7 @@ describe('down-conversion, as Kafka 3.9.1 does it', () => {
     }
   }
 
-  test('of several batches keeps their order, and leaves the old ones as they are', async () => {
+  test('of several batches keeps their order, and leaves old-format batches unchanged', async () => {
     const old = new MessageSetBuilder({ magic: 0 })
     old.append(1, -1, null, bytesOf('old'))
     const young = (compression: CompressionType, baseOffset: number, sizeBytes: number) => {
@@ -99,7 +99,7 @@ describe('conversion to magic 2', () => {
     [1, 'none'],
     [1, 'snappy'],
     [1, 'lz4'],
-  ] as const)('of magic %i with %s gives one batch with offsets of its own', async (magic, compression) => {
+  ] as const)('of magic %i with %s produces one batch with newly assigned offsets', async (magic, compression) => {
     const builder = new MessageSetBuilder({ magic, compression })
     builder.append(7, 5_000, bytesOf('k'), bytesOf('a'))
     builder.append(9, 4_000, null, bytesOf('b'))
@@ -126,7 +126,7 @@ describe('conversion to magic 2', () => {
     }
   })
 
-  test('sets the append time where the topic says so', async () => {
+  test('sets the log append time if requested', async () => {
     const builder = new MessageSetBuilder({ magic: 1 })
     builder.append(0, 5_000, null, null)
     const bytes = await convertToV2(builder.buildSync(), {
@@ -150,7 +150,7 @@ describe('conversion to magic 2', () => {
     expect([cursor.timestampHigh, cursor.timestampLow]).toEqual([0x17979cfe, 0x362a0001])
   })
 
-  test('holds the limit for all messages together', async () => {
+  test('applies one size limit to all messages together', async () => {
     const builder = new MessageSetBuilder({ magic: 1, compression: 'gzip' })
     builder.append(0, 1, null, new Uint8Array(1_000))
     const one = builder.buildSync()

@@ -9,7 +9,7 @@ import type { RecordIterator } from './record.ts'
 import { RecordBatchBuilder, type RecordBatchOptions } from './record-batch-builder.ts'
 
 export interface ConvertOptions {
-  /** The most that all records may take decompressed. */
+  /** The maximum total decompressed size of the records. */
   readonly limitBytes: number
   readonly baseOffset?: number
   readonly compression?: CompressionType
@@ -20,9 +20,8 @@ export interface ConvertOptions {
 }
 
 /**
- * One batch of magic 2 with the records of a message set of magic 0 or 1, as a broker makes it of what an old
- * producer sent. The records get offsets one after the other from `baseOffset`; what they carried is not kept.
- * A record of magic 0 has the timestamp -1.
+ * Converts a message set of magic 0 or 1 from an old producer to one batch of magic 2. The records get consecutive
+ * offsets from `baseOffset`. Records of magic 0 get the timestamp -1.
  */
 export function convertToV2(bytes: Uint8Array, options: ConvertOptions): MaybePromise<Uint8Array> {
   const budget = new Budget(options.limitBytes)
@@ -36,14 +35,14 @@ export function convertToV2(bytes: Uint8Array, options: ConvertOptions): MaybePr
   return rebatch(sources, options).build()
 }
 
-/** `convertToV2` without a promise. For zstd `loadSyncCodecs` must have run. */
+/** The synchronous form of `convertToV2`. For zstd, await `loadSyncCodecs` first. */
 export function convertToV2Sync(bytes: Uint8Array, options: ConvertOptions): Uint8Array {
   const budget = new Budget(options.limitBytes)
   const sources = [...batches(bytes)].map((batch) => budget.spend(batch.decodedRecordsSync(budget.leftBytes), bytes))
   return rebatch(sources, options).buildSync()
 }
 
-/** All batches are decompressed before the first record is written, so that the limit is one for all of them. */
+/** A decompression limit shared by all batches, which are all held in memory before the first record is written. */
 class Budget {
   leftBytes: number
 
@@ -51,7 +50,7 @@ class Budget {
     this.leftBytes = limitBytes
   }
 
-  /** Counts what was decompressed for `records`, which is nothing where they are in `source` itself. */
+  /** Charges the decompressed size of `records`, or nothing if they are an uncompressed view of `source`. */
   spend(records: RecordIterator, source: Uint8Array): RecordIterator {
     if (records.bytes !== source) this.leftBytes -= records.bytes.length
     return records
@@ -72,16 +71,16 @@ function rebatch(sources: readonly RecordIterator[], options: ConvertOptions): R
 
 export interface DownConvertOptions {
   readonly toMagic: 0 | 1
-  /** The most that the records of one batch may take decompressed. */
+  /** The maximum decompressed size of one batch. */
   readonly limitBytes: number
   /** The offset that the consumer asked for. Uncompressed records below it are left out, as such consumers expect. */
   readonly firstOffset?: number
 }
 
 /**
- * The batches in `bytes` as message sets that a consumer of the time of magic 0 or 1 understands: with their codec
- * kept, without headers, and without control batches, which such a consumer would take for data. Batches of that
- * magic or an older one stay as they are. zstd cannot be converted: that is a `DownConversionError`.
+ * Down-converts batches to message sets of magic 0 or 1 for an old consumer. The codec is kept. Headers are dropped,
+ * and so are control batches, which such a consumer would treat as data. Batches that are already old enough are
+ * unchanged. Throws a `DownConversionError` for zstd.
  */
 export function downConvert(bytes: Uint8Array, options: DownConvertOptions): MaybePromise<Uint8Array> {
   const parts = mapInTurn(convertible(bytes, options), (batch) => {
@@ -94,7 +93,7 @@ export function downConvert(bytes: Uint8Array, options: DownConvertOptions): May
   return parts instanceof Promise ? parts.then(concatenate) : concatenate(parts)
 }
 
-/** `downConvert` without a promise. */
+/** The synchronous form of `downConvert`. */
 export function downConvertSync(bytes: Uint8Array, options: DownConvertOptions): Uint8Array {
   return concatenate(
     convertible(bytes, options).map((batch) => {
@@ -108,13 +107,15 @@ function convertible(bytes: Uint8Array, { toMagic }: DownConvertOptions): BatchV
   return [...batches(bytes)].filter((batch) => {
     if (batch.isControl) return false
     if (batch.magic > toMagic && batch.compression === 'zstd') {
-      throw new DownConversionError('unsupported-codec', `zstd has no place in magic ${toMagic}`)
+      throw new DownConversionError('unsupported-codec', `magic ${toMagic} does not support zstd`)
     }
     return true
   })
 }
 
-/** What the new message set takes from the header of the batch; read before a promise, after which the view may have moved. */
+/**
+ * The header fields that down-conversion needs. They are copied before any await, after which the view may have moved.
+ */
 interface Source {
   readonly toMagic: 0 | 1
   readonly compression: Exclude<CompressionType, 'zstd'>
@@ -149,7 +150,7 @@ function rewrite(source: Source, records: RecordIterator): MessageSetBuilder {
   return builder
 }
 
-/** `work` for each item, one after the other; a promise only if any of them gives one. */
+/** Maps items sequentially, and returns a promise only if `work` returns one. */
 function mapInTurn<T, R>(items: readonly T[], work: (item: T) => MaybePromise<R>): MaybePromise<R[]> {
   const results: R[] = []
   for (let index = 0; index < items.length; index += 1) {

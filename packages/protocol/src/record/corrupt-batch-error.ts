@@ -27,8 +27,8 @@ export type CorruptBatchErrorKind =
   | 'bad-control-record'
 
 /**
- * Bytes that are not what a batch must be. `position` counts from the start of the bytes that were read; for
- * records of a compressed batch these are the decompressed bytes.
+ * A batch, message set or record is malformed. `position` is relative to the bytes being read, which for a compressed
+ * batch are the decompressed bytes.
  */
 export class CorruptBatchError extends Error {
   readonly kind: CorruptBatchErrorKind

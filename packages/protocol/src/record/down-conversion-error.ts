@@ -1,7 +1,7 @@
 /** - `unsupported-codec`: the batch is compressed with a codec that the older magic does not know */
 export type DownConversionErrorKind = 'unsupported-codec'
 
-/** A batch that cannot be told to a consumer of an older magic. */
+/** A batch cannot be down-converted to an older magic. */
 export class DownConversionError extends Error {
   readonly kind: DownConversionErrorKind
 

@@ -1,12 +1,11 @@
 /**
- * Big-endian integers at a position in bytes.
+ * Reads and writes big-endian integers in a `Uint8Array`.
  *
- * Plain functions over `Uint8Array` instead of a `DataView`: a view over a batch is made for every batch that
- * passes through the broker, and a `DataView` beside it would cost more than all the reads together.
- * None of them checks bounds; the caller has made sure that the bytes are there.
+ * These functions avoid `DataView`, because creating one per batch would cost more than all the reads. They do not
+ * check bounds; the caller must.
  *
- * An int64 comes back as the nearest `number`. Offsets, ids and epochs are safe integers by contract; timestamps
- * are whatever a producer wrote, and a caller that needs every bit of one calls `readInt32` twice (high, then low).
+ * An int64 is returned as the nearest `number`. Offsets, ids and epochs are safe integers by contract. Timestamps are
+ * arbitrary, so a caller that needs all 64 bits calls `readInt32` twice.
  */
 
 export function readInt16(bytes: Uint8Array, position: number): number {

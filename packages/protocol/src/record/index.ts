@@ -1,4 +1,4 @@
-// The storage engine works on the bytes of headers itself, where a view per field would cost too much.
+// The header positions are exported because the storage engine reads headers directly, for speed.
 export { BatchCursor, BatchView, batches } from './batch.ts'
 export {
   ATTRIBUTES_AT,

@@ -21,7 +21,7 @@ function messagesOf(magic: 0 | 1, offsets: readonly number[], compression: 'none
   return builder.buildSync()
 }
 
-/** A compressed message around these messages. */
+/** Wraps messages in a compressed wrapper message. */
 function around(magic: 0 | 1, offset: number, content: Uint8Array | null, attributes = 1): Uint8Array {
   const compressed = content === null ? null : compressSync('gzip', content)
   const headerBytes = magic === 0 ? 18 : 26
@@ -53,20 +53,20 @@ function kindOf(work: () => unknown): string {
 }
 
 describe('offsets', () => {
-  test('of messages that stand alone are their own', () => {
+  test('of uncompressed messages are absolute', () => {
     expect(offsetsIn(messagesOf(1, [5, 9, 20]))).toEqual([5, 9, 20])
     expect(offsetsIn(messagesOf(0, [5, 9, 20]))).toEqual([5, 9, 20])
   })
 
   test('inside a compressed message of magic 1 count back from the last', () => {
     expect(offsetsIn(messagesOf(1, [5, 9, 20], 'gzip'))).toEqual([5, 9, 20])
-    // As after compaction: the last record has relative offset 6, and the message around has offset 106.
+    // As after compaction: the last record has relative offset 6, and the wrapper has offset 106.
     expect(offsetsIn(around(1, 106, messagesOf(1, [2, 6])))).toEqual([102, 106])
-    // Clients that never set relative offsets: true ones inside come out the same.
+    // Some clients write absolute inner offsets, which decode to the same result.
     expect(offsetsIn(around(1, 106, messagesOf(1, [105, 106])))).toEqual([105, 106])
   })
 
-  test('inside a compressed message of magic 0 are true already', () => {
+  test('inside a compressed message of magic 0 are absolute', () => {
     expect(offsetsIn(messagesOf(0, [5, 9, 20], 'gzip'))).toEqual([5, 9, 20])
     expect(offsetsIn(around(0, 0, messagesOf(0, [5, 9])))).toEqual([5, 9])
   })
@@ -78,20 +78,20 @@ describe('timestamps', () => {
     expect([...batch!.decodedRecordsSync(LIMIT_BYTES)][0]!.timestamp).toBe(-1)
   })
 
-  test('are that of the message around them where it has the append time', () => {
+  test('come from the wrapper message with LogAppendTime', () => {
     const [batch] = batches(around(1, 2, messagesOf(1, [0, 1, 2]), 0x09))
     const records = batch!.decodedRecordsSync(LIMIT_BYTES)
     expect([...records].map(({ timestamp }) => timestamp)).toEqual([9_999, 9_999, 9_999])
     expect(batch!).toMatchObject({ timestampType: 'append', maxTimestamp: 9_999, recordCount: -1 })
   })
 
-  test('are their own otherwise', () => {
+  test('come from the inner messages with CreateTime', () => {
     const [batch] = batches(around(1, 2, messagesOf(1, [0, 1, 2])))
     expect([...batch!.decodedRecordsSync(LIMIT_BYTES)].map(({ timestamp }) => timestamp)).toEqual([1_000, 1_001, 1_002])
   })
 })
 
-test('the checksum of each message inside can be asked for', () => {
+test('checks the CRC of each inner message on request', () => {
   const content = messagesOf(1, [0, 1])
   content[content.length - 1]! ^= 1
   const [batch] = batches(around(1, 1, content))
@@ -116,7 +116,7 @@ describe('hostile bytes', () => {
     ['a codec that magic 1 has not', around(1, 1, whole, 4), 'unknown-codec'],
     ['an unknown codec', around(1, 1, whole, 7), 'unknown-codec'],
     ['another codec than it says', around(1, 1, whole, 3), 'corrupt'],
-  ])('a message with %s is refused', (_, bytes, kind) => {
+  ])('a message with %s is rejected', (_, bytes, kind) => {
     expect(kindOf(() => offsetsIn(bytes))).toBe(kind)
   })
 
@@ -125,13 +125,13 @@ describe('hostile bytes', () => {
     ['a key that passes the end', 26, 1_000, 'bad-record'],
     ['a value that passes the end', 33, 1_000, 'bad-record'],
     ['a value that ends early', 33, 2, 'trailing-bytes'],
-  ])('%s is refused', (_, position, value, kind) => {
+  ])('%s is rejected', (_, position, value, kind) => {
     const bytes = messagesOf(1, [0])
     writeInt32(bytes, position, value)
     expect(kindOf(() => offsetsIn(bytes))).toBe(kind)
   })
 
-  test('damage anywhere gives records within the message or a typed error', () => {
+  test('any corruption yields in-bounds records or a typed error', () => {
     for (const intact of [messagesOf(0, [1, 2, 3]), messagesOf(1, [1, 2, 3]), messagesOf(1, [1, 2, 3], 'gzip')]) {
       fc.assert(
         fc.property(

@@ -13,12 +13,12 @@ import { CorruptBatchError } from './corrupt-batch-error.ts'
 import { int64ToNumber, readInt32, readInt64, readUint32 } from './fixed-int.ts'
 import type { RecordHeader, RecordIterator, RecordView } from './record.ts'
 
-/** What the messages inside a compressed one take from it; for those that stand alone, `standsAlone`. */
+/** The values that inner messages inherit from their compressed wrapper. Uncompressed messages use `standsAlone`. */
 export interface LegacyContext {
   readonly magic: number
-  /** What to add to the offsets: those inside a compressed message of magic 1 are relative. */
+  /** The amount to add to each offset, because inner offsets are relative in magic 1. */
   readonly offsetBase: number
-  /** The halves of the timestamp of every message when the broker's clock counts, otherwise undefined. */
+  /** With LogAppendTime, the two int32 halves of every message's timestamp; otherwise `undefined`. */
   readonly appendTime: { readonly high: number; readonly low: number } | undefined
 }
 
@@ -106,7 +106,7 @@ export class LegacyRecordCursor implements RecordIterator {
     return this.valueSize < 0 ? null : this.bytes.subarray(this.valuePosition, this.valuePosition + this.valueSize)
   }
 
-  /** Whether the checksum of the current message fits. */
+  /** Whether the CRC of the current message matches. */
   isCrcValid(): boolean {
     const crcAt = this.start + LEGACY_CRC_AT
     return crc32(this.bytes.subarray(crcAt + 4, this.position)) === readUint32(this.bytes, crcAt)
@@ -134,7 +134,7 @@ export class LegacyRecordCursor implements RecordIterator {
   }
 }
 
-/** The value of the message of `sizeBytes` at `position`: of a compressed one, the messages that it holds. */
+/** Returns the value of the message at `position`. For a compressed wrapper, that is the compressed inner messages. */
 export function legacyValueAt(bytes: Uint8Array, position: number, sizeBytes: number): Uint8Array {
   const magic = bytes[position + MAGIC_AT]! as 0 | 1
   const end = position + sizeBytes
@@ -146,8 +146,8 @@ export function legacyValueAt(bytes: Uint8Array, position: number, sizeBytes: nu
 }
 
 /**
- * The offset that the last of the messages in `bytes` carries. In magic 1 it is relative, and the message around
- * them carries the true offset of this last one; from the two follow all others.
+ * Returns the stored offset of the last inner message. In magic 1 it is relative and the wrapper has its absolute
+ * offset, so the two determine all other offsets.
  */
 export function lastOffsetIn(bytes: Uint8Array): number {
   let position = 0

@@ -7,7 +7,7 @@ test.each([
   [0, 'snappy'],
   [1, 'none'],
   [1, 'gzip'],
-] as const)('magic %i with %s: what is appended comes back', async (magic, compression) => {
+] as const)('magic %i with %s round-trips', async (magic, compression) => {
   const builders = [0, 1].map(() => new MessageSetBuilder({ magic, compression }))
   const large = new Uint8Array(5_000).fill(3)
   for (const builder of builders) {
@@ -34,7 +34,7 @@ test.each([
   }
 })
 
-test('a set of nothing is no bytes, whatever the codec', async () => {
+test('an empty set has no bytes, with any codec', async () => {
   expect(new MessageSetBuilder({ magic: 1, compression: 'gzip' }).buildSync()).toEqual(new Uint8Array(0))
   expect(await new MessageSetBuilder({ magic: 1, compression: 'gzip' }).build()).toEqual(new Uint8Array(0))
 })

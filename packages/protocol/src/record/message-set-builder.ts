@@ -16,16 +16,16 @@ import { highOf, lowOf, writeInt32, writeInt64 } from './fixed-int.ts'
 
 export interface MessageSetOptions {
   readonly magic: 0 | 1
-  /** Anything but zstd, which is younger than these formats. */
+  /** Any codec except zstd, which these formats do not support. */
   readonly compression?: Exclude<CompressionType, 'zstd'>
   readonly level?: number
-  /** Marks the messages; their timestamps are those that are given all the same. Magic 1 only. */
+  /** Sets the timestamp type flag, but does not change the given timestamps. Magic 1 only. */
   readonly timestampType?: TimestampType
 }
 
 /**
- * Builds a message set of magic 0 or 1: the messages one after the other, or with a codec one message that holds them.
- * The bytes inside it bear relative offsets in magic 1 and true ones in magic 0, as Kafka writes them.
+ * Builds a message set of magic 0 or 1. With compression, the set is one wrapper message whose inner offsets are
+ * relative in magic 1 and absolute in magic 0, as in Kafka.
  */
 export class MessageSetBuilder {
   readonly options: MessageSetOptions
@@ -51,7 +51,7 @@ export class MessageSetBuilder {
     this.appendExact(offset, highOf(timestampMs), lowOf(timestampMs), key, value)
   }
 
-  /** `append` with every bit of the timestamp, as a `RecordIterator` gives it. Magic 0 has no place for it. */
+  /** Like `append`, with the exact 64-bit timestamp as two halves. Magic 0 has no timestamp. */
   appendExact(
     offset: number,
     timestampHigh: number,
@@ -84,7 +84,7 @@ export class MessageSetBuilder {
     this.messageCount += 1
   }
 
-  /** The finished set; a promise only where the codec takes one. */
+  /** Returns the message set, as a promise only if compression is asynchronous. */
   build(): MaybePromise<Uint8Array> {
     const messages = this.bytes.subarray(0, this.position)
     if (this.compression === 'none' || this.messageCount === 0) return messages
@@ -92,7 +92,7 @@ export class MessageSetBuilder {
     return compressed instanceof Uint8Array ? this.wrap(compressed) : compressed.then((bytes) => this.wrap(bytes))
   }
 
-  /** `build` without a promise. */
+  /** The synchronous form of `build`. */
   buildSync(): Uint8Array {
     const messages = this.bytes.subarray(0, this.position)
     if (this.compression === 'none' || this.messageCount === 0) return messages

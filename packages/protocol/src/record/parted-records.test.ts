@@ -5,7 +5,7 @@ import { writeInt32 } from './fixed-int.ts'
 import { PartedRecords } from './parted-records.ts'
 import { RecordBatchBuilder } from './record-batch-builder.ts'
 
-/** What a reader of whole records and one of parts have to agree on. */
+/** The record fields that must be equal whether a batch is read at once or in parts. */
 interface Seen {
   readonly offset: number
   readonly high: number
@@ -20,7 +20,7 @@ function seenInParts(batch: BatchView, cuts: readonly number[]): Seen[] {
   const ends = [...new Set(cuts.map((cut) => cut % (bytes.length + 1)))].sort((a, b) => a - b)
   let start = 0
   for (const end of [...ends, bytes.length]) {
-    // Each part is gone when the next one comes.
+    // Each part becomes invalid when the next one arrives.
     const part = bytes.slice(start, end)
     for (const cursor of records.add(part)) {
       while (cursor.moveNext()) {
@@ -52,7 +52,7 @@ const record = fc.record({
   ),
 })
 
-test('wherever the parts end, every record is there', () => {
+test('yields every record wherever the parts are split', () => {
   fc.assert(
     fc.property(fc.array(record, { minLength: 1, maxLength: 12 }), fc.array(fc.nat()), (records, cuts) => {
       const builder = new RecordBatchBuilder({ baseOffset: 7 })
@@ -68,7 +68,7 @@ test('wherever the parts end, every record is there', () => {
   )
 })
 
-describe('what are not records', () => {
+describe('malformed records', () => {
   const batchOf = (change: (batch: BatchView) => void) => {
     const builder = new RecordBatchBuilder()
     for (let index = 0; index < 3; index += 1)
@@ -101,7 +101,7 @@ describe('what are not records', () => {
     expect(kindAt(Array.from({ length: size }, (_, index) => index))).not.toBe('none')
   })
 
-  test('an end inside a record', () => {
+  test('input that ends inside a record', () => {
     const records = new PartedRecords(batchOf(() => {}).recordContext())
     records.add(batchOf(() => {}).recordsBytes.subarray(0, 70))
     expect(() => records.end()).toThrow('ends too early')

@@ -2,50 +2,53 @@ import { CorruptBatchError } from './corrupt-batch-error.ts'
 import { type RecordContext, RecordCursor } from './record.ts'
 
 /**
- * The decompressed records of a batch that come in parts, because all together they would take too much memory. For each
- * part there are cursors over the records in it. Of a record that ends in another part than it begins in, the key and the
- * value are not kept: its cursor shows an empty key or none, no value and no headers, and everything else.
+ * Parses the records of a batch that is too large to decompress at once, and returns cursors for each part. A record
+ * that spans parts loses its contents: its cursor has an empty or null key, a null value and no headers, but the right
+ * offset and timestamp.
  */
 export class PartedRecords {
-  /** What all parts so far hold. */
+  /** The total size of the parts so far. */
   sizeBytes = 0
   readonly #context: RecordContext
   #recordCount = 0
   #part: Uint8Array = new Uint8Array(0)
   #position = 0
-  /** What reads on in a record whose end has not come yet. */
-  #divided: Generator<undefined, Uint8Array> | undefined
+  /** The suspended parser of a record that continues in the next part. */
+  #splitRecord: Generator<undefined, Uint8Array> | undefined
 
   constructor(context: RecordContext) {
     this.#context = context
   }
 
-  /** The cursors are good for as long as the part is. Throws a `CorruptBatchError` where the bytes are not records. */
+  /**
+   * Parses the next part. The cursors are valid as long as the part is. Throws a `CorruptBatchError` for malformed
+   * records.
+   */
   add(part: Uint8Array): RecordCursor[] {
     this.#part = part
     this.#position = 0
     this.sizeBytes += part.length
     const cursors: RecordCursor[] = []
-    if (this.#divided !== undefined && !this.#goOn(cursors)) return cursors
+    if (this.#splitRecord !== undefined && !this.#resumeSplitRecord(cursors)) return cursors
     const start = this.#position
-    const count = this.#passWhole()
+    const count = this.#skipCompleteRecords()
     if (count > 0) cursors.push(this.#cursorOf(part, start, this.#position, count))
     if (this.#position < part.length) {
-      this.#divided = this.#readDivided()
-      this.#goOn(cursors)
+      this.#splitRecord = this.#readSplitRecord()
+      this.#resumeSplitRecord(cursors)
     }
     return cursors
   }
 
-  /** To be called after the last part. */
+  /** Checks that all records were complete. Call it after the last part. */
   end(): void {
-    if (this.#divided !== undefined) throw this.#corrupt('truncated', 'Record ends too early')
+    if (this.#splitRecord !== undefined) throw this.#corrupt('truncated', 'Record ends too early')
     const missing = this.#context.recordCount - this.#recordCount
     if (missing > 0) throw this.#corrupt('count-mismatch', `${missing} records are missing`)
   }
 
-  /** Moves over the records that are all there, and counts them. */
-  #passWhole(): number {
+  /** Skips the records that are complete in this part, and returns their number. */
+  #skipCompleteRecords(): number {
     const part = this.#part
     let count = 0
     for (let position = this.#position; position < part.length; count += 1) {
@@ -58,7 +61,7 @@ export class PartedRecords {
         if (byte < 0x80) break
       }
       const end = at + (zigzag >>> 1)
-      // A length that is not one is for the reader of single records to complain about.
+      // An invalid length is reported later, by the parser of split records.
       if ((zigzag & 1) !== 0 || end > part.length) return count
       position = end
       this.#position = end
@@ -72,17 +75,20 @@ export class PartedRecords {
     return new RecordCursor(bytes, start, end, { ...this.#context, recordCount: count })
   }
 
-  /** Whether the divided record has come to its end. */
-  #goOn(cursors: RecordCursor[]): boolean {
-    const { done, value } = this.#divided!.next()
+  /** Resumes parsing the split record, and returns whether it is complete. */
+  #resumeSplitRecord(cursors: RecordCursor[]): boolean {
+    const { done, value } = this.#splitRecord!.next()
     if (!done) return false
-    this.#divided = undefined
+    this.#splitRecord = undefined
     cursors.push(this.#cursorOf(value, 0, value.length, 1))
     return true
   }
 
-  /** Reads a record to its end, with a pause wherever a part ends. Gives the same one without what takes room. */
-  *#readDivided(): Generator<undefined, Uint8Array> {
+  /**
+   * Parses one record, yielding at each part boundary. Returns the record re-encoded without its key, value and
+   * headers.
+   */
+  *#readSplitRecord(): Generator<undefined, Uint8Array> {
     const body: number[] = []
     const length = yield* this.#varint()
     if (length <= 0) throw this.#corrupt('bad-record', `Record length ${length}`)
@@ -101,7 +107,7 @@ export class PartedRecords {
     return Uint8Array.from([body.length * 2, ...body])
   }
 
-  /** How much of all parts has been read. */
+  /** The number of bytes consumed across all parts. */
   get #offset(): number {
     return this.sizeBytes - this.#part.length + this.#position
   }
@@ -121,7 +127,7 @@ export class PartedRecords {
     throw this.#corrupt('bad-varint', 'Varint of more than 32 bits')
   }
 
-  /** Whether it is one is seen by who reads the copy. */
+  /** Copies a varint without validating it; the cursor that reads the copy does that. */
   *#copyVarint(target: number[], isOneByte: boolean): Generator<undefined, void> {
     for (let count = 0; count < VARLONG_BYTES_MAX; count += 1) {
       const byte = yield* this.#byte()
@@ -130,7 +136,7 @@ export class PartedRecords {
     }
   }
 
-  /** Moves over a length and so many bytes. Gives the length, below zero for null. */
+  /** Skips a length-prefixed field and returns its length, which is negative for null. */
   *#skipField(end: number): Generator<undefined, number> {
     const size = yield* this.#varint()
     if (size > end - this.#offset) throw this.#corrupt('bad-record', `Length ${size} passes the end of the record`)

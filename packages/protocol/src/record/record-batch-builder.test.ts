@@ -23,8 +23,8 @@ const record = fc.record({
   skipped: fc.nat(3),
 })
 
-describe('whatever is appended', () => {
-  test.each(compressionById)('comes back through %s', async (compression) => {
+describe('appended records', () => {
+  test.each(compressionById)('round-trip through %s', async (compression) => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(record, { minLength: 1, maxLength: 12 }),
@@ -72,7 +72,7 @@ test('the size so far is that of the batch without compression', () => {
   expect(builder.sizeBytes).toBe(builder.buildSync().length)
 })
 
-test('what is appended is copied', () => {
+test('appended bytes are copied', () => {
   const value = Uint8Array.of(1, 2, 3)
   const builder = new RecordBatchBuilder()
   builder.append(1, null, value)
@@ -94,7 +94,7 @@ test('a batch whose records were all compacted away keeps its offsets', () => {
   expect([...batch!.records()]).toEqual([])
 })
 
-test('a delete horizon stands for the base timestamp and changes no record', () => {
+test('a delete horizon replaces the base timestamp without changing record timestamps', () => {
   const builder = new RecordBatchBuilder({ deleteHorizonMs: 10_000 })
   builder.append(9_000, null, null)
   builder.append(11_000, null, null)

@@ -36,10 +36,10 @@ import { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint
 export interface RecordBatchOptions {
   readonly baseOffset?: number
   readonly compression?: CompressionType
-  /** The codec's own level; each codec's default without. */
+  /** The compression level. Defaults to the codec's default. */
   readonly level?: number
   readonly timestampType?: TimestampType
-  /** The timestamp of all records where `timestampType` is 'append'. */
+  /** The timestamp of all records if `timestampType` is 'append'. */
   readonly appendTimeMs?: number
   readonly producerId?: number
   readonly producerEpoch?: number
@@ -48,9 +48,9 @@ export interface RecordBatchOptions {
   readonly isControl?: boolean
   readonly partitionLeaderEpoch?: number
   readonly deleteHorizonMs?: number
-  /** For a batch whose last records were compacted away; otherwise it is that of the last record appended. */
+  /** Overrides the last offset delta, for a batch whose last records were removed by compaction. */
   readonly lastOffsetDelta?: number
-  /** Bytes to begin with; the buffer doubles when they are full. */
+  /** The initial buffer size. The buffer doubles when it is full. */
   readonly initialBytes?: number
 }
 
@@ -61,12 +61,14 @@ const RECORD_OVERHEAD_MAX = 5 * 5 + 10 + 1
 /**
  * Builds one batch of magic 2.
  *
- *   const builder = new RecordBatchBuilder({ compression: 'lz4' })
- *   builder.append(Date.now(), key, value)
- *   const bytes = await builder.build()
+ * ```ts
+ * const builder = new RecordBatchBuilder({ compression: 'lz4' })
+ * builder.append(Date.now(), key, value)
+ * const bytes = await builder.build()
+ * ```
  *
- * Records are written where they will stay, in one buffer that grows by doubling; there is nothing to allocate per
- * record. After `build` the builder is spent: the bytes it gave are the buffer itself.
+ * Records are written in place into one growing buffer, with no allocation per record. Do not use the builder after
+ * `build`, whose result may be that buffer.
  */
 export class RecordBatchBuilder {
   readonly options: RecordBatchOptions
@@ -98,8 +100,8 @@ export class RecordBatchBuilder {
   }
 
   /**
-   * Adds a record and answers with its offset delta, which is one more than that of the record before it unless
-   * given. A timestamp beyond an int64 becomes the nearest one.
+   * Appends a record and returns its offset delta, which defaults to the previous delta plus one. A timestamp outside
+   * the int64 range is clamped.
    */
   append(
     timestampMs: number,
@@ -109,7 +111,7 @@ export class RecordBatchBuilder {
     offsetDelta: number = this.lastOffsetDelta + 1,
   ): number {
     const delta = timestampMs - this.baseTimestamp
-    // Within these bounds neither rounds and the difference is an int32, whose halves need no arithmetic.
+    // Fast path: the timestamp is exact and its delta fits in an int32.
     if (this.hasBaseTimestamp && delta === delta >> 0 && Number.isSafeInteger(timestampMs)) {
       if (timestampMs > this.maxTimestamp) this.setMax(timestampMs, highOf(timestampMs), lowOf(timestampMs))
       this.write(delta >> 31, delta | 0, key, value, headers, offsetDelta)
@@ -118,7 +120,7 @@ export class RecordBatchBuilder {
     return this.appendExact(highOf(timestampMs), lowOf(timestampMs), key, value, headers, offsetDelta)
   }
 
-  /** `append` with every bit of the timestamp, as `RecordCursor` gives it. */
+  /** Like `append`, with the exact 64-bit timestamp as two halves. */
   appendExact(
     timestampHigh: number,
     timestampLow: number,
@@ -144,7 +146,7 @@ export class RecordBatchBuilder {
     return offsetDelta
   }
 
-  /** The finished batch; a promise only where the codec takes one. */
+  /** Returns the batch, as a promise only if compression is asynchronous. */
   build(): MaybePromise<Uint8Array> {
     const compression = this.options.compression ?? 'none'
     if (compression === 'none') return this.finish(this.bytes, this.position)
@@ -152,7 +154,7 @@ export class RecordBatchBuilder {
     return compressed instanceof Uint8Array ? this.finishWith(compressed) : compressed.then((b) => this.finishWith(b))
   }
 
-  /** `build` without a promise. For zstd `loadSyncCodecs` must have run. */
+  /** The synchronous form of `build`. For zstd, await `loadSyncCodecs` first. */
   buildSync(): Uint8Array {
     const compression = this.options.compression ?? 'none'
     if (compression === 'none') return this.finish(this.bytes, this.position)
@@ -275,7 +277,7 @@ export function sizeOfHeaders(headers: readonly RecordHeader[]): number {
   return size
 }
 
-/** Writes the headers without their count, and answers with the position after them. */
+/** Writes record headers without their count, and returns the end position. */
 export function writeHeaders(bytes: Uint8Array, start: number, headers: readonly RecordHeader[]): number {
   let position = start
   for (let index = 0; index < headers.length; index += 1) {

@@ -35,7 +35,7 @@ describe('fields', () => {
   // Length 14, attributes 5, timestamp delta 1, offset delta 2, key 'k', value 'vw', one header 'h' without a value.
   const record = '1c 05 02 04 026b 047677 02 0268 01'
 
-  test('are those of the record that the cursor has come to', () => {
+  test("belong to the cursor's current record", () => {
     const cursor = cursorOver(`${record.replace('1c', '18')}`, 1)
     expect(cursor.moveNext()).toBe(true)
     expect(cursor.toRecord()).toEqual({
@@ -66,7 +66,7 @@ describe('fields', () => {
     expect([cursor.key, cursor.value]).toEqual([new Uint8Array(0), new Uint8Array(0)])
   })
 
-  test('key and value are views, and objects stay when the cursor moves on', () => {
+  test('key and value are views, and record objects stay valid when the cursor advances', () => {
     const cursor = cursorOver('0e 00 00 00 0261 01 00  0e 00 00 02 0262 01 00', 2)
     const [first, second] = [...cursor]
     expect([first!.key, second!.key]).toEqual([bytesOf('a'), bytesOf('b')])
@@ -92,7 +92,7 @@ describe('timestamps', () => {
   )
   const halves = (value: bigint) => [Number(BigInt.asIntN(32, value >> 32n)), Number(BigInt.asIntN(32, value))] as const
 
-  test('of any size come back with every bit, and rounded once for a reader', () => {
+  test('keep all 64 bits, and are rounded only once when read as numbers', () => {
     fc.assert(
       fc.property(fc.array(int64, { minLength: 1, maxLength: 6 }), (timestamps) => {
         const builder = new RecordBatchBuilder()
@@ -112,7 +112,7 @@ describe('timestamps', () => {
     )
   })
 
-  test('given as numbers, those beyond an int64 become the nearest', () => {
+  test('outside the int64 range are clamped', () => {
     const builder = new RecordBatchBuilder()
     for (const timestamp of [0, 2 ** 63, -(2 ** 63), 1.7e18, 2 ** 53]) builder.append(timestamp, null, null)
     const [batch] = batches(builder.buildSync())
@@ -150,7 +150,7 @@ describe('hostile bytes', () => {
     ).toBe(kind)
   })
 
-  test('every negative length stands for null', () => {
+  test('every negative length means null', () => {
     for (const hex of ['0c 00 00 00 03 05 00', '10 00 00 00 03 05 02 00 03']) {
       const cursor = cursorOver(hex, 1)
       expect(cursor.moveNext()).toBe(true)
@@ -160,7 +160,7 @@ describe('hostile bytes', () => {
     }
   })
 
-  test('a batch of which the end is missing is refused', () => {
+  test('a truncated batch is rejected', () => {
     const builder = new RecordBatchBuilder()
     builder.append(1, null, bytesOf('value'))
     const bytes = builder.buildSync()
@@ -169,7 +169,7 @@ describe('hostile bytes', () => {
     expect(kindOf(() => batch!.recordCursor())).toBe('truncated')
   })
 
-  test('damage anywhere gives records within the batch or a CorruptBatchError', () => {
+  test('any corruption yields in-bounds records or a CorruptBatchError', () => {
     const builder = new RecordBatchBuilder()
     for (let index = 0; index < 20; index += 1) {
       builder.append(1_700_000_000_000 + index * 1_000, bytesOf(`key-${index}`), bytesOf('v'.repeat(index * 7)), [
@@ -202,7 +202,7 @@ describe('hostile bytes', () => {
     )
   })
 
-  test('a count of two thousand million reserves nothing', () => {
+  test('a record count of two billion allocates nothing', () => {
     const builder = new RecordBatchBuilder()
     builder.append(1, null, null)
     const bytes = builder.buildSync()
@@ -224,7 +224,7 @@ describe('ordinary records', () => {
     readonly largest: number
   }
 
-  /** All records one by one. */
+  /** Reads all records with `moveNext`. */
   function walked(bytes: Uint8Array): Outcome & { readonly deltas: number[] } {
     const deltas: number[] = []
     const offsets: number[] = []
@@ -238,7 +238,7 @@ describe('ordinary records', () => {
     return { kind, offsets, deltas, largest: Math.max(...deltas) }
   }
 
-  /** The same, with ordinary ones in one step wherever there are some. */
+  /** Reads all records, using `moveOverOrdinary` wherever possible. */
   function strode(bytes: Uint8Array): Outcome {
     const offsets: number[] = []
     let largest = Number.NEGATIVE_INFINITY
@@ -279,7 +279,7 @@ describe('ordinary records', () => {
     }[],
   ) {
     const builder = new RecordBatchBuilder({})
-    // The first one gives the batch its base timestamp.
+    // The first record sets the batch's base timestamp.
     builder.append(1_000, null, null)
     let offset = 0
     for (const { delta, key, value, gap, headers } of records) {
@@ -289,7 +289,7 @@ describe('ordinary records', () => {
     return builder.buildSync()
   }
 
-  test('are those that a walk one by one would come to', () => {
+  test('are skipped with the same result as reading them one by one', () => {
     fc.assert(
       fc.property(fc.array(someRecord, { maxLength: 40 }), (records) => {
         const bytes = built(records)
@@ -299,7 +299,7 @@ describe('ordinary records', () => {
     )
   })
 
-  test('end where bytes are not as they should be, and the walk finds what is wrong', () => {
+  test('end at corrupt bytes, which moveNext then reports', () => {
     const change = fc.record({ at: fc.nat(), byte: fc.integer({ min: 0, max: 255 }) })
     fc.assert(
       fc.property(
@@ -318,7 +318,7 @@ describe('ordinary records', () => {
     )
   })
 
-  test('are many in one step, and those left out say why', () => {
+  test('are skipped in one step, up to the first record that is not ordinary', () => {
     const plain = Array.from({ length: 300 }, () => ({
       delta: 0,
       key: null,

@@ -9,7 +9,7 @@ export interface RecordHeader {
 /** One record as a reader sees it. Key, value and header values are views into the bytes of the batch. */
 export interface RecordView {
   readonly offset: number
-  /** Rounded to the nearest number; the append time of the batch where the batch has one. */
+  /** The record's timestamp rounded to the nearest number, or the batch's timestamp with LogAppendTime. */
   readonly timestamp: number
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
@@ -17,52 +17,57 @@ export interface RecordView {
 }
 
 /**
- * A walk over records with one object for all of them: its fields are those of the record that `moveNext` came to.
- * Iterating it gives objects instead, which may be kept. Records of every magic are read this way.
+ * A cursor over records of any magic. Its fields describe the current record and change with each `moveNext`. Iterating
+ * with `for...of` yields separate objects that may be kept.
  */
 export interface RecordIterator extends RecordView, Iterable<RecordView> {
-  /** What the records are read from: the bytes of the batch, or those that came out of its codec. */
+  /** The buffer that contains the records: the batch's own, or the decompressed one. */
   readonly bytes: Uint8Array
   /** The sizes of key and value in bytes, -1 for null: for callers that do not need the bytes. */
   readonly keySize: number
   readonly valueSize: number
-  /** The halves of the timestamp that is in the bytes, as int32: for callers that may not round. */
+  /** The exact stored timestamp as two int32 halves. */
   readonly timestampHigh: number
   readonly timestampLow: number
-  /** What stands in the place of a record's attributes, which mean nothing yet; 0 before magic 2. */
+  /** The record's attributes byte, which is unused; 0 before magic 2. */
   readonly attributes: number
-  /** Moves to the next record; false after the last. Throws `CorruptBatchError` where the bytes are not a record. */
+  /**
+   * Advances to the next record, or returns false after the last. Throws a `CorruptBatchError` for a malformed record.
+   */
   moveNext(): boolean
-  /** The current record as an object that stays as it is when the walk goes on. */
+  /** Returns the current record as an object that stays valid when the cursor advances. */
   toRecord(): RecordView
 }
 
-/** What the records of a batch take from its header. */
+/** The batch header fields that are needed to decode records. */
 export interface RecordContext {
   readonly baseOffset: number
   /** Upper and lower half of the base timestamp. */
   readonly baseTimestampHigh: number
   readonly baseTimestampLow: number
-  /** The timestamp of every record when the broker's clock counts, otherwise undefined. */
+  /** With LogAppendTime, the timestamp of every record; otherwise `undefined`. */
   readonly appendTime: number | undefined
   readonly recordCount: number
 }
 
 /**
- * What makes a record ordinary, beside having no attributes, no headers, offsets that rise by one from that of the
- * batch, and no length that takes more than three bytes.
+ * Conditions for the fast validation path. An ordinary record also has no attributes, no headers, a consecutive offset,
+ * and no varint longer than three bytes.
  */
 export interface OrdinaryRecords {
   /** The bounds of its timestamp delta, inclusive. */
   readonly deltaMin: number
   readonly deltaMax: number
-  /** Its key is not null. */
+  /** Whether the record must have a non-null key. */
   readonly hasKey: boolean
 }
 
-/** All up to the length of the key, at the most; behind the last byte of a batch nothing is read. */
+/**
+ * The maximum size of an ordinary record's fields up to its key length. Checking it once prevents reads past the
+ * batch's end.
+ */
 const ORDINARY_HEAD_BYTES_MAX = 12
-/** -1, which is null. */
+/** The zigzag encoding of -1, which means null. */
 const NULL_VARINT = 1
 
 const NULL_SIZE = -1
@@ -101,11 +106,14 @@ export class RecordCursor implements RecordIterator {
   headerCount = 0
   /** The whole record in bytes, its length field included. */
   sizeBytes = 0
-  /** The largest timestamp delta of what `moveOverOrdinary` went over last. */
+  /** The largest timestamp delta among the records that the last `moveOverOrdinary` skipped. */
   largestDelta = Number.NEGATIVE_INFINITY
 
   private readonly end: number
-  /** What plain bytes lie in, because asking for it takes as long as making a view. Undefined for a `Buffer`, whose views are its own kind. */
+  /**
+   * The cached `bytes.buffer`, because that getter costs as much as creating a view. `undefined` for a `Buffer`, whose
+   * views must be Buffers too.
+   */
   private readonly memory: ArrayBufferLike | undefined
   private readonly memoryPosition: number
   private readonly context: RecordContext
@@ -183,9 +191,9 @@ export class RecordCursor implements RecordIterator {
   }
 
   /**
-   * Moves over the ordinary records that come next, and answers how many they were; `moveNext` goes on with what is
-   * not ordinary, or not even a record. Nothing is told about them but the largest timestamp delta, and no field shows one:
-   * for callers that only have to know that nothing is wrong with them.
+   * Validates and skips consecutive ordinary records, and returns their number. Continue with `moveNext`, which handles
+   * other and malformed records. Only `largestDelta` is updated, so this is for callers that validate records without
+   * reading them.
    */
   moveOverOrdinary(limits: OrdinaryRecords): number {
     const { bytes, end } = this
@@ -195,7 +203,7 @@ export class RecordCursor implements RecordIterator {
     let index = first
     let position = this.position
     let largest = Number.NEGATIVE_INFINITY
-    // A local for each field, and varints read in place: this loop is most of what a small record costs a broker.
+    // Use locals and inline the varints: this loop is most of the broker's cost per small record.
     for (; index < count && position + ORDINARY_HEAD_BYTES_MAX <= end; index += 1) {
       let at = position
       let length = bytes[at++]!
@@ -242,7 +250,7 @@ export class RecordCursor implements RecordIterator {
         at += size >>> 1
       }
 
-      // The key may have led to the end of the batch, where three bytes more cannot be read.
+      // The key may end so close to the end of the batch that a three-byte read would overrun.
       if (at + 3 > end) break
       size = bytes[at++]!
       if (size !== NULL_VARINT) {
@@ -256,7 +264,7 @@ export class RecordCursor implements RecordIterator {
         if ((size & 1) !== 0) break
         at += size >>> 1
       }
-      // What is left is the count of headers, which is 0.
+      // Only the header count may remain, and it must be 0.
       if (at + 1 !== recordEnd || bytes[at] !== 0) break
       if (delta > largest) largest = delta
       position = recordEnd
@@ -275,7 +283,9 @@ export class RecordCursor implements RecordIterator {
     return this.valueSize < 0 ? null : this.view(this.valuePosition, this.valueSize)
   }
 
-  /** Decoded anew at each call. A header key that is not UTF-8 comes with replacement characters, as in Kafka. */
+  /**
+   * The record's headers, decoded on each access. Invalid UTF-8 in a key becomes replacement characters, as in Kafka.
+   */
   get headers(): readonly RecordHeader[] {
     if (this.headerCount === 0) return NO_HEADERS
     const headers: RecordHeader[] = []
@@ -299,13 +309,13 @@ export class RecordCursor implements RecordIterator {
     return this.bytes.subarray(this.headersPosition, this.position)
   }
 
-  /** Upper 32 bits of the timestamp that is in the bytes, for those who may not round. The append time is ignored. */
+  /** The upper 32 bits of the exact stored timestamp. LogAppendTime is ignored. */
   get timestampHigh(): number {
     const low = (this.context.baseTimestampLow >>> 0) + (this.deltaLow >>> 0)
     return (this.context.baseTimestampHigh + this.deltaHigh + (low > 0xffffffff ? 1 : 0)) | 0
   }
 
-  /** Lower 32 bits of the same, as an int32. */
+  /** The lower 32 bits of the exact stored timestamp, as an int32. */
   get timestampLow(): number {
     return (this.context.baseTimestampLow + this.deltaLow) | 0
   }
@@ -395,15 +405,14 @@ export class RecordCursor implements RecordIterator {
       return
     }
     const sum = this.baseTimestamp + delta
-    // Beyond 2^53 base and delta may have been rounded, and beyond 2^63 the sum of two int64 wraps around; the
-    // halves know better.
+    // Beyond 2^53 the base and delta may be rounded, and beyond 2^63 their sum wraps around, so use the exact halves.
     this.timestamp =
       Number.isSafeInteger(sum) && Number.isSafeInteger(delta) && Number.isSafeInteger(this.baseTimestamp)
         ? sum
         : int64ToNumber(this.timestampHigh, this.timestampLow)
   }
 
-  /** As in Java's reader every negative length stands for null, though only -1 is written. */
+  /** Reads a field length. Any negative length means null, as in Java's reader, although only -1 is written. */
   private fieldSize(): number {
     const start = this.position
     const size = this.varint()

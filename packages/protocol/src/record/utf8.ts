@@ -1,4 +1,4 @@
-/** UTF-8 of header keys, written where it will stay. A lone surrogate becomes U+FFFD, as `TextEncoder` has it. */
+/** Encodes header keys as UTF-8 in place. A lone surrogate becomes U+FFFD, as with `TextEncoder`. */
 
 const encoder = new TextEncoder()
 
@@ -19,7 +19,7 @@ export function sizeOfUtf8(text: string): number {
   return size
 }
 
-/** Writes `text`, of which `sizeOfUtf8` has said that it takes `size` bytes. */
+/** Writes `text` as UTF-8. `size` must be its `sizeOfUtf8`. */
 export function writeUtf8(bytes: Uint8Array, position: number, text: string, size: number): void {
   if (size !== text.length) {
     encoder.encodeInto(text, bytes.subarray(position, position + size))

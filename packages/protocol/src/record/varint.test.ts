@@ -17,7 +17,7 @@ const edges = [7, 14, 21, 28, 31].flatMap((bits) => [
   1 - 2 ** (bits - 1),
 ])
 
-test('an int32 takes the bytes that it is said to take', () => {
+test('sizeOfVarint matches the bytes written for an int32', () => {
   const bytes = new Uint8Array(8)
   const check = (value: number) => {
     const end = writeVarint(bytes, 1, value)
@@ -28,7 +28,7 @@ test('an int32 takes the bytes that it is said to take', () => {
   fc.assert(fc.property(fc.integer(), check), { seed: 1, numRuns: 500 })
 })
 
-test('an int64 takes the bytes that it is said to take', () => {
+test('sizeOfVarlong matches the bytes written for an int64', () => {
   const bytes = new Uint8Array(16)
   const check = (value: bigint) => {
     const high = Number(BigInt.asIntN(32, value >> 32n))

@@ -22,12 +22,12 @@ import type { GoldenResult } from './golden.ts'
 export interface GoldenBatchLine {
   readonly magic: 0 | 1 | 2
   readonly compression: CompressionType
-  /** What is special about it: plain, nulls, idempotent, log-append, control-COMMIT, ... */
+  /** The scenario: plain, nulls, idempotent, log-append, control-COMMIT, ... */
   readonly kind: string
   readonly hex: string
   /** The records as they were given to Kafka; absent for a control batch. */
   readonly records?: readonly GoldenRecord[]
-  /** Of a control batch. */
+  /** The producer and coordinator fields of a control batch. */
   readonly producerId?: number
   readonly producerEpoch?: number
   readonly coordinatorEpoch?: number
@@ -94,13 +94,13 @@ function checkHeader(batch: BatchView, line: GoldenBatchLine): void {
   expectEqual('producer epoch', batch.producerEpoch, line.producerEpoch)
 }
 
-/** What a reader must be told: the append time where there is one, otherwise what is in the bytes. */
+/** Returns the timestamp that a consumer must see: the batch's with LogAppendTime, and otherwise the stored one. */
 function timestampSeen(batch: BatchView, records: RecordIterator): number {
   if (batch.timestampType === 'append') return batch.maxTimestamp
   return int64ToNumber(records.timestampHigh, records.timestampLow)
 }
 
-/** The record with the timestamp that is in its bytes, which in magic 2 is there even where the append time counts. */
+/** Returns the current record with its stored timestamp, which magic 2 keeps even with LogAppendTime. */
 function goldenOf(records: RecordIterator): GoldenRecord {
   return {
     offset: records.offset,

@@ -35,7 +35,7 @@ it('cover every version of every message of Kafka', () => {
   for (const { name, apiKey, lowestVersion, highestVersion } of allCodecs) {
     const printed = (shortened as Record<string, string>)[name] ?? name.replace(/391$/, '')
     for (let version = lowestVersion; version <= highestVersion; version++) {
-      // 3.9 gave a key its type number as version.
+      // Kafka 3.9 reports a key's type as its version.
       if (!seen.has(`${printed} ${version}`) && !seen.has(`${printed} ${apiKey}`)) missing.push(`${name} ${version}`)
     }
   }

@@ -6,11 +6,11 @@ import type { UnknownTag } from '../unknown-tag.ts'
 import { Writer } from '../writer.ts'
 
 /**
- * Golden bytes: what Kafka's own serializers wrote, beside the value as Kafka prints it in JSON.
+ * A golden sample: bytes from Kafka's own serializer, with the value as Kafka prints it in JSON.
  *
- * A line passes when its bytes decode to its JSON, and when both the decoded value and the value made from
- * the JSON encode to its bytes. The second way does not lean on our reader, so a mistake that reader and
- * writer share is seen.
+ * A sample passes if its bytes decode to its JSON, and if both the decoded value and the value built from the JSON
+ * encode to its bytes. The second check does not depend on Ottla's reader, so it catches a mistake that the reader and
+ * writer share.
  */
 export interface GoldenLine {
   readonly message: string
@@ -23,11 +23,14 @@ export interface GoldenLine {
 export interface GoldenResult {
   readonly decoded: boolean
   readonly encoded: boolean
-  /** Why not, where either is false. */
+  /** The reason, if either check failed. */
   readonly failure?: string
 }
 
-/** Names that the two differ in: the printed form drops a suffix, and 3.9 had other names for some. */
+/**
+ * Maps the samples' message names to codec names. Kafka's printed names drop a suffix, and 3.9 named some messages
+ * differently.
+ */
 const otherNames: Readonly<Record<string, string>> = {
   QuorumState: 'QuorumStateData',
   SubscriptionInfo: 'SubscriptionInfoData',
@@ -36,7 +39,7 @@ const otherNames: Readonly<Record<string, string>> = {
   ListClientMetricsResourcesResponse: 'ListConfigResourcesResponse',
 }
 
-/** Fields that 3.9 called otherwise, by message. */
+/** The fields that had different names in Kafka 3.9, by message. */
 const otherFields: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   VoteRequest: {
     candidateEpoch: 'replicaEpoch',
@@ -57,7 +60,7 @@ export const allCodecs: readonly MessageCodec<unknown>[] = [...codecs.values()]
 
 export function checkGolden(line: GoldenLine): GoldenResult {
   const name = otherNames[line.message] ?? line.message
-  // Two messages have another form in 3.9.1 at the same version; whichever fits is the right one.
+  // Two messages have a different layout at the same version in 3.9.1, so accept either codec.
   const candidates = [codecs.get(name), codecs.get(`${name}391`)].filter((codec) => codec !== undefined)
   if (candidates.length === 0) return { decoded: false, encoded: false, failure: 'unknown message' }
   const results = candidates.map((codec) => checkWith(codec, line))
@@ -65,7 +68,7 @@ export function checkGolden(line: GoldenLine): GoldenResult {
 }
 
 function checkWith(codec: MessageCodec<unknown>, line: GoldenLine): GoldenResult {
-  // 3.9 gave the key records of a coordinator their type number as their only version.
+  // In Kafka 3.9, the version of a coordinator key is its type.
   const version = line.version > codec.highestVersion && line.version === codec.apiKey ? 0 : line.version
   let decoded = false
   try {
@@ -92,10 +95,10 @@ function encode(codec: MessageCodec<unknown>, value: unknown, version: number): 
   return Buffer.from(writer.finish()).toString('hex')
 }
 
-/** Turns printed JSON into a value; the decoded one tells bytes from text, and which fields there are. */
+/** Converts Kafka's printed JSON to a message input. The decoded value shows which fields exist and which are bytes. */
 function inputOf(json: unknown, decoded: unknown, path: string): unknown {
   if (decoded instanceof Uint8Array && typeof json === 'string') {
-    // Kafka prints records as an empty text, whatever they are.
+    // Kafka always prints a records field as an empty string.
     return /ecords$/.test(path) && json === '' ? decoded : new Uint8Array(Buffer.from(json, 'base64'))
   }
   if (Array.isArray(json)) {
@@ -115,7 +118,7 @@ function inputOf(json: unknown, decoded: unknown, path: string): unknown {
   return Object.fromEntries(unknownTags === undefined ? entries : [...entries, ['unknownTags', unknownTags]])
 }
 
-/** Where two values differ; undefined where they do not. */
+/** Describes the first difference between two values, or returns `undefined` if they are equal. */
 export function differenceOf(left: unknown, right: unknown, path: string): string | undefined {
   if (Object.is(left, right)) return undefined
   if (left instanceof Uint8Array && right instanceof Uint8Array) {

@@ -11,16 +11,19 @@ export interface KafkaAccess {
   readonly platform: ClientPlatform
 }
 
-/** A caller waits for its answer, so the clients give up sooner than those of a service would. */
+/** The Kafka clients' retry timeout. It is short because an HTTP caller is waiting for the response. */
 const RETRY_MS = 10_000
 
-/** The settings of each caller's Kafka client. Throws where callers would get the proxy's own rights without the operator's word. */
+/**
+ * Returns the settings of each caller's Kafka client. Throws if callers would get the proxy's own permissions without
+ * the operator opting in.
+ */
 export function callerSettingsOf(access: KafkaAccess, limits: RestLimits): Omit<CallersOptions, 'limits' | 'logger'> {
   const { client, platform, sharesLogin = false } = access
   const protocol = String(client['security.protocol'] ?? 'PLAINTEXT').toUpperCase()
   const hasCertificate = (client['ssl.keystore.location'] ?? client['ssl.keystore.key']) !== undefined
   if (protocol === 'SSL' && hasCertificate && !sharesLogin) {
-    const problem = "all callers would get the rights of the proxy's certificate"
+    const problem = "all callers would get the permissions of the proxy's certificate"
     throw new ClientError('invalid-config', `${problem}; use a listener with SASL, or ottla rest --shared-login`)
   }
   const named = passwordMechanisms.filter((one) => one === String(client['sasl.mechanism']).toUpperCase())

@@ -2,13 +2,16 @@ import { type Client, type Producer, type ProducerOptions, recoveryOf } from '@o
 
 let callerCount = 0
 
-/** One Kafka login with its client. All requests with the same credentials share it, and the brokers judge what it may do. */
+/**
+ * One Kafka login and its client, shared by all requests with the same credentials. The brokers enforce its
+ * permissions.
+ */
 export class Caller {
   readonly id = ++callerCount
   readonly client: Client
-  /** The header with which it logged in; `undefined` for the shared login. */
+  /** The caller's `Authorization` header, or `undefined` for the shared login. */
   readonly authorization: string | undefined
-  /** Requests, streams and consumer instances that need the client. */
+  /** The number of requests, streams and consumer instances that are using the client. */
   useCount = 0
   lastUsedMs = 0
   readonly #producerOptions: ProducerOptions
@@ -29,7 +32,10 @@ export class Caller {
     }
   }
 
-  /** A producer that has failed for good is replaced, so that a right which is granted later takes effect. */
+  /**
+   * Runs `work` with the caller's producer. After a fatal error the producer is replaced, so that an ACL granted later
+   * takes effect.
+   */
   async withProducer<T>(work: (producer: Producer) => Promise<T>): Promise<T> {
     this.#producer ??= this.client.producer(this.#producerOptions)
     const producer = this.#producer

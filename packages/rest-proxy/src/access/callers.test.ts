@@ -61,7 +61,7 @@ const produceAs = (user: string) =>
     headers: { ...ofFormat('text'), ...as(user) },
   })
 
-it('wants a login that the broker accepts on every route', async () => {
+it('requires a login that the broker accepts on every route', async () => {
   const { paths } = (await proxy.ask('GET /openapi.json')).json
   for (const [path, operations] of Object.entries<object>(paths)) {
     for (const method of Object.keys(operations)) {
@@ -77,7 +77,7 @@ it('wants a login that the broker accepts on every route', async () => {
   }
 })
 
-it("gives each caller what the broker's ACLs give that user", async () => {
+it("applies the broker's ACLs to each caller", async () => {
   expect((await proxy.ask('GET /topics', { headers: as('admin') })).json).toEqual(['orders', 'secret'])
   expect((await proxy.ask('GET /topics', { headers: as('reader') })).json).toEqual(['orders'])
   expect((await produceAs('reader')).status).toBe(403)
@@ -88,7 +88,7 @@ it("gives each caller what the broker's ACLs give that user", async () => {
   expect((await stream.recordsUntil('end'))[0]!.data.value).toBe('first')
 })
 
-it('lets a right take effect that is granted after a refusal', async () => {
+it('applies an ACL that is granted after a rejection', async () => {
   await allow('writer', { operation: 'describe' })
   expect((await produceAs('writer')).status).toBe(403)
   await allow('writer', { operation: 'write' })
@@ -96,7 +96,7 @@ it('lets a right take effect that is granted after a refusal', async () => {
   await expect(EventReader.open(`${proxy.url}/topics/orders/stream`, as('writer'))).rejects.toThrow('may not read')
 })
 
-it('keeps a consumer instance to its maker, and to the rights of that user', async () => {
+it("restricts a consumer instance to its creator and that user's permissions", async () => {
   const headers = as('reader')
   const readIn = async (group: string, topic: string) => {
     const body = { format: 'text', 'auto.offset.reset': 'earliest' }
@@ -149,11 +149,11 @@ it('notices that a user was deleted, and keeps no more clients than its limit', 
   expect(await statusOf('admin')).toBe(429)
 })
 
-it('does not start with a setting that would fail each caller', async () => {
+it('fails to start with an invalid client setting', async () => {
   await expect(TestProxy.start(kafka, { client, producer: { 'linger.ms': -1 } })).rejects.toThrow('linger.ms')
 })
 
-it('uses its own login only where the operator shares it', async () => {
+it('uses its own login only if the operator shares it', async () => {
   const jaas =
     'org.apache.kafka.common.security.plain.PlainLoginModule required username="reader" password="reader-secret";'
   const own = { ...client, 'sasl.mechanism': 'PLAIN', 'sasl.jaas.config': jaas }

@@ -9,15 +9,15 @@ import {
 import { HttpError } from '@ottla/http-server'
 import { LoginCache } from '@ottla/http-server/api'
 import type { Logger, Timer } from '@ottla/platform'
+import { isKafkaError, refusal } from '../errors.ts'
 import type { RestLimits } from '../limits.ts'
-import { isKafkaError, refusal } from '../refusals.ts'
 import { Caller } from './caller.ts'
 import { loginsOf, type PasswordMechanism } from './credentials.ts'
 
 export interface CallersOptions {
   readonly connection: ClientOptions & { readonly platform: ClientPlatform }
   readonly producer: ProducerOptions
-  /** Whether the brokers want a SASL login. Otherwise all requests share one client. */
+  /** Whether the brokers require a SASL login. Otherwise all requests share one client. */
   readonly hasLogins: boolean
   /** Requests without credentials act as the login in `connection`. */
   readonly sharesLogin: boolean
@@ -29,7 +29,9 @@ export interface CallersOptions {
 const IDLE_MS = 300_000
 const LOGINS_AT_ONCE = 100
 
-/** The Kafka clients of those who call. A login is valid when a broker accepts it; the proxy has no users of its own. */
+/**
+ * The Kafka clients of the HTTP callers. The proxy has no users of its own: a login is valid if a broker accepts it.
+ */
 export class Callers {
   readonly #options: CallersOptions
   readonly #shared: Caller | undefined
@@ -52,7 +54,7 @@ export class Callers {
     this.#sweep = this.#sweepLater()
   }
 
-  /** Whether requests may have different rights. */
+  /** Whether callers log in individually, and so may have different permissions. */
   get hasLogins(): boolean {
     return this.#options.hasLogins
   }
@@ -70,7 +72,10 @@ export class Callers {
     await client?.metadata.refresh(await client.anyConnection(), [])
   }
 
-  /** The caller must be held before the next turn of the event loop. */
+  /**
+   * Authenticates a request and returns its caller. Call `hold` on it before the next event loop iteration, or it may
+   * be evicted.
+   */
   of(authorization: string | undefined): Caller | Promise<Caller> {
     if (!this.hasLogins || authorization === undefined) {
       if (this.#shared !== undefined) return this.#shared
@@ -107,12 +112,12 @@ export class Callers {
 
   async #logIn(authorization: string): Promise<Client> {
     const { connection, mechanisms } = this.#options
-    let reason = 'the brokers do not take this kind of login'
+    let reason = 'the brokers do not support this kind of login'
     for (const sasl of loginsOf(authorization, mechanisms)) {
       try {
         return await connect({ ...connection, sasl })
       } catch (error) {
-        if (isKafkaError(error, 'SASL_AUTHENTICATION_FAILED')) reason = 'the brokers refuse this login'
+        if (isKafkaError(error, 'SASL_AUTHENTICATION_FAILED')) reason = 'the brokers rejected this login'
         else if (!isKafkaError(error, 'UNSUPPORTED_SASL_MECHANISM')) throw error
       }
     }

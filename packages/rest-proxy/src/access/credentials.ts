@@ -1,12 +1,12 @@
 import type { SaslOptions } from '@ottla/client'
 import { parseAuthorization } from '@ottla/http-server/api'
-import { refusal } from '../refusals.ts'
+import { refusal } from '../errors.ts'
 
 export const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 
 export type PasswordMechanism = (typeof passwordMechanisms)[number]
 
-/** The Kafka logins that an `Authorization` header may stand for, in the order in which they are tried. */
+/** Returns the SASL logins to try for an `Authorization` header, in order. */
 export function loginsOf(authorization: string, mechanisms: readonly PasswordMechanism[]): SaslOptions[] {
   const credentials = parseAuthorization(authorization)
   if (credentials?.scheme === 'bearer')

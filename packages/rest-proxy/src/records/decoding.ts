@@ -3,7 +3,10 @@ import type { ConsumedRecord } from '@ottla/client'
 import { bufferOf } from '@ottla/record-io'
 import type { JsonRecords } from '@ottla/serdes/schemas'
 
-/** Keys and values as JSON text for an answer. Each gives `undefined` for bytes that are not of its kind. */
+/**
+ * Formats bytes as a base64 JSON string. The other formatters in this file return `undefined` for bytes that are not in
+ * their format.
+ */
 
 export function asBase64(bytes: Uint8Array): string {
   return `"${bufferOf(bytes).toString('base64')}"`
@@ -13,7 +16,7 @@ export function asString(bytes: Uint8Array): string | undefined {
   return isUtf8(bytes) ? JSON.stringify(bufferOf(bytes).toString()) : undefined
 }
 
-/** The text itself on one line, so that numbers keep all their digits. */
+/** Returns the original JSON text on one line, without re-serializing it, so that numbers keep all their digits. */
 export function asJson(bytes: Uint8Array): string | undefined {
   if (!isUtf8(bytes)) return undefined
   const text = bufferOf(bytes)
@@ -28,7 +31,10 @@ export function asJson(bytes: Uint8Array): string | undefined {
   return text.replace(/[\r\n]/g, ' ')
 }
 
-/** Gives a promise only for the first record of a schema. Throws if the bytes name a schema and do not fit it. */
+/**
+ * Decodes a key or value with its registered schema, asynchronously only if the schema is not cached yet. Throws if the
+ * bytes do not match their schema.
+ */
 export function bySchema(
   reader: JsonRecords,
   record: ConsumedRecord,

@@ -1,7 +1,7 @@
 import { HttpError } from '@ottla/http-server'
 import { compactOf, type JsonMember } from '@ottla/record-io'
 import { JsonValueError } from '@ottla/serdes/schemas'
-import { refusal } from '../refusals.ts'
+import { refusal } from '../errors.ts'
 import { base64Bytes } from '../routing/input.ts'
 import type { SchemaWriter } from './schemas.ts'
 
@@ -10,9 +10,9 @@ export type Encoding = 'binary' | 'text' | 'json' | SchemaWriter
 /** A key or value in a request. */
 export interface Datum {
   readonly parsed: unknown
-  /** Its JSON as it stands in the body, a character for each byte. Numbers have all their digits there. */
+  /** The value's original JSON, with one character per byte, which preserves all digits of numbers. */
   readonly text: string | undefined
-  /** Where it stands, for errors. */
+  /** The value's path in the request, for error messages. */
   readonly place: string
 }
 
@@ -38,7 +38,7 @@ export function bytesOf({ parsed, text, place }: Datum, encoding: Encoding, inva
   }
 }
 
-/** The text of an object's member. Of a name that stands twice the last counts, as with `JSON.parse`. */
+/** Returns the JSON text of an object's member. For a duplicate name the last one wins, as with `JSON.parse`. */
 export function memberText(members: readonly JsonMember[], name: string): string | undefined {
   return members.findLast((member) => member.name === name)?.text
 }

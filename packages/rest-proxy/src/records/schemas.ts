@@ -11,12 +11,15 @@ import {
   recordNames,
 } from '@ottla/serdes/schemas'
 import type { Caller } from '../access/caller.ts'
-import { refusal } from '../refusals.ts'
-import { existingTopic, requireRight } from '../topics.ts'
+import { refusal } from '../errors.ts'
+import { existingTopic, requirePermission } from '../topics.ts'
 
 export type SchemaFormat = 'avro' | 'protobuf' | 'jsonschema'
 
-/** How a request names the schema of its keys or values. Without text, id and version it is the latest of the subject. */
+/**
+ * Identifies the schema of a request's keys or values. Without `text`, `id` or `version`, the subject's latest version
+ * is used.
+ */
 export interface WantedSchema {
   readonly topic: string
   readonly part: 'key' | 'value'
@@ -41,7 +44,9 @@ export interface SchemaWriter {
 
 export interface SchemasOptions {
   readonly registry: RegistryClient | undefined
-  /** Whether callers differ in their rights. Without `openRegistryAs`, they all share the proxy's login to the registry. */
+  /**
+   * Whether callers have individual permissions. Without `openRegistryAs`, they all share the proxy's registry login.
+   */
   readonly hasLogins: boolean
   readonly openRegistryAs?: ((authorization: string) => RegistryClient) | undefined
   readonly clock: Clock
@@ -54,12 +59,14 @@ interface FoundSchema {
 
 const schemaTypes = { avro: 'AVRO', protobuf: 'PROTOBUF', jsonschema: 'JSON' } as const
 const WRITERS_MAX = 1_000
-/** How long a new latest version, or a right that was taken away, may go unnoticed. */
+/**
+ * How long a schema writer is cached, and so how long a new latest version or a revoked permission may go unnoticed.
+ */
 const WRITER_VALID_MS = 30_000
 
-/** The schemas of a registry, for data that callers send and get as JSON. */
+/** Converts between callers' JSON and records that use the schema registry. */
 export class Schemas {
-  /** `undefined` without a registry. */
+  /** The record decoder, or `undefined` if no registry is configured. */
   readonly reader: JsonRecords | undefined
   readonly #options: SchemasOptions
   readonly #writers = new Map<string, { readonly writer: Promise<SchemaWriter>; readonly untilMs: number }>()
@@ -95,7 +102,7 @@ export class Schemas {
   async #newWriter(caller: Caller, wanted: WantedSchema): Promise<SchemaWriter> {
     const { topic, part } = wanted
     this.requireRegistry()
-    if (this.#options.hasLogins) requireRight(await existingTopic(caller.client, topic), 'write', topic)
+    if (this.#options.hasLogins) requirePermission(await existingTopic(caller.client, topic), 'write', topic)
     const { subject, schema } = await this.#find(caller, wanted)
     const format = formatOf(schema)
     if (wanted.format !== undefined && wanted.format !== format) {
@@ -105,7 +112,10 @@ export class Schemas {
     return { format, subject, id: schema.id, version: schema.version, write }
   }
 
-  /** Asks as the caller if the registry knows it: errors about a value name the fields of the schema, so they reveal it. */
+  /**
+   * Looks up the schema with the caller's own credentials if the registry supports that, because validation errors
+   * reveal the schema's fields.
+   */
   async #find({ authorization }: Caller, wanted: WantedSchema): Promise<FoundSchema> {
     const own = authorization === undefined ? undefined : this.#options.openRegistryAs?.(authorization)
     try {
@@ -129,7 +139,7 @@ export class Schemas {
     }
     const given = { schema: text, schemaType: schemaTypes[format] }
     const subject = subjectOf(wanted, given)
-    // The right to write a topic says nothing about other subjects.
+    // Permission to write to a topic does not allow registering other subjects.
     if (subject === ownSubject || !this.#options.hasLogins) await registry.register(subject, given)
     return { subject, schema: await registry.lookUp(subject, given) }
   }

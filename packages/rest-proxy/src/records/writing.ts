@@ -1,7 +1,7 @@
 import { PartialSendError, type ProducedRecord, type RecordToSend, type TopicMetadata } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
 import type { Caller } from '../access/caller.ts'
-import { isKafkaError } from '../refusals.ts'
+import { isKafkaError } from '../errors.ts'
 import { partitionIn, topicNotFound } from '../topics.ts'
 
 export interface NewRecord extends RecordToSend<Uint8Array, Uint8Array> {
@@ -10,26 +10,29 @@ export interface NewRecord extends RecordToSend<Uint8Array, Uint8Array> {
 
 export type Written = ProducedRecord | { readonly error: unknown }
 
-/** A broker gives the same answer for a topic that it is creating and for one that it will not create. */
-const CREATION_PAUSES_MS = [20, 50, 100, 200, 400, 800, 1_500, 3_000, 4_000]
-/** More than the framing of a batch with one record takes, and of one header. */
+/**
+ * Backoffs while waiting for auto-creation. A broker returns the same error for a topic that it is creating and for one
+ * that it will not create.
+ */
+const CREATION_BACKOFFS_MS = [20, 50, 100, 200, 400, 800, 1_500, 3_000, 4_000]
+/** Upper bounds on the encoding overhead of a one-record batch, and of one header. */
 const RECORD_OVERHEAD_BYTES = 128
 const HEADER_OVERHEAD_BYTES = 10
 
-/** The topic to write to; the brokers create it if they are set to. */
+/** Returns the metadata of a topic to write to, waiting for auto-creation if the brokers allow it. */
 export async function writableTopic({ client }: Caller, topic: string): Promise<TopicMetadata> {
   for (let attempt = 0; ; attempt += 1) {
     try {
       return await client.topic(topic, { allowAutoTopicCreation: true })
     } catch (error) {
       if (!isKafkaError(error, 'UNKNOWN_TOPIC_OR_PARTITION', 'LEADER_NOT_AVAILABLE')) throw error
-      if (attempt === CREATION_PAUSES_MS.length) throw topicNotFound(topic)
-      await client.clock.sleep(CREATION_PAUSES_MS[attempt]!)
+      if (attempt === CREATION_BACKOFFS_MS.length) throw topicNotFound(topic)
+      await client.clock.sleep(CREATION_BACKOFFS_MS[attempt]!)
     }
   }
 }
 
-/** The topic with the partition that a record names, which may be new. */
+/** Returns topic metadata that includes `partition`, refreshing it in case the partition is new. */
 export async function withPartition(caller: Caller, known: TopicMetadata, partition: number): Promise<TopicMetadata> {
   if (partition < known.partitions.length) return known
   const fresh = await caller.client.topic(known.name, { fresh: true })
@@ -37,7 +40,7 @@ export async function withPartition(caller: Caller, known: TopicMetadata, partit
   return fresh
 }
 
-/** The producer would refuse such a record only after it has sent those before it. */
+/** Rejects an oversized record up front. The producer would reject it only after sending the records before it. */
 export function requireFit({ key, value, headers = [] }: NewRecord, bytesMax: number, place: string): void {
   let bytes = RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0)
   for (const one of headers) bytes += HEADER_OVERHEAD_BYTES + Buffer.byteLength(one.key) + (one.value?.length ?? 0)
@@ -45,7 +48,7 @@ export function requireFit({ key, value, headers = [] }: NewRecord, bytesMax: nu
     throw new HttpError(413, `${place} takes ${bytes} bytes, more than max.request.size (${bytesMax})`)
 }
 
-/** What became of each record. */
+/** Produces the records and returns the outcome of each. */
 export async function writeRecords(
   caller: Caller,
   topic: string,

@@ -4,11 +4,11 @@ import { z } from 'zod'
 
 const ENTRIES_MAX = 200_000
 
-/** A number of Kafka's 32 bits that is not negative. Confluent's proxy takes it in quotes too. */
+/** A non-negative int32. Like Confluent's proxy, it also accepts a quoted number. */
 export const count = wholeNumber(2 ** 31 - 1)
 export const offset = wholeNumber(Number.MAX_SAFE_INTEGER)
 export const flag = z.union([z.boolean(), z.stringbool()], 'expected true or false')
-/** Kafka's protocol holds names of 32,767 bytes. */
+/** A resource name, short enough for the 32,767-byte limit on strings in Kafka's protocol. */
 export const name = z.string().min(1).max(8_000)
 export const instant = z
   .union(
@@ -22,7 +22,7 @@ function wholeNumber(max: number) {
   return z.union([z.number(), inQuotes], 'expected a whole number').pipe(z.int().min(0).max(max))
 }
 
-/** The value of a body; `undefined` for an empty one. */
+/** Parses a JSON body, or returns `undefined` for an empty one. */
 export function parseBody(bytes: Buffer): unknown {
   if (bytes.length === 0) return undefined
   if (!isUtf8(bytes) || bytes.subarray(0, 2).includes(0)) throw new HttpError(400, 'the body is not encoded in UTF-8')
@@ -33,7 +33,7 @@ export function parseBody(bytes: Buffer): unknown {
   }
 }
 
-/** Names the first thing that is wrong, by its path. */
+/** Validates a value against a schema. The error names the first problem and its path. */
 export function checked<T>(shape: z.ZodType<T>, value: unknown, subject: string, status: number): T {
   requireFewEntries(value, subject)
   const { data, error } = shape.safeParse(value)
@@ -43,7 +43,10 @@ export function checked<T>(shape: z.ZodType<T>, value: unknown, subject: string,
   throw new HttpError(status, `${place}: ${message.replace(/^Invalid input: /, '').slice(0, 500)}`)
 }
 
-/** zod looks at each entry of a list, and keeps an error for each, before it looks at the length. */
+/**
+ * Limits the total number of list entries before validation, because zod checks every entry and collects its errors
+ * before it checks the length.
+ */
 function requireFewEntries(value: unknown, subject: string): void {
   let count = 0
   for (const list of listsIn(value)) {
@@ -53,7 +56,7 @@ function requireFewEntries(value: unknown, subject: string): void {
   if (count > ENTRIES_MAX) throw new HttpError(413, `${subject} has more than ${ENTRIES_MAX} entries in its lists`)
 }
 
-/** Without the keys and values of records, which are not checked. */
+/** Returns the lists in an object, except those in record keys and values, which are not validated. */
 function listsIn(value: unknown): unknown[][] {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return []
   const lists: unknown[][] = []
@@ -70,7 +73,10 @@ function listsIn(value: unknown): unknown[][] {
   return lists
 }
 
-/** Standard or URL-safe base64, with or without padding and line breaks. Node's decoder alone would skip anything else. */
+/**
+ * Decodes standard or URL-safe base64, with optional padding and line breaks. Returns `undefined` for invalid
+ * characters, which Node's decoder would skip.
+ */
 export function base64Bytes(text: unknown): Buffer | undefined {
   if (typeof text !== 'string') return undefined
   const compact = text.includes('\n') ? text.replace(/\r?\n/g, '') : text

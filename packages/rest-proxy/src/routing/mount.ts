@@ -3,9 +3,9 @@ import { type FastifyInstance, type FastifyRequest, HttpError, type WebGuard } f
 import { type Call, HttpResponse, mountApi, statusOf } from '@ottla/http-server/api'
 import { describeApis } from '@ottla/http-server/open-api'
 import type { Services } from '../services.ts'
-import { errorFormat, JSON_TYPE, protectiveHeaders, watchUnsent } from './answers.ts'
 import { checked, parseBody } from './input.ts'
 import { RequestBody } from './request-body.ts'
+import { errorFormat, JSON_TYPE, protectiveHeaders, watchUnsent } from './responses.ts'
 import type { Api, Route } from './route.ts'
 
 interface Mounted {
@@ -14,7 +14,7 @@ interface Mounted {
   readonly services: Services
 }
 
-/** A connection on which nothing moves is closed, but not before the longest wait for Kafka has passed. */
+/** The minimum idle timeout of a connection, which exceeds the longest wait for Kafka. */
 const SILENCE_MIN_MS = 180_000
 const NO_BYTES = Buffer.alloc(0)
 
@@ -33,7 +33,7 @@ export function mount(server: FastifyInstance, apis: readonly Api[], guard: WebG
     for (const prefix of ['', ...(api.prefixes ?? [])]) {
       mountApi(server, {
         routes: api.routes.map((route) => ({ ...route, path: prefix + route.path })),
-        // Bodies may be endless or come with a GET, and they count against a quota.
+        // The proxy reads bodies itself: they may be unbounded or come with a GET, and they count against a quota.
         bodies: 'stream',
         acceptsTrailingSlash: true,
         errors: errorFormat(api.mediaType, services),
@@ -47,7 +47,7 @@ export function mount(server: FastifyInstance, apis: readonly Api[], guard: WebG
 async function serve({ request, reply, params, query }: Call, route: Route, { api, prefix, services }: Mounted) {
   const { raw } = request
   const caller = await services.callers.of(raw.headers.authorization ?? tokenInQuery(request, route))
-  const letGo = caller.hold()
+  const release = caller.hold()
   const reading = new RequestBody(raw, services)
   try {
     const bytes = route.isStreaming ? NO_BYTES : await reading.read()
@@ -68,15 +68,18 @@ async function serve({ request, reply, params, query }: Call, route: Route, { ap
       result instanceof HttpResponse ? result : new HttpResponse(statusOf(route), JSON.stringify(result))
     if (body === undefined) return new HttpResponse(status)
     void reply.headers(protectiveHeaders)
-    // As bytes, because Confluent's media types have no charset.
+    // Send a Buffer, so that no charset is appended: Confluent's media types have none.
     return new HttpResponse(status, Buffer.from(body), type ?? typeFor(raw, api))
   } finally {
     reading.release()
-    letGo()
+    release()
   }
 }
 
-/** Browsers cannot give an `EventSource` or a `WebSocket` a header. */
+/**
+ * Returns the `access_token` query parameter as a bearer token, because browsers cannot set headers on an `EventSource`
+ * or a `WebSocket`.
+ */
 function tokenInQuery({ query }: FastifyRequest, { method, isStreaming }: Route): string | undefined {
   const { access_token: token } = query as { access_token?: unknown }
   return isStreaming && method === 'GET' && typeof token === 'string' ? `Bearer ${token}` : undefined

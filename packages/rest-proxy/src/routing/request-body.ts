@@ -18,7 +18,7 @@ export class RequestBody {
 
   async read(): Promise<Buffer> {
     const { headers } = this.#request
-    // Even a request without a body may get a large answer.
+    // Check the quota even without a body, because the response may be large.
     this.#services.quotas.bodyBytes.take(0)
     if (!hasBody(this.#request)) return NOTHING
     requireUnencoded(this.#request)
@@ -27,7 +27,7 @@ export class RequestBody {
   }
 
   release(): void {
-    this.#services.quotas.bodyBytes.giveBack(this.#heldBytes)
+    this.#services.quotas.bodyBytes.release(this.#heldBytes)
     this.#heldBytes = 0
   }
 

@@ -12,9 +12,9 @@ export interface Call<Body = unknown, Query = unknown> {
   readonly params: Readonly<Record<string, string>>
   readonly query: Query
   readonly body: Body
-  /** The body as it came. */
+  /** The raw request body. */
   readonly bytes: Buffer
-  /** The address of the proxy for links, without a slash at its end. */
+  /** The proxy's base URL for links, without a trailing slash. */
   readonly baseUrl: string
   readonly request: IncomingMessage
   readonly response: ServerResponse
@@ -35,9 +35,9 @@ export function route<Body, Query, Result = void>(declared: Route<Body, Query, R
 
 export interface Api {
   readonly name: string
-  /** Of bodies and results, where a route names none. */
+  /** The default media type of request and response bodies. */
   readonly mediaType: string
-  /** The status for JSON that is well-formed but not what the route takes. */
+  /** The status code for well-formed JSON that fails validation. */
   readonly invalidStatus: number
   /** The routes are served under these paths as well. */
   readonly prefixes?: readonly string[]

@@ -19,10 +19,12 @@ export const recordEventShape = z.object({
 
 type Format = StreamQuery['format']
 
-/** Text has no control characters but tabs and line breaks; a number of four bytes usually has. */
+/**
+ * Matches control characters other than tabs and line breaks. They indicate binary data, such as a four-byte integer.
+ */
 const controlCharacter = /[^\t\n\r -\uFFFF]/
 
-/** The data of a record's event, on one line. */
+/** Formats a record as the single-line JSON data of its event. */
 export function eventTextOf(record: ShownRecord, format: Format): string {
   const { topic, partition, offset, timestampMs } = record
   const key = fieldsOf('key', record.key, record.keyJson, format)
@@ -34,7 +36,10 @@ export function eventTextOf(record: ShownRecord, format: Format): string {
   return `{${place},"timestamp":${timestampMs},${key},${value},"headers":[${headers.join(',')}]}`
 }
 
-/** Bytes that the format cannot hold fall back to a string and then to base64, and the type says which it is. */
+/**
+ * Formats a key or value together with its type. Bytes that are invalid in the requested format fall back to a string,
+ * and then to base64.
+ */
 function fieldsOf(name: string, bytes: Uint8Array | null, bySchema: string | undefined, format: Format): string {
   if (bytes === null) return `"${name}":null,"${name}_type":null`
   const json = bySchema ?? (format === 'json' || (format === 'auto' && opensJson(bytes)) ? asJson(bytes) : undefined)
@@ -46,7 +51,10 @@ function fieldsOf(name: string, bytes: Uint8Array | null, bySchema: string | und
   return `"${name}":${asBase64(bytes)},"${name}_type":"BINARY"`
 }
 
-/** Only objects and arrays count as JSON unasked, so that the key `42` stays the text that it is. */
+/**
+ * Whether the bytes start like a JSON object or array. Auto-detection treats only those as JSON, so that the key `42`
+ * remains a string.
+ */
 function opensJson(bytes: Uint8Array): boolean {
   const first = bytes.find((byte) => byte > 0x20 && byte < 0x80)
   return first === 0x7b || first === 0x5b

@@ -19,10 +19,10 @@ export interface EventWriterOptions {
 }
 
 const CHUNK_CHARACTERS = 64 * 1024
-/** Beyond this an id would outweigh its record, so only the last event of each chunk gets one. */
+/** With more partitions, an event id would be larger than its record, so only the last event of each chunk gets one. */
 const PARTITIONS_WITH_ALL_IDS = 64
 
-/** Turns records into events, and hands them to the client no faster than it takes them. */
+/** Converts records to events and sends them to the client with backpressure. */
 export class EventWriter {
   readonly #options: EventWriterOptions
   readonly #key: Buffer | undefined
@@ -34,12 +34,12 @@ export class EventWriter {
     this.#sentMs = options.services.clock.monotonicMs()
   }
 
-  /** Whether the query's `key` lets a record through. */
+  /** Whether a record matches the query's `key` parameter. */
   hasWantedKey({ key }: ConsumedRecord): boolean {
     return this.#key === undefined || (key !== null && this.#key.equals(bufferOf(key)))
   }
 
-  /** The positions move past each record, also past those that are filtered out. */
+  /** Sends the matching records, and advances the positions past all records, including filtered ones. */
   async records(records: readonly ConsumedRecord[]): Promise<void> {
     const { positions, query, signal } = this.#options
     const shown = await this.#select(records.filter((record) => this.hasWantedKey(record)))
@@ -61,15 +61,18 @@ export class EventWriter {
     if (events.length > 0) await this.#send(events)
   }
 
-  /** An event that is not a record. */
-  tell(name: StreamEvent['name'], data: object = {}): Promise<void> {
+  /** Sends an event that is not a record. */
+  sendEvent(name: StreamEvent['name'], data: object = {}): Promise<void> {
     return this.#send([{ name, id: undefined, data: JSON.stringify(data) }])
   }
 
-  /** Keeps proxies from closing a silent connection, and a client that resumes from scanning again what was filtered out. */
+  /**
+   * Sends the position if the stream is idle. That keeps proxies from closing the connection, and spares a resuming
+   * client from rescanning filtered records.
+   */
   async keepAlive(): Promise<void> {
     const { clock, limits } = this.#options.services
-    if (clock.monotonicMs() - this.#sentMs >= limits.heartbeatMs) await this.tell('position')
+    if (clock.monotonicMs() - this.#sentMs >= limits.heartbeatMs) await this.sendEvent('position')
   }
 
   async #send(events: StreamEvent[]): Promise<void> {
@@ -94,7 +97,10 @@ export class EventWriter {
       : this.#withSchemas(matching, false)
   }
 
-  /** A client that keeps a table has to hear of deletions, which a filter on values would drop. */
+  /**
+   * Returns the records that pass the filter. In snapshot mode tombstones always pass, because a client that maintains
+   * a table must see deletions.
+   */
   async #matching(filter: GuardedFilter, records: readonly ShownRecord[]): Promise<readonly ShownRecord[]> {
     const { query, signal } = this.#options
     const verdicts = await filter.test(records, signal)
@@ -129,7 +135,10 @@ export class EventWriter {
   }
 }
 
-/** Bytes that only look as if they had a schema are sent as they are. A registry that does not answer ends the stream. */
+/**
+ * Ignores a decoding error, so that bytes that only look schema-encoded are sent unchanged. A registry failure is
+ * rethrown and ends the stream.
+ */
 function asPlainBytes(error: unknown): undefined {
   if (error instanceof RegistryClientError) throw error
 }

@@ -4,14 +4,17 @@ import { bufferOf } from '@ottla/record-io'
 import type { Quota } from '../quota.ts'
 
 const PLAIN_KEY_BYTES_MAX = 40
-/** What a record costs in memory beside its bytes. */
+/** The estimated memory overhead of a record, in addition to its bytes. */
 const RECORD_BYTES = 200
 
-/** As in compaction, a key counts within its partition. Long keys are hashed, so that each costs about the same. */
+/**
+ * Returns a map key for a record's key. As in compaction, keys are unique per partition. Long keys are hashed to bound
+ * memory.
+ */
 function identityOf({ partition, key, offset }: ConsumedRecord): string {
   if (key === null) return `${partition}@${offset}`
   const bytes = key.length > PLAIN_KEY_BYTES_MAX ? createHash('sha256').update(key).digest() : bufferOf(key)
-  // Joined strings would keep their parts alive.
+  // `join` creates a flat string; concatenation would keep its parts alive.
   return [partition, key.length, bytes.toString('latin1')].join(':')
 }
 
@@ -31,13 +34,13 @@ export class LatestOffsets {
     this.#offsets.set(identity, record.offset)
   }
 
-  /** Records without a key replace nothing. */
+  /** Whether a record is the latest for its key. Records without a key always are. */
   isLatest(record: ConsumedRecord): boolean {
     return record.key === null || this.#offsets.get(identityOf(record)) === record.offset
   }
 
   release(): void {
-    this.#quota.giveBack(this.#offsets.size)
+    this.#quota.release(this.#offsets.size)
     this.#offsets.clear()
   }
 }
@@ -73,7 +76,7 @@ function sizeOf({ key, value, headers }: ConsumedRecord): number {
   return RECORD_BYTES + (key?.length ?? 0) + (value?.length ?? 0) + ofHeaders
 }
 
-/** A record's bytes are a view of a whole fetch, which one kept record would hold in memory. */
+/** Copies a record's bytes, which are views that would keep an entire fetch response in memory. */
 function detached(record: ConsumedRecord): ConsumedRecord {
   const copy = (bytes: Uint8Array | null) => bytes && Buffer.from(bytes)
   const headers = record.headers.map(({ key, value }) => ({ key, value: copy(value) }))

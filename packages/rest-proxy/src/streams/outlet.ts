@@ -1,17 +1,17 @@
 export interface StreamEvent {
   readonly name: 'record' | 'ready' | 'caught-up' | 'position' | 'gap' | 'end' | 'failure'
-  /** Where a stream resumes after this event. */
+  /** The position at which the stream resumes after this event. */
   readonly id: string | undefined
   /** JSON on one line. */
   readonly data: string
 }
 
-/** The connection that a stream's events leave by. */
+/** The transport of a stream's events: server-sent events or a WebSocket. */
 export interface Outlet {
-  /** Resolves when the connection has taken them all, or has ended. */
+  /** Sends events, and resolves when the connection has accepted them all or has closed. */
   send(events: readonly StreamEvent[]): Promise<void>
-  /** Ends the connection after what was sent. */
+  /** Closes the connection after flushing the sent events. */
   end(): void
-  /** Ends it at once. */
+  /** Closes the connection immediately. */
   destroy(): void
 }

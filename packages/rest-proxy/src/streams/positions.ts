@@ -1,8 +1,8 @@
 import { HttpError } from '@ottla/http-server'
 
 /**
- * The next offset of each partition of a stream. As an event id they stand in the order of the partitions with dots between them,
- * and nothing for a partition that is not read: `15.7..0`.
+ * The next offset of each partition of a stream. An event id lists them in partition order, separated by dots, with an
+ * empty entry for a partition that is not read: `15.7..0`.
  */
 export class Positions {
   readonly #offsets: (number | undefined)[] = []
@@ -16,7 +16,7 @@ export class Positions {
     return positions
   }
 
-  /** Up to the highest partition. */
+  /** The highest partition number plus one. */
   get length(): number {
     return this.#offsets.length
   }

@@ -6,7 +6,7 @@ export const streamQuery = z.strictObject({
     .union([z.enum(['earliest', 'latest']), instant], 'expected earliest, latest or a time')
     .optional()
     .describe('Where to begin: latest (the default), earliest, or a time'),
-  until: z.literal('end').optional().describe('End at the offsets that the topic has now'),
+  until: z.literal('end').optional().describe("Stop at the topic's current end offsets"),
   partitions: z
     .string()
     .regex(/^\d{1,9}(,\d{1,9})*$/, 'expected numbers with commas between them')
@@ -22,14 +22,16 @@ export const streamQuery = z.strictObject({
   latest: count
     .pipe(z.int().max(60_000))
     .optional()
-    .describe('At most one record for each key in so many milliseconds: the latest'),
+    .describe('Send only the latest record of each key per interval of this many milliseconds'),
   format: z.enum(['auto', 'json', 'string', 'binary']).default('auto'),
   readable: flag
     .optional()
     .describe('Avro with decimals as numbers, times in ISO 8601, and nullable values without a wrapper'),
   isolation: z.enum(['read_committed', 'read_uncommitted']).default('read_committed'),
   last_event_id: z.string().optional().describe('Resume after this event, as with the header Last-Event-ID'),
-  credit: count.optional().describe('For a WebSocket: send so many records, and more for each message {"credit": N}'),
+  credit: count
+    .optional()
+    .describe('For a WebSocket: the initial number of records to send. Each message {"credit": N} allows N more'),
   access_token: z.string().optional().describe('A bearer token, for browsers'),
 })
 

@@ -45,7 +45,7 @@ async function otherProxy(limits: object): Promise<TestProxy> {
 const pairsOf = (events: readonly ReadEvent[]) => events.map(({ data }) => [data.key, data.value])
 const filter = (expression: string) => `filter=${encodeURIComponent(expression)}`
 
-it('sends what is written from now on, as JSON, text or base64', async () => {
+it('streams new records as JSON, text or base64', async () => {
   await topicWith('live', 1, ['old', 'old'])
   const stream = await open('live')
   expect(await stream.until('caught-up')).toMatchObject([{ name: 'ready', id: '1' }, { name: 'caught-up' }])
@@ -88,7 +88,7 @@ it('chooses by partition, key, time and filter', async () => {
   expect(await keysOf(filter('value.n > 2 || key == "k1"'))).toEqual(['k1', 'k3', 'k4'])
 })
 
-it('ends a stream whose filter does not end, and serves the next', async () => {
+it('ends a stream whose filter times out, and serves the next one', async () => {
   await topicWith('endless', 1, [null, 'x'])
   for (const expression of ['(() => { for (;;); })()', '"a".repeat(2e6).indexOf("a".repeat(1e6) + "b")']) {
     const failure = (await (await open('endless', `until=end&${filter(expression)}`)).until('failure')).at(-1)!
@@ -101,7 +101,7 @@ it('ends a stream whose filter does not end, and serves the next', async () => {
   expect(await (await open('endless', `until=end&${filter('true')}`)).recordsUntil('end')).toHaveLength(1)
 })
 
-it('sends a snapshot and then changes, and tells a returning client what was deleted', async () => {
+it('sends a snapshot and then changes, and reports deletions to a resuming client', async () => {
   await topicWith('table', 1, ['a', '1'], ['b', '1'], ['c', '1'], ['a', '2'], ['b', null])
   const stream = await open('table', 'snapshot=true')
   expect(pairsOf(await stream.recordsUntil('caught-up'))).toEqual([
@@ -118,7 +118,7 @@ it('sends a snapshot and then changes, and tells a returning client what was del
   ])
 })
 
-it('leaves out aborted transactions, and ends behind their markers', async () => {
+it('omits aborted transactions, and ends after their markers', async () => {
   await topicWith('paid', 1)
   const producer = kafka.client.producer({ transactionalId: 'paid' })
   await producer.transaction(({ send }) => send('paid', { key: 'a', value: 'kept' }))
@@ -144,7 +144,7 @@ it('sends only the latest value of each key with latest', async () => {
   ])
 })
 
-it('tells of records that are gone, and finds a new partition', async () => {
+it('reports deleted offsets as a gap, and discovers a new partition', async () => {
   await topicWith('changing', 1, [null, '0'], [null, '1'], [null, '2'])
   await kafka.client.admin.topics.deleteRecords([{ topic: 'changing', partition: 0, offset: 2 }])
   const stream = await open('changing', 'last_event_id=1')
@@ -165,7 +165,7 @@ it('tells of records that are gone, and finds a new partition', async () => {
   expect((await stream.until('failure')).at(-1)!.data.error_code).toBe(40401)
 })
 
-it('refuses before the first event what it can', async () => {
+it('rejects an invalid request before the first event', async () => {
   await topicWith('refusing', 1, ['a', '1'], ['b', '1'])
   await expect(open('missing')).rejects.toThrow('40401')
   await expect(open('refusing', 'partitions=4')).rejects.toThrow('40402')
@@ -179,7 +179,7 @@ it('refuses before the first event what it can', async () => {
   expect((await snapshot.until('failure')).at(-1)!.data.message).toContain('limit of 1 keys in snapshots')
 })
 
-it('waits for a client that does not read, and drops it in the end', async () => {
+it('waits for a client that does not read, and eventually disconnects it', async () => {
   await topicWith('large', 1)
   const value = Buffer.alloc(500_000, 1)
   await kafka.client.produce(

@@ -2,9 +2,9 @@ import type { TopicDescription } from '@ottla/client'
 import { errorBodyOf, HttpError, wantsWebSocket } from '@ottla/http-server'
 import { openEventStream } from '@ottla/http-server/api'
 import { GuardedFilter } from '@ottla/record-io/guarded-filter'
-import { explained, protectiveHeaders } from '../routing/answers.ts'
+import { explainError, protectiveHeaders } from '../routing/responses.ts'
 import { type Call, route } from '../routing/route.ts'
-import { existingTopic, partitionIn, requireRight } from '../topics.ts'
+import { existingTopic, partitionIn, requirePermission } from '../topics.ts'
 import { recordEventShape } from './event-text.ts'
 import { EventWriter } from './event-writer.ts'
 import type { Outlet, StreamEvent } from './outlet.ts'
@@ -16,7 +16,7 @@ const FILTER_LIMITS = { timeMs: 200, memoryBytes: 64 * 1024 * 1024 }
 
 type StreamCall = Call<unknown, StreamQuery>
 
-/** How long a client has to take the last event of a stream that has failed or is stopped. */
+/** How long a client has to read the last event of a failed or stopped stream. */
 const LAST_EVENT_MS = 1_000
 
 export const streamRoutes = [
@@ -35,22 +35,22 @@ export const streamRoutes = [
       const ended = new AbortController()
       try {
         filters.take(filterCount)
-        await stream(call, ended).finally(() => filters.giveBack(filterCount))
+        await stream(call, ended).finally(() => filters.release(filterCount))
       } finally {
         ended.abort()
-        streams.giveBack()
+        streams.release()
       }
       return undefined
     },
   }),
 ]
 
-/** What can be refused is refused with a status, before the first event. */
+/** Validates the request and runs the stream. Validation comes first, so that its errors get an HTTP status. */
 async function stream(call: StreamCall, ended: AbortController): Promise<void> {
   const { client, params, query, request, services } = call
   const topic = params.topic_name!
   const described = await existingTopic(client, topic)
-  requireRight(described, 'read', topic)
+  requirePermission(described, 'read', topic)
   const lastId = request.headers['last-event-id']?.toString() || query.last_event_id || undefined
   const positions = await startOf(call, described, lastId === undefined ? undefined : Positions.parse(lastId))
   const { signal } = ended
@@ -74,7 +74,7 @@ async function stream(call: StreamCall, ended: AbortController): Promise<void> {
     const options = { client, topic, topicId: described.id, query, positions, isResumed, writer, services, signal }
     await new TopicStream(options).run()
   } catch (error) {
-    if (!signal.aborted) await writer.tell('failure', errorBodyOf(explained(error, services)))
+    if (!signal.aborted) await writer.sendEvent('failure', errorBodyOf(explainError(error, services)))
   } finally {
     socket.off('close', onClose)
     services.stopping.removeEventListener('abort', onStop)
@@ -106,11 +106,12 @@ async function startOf(
   if (resumed !== undefined) partitionIn(described, topic, resumed.length - 1)
   const numbers = query.partitions ?? described.partitions.map(({ partition }) => partition)
   const wanted = numbers.map((number) => ({ topic, partition: partitionIn(described, topic, number).partition }))
-  // A partition that an id does not have was added after it.
+  // When resuming, a partition that is missing from the event id was added later, so it is read from the start.
   const isWhole = query.snapshot === true || query.until === 'end'
   const from = resumed === undefined ? (query.from ?? (isWhole ? 'earliest' : 'latest')) : 'earliest'
   const isolation = query.isolation === 'read_committed' ? 'read-committed' : 'read-uncommitted'
-  // The ends are asked first, so that no record falls between them and a time that has no record yet.
+  // Fetch the end offsets first. They are the fallback for a timestamp after the last record, and this order loses no
+  // record written in between.
   const ends = typeof from === 'number' ? await client.admin.partitions.offsetsAt(wanted, 'latest', isolation) : []
   const starts = await client.admin.partitions.offsetsAt(wanted, from, isolation)
   const positions = new Positions()

@@ -11,13 +11,16 @@ export interface TopicReaderOptions {
   readonly signal: AbortSignal
 }
 
-/** What a stream reads ahead of its client. */
+/** The maximum number of bytes that a stream prefetches. */
 const FETCH_BYTES = 2 * 1024 * 1024
 const POLL_RECORDS = 2_000
-/** A partition may end with markers of transactions, which move a position and give no record. */
+/**
+ * How often to check for the end offset. A partition may end with transaction markers, which advance the position
+ * without returning a record.
+ */
 const END_CHECK_MS = 100
 
-/** Reads partitions of one topic without a group. It never skips: an offset that the log does not have is an error. */
+/** Reads partitions of one topic without a consumer group. An out-of-range offset is an error rather than a reset. */
 export class TopicReader {
   readonly #options: TopicReaderOptions
   readonly #consumer: Consumer
@@ -47,7 +50,7 @@ export class TopicReader {
     return records
   }
 
-  /** All records from the starts up to the ends. Some of the arrays are empty. */
+  /** Yields all records from `starts` up to `ends`, in batches that may be empty. */
   async *between(starts: Offsets, ends: Offsets): AsyncGenerator<ConsumedRecord[]> {
     const { topic } = this.#options
     const open = new Map([...starts].filter(([partition, offset]) => offset < ends.get(partition)!))

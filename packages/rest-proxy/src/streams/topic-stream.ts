@@ -1,5 +1,5 @@
 import { type Client, recoveryOf } from '@ottla/client'
-import { isKafkaError } from '../refusals.ts'
+import { isKafkaError } from '../errors.ts'
 import type { Services } from '../services.ts'
 import { existingTopic, topicNotFound } from '../topics.ts'
 import type { EventWriter } from './event-writer.ts'
@@ -15,23 +15,23 @@ export interface TopicStreamOptions {
   readonly query: StreamQuery
   /** Has an offset for each partition that is read. */
   readonly positions: Positions
-  /** Whether the client has had events before. */
+  /** Whether the client is resuming from an earlier event. */
   readonly isResumed: boolean
   readonly writer: EventWriter
   readonly services: Services
   readonly signal: AbortSignal
 }
 
-/** `latest` gathers no more than this; then it sends early, or waits for the client. */
+/** The maximum number of bytes that `latest` buffers before it sends early or waits for the client. */
 const GATHERED_BYTES_MAX = 4 * 1024 * 1024
 const GATHER_SLICE_MS = 50
 const RETRY_AFTER_GAP_MS = 100
 
-/** Sends what a topic has up to its present end, and then what is written to it. */
+/** Streams a topic: first the records up to its current end, and then new records. */
 export class TopicStream {
   readonly #options: TopicStreamOptions
   #isCaughtUp = false
-  /** A deletion matters only to a client that may have the key. */
+  /** Whether the client may already have keys, and therefore needs tombstones. */
   #mayKnowKeys: boolean
 
   constructor(options: TopicStreamOptions) {
@@ -39,19 +39,22 @@ export class TopicStream {
     this.#mayKnowKeys = options.isResumed
   }
 
-  /** Resolves at the end that the query names; rejects with the signal's reason when it is aborted. */
+  /**
+   * Runs the stream. Resolves at the end if the query has `until`, and rejects with the signal's reason if it is
+   * aborted.
+   */
   async run(): Promise<void> {
     const { client, topic, query, writer, signal, services } = this.#options
-    await writer.tell('ready')
+    await writer.sendEvent('ready')
     for (;;) {
       const reader = new TopicReader({ client, topic, isolation: query.isolation, signal })
       try {
         await this.#skipGaps()
         if (!this.#isCaughtUp) await this.#catchUp(reader)
-        if (query.until === 'end') return await writer.tell('end')
+        if (query.until === 'end') return await writer.sendEvent('end')
         await (query.latest === undefined ? this.#follow(reader) : this.#followLatest(reader, query.latest))
       } catch (error) {
-        // Retention has overtaken the reader.
+        // Retention has deleted the records at the reader's position.
         if (!isKafkaError(error, 'OFFSET_OUT_OF_RANGE')) throw error
         await services.clock.sleep(RETRY_AFTER_GAP_MS, signal)
       } finally {
@@ -77,7 +80,7 @@ export class TopicStream {
     return new Map(partitions.map(({ partition }, index) => [partition, offsets[index]!]))
   }
 
-  /** A position that the log does not have goes to its start, and the client hears of it. */
+  /** Resets each out-of-range position to the log start offset, and sends a `gap` event for it. */
   async #skipGaps(): Promise<void> {
     const { positions, writer } = this.#options
     const [starts, ends] = await Promise.all([this.#offsetsAt('earliest'), this.#offsetsAt('latest')])
@@ -85,7 +88,7 @@ export class TopicStream {
       const to = starts.get(partition)!
       if (from >= to && from <= ends.get(partition)!) continue
       positions.set(partition, to)
-      await writer.tell('gap', { partition, from, to })
+      await writer.sendEvent('gap', { partition, from, to })
     }
   }
 
@@ -102,7 +105,7 @@ export class TopicStream {
     }
     for (const [partition, start] of starts) positions.set(partition, Math.max(start, ends.get(partition)!))
     this.#isCaughtUp = true
-    await writer.tell('caught-up')
+    await writer.sendEvent('caught-up')
   }
 
   async #sendLatest(reader: TopicReader, starts: Offsets, ends: Offsets): Promise<void> {
@@ -124,7 +127,7 @@ export class TopicStream {
     }
   }
 
-  /** Returns when the topic has more partitions. */
+  /** Streams new records. Returns when partitions have been added to the topic. */
   async #follow(reader: TopicReader): Promise<void> {
     const { writer, services } = this.#options
     const hasGrown = this.#growthCheck()
@@ -135,7 +138,10 @@ export class TopicStream {
     }
   }
 
-  /** Goes on reading while the client is busy, so that a slow client skips old values and does not fall behind. */
+  /**
+   * Streams the latest record per key. It keeps reading while the client is busy, so that a slow client skips old
+   * values instead of lagging.
+   */
   async #followLatest(reader: TopicReader, intervalMs: number): Promise<void> {
     const { writer, services, signal } = this.#options
     const { clock, limits } = services
@@ -163,7 +169,7 @@ export class TopicStream {
     }
   }
 
-  /** Looks at the topic from time to time. A new partition is read from its start. */
+  /** Returns a function that periodically checks for new partitions, which are then read from the start. */
   #growthCheck(): () => Promise<boolean> {
     const { client, topic, topicId, query, positions, services } = this.#options
     let lookedMs = services.clock.monotonicMs()
@@ -171,7 +177,7 @@ export class TopicStream {
       if (services.clock.monotonicMs() - lookedMs < services.limits.heartbeatMs) return false
       lookedMs = services.clock.monotonicMs()
       const described = await existingTopic(client, topic).catch((error: unknown) => {
-        // The stream outlasts an outage: an `EventSource` whose reconnect is refused never tries again.
+        // Keep the stream open during an outage: an `EventSource` whose reconnect gets an error status never retries.
         if (recoveryOf(error) !== 'retriable') throw error
       })
       if (described === undefined) return false

@@ -7,7 +7,10 @@ import type { Outlet, StreamEvent } from './outlet.ts'
 const MESSAGE_BYTES_MAX = 1024
 const [NORMAL_CLOSURE, POLICY_VIOLATION] = [1000, 1008]
 
-/** One text message for each event. Resolves with `undefined` if the handshake was not valid, which `ws` has answered. */
+/**
+ * Accepts a WebSocket that carries one text message per event. Resolves with `undefined` for an invalid handshake, to
+ * which `ws` has already responded.
+ */
 export function openWebSocketOutlet(response: ServerResponse, credit: number | undefined): Promise<Outlet | undefined> {
   const { socket } = response.req
   return acceptWebSocket(

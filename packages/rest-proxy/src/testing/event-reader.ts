@@ -10,7 +10,7 @@ export interface ReadEvent {
   readonly data: any
 }
 
-/** Server-sent events. Nothing is read from the connection before the first one is asked for. */
+/** Reads server-sent events in tests. Nothing is read from the connection until the first event is requested. */
 export class EventReader {
   readonly #response: IncomingMessage
   #lines: AsyncIterator<string> | undefined
@@ -25,7 +25,7 @@ export class EventReader {
     this.#response = response
   }
 
-  /** The events up to and with the next one of that name, without heartbeats. */
+  /** Returns the events up to and including the next one with this name, without heartbeats. */
   async until(name: string): Promise<ReadEvent[]> {
     const events: ReadEvent[] = []
     while (events.at(-1)?.name !== name) {

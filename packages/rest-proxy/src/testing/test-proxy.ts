@@ -34,7 +34,10 @@ export class TestProxy {
     this.url = `http://127.0.0.1:${server.listener.port}`
   }
 
-  /** `line` is a method and a path. Not by `fetch`, which sends no body with a GET and no `Host` of one's choice. */
+  /**
+   * Sends a request; `line` is a method and a path. It avoids `fetch`, which allows neither a body with GET nor a
+   * custom `Host`.
+   */
   ask(line: string, { body, headers }: Asked = {}): Promise<Answered> {
     const [method, path] = line.split(' ')
     const isRaw = body === undefined || typeof body === 'string' || Buffer.isBuffer(body)

@@ -9,7 +9,7 @@ import type {
   TopicPartition,
 } from '@ottla/client'
 import type { Logger } from '@ottla/platform'
-import { refusal } from '../refusals.ts'
+import { refusal } from '../errors.ts'
 import type { Format } from './formats.ts'
 import type { RecordText } from './record-text.ts'
 import type { TopicPattern } from './topic-pattern.ts'
@@ -19,25 +19,25 @@ export interface InstanceSettings {
   readonly recordText: RecordText
   readonly isAutoCommit: boolean
   readonly autoCommitMs: number
-  /** How long a read waits for records if it does not say. */
+  /** The default time that a read waits for records. */
   readonly timeoutMs: number
   readonly consumer: ConsumerOptions
 }
 
 export interface Read {
   readonly timeoutMs: number
-  /** Of keys and values. The first record is given even if it is larger. */
+  /** The maximum total size of keys and values. The first record is returned even if it is larger. */
   readonly bytesMax: number
-  /** Whether the answer is not wanted any more. */
+  /** Whether the response is no longer needed. */
   readonly isAbandoned: () => boolean
 }
 
-/** A wait for records notices within this time that its caller has gone. */
+/** The duration of each poll, which bounds how long a read takes to notice that its caller has disconnected. */
 const POLL_SLICE_MS = 250
 
 /**
- * A consumer that a caller drives by requests, one at a time. It commits by itself, and never beyond what was put into an answer:
- * the client's consumer would count records that still wait here as handled.
+ * A v2 consumer instance, driven by one HTTP request at a time. It manages commits itself and commits only records that
+ * were returned in a response. The client's auto-commit would also commit records that are still buffered here.
  */
 export class ConsumerInstance {
   readonly settings: InstanceSettings
@@ -46,7 +46,7 @@ export class ConsumerInstance {
   #consumer: Consumer
   #topics: readonly string[] = []
   #pattern: TopicPattern | undefined
-  /** Polled, and not yet in an answer. */
+  /** Records that were polled but not yet returned in a response. */
   #waiting: ConsumedRecord[] = []
   #committedMs: number
 
@@ -74,10 +74,10 @@ export class ConsumerInstance {
     await ('topicsIfDue' in wanted ? this.#followPattern() : this.#setTopics(wanted))
   }
 
-  /** Gives up assigned partitions as well. */
+  /** Removes the subscription and any manually assigned partitions. */
   async unsubscribe(): Promise<void> {
     this.#pattern = undefined
-    await this.#startAnew()
+    await this.#recreateConsumer()
   }
 
   async assign(partitions: readonly TopicPartition[]): Promise<void> {
@@ -116,7 +116,7 @@ export class ConsumerInstance {
     return `[${texts.join(',')}]`
   }
 
-  /** Commits these offsets, or everything that was in an answer. */
+  /** Commits the given offsets, or else the offsets of all records returned so far. */
   async commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
     const wanted = offsets ?? (await Promise.all(this.#positionsOf(this.assignment)))
     if (wanted.length > 0) await this.#consumer.commit(wanted)
@@ -127,7 +127,7 @@ export class ConsumerInstance {
   }
 
   async close(): Promise<void> {
-    // Closing gives the partitions up, which commits.
+    // Closing revokes the partitions, which triggers the auto-commit.
     await this.#consumer.close({ timeoutMs: 0 })
   }
 
@@ -147,7 +147,7 @@ export class ConsumerInstance {
     })
   }
 
-  async #startAnew(): Promise<void> {
+  async #recreateConsumer(): Promise<void> {
     await this.close()
     this.#consumer = this.#newConsumer()
     this.#topics = []
@@ -161,10 +161,10 @@ export class ConsumerInstance {
 
   async #setTopics(topics: readonly string[]): Promise<void> {
     if (topics.join() === this.#topics.join()) return
-    if (topics.length === 0) return this.#startAnew()
+    if (topics.length === 0) return this.#recreateConsumer()
     this.#consumer.subscribe(topics)
     this.#topics = topics
-    // The caller does not expect more records of a topic that it has dropped. The rebalance commits the position that is set here.
+    // Discard buffered records of unsubscribed topics. The rebalance then commits the position that is set here.
     const dropped = this.assignment.filter(({ topic }) => !topics.includes(topic))
     await this.seek((await Promise.all(this.#positionsOf(dropped))).map((one) => ({ ...one, to: one.offset })))
   }
@@ -174,7 +174,10 @@ export class ConsumerInstance {
     else this.#waiting = await this.#consumer.poll({ timeoutMs })
   }
 
-  /** A record that cannot be read ends the answer, and fails the next one: it is never skipped unasked. */
+  /**
+   * Formats records up to `bytesMax`. An undecodable record ends this response and fails the next one, so it is never
+   * skipped silently.
+   */
   async #textsOf(records: readonly ConsumedRecord[], bytesMax: number): Promise<string[]> {
     const texts: string[] = []
     let bytes = 0
@@ -202,7 +205,10 @@ export class ConsumerInstance {
     return partitions.map(positionOf)
   }
 
-  /** A failure costs only that some records come again, as with Java's consumer. */
+  /**
+   * Commits if auto-commit is enabled. A failure is only logged: as with Java's consumer, some records are delivered
+   * again.
+   */
   async #autoCommit(partitions: readonly TopicPartition[]): Promise<void> {
     if (!this.settings.isAutoCommit) return
     this.#committedMs = this.#client.clock.monotonicMs()

@@ -2,9 +2,9 @@ import type { ConsumerOptions } from '@ottla/client'
 import type { HttpError } from '@ottla/http-server'
 import { type Clock, Lane, type Logger, type Timer } from '@ottla/platform'
 import type { Caller } from '../access/caller.ts'
+import { refusal } from '../errors.ts'
 import type { RestLimits } from '../limits.ts'
 import { Quota } from '../quota.ts'
-import { refusal } from '../refusals.ts'
 import { ConsumerInstance, type InstanceSettings } from './consumer-instance.ts'
 
 export interface InstanceName {
@@ -24,12 +24,12 @@ export interface InstancesOptions {
 interface Entry {
   readonly instance: ConsumerInstance
   readonly lane: Lane
-  readonly letGo: () => void
+  readonly release: () => void
   requestCount: number
   expiry: Timer | undefined
 }
 
-/** The consumer instances of all callers. Each caller has names of its own, and cannot reach those of another. */
+/** The consumer instances of all callers. Each caller has its own namespace and cannot reach another's instances. */
 export class ConsumerInstances {
   readonly defaults: ConsumerOptions
   readonly #options: InstancesOptions
@@ -49,16 +49,16 @@ export class ConsumerInstances {
     this.#quota.take()
     try {
       const instance = new ConsumerInstance(caller.client, settings, this.#options.logger)
-      const entry = { instance, lane: new Lane(), letGo: caller.hold(), requestCount: 0, expiry: undefined }
+      const entry = { instance, lane: new Lane(), release: caller.hold(), requestCount: 0, expiry: undefined }
       this.#entries.set(key, entry)
       this.#expireLater(key, entry)
     } catch (error) {
-      this.#quota.giveBack()
+      this.#quota.release()
       throw refusal('invalidConsumerConfig', (error as Error).message, error)
     }
   }
 
-  /** Runs after the earlier requests for that instance. `isDeleted` lets a long wait end early. */
+  /** Runs `work` after the instance's earlier requests. `isDeleted` lets a long poll end early. */
   async use<T>(
     named: InstanceName,
     work: (instance: ConsumerInstance, isDeleted: () => boolean) => Promise<T>,
@@ -90,14 +90,14 @@ export class ConsumerInstances {
   }
 
   async #remove(key: string): Promise<void> {
-    const { instance, lane, letGo, expiry } = this.#entries.get(key)!
+    const { instance, lane, release, expiry } = this.#entries.get(key)!
     this.#entries.delete(key)
     expiry?.cancel()
     try {
       await lane.runExclusive(() => instance.close())
     } finally {
-      letGo()
-      this.#quota.giveBack()
+      release()
+      this.#quota.release()
     }
   }
 

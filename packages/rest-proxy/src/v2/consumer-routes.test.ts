@@ -46,7 +46,7 @@ async function valuesOf(uri: string, query = 'timeout=60000'): Promise<unknown[]
 const committedOf = async (group: string) =>
   (await kafka.client.admin.groups.committed(group)).map(({ offset }) => offset)
 
-it('reads JSON with its numbers whole, and commits what it has given out', async () => {
+it('reads JSON without losing digits, and commits the returned records', async () => {
   await topicWith('whole', ['{"id":\n9007199254740993}', '"two"'])
   const uri = await subscribed('whole', { name: 'a b', format: 'json', 'auto.commit.enable': 'false' })
   expect(uri).toBe(`${proxy.url}/consumers/whole/instances/a%20b`)
@@ -80,7 +80,7 @@ it('commits no record that max_bytes has held back', async () => {
   expect(await committedOf('held')).toEqual([3])
 })
 
-it('gives each record once while a second instance takes over a partition', async () => {
+it('delivers each record once while a second instance takes over a partition', async () => {
   await topicWith('shared', ['0', '1', '2', '3'], 2)
   const first = await subscribed('shared')
   const seen = await valuesOf(first, 'timeout=60000&max_bytes=1')
@@ -126,7 +126,7 @@ it('seeks in partitions that were assigned by hand', async () => {
   expect(await post('subscription', { topics: ['sought'] })).toBe(204)
 })
 
-it('stops at a record of another format, and says how to get past it', async () => {
+it('stops at a record of another format, and explains how to skip it', async () => {
   await topicWith('mixed', ['1', 'not JSON', '3'])
   const uri = await subscribed('mixed', { format: 'JSON' })
   expect(await valuesOf(uri)).toEqual([1])
@@ -148,7 +148,7 @@ it('subscribes by a pattern, also one that backtracking would never finish', asy
   expect((await proxy.ask(`POST ${uri}/subscription`, { body: { topic_pattern: '(' } })).status).toBe(400)
 })
 
-it('keeps the records of a read whose caller has gone', async () => {
+it('keeps the records of a read whose caller has disconnected', async () => {
   await topicWith('left', ['first'])
   const uri = await subscribed('left')
   await valuesOf(uri)
@@ -162,10 +162,10 @@ it('keeps the records of a read whose caller has gone', async () => {
   expect(await valuesOf(uri)).toEqual(['second'])
 })
 
-it('counts an answer that its caller does not take, and refuses others meanwhile', async () => {
+it('counts an unread response against the quota, and rejects other requests meanwhile', async () => {
   await kafka.client.admin.createTopic({ name: 'untaken', configs: { 'max.message.bytes': '9000000' } })
   const producer = kafka.client.producer({ maxRequestSize: 9_000_000 })
-  // Each of these bytes takes six in JSON, which is more than a connection buffers.
+  // Each of these bytes is six bytes in JSON, so the response exceeds the connection's buffers.
   await producer.send('untaken', { value: Buffer.alloc(5_000_000, 1) })
   const small = await TestProxy.start(kafka, { limits: { heldBodyBytes: 100_000 } })
   onTestFinished(() => small.stop())
@@ -177,7 +177,7 @@ it('counts an answer that its caller does not take, and refuses others meanwhile
   await vi.waitFor(async () => expect((await small.ask('GET /topics')).status).toBe(200), PATIENCE)
 })
 
-it('answers wrong requests with the error codes of the API', async () => {
+it("rejects invalid requests with the API's error codes", async () => {
   const create = async (body: object) => (await proxy.ask('POST /consumers/codes', { body })).json
   const { base_uri: uri } = await create({ name: 'one' })
   expect(await create({ name: 'one' })).toMatchObject({ error_code: 40902 })
@@ -188,7 +188,7 @@ it('answers wrong requests with the error codes of the API', async () => {
   expect((await proxy.ask(`GET ${uri}/records`, { headers })).json.error_code).toBe(40601)
 })
 
-it('has no more instances than its limit, and ends idle ones', async () => {
+it('limits the number of instances, and closes idle ones', async () => {
   const small = await TestProxy.start(kafka, { limits: { consumerInstances: 1 } })
   const hasty = await TestProxy.start(kafka, { limits: { consumerInstances: 1, instanceIdleMs: 20 } })
   onTestFinished(async () => void (await Promise.all([small.stop(), hasty.stop()])))

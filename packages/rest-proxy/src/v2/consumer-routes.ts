@@ -2,7 +2,7 @@ import { succeeded } from '@ottla/client'
 import { HttpResponse } from '@ottla/http-server/api'
 import type { Random } from '@ottla/platform'
 import { z } from 'zod'
-import { refusal } from '../refusals.ts'
+import { refusal } from '../errors.ts'
 import { count, instant, mediaTypeOf, name, offset } from '../routing/input.ts'
 import { type Call, route } from '../routing/route.ts'
 import { existingTopic, partitionIn } from '../topics.ts'
@@ -13,8 +13,8 @@ import { instanceRequest, instanceSettingsOf, WAIT_MAX_MS } from './instance-set
 import { TopicPattern } from './topic-pattern.ts'
 
 const INSTANCE = '/consumers/{group_name}/instances/{instance}'
-/** Of the keys and values in one answer. */
-const ANSWER_BYTES_MAX = 8 * 1024 * 1024
+/** The maximum total size of keys and values in one response. */
+const RESPONSE_BYTES_MAX = 8 * 1024 * 1024
 
 const topicName = name.max(249)
 const partition = z.object({ topic: topicName, partition: count })
@@ -54,7 +54,7 @@ export const consumerRoutes = [
         throw refusal('illegalState', 'a subscription has either topics or a topic_pattern')
       }
       await use(call, async (instance) => {
-        // The consumer would wait for a forbidden topic as it does for one that is not there yet.
+        // Check authorization now: the consumer would wait for a forbidden topic as if it did not exist yet.
         const described = await call.client.admin.topics.describe([...new Set(topics)])
         succeeded(described.filter(({ error }) => error?.errorName !== 'UNKNOWN_TOPIC_OR_PARTITION'))
         await instance.subscribe(topics ?? new TopicPattern(pattern!))
@@ -110,7 +110,7 @@ export const consumerRoutes = [
         requireAccepted(format, call.request.headers.accept)
         const text = await instance.read({
           timeoutMs: Math.min(timeout > 0 ? timeout : timeoutMs, WAIT_MAX_MS),
-          bytesMax: maxBytes > 0 ? Math.min(maxBytes, ANSWER_BYTES_MAX) : ANSWER_BYTES_MAX,
+          bytesMax: maxBytes > 0 ? Math.min(maxBytes, RESPONSE_BYTES_MAX) : RESPONSE_BYTES_MAX,
           isAbandoned: () => call.response.destroyed || call.services.stopping.aborted || isDeleted(),
         })
         return new HttpResponse(200, text, typeOf(format))
@@ -172,7 +172,7 @@ function seekRoute(end: string, to: 'earliest' | 'latest') {
     body: partitions,
     handle: (call) =>
       use(call, (instance) => {
-        // As in Java's consumer, no partitions stand for all.
+        // As in Java's consumer, an empty list means all assigned partitions.
         const chosen = call.body.partitions.length === 0 ? instance.assignment : call.body.partitions
         return instance.seek(chosen.map((one) => ({ ...one, to })))
       }),
@@ -191,7 +191,7 @@ function use<T>(call: Call, work: (instance: ConsumerInstance, isDeleted: () => 
   return call.services.instances.use(nameOf(call), work)
 }
 
-/** A caller that names no format gets that of the instance. */
+/** Throws if `Accept` names only formats other than the instance's. */
 function requireAccepted(format: Format, accept = ''): void {
   const named = accept.split(',').flatMap((entry) => formatOf(mediaTypeOf(entry)) ?? [])
   if (named.length === 0 || named.includes(format)) return

@@ -1,6 +1,6 @@
 export const formats = ['binary', 'json', 'text', 'avro', 'protobuf', 'jsonschema'] as const
 
-/** How keys and values stand in the JSON of a request or an answer. */
+/** How keys and values are embedded in the JSON of a request or response. */
 export type Format = (typeof formats)[number]
 
 export const V2_TYPE = 'application/vnd.kafka.v2+json'

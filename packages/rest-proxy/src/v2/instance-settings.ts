@@ -17,7 +17,7 @@ const format = z
 export const instanceRequest = z
   .strictObject({
     name: name.max(255).nullish(),
-    id: name.max(255).nullish().describe('The older word for name'),
+    id: name.max(255).nullish().describe('A legacy alias of name'),
     format: format.nullish(),
     readable: flag
       .nullish()
@@ -36,7 +36,7 @@ const oldResetNames = new Map([
   ['largest', 'latest'],
 ])
 
-/** The caller's settings go before the operator's. */
+/** Builds a consumer instance's settings. The caller's settings override the operator's defaults. */
 export function instanceSettingsOf(
   group: string,
   given: NonNullable<z.output<typeof instanceRequest>>,
@@ -61,7 +61,7 @@ export function instanceSettingsOf(
       'auto.offset.reset': 'latest',
       'fetch.max.bytes': FETCH_BYTES,
       'max.poll.records': 2_000,
-      // The proxy ends an idle instance before its group does.
+      // Longer than the idle timeout, so that the proxy closes an idle instance before the group evicts it.
       'max.poll.interval.ms': limits.instanceIdleMs + WAIT_MAX_MS,
       ...defaults,
       ...Object.fromEntries(Object.entries(own).filter(([, value]) => value !== undefined && value !== null)),

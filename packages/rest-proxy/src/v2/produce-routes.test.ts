@@ -17,7 +17,7 @@ afterAll(async () => {
 const produce = (path: string, format: string, body: unknown) =>
   proxy.ask(`POST /topics/${path}`, { body, headers: ofFormat(format) })
 
-it('writes binary records to a topic that the broker creates, and tells their places', async () => {
+it('writes binary records to an auto-created topic, and returns their offsets', async () => {
   const records = [{ key: 'a2V5', value: 'dmFsdWU=' }, { value: '' }, { key: 'a2V5', value: null }]
   const answer = await produce('binary', 'binary', { records })
   expect(answer.headers['content-type']).toBe('application/vnd.kafka.v2+json')
@@ -33,7 +33,7 @@ it('writes binary records to a topic that the broker creates, and tells their pl
   ])
 })
 
-it('keeps all digits of numbers, and gives equal JSON equal bytes', async () => {
+it('keeps all digits of numbers, and normalizes equal JSON to equal bytes', async () => {
   const body =
     '\uFEFF{ "records": [ {"key": { "a": "\\u00e9 \\/" }, "value": {"id": 9223372036854775807, "n": 1.0, "t": "é\\n"}} ] }'
   expect((await produce('json', 'json', body)).status).toBe(200)
@@ -54,22 +54,22 @@ it('writes to the partition of the path or of the record', async () => {
 
 it('writes nothing of a request with one bad record, and names that record', async () => {
   await kafka.client.admin.createTopic({ name: 'checked' })
-  const refusalOf = async (format: string, second: object) =>
+  const toHttpError = async (format: string, second: object) =>
     (await produce('checked', format, { records: [{ value: null }, second] })).json
-  expect(await refusalOf('binary', { value: 'not base64!' })).toEqual({
+  expect(await toHttpError('binary', { value: 'not base64!' })).toEqual({
     error_code: 422,
     message: 'records[1].value is not valid base64',
   })
-  expect(await refusalOf('json', { vaule: 1 })).toEqual({
+  expect(await toHttpError('json', { vaule: 1 })).toEqual({
     error_code: 422,
     message: 'records[1]: Unrecognized key: "vaule"',
   })
-  expect(await refusalOf('json', { value: 1, partition: 5 })).toMatchObject({ error_code: 40402 })
-  expect(await refusalOf('avro', { value: 1 })).toMatchObject({ error_code: 42202 })
+  expect(await toHttpError('json', { value: 1, partition: 5 })).toMatchObject({ error_code: 40402 })
+  expect(await toHttpError('avro', { value: 1 })).toMatchObject({ error_code: 42202 })
   expect(await storedIn(kafka, 'checked')).toEqual([])
 })
 
-it('refuses bodies that it cannot read, with the cause', async () => {
+it('rejects unreadable bodies and explains why', async () => {
   const statusOf = async (body: unknown, format = 'json') => {
     const { status, json } = await produce('checked', format, body)
     return `${status} ${json.message}`
@@ -84,7 +84,7 @@ it('refuses bodies that it cannot read, with the cause', async () => {
   )
 })
 
-it('tells for each record whether the broker has refused it', async () => {
+it("reports the broker's error for each rejected record", async () => {
   await kafka.client.admin.createTopic({ name: 'small', partitions: 2, configs: { 'max.message.bytes': '1000' } })
   const records = [
     { value: 'fits', partition: 0 },
@@ -96,7 +96,7 @@ it('tells for each record whether the broker has refused it', async () => {
   ])
 })
 
-it('takes a request that offers HTTP/2, as those of Java do', async () => {
+it("accepts a request that offers an HTTP/2 upgrade, as Java's client does", async () => {
   const headers = { ...ofFormat('text'), connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': '' }
   await proxy.ask('POST /topics/java', { body: { records: [{ value: 'hello' }] }, headers })
   expect(await storedIn(kafka, 'java')).toEqual([[null, 'hello']])

@@ -2,6 +2,7 @@ import { HttpError } from '@ottla/http-server'
 import { HttpResponse } from '@ottla/http-server/api'
 import { elementsOf, membersOf } from '@ottla/record-io'
 import { z } from 'zod'
+import { errorCodes, refusal } from '../errors.ts'
 import { bytesOf, type Encoding, memberText } from '../records/encoding.ts'
 import {
   type NewRecord,
@@ -11,14 +12,16 @@ import {
   writableTopic,
   writeRecords,
 } from '../records/writing.ts'
-import { errorCodes, refusal } from '../refusals.ts'
-import { explained } from '../routing/answers.ts'
 import { count, instant, mediaTypeOf } from '../routing/input.ts'
+import { explainError } from '../routing/responses.ts'
 import { type Call, route } from '../routing/route.ts'
 import { type Format, formatOf, formatTypes, V2_TYPE } from './formats.ts'
 
 const INVALID = 422
-/** An empty record is three bytes in a body and a hundred in the answer. */
+/**
+ * The maximum number of records per request. An empty record is three bytes in the request but a hundred in the
+ * response.
+ */
 const RECORDS_MAX = 100_000
 
 // Strict, because a misspelt `value` would write a tombstone.
@@ -65,7 +68,10 @@ export const produceRoutes = [
   route({ ...shared, path: '/topics/{topic_name}/partitions/{partition_id}', summary: 'Produce to a partition' }),
 ]
 
-/** All records are checked before the first is sent, so a refused request has written nothing. */
+/**
+ * Handles a v2 produce request. All records are validated before the first is sent, so a rejected request writes
+ * nothing.
+ */
 async function produce(call: ProduceCall): Promise<HttpResponse> {
   const { caller, params, services } = call
   const format = formatOfBody(call)
@@ -77,7 +83,7 @@ async function produce(call: ProduceCall): Promise<HttpResponse> {
     topic,
     records.reduce((highest, { partition = 0 }) => Math.max(highest, partition), 0),
   )
-  const offsets = placesOf(await writeRecords(caller, topic.name, records), (error) => explained(error, services))
+  const offsets = placesOf(await writeRecords(caller, topic.name, records), (error) => explainError(error, services))
   const idOf = (encoding: Encoding) => (typeof encoding === 'string' ? null : encoding.id)
   const answer: z.output<typeof result> = {
     offsets,
@@ -159,7 +165,7 @@ function placesOf(written: readonly Written[], explain: (error: unknown) => Http
   })
 }
 
-/** Callers decide by these four codes whether to send a record again. */
+/** Maps an error to one of the four per-record codes by which callers decide whether to retry. */
 function recordErrorCodeOf({ statusCode, errorCode }: HttpError): number {
   if (statusCode === 401 || statusCode === 403) return errorCode
   const isRetriable = errorCode === errorCodes.retriableKafka || statusCode === 503 || statusCode === 404

@@ -1,8 +1,8 @@
 import type { ConsumedRecord } from '@ottla/client'
 import { RegistryClientError } from '@ottla/serdes'
 import type { JsonRecords } from '@ottla/serdes/schemas'
+import { refusal } from '../errors.ts'
 import { asBase64, asJson, asString, bySchema } from '../records/decoding.ts'
-import { refusal } from '../refusals.ts'
 import type { Format } from './formats.ts'
 
 export type RecordText = (record: ConsumedRecord) => string | Promise<string>
@@ -11,7 +11,10 @@ type Part = 'key' | 'value'
 
 const plainDecoders = { binary: asBase64, json: asJson, text: asString }
 
-/** Writes records as a consumer instance of this format gives them. The function throws for a record of another format. */
+/**
+ * Returns a function that formats records for a consumer instance of this format. The function throws for a record in
+ * another format.
+ */
 export function recordTextFor(format: Format, reader: JsonRecords | undefined, isReadable = false): RecordText {
   if (format === 'binary' || format === 'json' || format === 'text') {
     const decode = plainDecoders[format]

@@ -9,7 +9,10 @@ import { KafkaError } from '@ottla/protocol'
 
 const LOOK_EVERY_MS = 5_000
 
-/** A caller's pattern for topics. The proxy matches it in linear time; JavaScript's own matching could block for hours. */
+/**
+ * A caller's topic pattern. It is matched in linear time, because JavaScript's backtracking engine could block for
+ * hours.
+ */
 export class TopicPattern {
   readonly #regex: LinearRegex
   #nextLookMs = 0
@@ -23,7 +26,7 @@ export class TopicPattern {
     }
   }
 
-  /** The topics that match; `undefined` if the last look was a moment ago. */
+  /** Returns the matching topics, or `undefined` if they were listed recently. */
   async topicsIfDue({ admin, clock }: Client): Promise<string[] | undefined> {
     if (clock.monotonicMs() < this.#nextLookMs) return undefined
     const matching: string[] = []

@@ -13,7 +13,7 @@ export const topicRoutes = [
   route({
     method: 'GET',
     path: '/',
-    summary: 'Check that the proxy answers',
+    summary: 'Check that the proxy is running',
     result: z.object({}),
     handle: async () => ({}),
   }),

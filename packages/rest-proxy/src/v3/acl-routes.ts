@@ -2,13 +2,13 @@ import { type Acl, type AclFilter, aclWords, succeeded } from '@ottla/client'
 import { z } from 'zod'
 import { name } from '../routing/input.ts'
 import type { Call } from '../routing/route.ts'
-import { CLUSTER, clusterRoute, constantOf, listRoute, Place, resourceShape } from './resources.ts'
+import { CLUSTER, clusterRoute, constantOf, listRoute, ResourceLocation, resourceShape } from './resources.ts'
 
 const ACLS = `${CLUSTER}/acls`
 
 const { resourceTypes, patternTypes, permissions, operations } = aclWords
 
-/** One of the client's words, in the spelling of the API. */
+/** A schema that parses an API constant, such as `DESCRIBE_CONFIGS`, into the client's word for it. */
 function word<const Word extends string>(words: readonly Word[]) {
   const constants = words.map(constantOf)
   return z.enum(constants).transform((constant) => words[constants.indexOf(constant)]!)
@@ -33,7 +33,7 @@ const newAcl = z
     }),
   )
 
-/** A deletion has to say `ANY` where it means any, so that a DELETE without a query deletes nothing. */
+/** A deletion must specify `ANY` explicitly, so that a DELETE without a query deletes nothing. */
 const deletionFilter = z.strictObject({
   resource_type: word(['any', ...resourceTypes]),
   resource_name: z.string().optional(),
@@ -105,7 +105,7 @@ function filterOf(query: z.output<typeof searchFilter>): AclFilter {
     ...(pattern_type !== undefined && { patternType: pattern_type }),
     ...(operation !== undefined && operation !== 'any' && { operation }),
     ...(permission !== undefined && permission !== 'any' && { permission }),
-    // As in Confluent's proxy, an empty text matches all.
+    // As in Confluent's proxy, an empty string matches everything.
     ...(resource_name && { resourceName: resource_name }),
     ...(principal && { principal }),
     ...(host && { host }),
@@ -113,7 +113,7 @@ function filterOf(query: z.output<typeof searchFilter>): AclFilter {
 }
 
 function aclOf(call: Call, acl: Acl): z.output<typeof aclShape> {
-  const cluster = Place.ofCluster(call)
+  const cluster = ResourceLocation.ofCluster(call)
   const fields = {
     resource_type: constantOf(acl.resourceType),
     resource_name: acl.resourceName,

@@ -2,7 +2,7 @@ import type { DescribedBroker } from '@ottla/client'
 import { z } from 'zod'
 import type { Call } from '../routing/route.ts'
 import { found } from '../topics.ts'
-import { CLUSTER, clusterRoute, link, listRoute, Place, resourceShape } from './resources.ts'
+import { CLUSTER, clusterRoute, link, listRoute, ResourceLocation, resourceShape } from './resources.ts'
 
 const clusterShape = resourceShape('KafkaCluster', {
   controller: link.optional(),
@@ -58,7 +58,7 @@ export async function namedBroker(call: Call): Promise<DescribedBroker> {
 
 async function clusterOf(call: Call): Promise<z.output<typeof clusterShape>> {
   const { controllerId } = await call.client.admin.cluster.describe()
-  const cluster = Place.ofCluster(call)
+  const cluster = ResourceLocation.ofCluster(call)
   return {
     ...cluster.head('KafkaCluster'),
     controller: controllerId < 0 ? undefined : cluster.child('brokers', controllerId).link(),
@@ -72,7 +72,7 @@ async function clusterOf(call: Call): Promise<z.output<typeof clusterShape>> {
 }
 
 function brokerOf(call: Call, { id, host, port, rack }: DescribedBroker): z.output<typeof brokerShape> {
-  const place = Place.ofCluster(call).child('brokers', id)
+  const place = ResourceLocation.ofCluster(call).child('brokers', id)
   return {
     ...place.head('KafkaBroker'),
     broker_id: id,

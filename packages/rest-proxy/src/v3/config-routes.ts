@@ -2,14 +2,17 @@ import { type ConfigChange, type ConfigResource, type ConfigSetting, type Config
 import { errorBodyOf, HttpError } from '@ottla/http-server'
 import { HttpResponse } from '@ottla/http-server/api'
 import { z } from 'zod'
-import { explained } from '../routing/answers.ts'
 import { flag, name } from '../routing/input.ts'
+import { explainError } from '../routing/responses.ts'
 import type { Call, Route } from '../routing/route.ts'
 import { found } from '../topics.ts'
 import { brokersOf, namedBroker } from './cluster-routes.ts'
-import { CLUSTER, clusterRoute, listRoute, Place, resourceShape, TOPIC } from './resources.ts'
+import { CLUSTER, clusterRoute, listRoute, ResourceLocation, resourceShape, TOPIC } from './resources.ts'
 
-/** Callers send numbers and booleans without quotes too. A number beyond 2^53 has lost digits by then, and is refused. */
+/**
+ * A config value. Unquoted numbers and booleans are accepted, except numbers beyond 2^53, which have already lost
+ * digits.
+ */
 export const settingValue = z
   .union(
     [
@@ -54,7 +57,7 @@ const changes = z.strictObject({ data: changeList, validate_only: flag.nullish()
 
 type Setting = Omit<ConfigSetting, 'type' | 'documentation'>
 
-/** Whose settings a group of routes is about. */
+/** The kind of resource (topic, broker or cluster) whose configs a group of routes serves. */
 interface Owner {
   readonly subject: string
   readonly kind: string
@@ -62,9 +65,9 @@ interface Owner {
   /** The field that names the owner in each setting, and its shape. */
   readonly field: readonly [name: string, shape: z.ZodType]
   valueOf(resource: ConfigResource): unknown
-  placeOf(cluster: Place, resource: ConfigResource, setting: string): Place
+  placeOf(cluster: ResourceLocation, resource: ConfigResource, setting: string): ResourceLocation
   named(call: Call): Promise<ConfigResource>
-  /** The route for the settings of all owners. */
+  /** The route that lists the configs of all resources of this kind. */
   readonly all?: { readonly path: string; resources(call: Call): Promise<ConfigResource[]> }
 }
 
@@ -132,7 +135,7 @@ export const configRoutes = [
       }))
       const outcomes = await client.admin.configs.alter(wanted, { validateOnly: body.validate_only === true })
       const failures = outcomes.flatMap(({ resource, error }) =>
-        error === undefined ? [] : { topic_name: resource.name, ...errorBodyOf(explained(error, services)) },
+        error === undefined ? [] : { topic_name: resource.name, ...errorBodyOf(explainError(error, services)) },
       )
       return failures.length === 0 ? undefined : new HttpResponse(207, JSON.stringify({ failures }))
     },
@@ -204,7 +207,9 @@ async function alter(call: Call, owner: Owner, changes: readonly ConfigChange[],
   succeeded(await call.client.admin.configs.alter([{ resource: await owner.named(call), changes }], { validateOnly }))
 }
 
-/** A list over all topics leaves out those that are gone by now, or whose settings the caller may not see. */
+/**
+ * Describes the configs of resources. With `skipsRefused`, topics that were deleted or are not authorized are omitted.
+ */
 async function settingsOf(
   call: Call,
   owner: Owner,
@@ -219,7 +224,7 @@ async function settingsOf(
 }
 
 function rowsOf(call: Call, owner: Owner, resource: ConfigResource, settings: readonly Setting[]) {
-  const cluster = Place.ofCluster(call)
+  const cluster = ResourceLocation.ofCluster(call)
   return settings
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     .map((setting) => ({

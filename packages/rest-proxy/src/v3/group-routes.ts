@@ -2,7 +2,7 @@ import { type GroupDescription, type GroupMember, succeeded, type TopicPartition
 import { z } from 'zod'
 import type { Call } from '../routing/route.ts'
 import { found } from '../topics.ts'
-import { CLUSTER, clusterRoute, constantOf, link, listRoute, Place, resourceShape } from './resources.ts'
+import { CLUSTER, clusterRoute, constantOf, link, listRoute, ResourceLocation, resourceShape } from './resources.ts'
 
 export const GROUP = `${CLUSTER}/consumer-groups/{consumer_group_id}`
 const CONSUMER = `${GROUP}/consumers/{consumer_id}`
@@ -45,7 +45,7 @@ export const groupRoutes = [
       const { groups } = call.client.admin
       const listed = (await groups.list()).filter(({ protocolType }) => ['consumer', ''].includes(protocolType))
       const described = await groups.describeAll(listed.map(({ groupId }) => groupId).sort())
-      // A caller who may describe the cluster is told the names of groups that it may not describe.
+      // A caller that may describe the cluster also sees the names of groups that it may not describe.
       const skipped = ['GROUP_ID_NOT_FOUND', 'GROUP_AUTHORIZATION_FAILED']
       const visible = succeeded(described.filter(({ error }) => !skipped.includes(error?.errorName ?? '')))
       return visible.map((group) => groupOf(call, group))
@@ -99,8 +99,8 @@ export function isNamedBy({ params }: Call, { topic, partition }: TopicPartition
   return topic === params.topic_name && String(partition) === params.partition_id
 }
 
-export function groupPlace(call: Call, groupId = call.params.consumer_group_id!): Place {
-  return Place.ofCluster(call).child('consumer-groups', groupId)
+export function groupPlace(call: Call, groupId = call.params.consumer_group_id!): ResourceLocation {
+  return ResourceLocation.ofCluster(call).child('consumer-groups', groupId)
 }
 
 async function namedMember(call: Call): Promise<GroupMember> {
@@ -119,7 +119,7 @@ function groupOf(call: Call, group: GroupDescription): z.output<typeof groupShap
     state: constantOf(group.state),
     type: constantOf(group.type),
     is_mixed_consumer_group: group.type === 'Consumer' && group.members.some(({ isClassic }) => isClassic === true),
-    coordinator: Place.ofCluster(call).child('brokers', group.coordinatorId).link(),
+    coordinator: ResourceLocation.ofCluster(call).child('brokers', group.coordinatorId).link(),
     consumers: place.link('/consumers'),
     lag_summary: place.link('/lag-summary'),
   }
@@ -147,7 +147,7 @@ function assignmentOf(call: Call, { topic, partition }: TopicPartition): z.outpu
     consumer_id,
     topic_name: topic,
     partition_id: partition,
-    partition: Place.ofCluster(call).partition(topic, partition).link(),
+    partition: ResourceLocation.ofCluster(call).partition(topic, partition).link(),
     lag: group.child('lags', topic).child('partitions', partition).link(),
   }
 }

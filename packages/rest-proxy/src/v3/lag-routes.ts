@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { Call } from '../routing/route.ts'
 import { found } from '../topics.ts'
 import { GROUP, groupPlace, isNamedBy, namedGroup } from './group-routes.ts'
-import { clusterRoute, link, listRoute, Place, resourceShape } from './resources.ts'
+import { clusterRoute, link, listRoute, ResourceLocation, resourceShape } from './resources.ts'
 
 const lagShape = resourceShape('KafkaConsumerLag', {
   consumer_group_id: z.string(),
@@ -63,13 +63,13 @@ export const lagRoutes = [
         max_lag: worst.lag,
         total_lag: lags.reduce((sum, { lag }) => sum + lag, 0),
         max_lag_consumer: group.child('consumers', worst.consumer_id).link(),
-        max_lag_partition: Place.ofCluster(call).partition(worst.topic_name, worst.partition_id).link(),
+        max_lag_partition: ResourceLocation.ofCluster(call).partition(worst.topic_name, worst.partition_id).link(),
       }
     },
   }),
 ]
 
-/** Of each partition with a committed offset, the largest first. A group without members has its lag too. */
+/** Returns the lag of each partition with a committed offset, largest first, even if the group has no members. */
 async function lagsOf(call: Call): Promise<z.output<typeof lagShape>[]> {
   const { admin } = call.client
   const { groupId, members } = await namedGroup(call)

@@ -14,7 +14,7 @@ it('finds the same objects wherever the chunks end', () => {
   }
 })
 
-it('refuses an object beyond its limit before it has ended, and anything that is not an object', () => {
+it('rejects an oversized object before its end, and anything that is not an object', () => {
   expect(() => [...new ObjectSplitter(5).split(Buffer.from('{"long'))]).toThrow('larger than 5 bytes')
   expect(() => [...new ObjectSplitter(5).split(Buffer.from('[{}]'))]).toThrow('has to be JSON objects')
 })

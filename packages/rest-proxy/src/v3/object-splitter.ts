@@ -2,7 +2,7 @@ import { HttpError } from '@ottla/http-server'
 
 const [QUOTE, BACKSLASH, OPEN, CLOSE, SPACE] = [0x22, 0x5c, 0x7b, 0x7d, 0x20]
 
-/** Cuts a stream of JSON objects that follow each other, wherever its chunks end. It checks nothing but their braces. */
+/** Splits a chunked stream of concatenated JSON objects. It only matches braces and does not validate the JSON. */
 export class ObjectSplitter {
   readonly #bytesMax: number
   #pieces: Buffer[] = []
@@ -15,12 +15,15 @@ export class ObjectSplitter {
     this.#bytesMax = bytesMax
   }
 
-  /** Of an object that has begun. */
+  /** The buffered size of the current incomplete object. */
   get heldBytes(): number {
     return this.#heldBytes
   }
 
-  /** The objects that end in this chunk. Throws at what cannot begin one, and at one that is too large. */
+  /**
+   * Yields the objects that end in this chunk. Throws for an oversized object, or for input that does not start an
+   * object.
+   */
   *split(chunk: Buffer): Generator<Buffer> {
     for (let position = 0; position < chunk.length; ) {
       if (this.#depth === 0 && chunk[position] !== OPEN) {

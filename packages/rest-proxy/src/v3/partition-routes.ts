@@ -3,7 +3,7 @@ import { z } from 'zod'
 import type { Call } from '../routing/route.ts'
 import { describeTopic, found, partitionIn } from '../topics.ts'
 import { namedBroker } from './cluster-routes.ts'
-import { CLUSTER, clusterRoute, link, listRoute, Place, resourceShape, TOPIC } from './resources.ts'
+import { CLUSTER, clusterRoute, link, listRoute, ResourceLocation, resourceShape, TOPIC } from './resources.ts'
 
 const PARTITION = `${TOPIC}/partitions/{partition_id}`
 
@@ -62,7 +62,10 @@ export const partitionRoutes = [
       const { topic, partition } = await namedPartition(call)
       const { earliest, latest } = await call.client.admin.partitions.bounds({ topic, partition })
       return {
-        ...Place.ofCluster(call).partition(topic, partition).part('offset').head('KafkaPartitionWithOffsets'),
+        ...ResourceLocation.ofCluster(call)
+          .partition(topic, partition)
+          .part('offset')
+          .head('KafkaPartitionWithOffsets'),
         topic_name: topic,
         partition_id: partition,
         earliest_offset: earliest,
@@ -136,7 +139,7 @@ async function namedPartition(call: Call): Promise<Partition> {
 }
 
 function partitionOf(call: Call, { topic, partition, leader }: Partition): z.output<typeof partitionShape> {
-  const place = Place.ofCluster(call).partition(topic, partition)
+  const place = ResourceLocation.ofCluster(call).partition(topic, partition)
   return {
     ...place.head('KafkaPartition'),
     topic_name: topic,
@@ -151,7 +154,7 @@ function replicasOf(
   call: Call,
   { topic, partition, leader, replicas, isr }: Partition,
 ): z.output<typeof replicaShape>[] {
-  const cluster = Place.ofCluster(call)
+  const cluster = ResourceLocation.ofCluster(call)
   return replicas.map((broker) => ({
     ...cluster.partition(topic, partition).child('replicas', broker).head('KafkaReplica'),
     topic_name: topic,
@@ -167,7 +170,7 @@ function reassignmentOf(
   call: Call,
   { topic, partition, adding, removing }: OngoingMove,
 ): z.output<typeof reassignmentShape> {
-  const place = Place.ofCluster(call).partition(topic, partition)
+  const place = ResourceLocation.ofCluster(call).partition(topic, partition)
   return {
     ...place.part('reassignment').head('KafkaReassignment'),
     topic_name: topic,

@@ -59,7 +59,7 @@ it('writes one record with headers and a time, and reports on it', async () => {
   }
 })
 
-it('reports on each record while the request goes on, and a bad one does not end it', async () => {
+it('reports each record while the request is open, and continues after an invalid one', async () => {
   const sending = request(`${topics}/open/records`, { method: 'POST', agent: false })
   sending.write(text('first'))
   const [response] = (await once(sending, 'response')) as [IncomingMessage]
@@ -74,18 +74,18 @@ it('reports on each record while the request goes on, and a bad one does not end
   expect((await lines.next()).done).toBe(true)
 })
 
-it('keeps the order of a stream that is larger than what it may hold at once', async () => {
+it('keeps the order of a stream that is larger than its buffer', async () => {
   const values = Array.from({ length: 3_000 }, (_, index) => String(index).padEnd(1_000))
   const reports = reportsIn((await proxy.ask(`POST ${topics}/long/records`, { body: values.map(text).join('') })).text)
   expect(reports.map(({ offset }) => offset)).toEqual(values.map((_, index) => index))
   expect((await storedIn(kafka, 'long')).map(([, value]) => value)).toEqual(values)
 })
 
-it('refuses a body while others hold the memory for bodies, and frees that of a broken request', async () => {
+it('rejects a body while the body quota is used up, and releases the quota of an aborted request', async () => {
   await kafka.client.admin.createTopic({ name: 'broken' })
   const probe = async () => (await proxy.ask('GET /', { body: Buffer.alloc(1_000_000, ' ') })).status
   for (const path of [`${topics}/broken/records`, `${topics}/broken/records:batch`]) {
-    // A probe may take the room first, and then the proxy refuses the other request.
+    // The probe may take the quota first, in which case the proxy rejects the other request.
     const holder = await vi.waitFor(async () => {
       const holding = request(path, { method: 'POST', agent: false }).on('error', () => {})
       await new Promise((resolve) => holding.write(`{"value":"${'x'.repeat(1_500_000)}`, resolve))

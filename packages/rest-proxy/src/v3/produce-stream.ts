@@ -1,26 +1,30 @@
 import { HttpError } from '@ottla/http-server'
 import type { Timer } from '@ottla/platform'
 import { writableTopic } from '../records/writing.ts'
-import { protectiveHeaders, watchUnsent } from '../routing/answers.ts'
 import { checked, parseBody } from '../routing/input.ts'
 import { requireUnencoded, withoutByteOrderMark } from '../routing/request-body.ts'
+import { protectiveHeaders, watchUnsent } from '../routing/responses.ts'
 import type { Call } from '../routing/route.ts'
 import { ObjectSplitter } from './object-splitter.ts'
 import { type Failure, failureOf, type Prepared, prepare, recordShape, send } from './produced-record.ts'
 
-/** Reading pauses while so many chunks or bytes have no report yet. */
-const CHUNKS_UNDER_WAY_MAX = 64
-const BYTES_UNDER_WAY_MAX = 1024 * 1024
-/** Many clients read nothing before they have sent everything. They get this far, some 100,000 records. */
+/** Reading pauses while this many chunks or bytes are waiting for their delivery reports. */
+const IN_FLIGHT_CHUNKS_MAX = 64
+const IN_FLIGHT_BYTES_MAX = 1024 * 1024
+/**
+ * The limit on unsent reports, about 100,000 records. Many clients read nothing until they have sent their entire body.
+ */
 const UNSENT_BYTES_MAX = 16 * 1024 * 1024
-/** What a report costs until it has left. A record may be as short as two bytes. */
+/** The quota charged for each unsent report, because a record can be as short as two bytes. */
 const REPORT_BYTES = 200
 
-/** Produces the records of a body as they arrive, and answers with one report for each, in their order. */
+/**
+ * Produces the records of a request body as they arrive, and responds with one delivery report per record, in order.
+ */
 export class ProduceStream {
   readonly #call: Call
   readonly #splitter: ObjectSplitter
-  /** For each chunk under way: resolves when its reports, and all before, are written. */
+  /** One promise per in-flight chunk, which resolves when its reports and all earlier ones are written. */
   readonly #reported: Promise<void>[] = []
   #heldBytes = 0
   #silence: Timer | undefined
@@ -57,9 +61,9 @@ export class ProduceStream {
       this.#endAfter(services.limits.stallMs)
       await this.#take(isFirst ? withoutByteOrderMark(chunk) : chunk)
       isFirst = false
-      await this.#room()
+      await this.#waitForCapacity()
       if (services.stopping.aborted)
-        throw new HttpError(503, 'the proxy stops; records without a report were not written')
+        throw new HttpError(503, 'the proxy is stopping; records without a report were not written')
       this.#endAfter(services.limits.bodyWithinMs)
     }
     if (this.#splitter.heldBytes > 0) throw new HttpError(400, 'the body ends in the middle of a record')
@@ -105,9 +109,9 @@ export class ProduceStream {
     this.#reported.push(write())
   }
 
-  async #room(): Promise<void> {
+  async #waitForCapacity(): Promise<void> {
     const { response } = this.#call
-    const isFull = () => this.#reported.length > CHUNKS_UNDER_WAY_MAX || this.#heldBytes > BYTES_UNDER_WAY_MAX
+    const isFull = () => this.#reported.length > IN_FLIGHT_CHUNKS_MAX || this.#heldBytes > IN_FLIGHT_BYTES_MAX
     while (this.#reported.length > 1 && isFull()) await this.#reported.shift()
     const unsentBytes = response.writableLength
     if (unsentBytes < UNSENT_BYTES_MAX || response.destroyed) return
@@ -122,10 +126,11 @@ export class ProduceStream {
 
   #hold(bytes: number): void {
     const { bodyBytes } = this.#call.services.quotas
-    // The end of the request gives all back, and the last reports may leave after it.
+    // Never release more than is held: the end of the request releases everything, and the last reports may be flushed
+    // after that.
     const change = Math.max(bytes, -this.#heldBytes)
     if (change > 0) bodyBytes.take(change)
-    else bodyBytes.giveBack(-change)
+    else bodyBytes.release(-change)
     this.#heldBytes += change
   }
 

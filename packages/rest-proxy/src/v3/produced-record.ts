@@ -3,8 +3,8 @@ import { membersOf } from '@ottla/record-io'
 import { z } from 'zod'
 import { bytesOf, type Encoding, memberText } from '../records/encoding.ts'
 import { type NewRecord, requireFit, withPartition, writableTopic, writeRecords } from '../records/writing.ts'
-import { explained } from '../routing/answers.ts'
 import { count, instant } from '../routing/input.ts'
+import { explainError } from '../routing/responses.ts'
 import type { Call } from '../routing/route.ts'
 
 const INVALID = 400
@@ -67,7 +67,7 @@ const schemaFormats = { AVRO: 'avro', PROTOBUF: 'protobuf', JSONSCHEMA: 'jsonsch
 /** The latest time that a `Date` holds. */
 const TIME_MAX_MS = 8.64e15
 
-/** `text` is the record as it stands in the body, a character for each byte. */
+/** Validates and encodes a record. `text` is its original JSON, with one character per byte. */
 export async function prepare(call: Call, given: z.output<typeof recordShape>, text: string): Promise<Prepared> {
   const { caller, params, services } = call
   const partition = given.partition_id ?? undefined
@@ -92,7 +92,7 @@ export async function prepare(call: Call, given: z.output<typeof recordShape>, t
   return { record, key: reportOf(key, keyEncoding), value: reportOf(value, valueEncoding) }
 }
 
-/** Sends the records in their order. Those that have failed already keep their place among the reports. */
+/** Sends the records in order. Entries that have already failed keep their position among the reports. */
 export async function send(call: Call, entries: readonly (Prepared | Failure)[]): Promise<(Report | Failure)[]> {
   const { caller, client, params } = call
   const topic = params.topic_name!
@@ -116,11 +116,14 @@ export async function send(call: Call, entries: readonly (Prepared | Failure)[])
 }
 
 export function failureOf(error: unknown, { services }: Call): Failure {
-  const { errorCode, message } = explained(error, services)
+  const { errorCode, message } = explainError(error, services)
   return { error_code: errorCode, message }
 }
 
-/** `undefined` where a schema is meant, which it is when no type is named. */
+/**
+ * Returns the schemaless encoding of a key or value, or `undefined` if it uses a schema, which is the default without a
+ * type.
+ */
 function plainEncodingOf(data: Data | null | undefined, part: Part): Encoding | undefined {
   if (data === null || data === undefined) return 'binary'
   const { type, data: content = null, ...ofSchema } = data

@@ -7,15 +7,15 @@ export const TOPIC = `${CLUSTER}/topics/{topic_name}`
 
 export const link = z.object({ related: z.string() })
 
-/** Where a resource is: by its URL, and by its Confluent resource name (CRN). */
-export class Place {
+/** The location of a v3 resource: its URL and its Confluent resource name (CRN). */
+export class ResourceLocation {
   readonly clusterId: string
   readonly #url: string
   readonly #crn: string
 
-  static ofCluster({ baseUrl, client }: Call): Place {
+  static ofCluster({ baseUrl, client }: Call): ResourceLocation {
     const id = client.metadata.clusterId!
-    return new Place(id, `${baseUrl}/v3/clusters/${encodeURIComponent(id)}`, `crn:///kafka=${id}`)
+    return new ResourceLocation(id, `${baseUrl}/v3/clusters/${encodeURIComponent(id)}`, `crn:///kafka=${id}`)
   }
 
   private constructor(clusterId: string, url: string, crn: string) {
@@ -25,17 +25,17 @@ export class Place {
   }
 
   /** `child('topics', 'orders')` is at `/topics/orders`, and is named `topic=orders`. */
-  child(collection: string, id: string | number): Place {
+  child(collection: string, id: string | number): ResourceLocation {
     const url = `${this.#url}/${collection}/${encodeURIComponent(id)}`
-    return new Place(this.clusterId, url, `${this.#crn}/${collection.slice(0, -1)}=${id}`)
+    return new ResourceLocation(this.clusterId, url, `${this.#crn}/${collection.slice(0, -1)}=${id}`)
   }
 
-  /** Something that a resource has only one of. */
-  part(name: string): Place {
-    return new Place(this.clusterId, `${this.#url}/${name}`, `${this.#crn}/${name}`)
+  /** Returns the location of a singleton sub-resource, such as `lag-summary`. */
+  part(name: string): ResourceLocation {
+    return new ResourceLocation(this.clusterId, `${this.#url}/${name}`, `${this.#crn}/${name}`)
   }
 
-  partition(topic: string, partition: number): Place {
+  partition(topic: string, partition: number): ResourceLocation {
     return this.child('topics', topic).child('partitions', partition)
   }
 
@@ -43,7 +43,7 @@ export class Place {
     return { related: this.#url + path }
   }
 
-  /** What every resource begins with. */
+  /** Returns the fields that every resource starts with. */
   head<Kind extends string>(kind: Kind) {
     return { kind, metadata: { self: this.#url, resource_name: this.#crn }, cluster_id: this.clusterId }
   }
@@ -54,7 +54,7 @@ export function resourceShape<Kind extends string, Fields extends z.ZodRawShape>
   return z.object({ kind: z.literal(kind), metadata, cluster_id: z.string(), ...fields })
 }
 
-/** A route below a cluster. The proxy serves one cluster, and refuses the ids of others. */
+/** Declares a route under a cluster. The proxy serves one cluster and responds with 404 for other ids. */
 export function clusterRoute<Body, Query, Result = void>(declared: Route<Body, Query, Result>): Route {
   return route({
     ...declared,
@@ -90,7 +90,10 @@ export function listRoute<Item, Query>({ item, list, ...declared }: ListRoute<It
   })
 }
 
-/** The client's `describe-configs` and Kafka's `PreparingRebalance` as the API has them: `DESCRIBE_CONFIGS`, `PREPARING_REBALANCE`. */
+/**
+ * Converts a word such as `describe-configs` or `PreparingRebalance` to the API's form: `DESCRIBE_CONFIGS`,
+ * `PREPARING_REBALANCE`.
+ */
 export function constantOf(word: string): string {
   return word
     .replace(/([a-z])([A-Z])/g, '$1_$2')

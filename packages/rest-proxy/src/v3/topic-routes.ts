@@ -6,7 +6,16 @@ import { count, flag, name } from '../routing/input.ts'
 import type { Call } from '../routing/route.ts'
 import { describeTopic } from '../topics.ts'
 import { settingValue } from './config-routes.ts'
-import { CLUSTER, clusterRoute, constantOf, link, listRoute, Place, resourceShape, TOPIC } from './resources.ts'
+import {
+  CLUSTER,
+  clusterRoute,
+  constantOf,
+  link,
+  listRoute,
+  ResourceLocation,
+  resourceShape,
+  TOPIC,
+} from './resources.ts'
 
 const topicShape = resourceShape('KafkaTopic', {
   topic_name: z.string(),
@@ -19,10 +28,10 @@ const topicShape = resourceShape('KafkaTopic', {
   authorized_operations: z.array(z.string()),
 })
 
-/** -1 leaves it to the brokers. */
+/** A count, or -1 for the broker's default. */
 const countOrDefault = z.union([count, z.literal(-1)]).nullish()
 
-/** Confluent's API has an object from partition to brokers. A list is taken too. */
+/** Replica assignments: an object from partition to brokers, as in Confluent's API, or a list. */
 const assignments = z.union(
   [
     z
@@ -153,7 +162,7 @@ function factsOf(
 }
 
 function topicOf(call: Call, facts: TopicFacts): z.output<typeof topicShape> {
-  const place = Place.ofCluster(call).child('topics', facts.name)
+  const place = ResourceLocation.ofCluster(call).child('topics', facts.name)
   return {
     ...place.head('KafkaTopic'),
     topic_name: facts.name,

@@ -1,11 +1,11 @@
 import { type AclBinding, patternTypes, WILDCARD } from './acl.ts'
 
-/** In a filter: every resource type, pattern type, operation or permission. */
+/** The filter value that matches any resource type, pattern type, operation or permission. */
 export const ANY = 1
-/** As the pattern type of a filter: every rule that applies to a resource of that name. */
+/** The filter pattern type that matches every ACL that applies to the named resource. */
 export const MATCH = 2
 
-/** A filter of DescribeAcls and DeleteAcls. `null` matches every text. */
+/** A filter of DescribeAcls and DeleteAcls. `null` matches any string. */
 export interface AclBindingFilter {
   readonly resourceTypeFilter: number
   readonly resourceNameFilter: string | null

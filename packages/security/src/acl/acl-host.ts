@@ -2,8 +2,8 @@ const MAPPED_PREFIX = '::ffff:'
 const IPV6_GROUPS = 8
 
 /**
- * The address of a socket in the form that rules must use, which is Java's: `::1` is `0:0:0:0:0:0:0:1`.
- * An IPv4 client of a dual-stack listener counts as IPv4. The zone of a link-local address is dropped.
+ * Converts a socket address to the Java format that ACL hosts use: `::1` becomes `0:0:0:0:0:0:0:1`. An IPv4 client of a
+ * dual-stack listener counts as IPv4. The zone of a link-local address is dropped.
  */
 export function aclHostOf(address: string): string {
   if (!address.includes(':')) return address

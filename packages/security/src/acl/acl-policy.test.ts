@@ -33,7 +33,7 @@ it.each([
   ['::1', '0:0:0:0:0:0:0:1'],
   ['2001:db8::', '2001:db8:0:0:0:0:0:0'],
   ['fe80::a%eth0', 'fe80:0:0:0:0:0:0:a'],
-])('applies to a client at %s the rules for %s', (clientHost, host) => {
+])('matches a client at %s with the ACLs for %s', (clientHost, host) => {
   const policy = new AclPolicy({}, [rule(`allow User:ann read orders ${host}`)])
   expect(policy.decide({ ...ann, clientHost }, 'READ', 'TOPIC', 'orders').isAllowed).toBe(true)
 })

@@ -12,9 +12,9 @@ import { type AclCaller, coversOperation, isAllowing, PatternRules } from './pat
 import { PrefixTree } from './prefix-tree.ts'
 
 export interface AclPolicyOptions {
-  /** `super.users` */
+  /** The principals of `super.users`. */
   readonly superUsers?: Iterable<string>
-  /** `allow.everyone.if.no.acl.found` */
+  /** The value of `allow.everyone.if.no.acl.found`. */
   readonly allowsIfNoAcl?: boolean
 }
 
@@ -46,7 +46,7 @@ export class AclPolicy {
     this.#byType.get(acl.resourceType)?.add(acl)
   }
 
-  /** Takes the same object that `add` was given. */
+  /** Removes an ACL, which must be the same object that was passed to `add`. */
   remove(acl: AclBinding): void {
     this.#byType.get(acl.resourceType)?.remove(acl)
   }
@@ -59,7 +59,7 @@ export class AclPolicy {
     return this.#decideBy(this.#rulesOf(resourceType).covering(name), caller, operation)
   }
 
-  /** Whether the caller may do this to at least one resource of the type, existing or not. */
+  /** Decides whether the caller may perform the operation on at least one resource of the type, existing or not. */
   decideForAny(caller: AclCaller, operation: AclOperation, resourceType: ResourceType): AclVerdict {
     const rules = this.#rulesOf(resourceType)
     // Only wildcard rules and the default apply to a name that no other rule covers.
@@ -82,7 +82,7 @@ export class AclPolicy {
 
   #decideBy(patterns: readonly PatternRules[], caller: AclCaller, operation: AclOperation): AclVerdict {
     if (this.#superUsers.has(caller.principal)) return SUPER_USER
-    // No rule could tell a user named `*` from all other users. Kafka refuses its requests too.
+    // ACLs cannot distinguish a user named `*` from the wildcard, so deny it, as Kafka does.
     if (caller.principal === WILDCARD_PRINCIPAL) return NO_MATCH
     if (patterns.length === 0) return this.#noAcl
     const code = aclOperations[operation]

@@ -1,4 +1,4 @@
-/** One access rule, with the numbers that requests and the metadata log use. */
+/** One ACL, with the numeric codes that requests and the metadata log use. */
 export interface AclBinding {
   readonly resourceType: number
   readonly resourceName: string
@@ -57,9 +57,9 @@ export const operationsByResourceType: Readonly<Record<ResourceType, readonly Ac
 
 /** The one resource of type CLUSTER. */
 export const CLUSTER_NAME = 'kafka-cluster'
-/** Every resource where it is a whole literal name, and every host. */
+/** The literal resource name that matches all resources, and the host that matches all hosts. */
 export const WILDCARD = '*'
-/** Every principal, of any type. */
+/** The principal that matches all principals of any type. */
 export const WILDCARD_PRINCIPAL = 'User:*'
 
 /** The name of a number in one of the tables above, or `undefined` for an unknown number. */
@@ -84,7 +84,9 @@ export interface AclInWords extends Pick<AclBinding, 'resourceName' | 'principal
   readonly permission: string
 }
 
-/** An unknown word becomes 0, the protocol's UNKNOWN. */
+/**
+ * Converts an ACL from the admin client's words to numeric codes. An unknown word becomes 0, the protocol's UNKNOWN.
+ */
 export function bindingOf({ resourceName, principal, host, ...words }: AclInWords): AclBinding {
   const codeOf = (table: Readonly<Record<string, number>>, word: string) =>
     table[word.toUpperCase().replaceAll('-', '_')] ?? 0

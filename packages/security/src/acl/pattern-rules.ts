@@ -4,23 +4,23 @@ import { aclHostOf } from './acl-host.ts'
 /** The principal of a request and its address. */
 export interface AclCaller {
   readonly principal: string
-  /** As the socket reports it. */
+  /** The client's address, as the socket reports it. */
   readonly clientHost: string
 }
 
 /** Rules by principal. One list has at most one rule for each operation and permission. */
 type HostRules = Map<string, AclBinding[]>
 
-/** A rule for any host, in a list of the few that a pattern has. */
+/** A node in the linked list of a pattern's ACLs. The list holds only ACLs for any host. */
 interface ListedRule {
   readonly acl: AclBinding
   readonly next: ListedRule | undefined
 }
 
-/** Up to this many rules are read one by one: a decision mostly waits for memory, and an index touches more of it. */
+/** Up to this many ACLs are scanned linearly. A decision is memory-bound, and an index causes more cache misses. */
 const LISTED_MAX = 4
 
-/** The rules of one resource pattern. It is the first entry of its own list. */
+/** The ACLs of one resource pattern. The object doubles as the first node of its linked list. */
 export class PatternRules {
   acl: AclBinding | undefined
   next: ListedRule | undefined
@@ -42,7 +42,7 @@ export class PatternRules {
     this.#indexed?.remove(acl)
   }
 
-  /** The rule that decides among these and `soFar`: one that denies, or else the first that allows. */
+  /** Returns the deciding ACL among these and `soFar`: any matching DENY, or else the first matching ALLOW. */
   decide(caller: AclCaller, operation: number, soFar: AclBinding | undefined): AclBinding | undefined {
     if (this.#indexed !== undefined) return this.#indexed.decide(caller, operation, soFar)
     let rule = soFar
@@ -69,7 +69,7 @@ export class PatternRules {
 /** Rules by host and principal. */
 class IndexedRules {
   readonly #anyHost: HostRules = new Map()
-  /** Most patterns have no rule for a single host. */
+  /** The ACLs for specific hosts. Allocated lazily, because most patterns have none. */
   #byHost: Map<string, HostRules> | undefined
 
   get isEmpty(): boolean {
@@ -127,7 +127,7 @@ export function isAllowing(acl: AclBinding): boolean {
 
 const { ALL, READ, WRITE, DELETE, ALTER, DESCRIBE, ALTER_CONFIGS, DESCRIBE_CONFIGS } = ruleOperations
 
-/** Only a rule that allows implies other operations: to deny READ leaves DESCRIBE. */
+/** Whether an ACL applies to an operation. Only ALLOW implies other operations: denying READ does not deny DESCRIBE. */
 export function coversOperation(acl: AclBinding, operation: number): boolean {
   const named = acl.operation
   if (named === operation || named === ALL) return true

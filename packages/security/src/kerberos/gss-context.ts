@@ -1,11 +1,11 @@
 import { Lane } from '@ottla/platform'
 import { type GssBuffer, type GssFunction, gssFunctions, type Handle } from './gss-functions.ts'
 
-/** The own side of a login. */
+/** The local identity in a Kerberos login. */
 export interface KerberosIdentity {
-  /** Any of the keytab, or the owner of the tickets, where it is left out. */
+  /** The principal. Defaults to any principal in the keytab, or to the owner of the ticket cache. */
   readonly principal?: string | undefined
-  /** Kerberos has its own defaults: `KRB5_KTNAME` for a server, the tickets of the user for a client. */
+  /** The keytab's path. Without it, a server uses `KRB5_KTNAME` and a client uses the user's ticket cache. */
   readonly keytab?: string | undefined
 }
 
@@ -23,7 +23,10 @@ const CONTINUE_NEEDED = 1
 const ERROR_BITS = 0xffff_0000
 const FLAGS = { mutual: 2, sequence: 8, integrity: 32, anonymous: 64 }
 
-/** Calls that read files or ask the KDC run on Node's thread pool, one at a time for each side, which leaves threads for the disks. */
+/**
+ * Calls that read files or contact the KDC run on libuv's pool, one at a time per side, so that threads stay free for
+ * disk I/O.
+ */
 const lanes = { client: new Lane(), server: new Lane() }
 
 /** One Kerberos login, on either side. The caller has to close it. */
@@ -45,12 +48,12 @@ export class GssContext {
     this.#identity = identity
   }
 
-  /** Rejects where the keytab or the tickets cannot be used. */
+  /** Acquires the credentials. Rejects if the keytab or the tickets are unusable. */
   open(): Promise<void> {
     return this.#exclusively(() => this.#acquire())
   }
 
-  /** `default_realm` of krb5.conf. Throws where there is none. */
+  /** Returns `default_realm` from krb5.conf, and throws if it is not set. */
   defaultRealm(): string {
     const canonical = this.#newName()
     this.#call(this.#gss.canonicalizeName, this.#import('probe', PRINCIPAL_NAME), KERBEROS, canonical)
@@ -71,7 +74,7 @@ export class GssContext {
     })
   }
 
-  /** `service` is `name@host`. */
+  /** Performs one client step of the handshake. `service` has the form `name@host`. */
   initiate(service: string, input: Uint8Array): Promise<GssStep> {
     return this.#exclusively(async () => {
       await this.#acquire()
@@ -91,7 +94,7 @@ export class GssContext {
     return this.#output((output) => this.#call(this.#gss.unwrap, this.#context[0], bufferOf(token), output, null, null))
   }
 
-  /** Idempotent. The memory is released after a call that is still running. */
+  /** Releases the native resources after any running call. Idempotent. */
   close(): void {
     if (this.#isClosed) return
     this.#isClosed = true
@@ -109,7 +112,10 @@ export class GssContext {
     })
   }
 
-  /** For each login, so that a new key in the keytab counts at once. The library renews a client's tickets here. */
+  /**
+   * Acquires credentials for each login, so that a new key in the keytab takes effect immediately. The library also
+   * renews a client's tickets here.
+   */
   async #acquire(): Promise<void> {
     if (this.#credential[0]) return
     const { principal, keytab } = this.#identity
@@ -184,7 +190,7 @@ export class GssContext {
   }
 }
 
-/** A copy: the memory of a request may be used again while the library reads. */
+/** Copies bytes into a GSS buffer, because the request's memory may be reused while the library reads it. */
 function bufferOf(bytes: Uint8Array) {
   return { length: bytes.length, value: bytes.length === 0 ? null : Buffer.from(bytes) }
 }

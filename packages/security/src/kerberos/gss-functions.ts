@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module'
 import { SecurityConfigError } from '../security-config-error.ts'
 
-/** An object of the C library, by its address. */
+/** A pointer to an object of the C library. */
 export type Handle = bigint | null
 
 /** `gss_buffer_desc`, as the library fills it. */
@@ -10,13 +10,13 @@ export interface GssBuffer {
   value: Handle
 }
 
-/** Each returns the major status. The first argument takes the minor one. */
+/** A GSS-API function. It returns the major status and writes the minor status to its first argument. */
 export interface GssFunction {
   (...args: unknown[]): number
   async(...args: unknown[]): void
 }
 
-/** What is used of the package `koffi`. */
+/** The subset of the `koffi` API that is used here. */
 interface Koffi {
   load(name: string): { func(name: string, result: string, parameters: unknown[]): GssFunction }
   struct(members: Record<string, unknown>): unknown
@@ -44,7 +44,7 @@ export function gssFunctions(): GssFunctions {
 }
 
 export function optionalPackage<Exports>(name: string): Exports {
-  // Bundlers that make CommonJS of this leave `import.meta` empty.
+  // `import.meta` is empty in CommonJS bundles.
   return createRequire(import.meta.url ?? __filename)(name)
 }
 

@@ -2,7 +2,10 @@ import type { KerberosLibrary } from '../sasl/kerberos-library.ts'
 import { GssContext } from './gss-context.ts'
 import { gssFunctions } from './gss-functions.ts'
 
-/** The client's side by way of the system's library, in the form of the package `kerberos`. Unlike that, it takes a keytab. */
+/**
+ * A Kerberos client backed by the system's GSS-API library, with the interface of the `kerberos` package. Unlike that
+ * package, it accepts a keytab.
+ */
 export function systemKerberos(keytab: string | undefined): KerberosLibrary {
   gssFunctions()
   const bytes = (base64: string) => Buffer.from(base64, 'base64')

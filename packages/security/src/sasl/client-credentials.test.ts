@@ -9,7 +9,7 @@ import { unsecuredToken } from './json-web-token.ts'
 let close = async () => {}
 afterEach(() => close())
 
-/** An identity provider that gives what `answer` says. */
+/** Starts an identity provider whose responses come from `answer`. */
 async function provider(answer: (body: string, request: IncomingMessage, response: ServerResponse) => void) {
   const server = createServer(async (request, response) => {
     let body = ''
@@ -24,7 +24,7 @@ async function provider(answer: (body: string, request: IncomingMessage, respons
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/token`
 }
 
-/** A clock that stands where a test puts it; timers are those of the machine. */
+/** A clock whose wall time the test sets. Its timers are real. */
 class SetClock extends NodeClock {
   nowMs = 1_000_000_000_000
   override now(): number {
@@ -34,7 +34,7 @@ class SetClock extends NodeClock {
 
 const login = { clientId: 'shop/a', clientSecret: 'se cret' }
 
-it('asks once for many logins, and again before the token ends', async () => {
+it('shares one token between logins, and refreshes it before it expires', async () => {
   const clock = new SetClock()
   const asked: string[] = []
   const tokenEndpointUrl = await provider((body, request, response) => {
@@ -52,7 +52,7 @@ it('asks once for many logins, and again before the token ends', async () => {
   expect(asked).toHaveLength(2)
 })
 
-it('encodes id and secret where the provider wants it', async () => {
+it('URL-encodes the id and secret if configured', async () => {
   const tokenEndpointUrl = await provider((_body, request, response) => {
     const access_token = request.headers.authorization!.slice(6).replaceAll('=', '')
     response.end(JSON.stringify({ access_token }))
@@ -64,7 +64,7 @@ it('encodes id and secret where the provider wants it', async () => {
   expect(Buffer.from(String(await tokens()), 'base64').toString()).toBe('shop%2Fa:se%20cret')
 })
 
-it('tells a refusal from a provider that has trouble, and asks again after both', async () => {
+it('distinguishes a rejection from a provider outage, and retries after both', async () => {
   let status = 401
   const tokenEndpointUrl = await provider((_body, _request, response) => {
     response.statusCode = status
@@ -84,7 +84,7 @@ it('tells a refusal from a provider that has trouble, and asks again after both'
   expect(await tokens()).toBe('abc')
 })
 
-it('says which provider does not answer', async () => {
+it('names the provider that does not respond', async () => {
   const tokenEndpointUrl = await provider(() => undefined)
   const world = { clock: new NodeClock(), fetch }
   const slow = clientCredentialsTokens({ ...login, tokenEndpointUrl, timeoutMs: 1 }, world)

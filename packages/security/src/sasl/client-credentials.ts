@@ -2,18 +2,20 @@ import type { TokenProvider } from './oauth-bearer.ts'
 import type { TokenCacheWorld } from './token-cache.ts'
 import { endpointTokens, type Fetch } from './token-endpoint.ts'
 
-/** How a service gets tokens for itself (OpenID Connect, the grant `client_credentials`; KIP-768). */
+/** Options for the OAuth `client_credentials` grant, with which a service gets its own tokens (KIP-768). */
 export interface ClientCredentials {
   readonly tokenEndpointUrl: string
   readonly clientId: string
   readonly clientSecret: string
   readonly scope?: string | undefined
-  /** Encodes id and secret as RFC 6749 wants it; many identity providers do not. */
+  /** URL-encodes the id and secret as RFC 6749 requires. Many identity providers do not expect that. */
   readonly isHeaderUrlEncoded?: boolean | undefined
   readonly timeoutMs?: number | undefined
 }
 
-/** Gets a token when there is none that lives long enough; callers at the same time share it. */
+/**
+ * Returns a provider that caches a token and fetches a new one before it expires. Concurrent callers share one request.
+ */
 export function clientCredentialsTokens(
   { tokenEndpointUrl, clientId, clientSecret, scope, isHeaderUrlEncoded = false, timeoutMs }: ClientCredentials,
   world: TokenCacheWorld & { readonly fetch: Fetch },

@@ -4,7 +4,7 @@ import type { KerberosLibrary } from './kerberos-library.ts'
 
 const base64 = (text: string) => Buffer.from(text, 'latin1').toString('base64')
 
-/** Kerberos whose context is complete after two messages. What it wraps has brackets around it. */
+/** A fake Kerberos library whose context completes after two messages. `wrap` puts brackets around its input. */
 function library(asked: unknown[]): KerberosLibrary {
   return {
     async initializeClient(...args) {
@@ -35,13 +35,13 @@ async function logIn(offer: string): Promise<{ readonly asked: unknown[]; readon
   return { asked, sent }
 }
 
-it('shows a ticket for the broker, and agrees on no encryption', async () => {
+it('presents a ticket for the broker, and negotiates no security layer', async () => {
   const { asked, sent } = await logIn('\x07\x00\xff\xff')
   expect(asked).toEqual([['kafka@broker.example', { principal: 'ann' }]])
   expect(sent).toEqual(['ticket', '', '[\x01\x00\x00\x00]'])
 })
 
-it('refuses a broker that demands encryption by Kerberos, or sends something else', async () => {
+it('rejects a broker that requires a security layer or sends an invalid offer', async () => {
   await expect(logIn('\x04\x00\xff\xff')).rejects.toThrow('wants Kerberos to encrypt')
   await expect(logIn('')).rejects.toThrow('wants Kerberos to encrypt')
 })

@@ -4,22 +4,22 @@ import { SecurityConfigError } from '../security-config-error.ts'
 import type { KerberosClient, KerberosLibrary } from './kerberos-library.ts'
 import type { SaslExchange, SaslMechanism } from './sasl-mechanism.ts'
 
-/** A login by Kerberos, with the tickets or the keytab that the machine has for the user. */
+/** Options for a Kerberos login, which uses the user's ticket cache or a keytab. */
 export interface KerberosLogin {
   /** The first part of the broker's principal, `kafka` of `kafka/broker.example@REALM`. */
   readonly serviceName: string
-  /** Who logs in; the owner of the tickets where it is left out. */
+  /** The client's principal. Defaults to the owner of the ticket cache. */
   readonly principal?: string | undefined
   /** A file with the key of the principal, in place of tickets. It needs the package `koffi`. */
   readonly keytab?: string | undefined
 }
 
-/** No more than this many messages lead to a context; a broker that goes on is not one. */
+/** The maximum number of round trips for establishing a context. */
 const STEPS_MAX = 10
-/** The layers that a broker offers: this bit is for none, as Kafka has TLS for that. */
+/** The bit for "no security layer" in the broker's offer. Kafka uses TLS for encryption instead. */
 const NO_LAYER = 1
 
-/** GSSAPI (RFC 4752): tickets first, and then an agreement that Kerberos does not encrypt the connection. */
+/** SASL/GSSAPI (RFC 4752): establishes a Kerberos context, and then negotiates no security layer. */
 export function gssapiMechanism(
   { serviceName, principal, keytab }: KerberosLogin,
   load: () => KerberosLibrary = () => kerberosLibrary(keytab),
@@ -41,9 +41,9 @@ export function gssapiMechanism(
 async function logIn(client: KerberosClient, send: SaslExchange['send']): Promise<void> {
   let challenge = ''
   for (let count = 0; !client.contextComplete; count += 1) {
-    if (count === STEPS_MAX) throw new Error('the broker does not come to an end with the tickets')
+    if (count === STEPS_MAX) throw new Error('the broker did not complete the Kerberos handshake')
     const token = await client.step(challenge)
-    // The last message of the broker completes the context, and gets an empty answer.
+    // The broker's last token completes the context and gets an empty response.
     challenge = base64(await send(Buffer.from(token ?? '', 'base64')))
   }
   const offer = Buffer.from(await client.unwrap(challenge), 'base64')
@@ -58,7 +58,10 @@ function base64(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64')
 }
 
-/** The package `kerberos` cannot be given a keytab, so it comes second where there is one. */
+/**
+ * Loads a Kerberos library. With a keytab, the system library is preferred, because the `kerberos` package does not
+ * support keytabs.
+ */
 export function kerberosLibrary(
   keytab: string | undefined,
   loaders = [() => optionalPackage<KerberosLibrary>('kerberos'), () => systemKerberos(keytab)],

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { parseJaasConfig } from './jaas-config.ts'
 
-it('reads a login module and its options, quoted in all the ways that Java has', () => {
+it("parses a login module and its options in all of Java's quoting styles", () => {
   const { loginModule, options } = parseJaasConfig(`
     // for the shop
     org.apache.kafka.common.security.scram.ScramLoginModule required
@@ -23,7 +23,7 @@ it.each([
   ['a.B required username "secret";', 'options are name="value"'],
   ['a.B required password="secret;', 'a quote is open'],
   ['a.B required; c.D required;', 'one login module'],
-])('says what is wrong with %j, and nothing that is secret', (text, problem) => {
+])('reports the problem with %j without revealing secrets', (text, problem) => {
   expect(() => parseJaasConfig(text)).toThrow(problem)
   expect(() => parseJaasConfig(text)).not.toThrow('secret')
 })

@@ -7,17 +7,19 @@ export interface JaasLogin {
 }
 
 /**
- * Reads what Java's clients have in `sasl.jaas.config`:
+ * Parses a Java client's `sasl.jaas.config`:
  *
- *   login := class flag option* ';'            flag: required, requisite, sufficient, optional
- *   option := name '=' value                   value: "in quotes", 'in such', or a bare word
+ * ```
+ * login  := class flag option* ';'    flag: required, requisite, sufficient, optional
+ * option := name '=' value            value: "double-quoted", 'single-quoted', or a bare word
+ * ```
  *
- * with Java's comments and, in quotes, its escapes. Nothing of the text is in an error: it holds passwords.
+ * Java's comments and string escapes are supported. Errors never quote option values, which include passwords.
  */
 export function parseJaasConfig(text: string): JaasLogin {
   const tokens = tokensOf(text, LOGIN_TOKEN)
   const login = takeLogin(tokens)
-  if (tokens.length > 0) throw unreadable('one login module is all that a client has')
+  if (tokens.length > 0) throw unreadable('expected only one login module')
   return login
 }
 
@@ -27,11 +29,11 @@ export function parseJaasFile(text: string): Map<string, JaasLogin[]> {
   const sections = new Map<string, JaasLogin[]>()
   while (tokens.length > 0) {
     const [name, brace] = tokens.splice(0, 2)
-    if (brace?.text !== '{') throw unreadable('a section begins with its name and {')
+    if (brace?.text !== '{') throw unreadable('expected a section name followed by {')
     const logins: JaasLogin[] = []
     while (tokens.length > 0 && tokens[0]!.text !== '}') logins.push(takeLogin(tokens))
     const [, semicolon] = tokens.splice(0, 2)
-    if (semicolon?.text !== ';') throw unreadable('a section ends with };')
+    if (semicolon?.text !== ';') throw unreadable('expected }; at the end of a section')
     sections.set(name!.text, logins)
   }
   return sections
@@ -41,21 +43,22 @@ export function parseJaasFile(text: string): Map<string, JaasLogin[]> {
 function takeLogin(tokens: Token[]): JaasLogin {
   const [loginModule, flag] = tokens.splice(0, 2)
   if (loginModule === undefined || loginModule.isQuoted || !/^[\w.$]+$/.test(loginModule.text)) {
-    throw unreadable('it begins with the class of a login module')
+    throw unreadable('expected the class of a login module first')
   }
   if (!/^(required|requisite|sufficient|optional)$/i.test(flag?.text ?? '')) {
-    throw unreadable(`"required" follows ${loginModule.text}`)
+    throw unreadable(`expected "required" after ${loginModule.text}`)
   }
   const options = new Map<string, string>()
   for (let index = 0; ; index += 3) {
     const [name, equals, value] = tokens.slice(index, index + 3)
-    if (name === undefined) throw unreadable('it ends with a semicolon')
+    if (name === undefined) throw unreadable('expected a semicolon at the end')
     if (!name.isQuoted && name.text === ';') {
       tokens.splice(0, index + 1)
       return { loginModule: loginModule.text, options }
     }
     const isValue = value !== undefined && (value.isQuoted || !/^[;=]$/.test(value.text))
-    if (equals?.isQuoted !== false || equals.text !== '=' || !isValue) throw unreadable('options are name="value"')
+    if (equals?.isQuoted !== false || equals.text !== '=' || !isValue)
+      throw unreadable('expected options of the form name="value"')
     options.set(name.text, value.text)
   }
 }
@@ -66,7 +69,7 @@ interface Token {
 }
 
 const LOGIN_TOKEN = /\s+|\/\/[^\n]*|\/\*.*?\*\/|"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'|([;=])|([^\s;="']+)/sy
-/** In a file, braces are signs too. */
+/** In a JAAS file, braces are also tokens. */
 const FILE_TOKEN = /\s+|\/\/[^\n]*|\/\*.*?\*\/|"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'|([;={}])|([^\s;={}"']+)/sy
 
 function tokensOf(text: string, syntax: RegExp): Token[] {
@@ -74,7 +77,7 @@ function tokensOf(text: string, syntax: RegExp): Token[] {
   const pattern = new RegExp(syntax)
   while (pattern.lastIndex < text.length) {
     const match = pattern.exec(text)
-    if (match === null) throw unreadable('a quote is open')
+    if (match === null) throw unreadable('a quote is not closed')
     const [, double, single, sign, word] = match
     const quoted = double ?? single
     if (quoted !== undefined) tokens.push({ text: unescaped(quoted), isQuoted: true })

@@ -1,4 +1,4 @@
-/** What a token says of itself, unchecked; `undefined` where it is not a JSON Web Token. */
+/** Returns a token's claims without verifying them, or `undefined` if it is not a JSON Web Token. */
 export function claimsOf(token: string): Readonly<Record<string, unknown>> | undefined {
   const parts = token.split('.')
   if (parts.length !== 3) return undefined
@@ -10,7 +10,7 @@ export function claimsOf(token: string): Readonly<Record<string, unknown>> | und
   }
 }
 
-/** A token without a signature: for trying things out, with brokers that take it. */
+/** Creates an unsigned JWT, for development with brokers that accept one. */
 export function unsecuredToken(claims: Readonly<Record<string, unknown>>): string {
   const encoded = [{ alg: 'none' }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
   return `${encoded.join('.')}.`

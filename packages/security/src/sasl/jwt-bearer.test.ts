@@ -31,7 +31,7 @@ const isSigned = (token: string, publicKey: string) => {
   return verify('sha256', Buffer.from(`${header}.${claims}`), key, Buffer.from(signature, 'base64url'))
 }
 
-it('signs what is said of the client, and what a template says before that', () => {
+it("signs the client's claims, with explicit claims taking precedence", () => {
   const assertion: Assertion = { privateKey: rsa.privateKey, passphrase: 'pw', issuer: 'shop', audience: 'provider' }
   const token = signedAssertion({ ...assertion, subject: 'a', claims: { sub: 'b' }, header: { kid: 'k' } }, world)
   expect(isSigned(token, rsa.publicKey)).toBe(true)

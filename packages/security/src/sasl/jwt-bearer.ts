@@ -5,22 +5,22 @@ import type { TokenProvider } from './oauth-bearer.ts'
 import type { TokenCacheWorld } from './token-cache.ts'
 import { endpointTokens, type Fetch } from './token-endpoint.ts'
 
-/** What a service says of itself and signs, so that an identity provider gives it a token (RFC 7523). */
+/** The key and claims of a JWT that a service signs to obtain a token from an identity provider (RFC 7523). */
 export interface Assertion {
-  /** In PEM. */
+  /** The signing key, in PEM. */
   readonly privateKey: string
   readonly passphrase?: string | undefined
   readonly algorithm?: 'RS256' | 'ES256' | undefined
   readonly issuer?: string | undefined
   readonly subject?: string | undefined
   readonly audience?: string | undefined
-  /** How long the assertion is valid; 300 where it is left out. */
+  /** How long the assertion is valid; 300 by default. */
   readonly expirySeconds?: number | undefined
-  /** How long before now it is valid already, for clocks that differ; 60 where it is left out. */
+  /** How far to backdate the assertion, to allow for clock skew; 60 by default. */
   readonly notBeforeSeconds?: number | undefined
-  /** Gives each assertion an id of its own, which a provider takes once. */
+  /** Adds a unique `jti` claim, with which a provider can prevent replay. */
   readonly hasId?: boolean | undefined
-  /** Further fields; they win over those above. */
+  /** Additional header fields and claims, which override the options above. */
   readonly header?: Readonly<Record<string, unknown>> | undefined
   readonly claims?: Readonly<Record<string, unknown>> | undefined
 }
@@ -32,10 +32,12 @@ export interface AssertionWorld extends TokenCacheWorld {
   readonly fetch: Fetch
 }
 
-/** How a service gets tokens by an assertion and without a secret that it shares with the provider (KIP-1139). */
+/** Options for the JWT bearer grant, with which a service gets tokens without a shared secret (KIP-1139). */
 export interface JwtBearer {
   readonly tokenEndpointUrl: string
-  /** What is signed here; or a function that gives an assertion that is signed already. Asked for each new token. */
+  /**
+   * The key and claims to sign, or a function that returns them or a signed assertion. It is called for each new token.
+   */
   readonly assertion: AssertionSource
   readonly scope?: string | undefined
   readonly timeoutMs?: number | undefined
@@ -51,7 +53,7 @@ export function jwtBearerTokens(
     tokenEndpointUrl,
     timeoutMs,
     asker: 'the signer of the assertion',
-    advice: 'check who it is issued by and for, its key and the scope',
+    advice: "check the assertion's issuer, audience and key, and the scope",
     request: async () => {
       const signed = await resolveAssertion(assertion, world)
       return { form: { grant_type: GRANT, assertion: signed, ...(scope !== undefined && { scope }) } }
@@ -66,7 +68,7 @@ export async function resolveAssertion(source: AssertionSource, world: Assertion
   return typeof given === 'string' ? given.trim() : signedAssertion(given, world)
 }
 
-/** Throws a `SecurityConfigError` where the key cannot sign. */
+/** Signs an assertion. Throws a `SecurityConfigError` if the key is unusable. */
 export function signedAssertion(
   assertion: Assertion,
   { clock, random }: { readonly clock: Clock; readonly random: Random },
@@ -91,7 +93,7 @@ export function signedAssertion(
     const wanted = algorithm === 'ES256' ? 'ec' : 'rsa'
     if (privateKey.asymmetricKeyType !== wanted)
       throw new Error(`it is not of the kind that ${algorithm} takes; check the option algorithm`)
-    // Tokens have the two numbers of an elliptic signature side by side, and not in DER.
+    // JWS encodes an ECDSA signature as two concatenated numbers, not as DER.
     const signature = sign('sha256', Buffer.from(content), { key: privateKey, dsaEncoding: 'ieee-p1363' })
     return `${content}.${signature.toString('base64url')}`
   } catch (error) {

@@ -24,7 +24,7 @@ const assertionBy = (settings: Partial<JwtSettings>) => {
   return (assertion as () => Promise<unknown>)()
 }
 
-it('goes the way of the class that is named, or that the endpoint calls for', () => {
+it('uses the configured retriever class, or the default for the endpoint', () => {
   const named = (saslOauthbearerJwtRetrieverClass?: string, url = 'https://a') =>
     retrieverOf({ ...none, saslOauthbearerTokenEndpointUrl: url, saslOauthbearerJwtRetrieverClass })
   expect(named()).toBe('ClientCredentialsJwtRetriever')
@@ -45,7 +45,7 @@ it('reads key, template and signed assertions from their files each time', async
   expect(await fileTokens('file:///signed', files)()).toBe('x.y.z')
 })
 
-it('names the setting whose file is of no use', async () => {
+it('names the setting whose file is unusable', async () => {
   const key = { saslOauthbearerAssertionPrivateKeyFile: '/key' }
   await expect(assertionBy({ saslOauthbearerAssertionPrivateKeyFile: '/none' })).rejects.toThrow(
     'sasl.oauthbearer.assertion.private.key.file=/none cannot be read',

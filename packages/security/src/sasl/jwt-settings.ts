@@ -4,7 +4,7 @@ import { SecurityConfigError } from '../security-config-error.ts'
 import type { Assertion, JwtBearer } from './jwt-bearer.ts'
 import type { TokenProvider } from './oauth-bearer.ts'
 
-/** Kafka's settings of these names, in camelCase, which say where tokens come from. */
+/** Kafka's settings for token retrieval, with their names in camelCase. */
 export interface JwtSettings {
   readonly saslOauthbearerTokenEndpointUrl: string | undefined
   readonly saslOauthbearerScope: string | undefined
@@ -25,10 +25,13 @@ export interface JwtSettings {
 
 export type TokenFiles = Pick<Disk, 'readFile'>
 
-/** Ways to a token, by the names of the Java classes that go them. */
+/** The supported token retrievers, named after Kafka's Java classes. */
 const retrievers = ['DefaultJwtRetriever', 'ClientCredentialsJwtRetriever', 'FileJwtRetriever', 'JwtBearerJwtRetriever']
 
-/** Which of Java's classes the settings name; by default a file where the endpoint is one, and else client credentials. */
+/**
+ * Returns the configured retriever. The default reads a file if the endpoint is a file URL, and uses client credentials
+ * otherwise.
+ */
 export function retrieverOf({ saslOauthbearerJwtRetrieverClass, ...settings }: JwtSettings): string {
   const name = (saslOauthbearerJwtRetrieverClass ?? 'DefaultJwtRetriever').replace(/^.*\./, '')
   if (!retrievers.includes(name)) {
@@ -63,7 +66,9 @@ export function usesClientAssertion(settings: JwtSettings, hasSecret: boolean): 
   return hasSecret ? hasKey && hasIssuer : hasKey || hasIssuer
 }
 
-/** Files are read for each token, so that a key can be replaced while the program runs. */
+/**
+ * Converts settings to JWT bearer options. Files are read for each token, so a key can be replaced without a restart.
+ */
 export function jwtBearerOf(tokenEndpointUrl: string, settings: JwtSettings, files: TokenFiles): JwtBearer {
   const {
     saslOauthbearerAssertionFile: assertionFile,
@@ -97,7 +102,7 @@ export function jwtBearerOf(tokenEndpointUrl: string, settings: JwtSettings, fil
   return { tokenEndpointUrl, assertion, scope, timeoutMs }
 }
 
-/** `{ "header": {...}, "payload": {...} }`, each of which may be missing. */
+/** Reads an assertion template: `{ "header": {...}, "payload": {...} }`, both of which are optional. */
 async function templateIn(
   path: string,
   settings: JwtSettings,

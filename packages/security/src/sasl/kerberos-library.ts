@@ -1,4 +1,4 @@
-/** What is used of the package `kerberos`: messages are in base64. */
+/** The subset of the `kerberos` package's API that is used here. Messages are in base64. */
 export interface KerberosLibrary {
   initializeClient(service: string, options: { readonly principal?: string }): Promise<KerberosClient>
 }

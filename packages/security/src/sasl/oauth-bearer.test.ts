@@ -3,14 +3,14 @@ import { oauthBearerMechanism, tokenMessage } from './oauth-bearer.ts'
 
 const token = 'eyJhbGciOiAibm9uZSJ9.eyJzdWIiOiAiYWxpY2UifQ.'
 
-it('hands the token over, with extensions', () => {
+it('encodes the token and its extensions', () => {
   const text = (message: Uint8Array) => Buffer.from(message).toString()
   expect(text(tokenMessage({ value: token }))).toBe(`n,,\x01auth=Bearer ${token}\x01\x01`)
   const message = tokenMessage({ value: token, extensions: { traceId: '12' } })
   expect(text(message)).toBe(`n,,\x01traceId=12\x01auth=Bearer ${token}\x01\x01`)
 })
 
-it('sends nothing that would be read as other fields', () => {
+it('rejects values that would inject other fields', () => {
   expect(() => tokenMessage({ value: '' })).toThrow('the token is empty')
   expect(() => tokenMessage({ value: 'a\x01b=c' })).toThrow('characters that no token has')
   for (const extensions of [{ auth: 'x' }, { 'a b': 'x' }, { name: 'a\x01b' }]) {
@@ -18,7 +18,7 @@ it('sends nothing that would be read as other fields', () => {
   }
 })
 
-it('lets the broker say why it does not take a token', async () => {
+it("reports the broker's reason for rejecting a token", async () => {
   const said: string[] = []
   const authenticate = (answers: string[]) =>
     oauthBearerMechanism(async () => token).authenticate({

@@ -4,14 +4,14 @@ import type { SaslMechanism } from './sasl-mechanism.ts'
 
 export interface AccessToken {
   readonly value: string
-  /** Further names and values for the broker (KIP-342). */
+  /** SASL extensions to send to the broker (KIP-342). */
   readonly extensions?: Readonly<Record<string, string>> | undefined
 }
 
-/** Asked for a token at each login, that is for each connection, and again when a session ends. */
+/** Returns a token. It is called for each new connection and each re-authentication. */
 export type TokenProvider = () => string | AccessToken | Promise<string | AccessToken>
 
-/** OAUTHBEARER (RFC 7628, KIP-255): a token that an identity provider has signed says who the client is. */
+/** SASL/OAUTHBEARER (RFC 7628, KIP-255): the client authenticates with a token from an identity provider. */
 export function oauthBearerMechanism(token: TokenProvider, extensions: AccessToken['extensions'] = {}): SaslMechanism {
   if (typeof extensions !== 'object' || extensions === null || Symbol.iterator in extensions) {
     throw new SecurityConfigError("sasl.extensions must be a plain object, such as { logicalCluster: 'lkc-abc123' }")
@@ -25,7 +25,7 @@ export function oauthBearerMechanism(token: TokenProvider, extensions: AccessTok
   }
   return {
     mechanism: 'OAUTHBEARER',
-    advice: 'check that the token is valid still, and made out for this cluster by an issuer that it knows',
+    advice: 'check that the token has not expired, and that a trusted issuer issued it for this cluster',
     async authenticate({ send }) {
       const given = await token()
       const access: AccessToken = typeof given === 'string' ? { value: given } : given
@@ -36,14 +36,15 @@ export function oauthBearerMechanism(token: TokenProvider, extensions: AccessTok
       const value = access.value.trim()
       const answer = await send(tokenMessage({ value, extensions: { ...extensions, ...access.extensions } }))
       if (answer.length === 0) return
-      // A token that is not taken is no error yet: the broker says why, and refuses once it knows that we have heard it.
+      // The broker sends its reason for a rejection as a challenge, and fails the login only after the client
+      // acknowledges it.
       await send(Uint8Array.of(1))
       throw new KafkaError('SASL_AUTHENTICATION_FAILED', `the broker does not take the token: ${Buffer.from(answer)}`)
     },
   }
 }
 
-/** `n,,` and then fields that end with \x01; one more ends the message. */
+/** Encodes the client's message: `n,,`, fields that each end with \x01, and a final \x01. */
 export function tokenMessage({ value, extensions = {} }: AccessToken): Uint8Array {
   const invalid = findInvalidExtension(extensions)
   if (invalid !== undefined) {
@@ -56,7 +57,7 @@ export function tokenMessage({ value, extensions = {} }: AccessToken): Uint8Arra
   return Buffer.from(`n,,\x01${fields.map((field) => `${field}\x01`).join('')}\x01`)
 }
 
-/** With \x01 or another control character in it, a value would add fields of its own. */
+/** Returns the name of the first invalid extension. Control characters such as \x01 could inject other fields. */
 function findInvalidExtension(extensions: Readonly<Record<string, string>>): string | undefined {
   const isValid = (name: string, value: string) =>
     /^[A-Za-z]+$/.test(name) && name !== 'auth' && value !== undefined && /^[\x20-\x7e\t\r\n]*$/.test(value)

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { plainMessage, readPlainMessage } from './plain.ts'
 
-it('says the name and the password, whatever letters they have', () => {
+it('encodes a username and password with any characters', () => {
   expect(Buffer.from(plainMessage({ username: 'alice', password: 'alice-secret' })).toString('hex')).toBe(
     '00616c69636500616c6963652d736563726574',
   )

@@ -6,7 +6,7 @@ export interface PasswordLogin {
   readonly password: string
 }
 
-/** PLAIN (RFC 4616): the password itself, which every machine on the way can read unless the connection is encrypted. */
+/** SASL/PLAIN (RFC 4616). It sends the password in clear text, so use it only with TLS. */
 export function plainMechanism({ username, password }: PasswordLogin): SaslMechanism {
   return {
     mechanism: 'PLAIN',
@@ -17,12 +17,15 @@ export function plainMechanism({ username, password }: PasswordLogin): SaslMecha
   }
 }
 
-/** `authorization id NUL username NUL password`; the first is left empty: no client acts for another user. */
+/**
+ * Encodes `authorization id NUL username NUL password`. The authorization id is empty, because a client never acts for
+ * another user.
+ */
 export function plainMessage({ username, password }: PasswordLogin): Uint8Array {
   return Buffer.from(`\0${username}\0${password}`)
 }
 
-/** What a broker reads out of it. Throws SASL_AUTHENTICATION_FAILED in the words that Kafka has for each case. */
+/** Parses a PLAIN message on the broker. Throws SASL_AUTHENTICATION_FAILED with Kafka's message for each case. */
 export function readPlainMessage(message: Uint8Array): PasswordLogin {
   const fields = Buffer.from(message).toString().split('\0')
   const refuse = (why: string) => new KafkaError('SASL_AUTHENTICATION_FAILED', why)

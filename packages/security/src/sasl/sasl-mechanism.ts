@@ -1,25 +1,33 @@
 /**
- * One way for a client to say who it is. It is an ordinary object, so that a program can bring its own:
+ * The client side of a SASL mechanism. It is a plain object, so an application can supply its own:
  *
- *     const mechanism = {
- *       mechanism: 'AWS_MSK_IAM',
- *       async authenticate({ host, send }) {
- *         const answer = await send(signedRequest(host))
- *       },
- *     }
+ * ```ts
+ * const mechanism = {
+ *   mechanism: 'AWS_MSK_IAM',
+ *   async authenticate({ host, send }) {
+ *     const response = await send(signedRequest(host))
+ *   },
+ * }
+ * ```
  */
 export interface SaslMechanism {
-  /** The name that brokers offer it by. */
+  /** The mechanism's name in the SASL handshake. */
   readonly mechanism: string
-  /** Runs once on each new connection, and again when a session ends. Rejects where the broker does not prove itself. */
+  /**
+   * Authenticates a new connection, or re-authenticates an expiring session. Rejects if the broker fails to prove its
+   * own identity.
+   */
   authenticate(exchange: SaslExchange): Promise<void>
-  /** What a person should look at when the broker refuses. */
+  /** A troubleshooting hint for the error that reports a rejected login. */
   readonly advice?: string | undefined
 }
 
 export interface SaslExchange {
   readonly host: string
   readonly port: number
-  /** Sends one message of the mechanism and gives the broker's next; rejects with SASL_AUTHENTICATION_FAILED where it refuses. */
+  /**
+   * Sends one SASL message and returns the broker's reply. Rejects with SASL_AUTHENTICATION_FAILED if the broker
+   * rejects the login.
+   */
   send(message: Uint8Array): Promise<Uint8Array>
 }

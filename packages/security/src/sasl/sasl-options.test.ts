@@ -6,7 +6,7 @@ import { type SaslOptions, saslMechanism } from './sasl-options.ts'
 const make = (options: unknown) =>
   saslMechanism(options as SaslOptions, { clock: new NodeClock(), random: new NodeRandom(), fetch })
 
-it('knows the mechanisms in any letters, and takes those that a program brings', () => {
+it('accepts mechanism names in any case, and custom mechanisms', () => {
   const login = { username: 'a', password: 'b' }
   expect(make({ mechanism: 'scram-sha-256', ...login }).mechanism).toBe('SCRAM-SHA-256')
   expect(make({ mechanism: 'plain', ...login }).mechanism).toBe('PLAIN')

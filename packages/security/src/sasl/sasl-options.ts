@@ -18,7 +18,7 @@ interface OAuthBearer {
   readonly extensions?: Readonly<Record<string, string>> | undefined
 }
 
-/** Who a client is, and how it says so; or a mechanism of the program's own. */
+/** A client's SASL mechanism and credentials, or a custom mechanism. */
 export type SaslOptions =
   | (PasswordLogin & { readonly mechanism: 'PLAIN' })
   | (ScramLogin & { readonly mechanism: ScramName })
@@ -37,7 +37,10 @@ export interface SaslWorld {
   readonly logger?: Pick<Logger, 'warn'> | undefined
 }
 
-/** Throws a `SecurityConfigError` for options that are not complete, which plain JavaScript can hand over. */
+/**
+ * Creates the mechanism for the options. Throws a `SecurityConfigError` if they are incomplete, which plain JavaScript
+ * allows.
+ */
 export function saslMechanism(options: SaslOptions, world: SaslWorld): SaslMechanism {
   if ('authenticate' in options) return options
   const name = String(options.mechanism).toUpperCase()

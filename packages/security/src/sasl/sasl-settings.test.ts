@@ -15,7 +15,7 @@ const none: SaslSettings = {
 }
 const read = (settings: Partial<SaslSettings>) => saslOptionsOf({ ...none, ...settings }, new NodeClock())
 
-it('reads users and delegation tokens as Java has them', () => {
+it("reads user and delegation token logins in Java's format", () => {
   const saslJaasConfig = 'org.x.ScramLoginModule required username="alice" password="pw" tokenauth="true";'
   expect(read({ saslMechanism: 'SCRAM-SHA-512', saslJaasConfig })).toEqual({
     mechanism: 'SCRAM-SHA-512',
@@ -33,7 +33,7 @@ it('says what is missing', () => {
   expect(() => read({ saslMechanism: 'OAUTHBEARER' })).toThrow('sasl.oauthbearer.token.endpoint.url')
 })
 
-it('takes a client of an identity provider from its own settings or from those of the login module', () => {
+it('reads OAuth client credentials from their own settings or from the JAAS options', () => {
   const saslOauthbearerTokenEndpointUrl = 'https://id.example/token'
   const saslJaasConfig = 'org.x.OAuthBearerLoginModule required clientId="old" clientSecret="s" scope="kafka";'
   const settings = { saslMechanism: 'OAUTHBEARER', saslOauthbearerTokenEndpointUrl, saslJaasConfig }
@@ -45,7 +45,7 @@ it('takes a client of an identity provider from its own settings or from those o
   })
 })
 
-it('makes the unsecured tokens that Java makes', async () => {
+it('creates the same unsecured tokens as Java', async () => {
   const options = read({
     saslMechanism: 'OAUTHBEARER',
     saslJaasConfig: `org.x.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="alice"

@@ -16,7 +16,7 @@ import type { TokenProvider } from './oauth-bearer.ts'
 import type { SaslOptions } from './sasl-options.ts'
 import { type ScramName, scramNames } from './scram-keys.ts'
 
-/** Kafka's settings of these names, in camelCase. */
+/** Kafka's SASL settings, with their names in camelCase. */
 export interface SaslSettings extends JwtSettings {
   readonly saslMechanism: string | undefined
   readonly saslJaasConfig: string | undefined
@@ -29,8 +29,8 @@ export interface SaslSettings extends JwtSettings {
 }
 
 /**
- * What a file for Java's clients says about the login. There a Java class does it; the options that it is given tell us enough.
- * Throws a `SecurityConfigError` for what only Java can do.
+ * Converts a Java client's SASL settings to `SaslOptions`. The login module is not run; its options are interpreted.
+ * Throws a `SecurityConfigError` for features that only Java supports.
  */
 export function saslOptionsOf(
   settings: SaslSettings,
@@ -49,7 +49,7 @@ interface SettingsWorld {
   readonly logger?: Pick<Logger, 'warn'> | undefined
 }
 
-/** The same for a login module that is parsed already. */
+/** Like `saslOptionsOf`, for a login module that is already parsed. */
 export function saslOptionsFor(
   login: JaasLogin | undefined,
   settings: SaslSettings,
@@ -71,7 +71,7 @@ export function saslOptionsFor(
     if (serviceName !== undefined) return { mechanism: name, serviceName, ...kerberosIdentityOf(login?.options) }
     throw new SecurityConfigError('GSSAPI needs sasl.kerberos.service.name, often kafka')
   }
-  // The code that makes mechanisms of options says which there are.
+  // Pass an unknown mechanism on: `saslMechanism` rejects it and lists the supported ones.
   if (name !== 'PLAIN' && !scramNames.some((one) => one === name)) return { mechanism: name } as SaslOptions
   if (login === undefined) {
     throw new SecurityConfigError(
@@ -142,7 +142,7 @@ function withPrefix(options: ReadonlyMap<string, string>, prefix: string): (read
   )
 }
 
-/** Tokens that say what the options of Kafka's login module for trying things out tell them to. */
+/** Returns a provider of unsigned tokens, configured by the options of Kafka's unsecured login module. */
 function unsecuredTokens(options: ReadonlyMap<string, string>, clock: Clock): TokenProvider {
   const named = (prefix: string) => withPrefix(options, prefix)
   const listOf = (text: string) => (/^\w/.test(text) ? [text] : text.slice(1).split(text.slice(0, 1)))
@@ -165,7 +165,7 @@ const noFiles: TokenFiles = {
   },
 }
 
-/** From the options of Java's Krb5LoginModule. */
+/** Reads the principal and keytab from the options of Java's Krb5LoginModule. */
 export function kerberosIdentityOf(options: ReadonlyMap<string, string> = new Map()): KerberosIdentity {
   const usesKeytab = options.get('useKeyTab')?.toLowerCase() === 'true'
   return { principal: options.get('principal'), keytab: usesKeytab ? options.get('keyTab') : undefined }

@@ -4,7 +4,7 @@ import { ScramClient, scramMechanism } from './scram-client.ts'
 import { clientKeyOf, type ScramName, saltPassword, serverKeyOf, storedKeyOf } from './scram-keys.ts'
 import { ScramServer } from './scram-server.ts'
 
-/** What Apache Kafka 4.3.1 and a client of another make have said to each other. The password is alice-secret. */
+/** Exchanges recorded between Apache Kafka 4.3.1 and another client. The password is alice-secret. */
 const recorded = [
   {
     mechanism: 'SCRAM-SHA-256',
@@ -26,7 +26,7 @@ const recorded = [
 ] as const
 
 describe('the client', () => {
-  it.each(recorded)('says what Kafka has taken, and takes what Kafka has said: $mechanism', async (exchange) => {
+  it.each(recorded)('reproduces an exchange recorded with Kafka: $mechanism', async (exchange) => {
     const client = new ScramClient(exchange.mechanism, { username: 'alice' }, exchange.nonce)
     expect(client.first()).toBe(exchange.first)
     const challenge = client.challenge(exchange.challenge)
@@ -38,7 +38,7 @@ describe('the client', () => {
     }
   })
 
-  it('refuses a challenge that was not made for it, or would cost too little or too much', () => {
+  it('rejects a challenge with a wrong nonce, or with too few or too many iterations', () => {
     const client = () => new ScramClient('SCRAM-SHA-256', { username: 'alice' }, 'mine')
     expect(() => client().challenge('r=other,s=c2FsdA==,i=4096')).toThrow('that of another login')
     expect(() => client().challenge('r=mine,s=c2FsdA==,i=4096')).toThrow('that of another login')
@@ -48,7 +48,7 @@ describe('the client', () => {
   })
 })
 
-/** A broker with one user; gives what it has heard of the login. */
+/** Logs in to a server with one user, and returns the login requests that the server saw. */
 async function login(username: string, password: string, known: { username: string; password: string }) {
   const mechanism: ScramName = 'SCRAM-SHA-256'
   const salt = Buffer.from('salt')
@@ -73,13 +73,13 @@ async function login(username: string, password: string, known: { username: stri
   return heard
 }
 
-describe('the two halves', () => {
-  it.each(['alice', 'a=b,c', 'Zoë 🐘', 'token'])('understand each other: %s', async (username) => {
+describe('client and server', () => {
+  it.each(['alice', 'a=b,c', 'Zoë 🐘', 'token'])('authenticate the user %s', async (username) => {
     const password = 'pässword, =,'
     expect(await login(username, password, { username, password })).toEqual([`${username} ${username === 'token'}`])
   })
 
-  it('do not where the password or the name is another', async () => {
+  it('fail for a wrong password or user', async () => {
     const known = { username: 'alice', password: 'right' }
     const refused = { errorName: 'SASL_AUTHENTICATION_FAILED' }
     await expect(login('alice', 'wrong', known)).rejects.toMatchObject(refused)

@@ -14,9 +14,9 @@ import {
   storedKeyOf,
 } from './scram-keys.ts'
 
-/** Fewer would let who has seen a login guess the password; Kafka's own brokers take no fewer either. */
+/** Fewer iterations would let an eavesdropper brute-force the password. Kafka's brokers have the same minimum. */
 const ITERATIONS_MIN = 4_096
-/** Above what any broker uses; a server that asks for more wants to keep us busy. */
+/** More than any broker uses. The limit keeps a malicious server from exhausting the client's CPU. */
 const ITERATIONS_MAX = 1_000_000
 
 export interface ScramLogin extends PasswordLogin {
@@ -25,8 +25,8 @@ export interface ScramLogin extends PasswordLogin {
 }
 
 /**
- * SCRAM (RFC 5802): each side proves to the other that it knows the password, and a listener learns nothing of it. What the
- * rounds of the hash have made of it is kept, because each connection of a client would ask for the same.
+ * SASL/SCRAM (RFC 5802): both sides prove that they know the password without revealing it. The salted password is
+ * cached, because every connection of a client needs the same one.
  */
 export function scramMechanism(mechanism: ScramName, login: ScramLogin, random: Random): SaslMechanism {
   const { username, password } = login
@@ -52,7 +52,7 @@ export function scramMechanism(mechanism: ScramName, login: ScramLogin, random: 
 
 export type ScramChallenge = Pick<ScramCredential, 'salt' | 'iterations'>
 
-/** The client's half, message by message, without a clock, a socket or a promise. Any step throws SASL_AUTHENTICATION_FAILED. */
+/** The client side of SCRAM as a synchronous state machine. Any step may throw SASL_AUTHENTICATION_FAILED. */
 export class ScramClient {
   readonly #mechanism: ScramName
   readonly #nonce: string
@@ -61,7 +61,7 @@ export class ScramClient {
   #nonces = ''
   #serverSignature: Uint8Array | undefined
 
-  /** `nonce` must never be the same twice. */
+  /** `nonce` must be unique for each login. */
   constructor(mechanism: ScramName, { username, isToken }: Omit<ScramLogin, 'password'>, nonce: string) {
     this.#mechanism = mechanism
     this.#nonce = nonce
@@ -73,7 +73,7 @@ export class ScramClient {
     return `n,,${this.#firstBare}`
   }
 
-  /** Reads the server's first message: how the password is to be salted. */
+  /** Parses the server's first message, and returns the salt and iteration count. */
   challenge(serverFirst: string): ScramChallenge {
     const match = /^r=([^,]+),s=([A-Za-z0-9+/]+=*),i=(\d{1,10})(?:,|$)/.exec(serverFirst)
     if (match === null) throw unproven('its challenge cannot be read')
@@ -90,10 +90,10 @@ export class ScramClient {
     return { salt: Buffer.from(salt, 'base64'), iterations }
   }
 
-  /** The proof that this client knows the password. */
+  /** Returns the client's final message, which proves that it knows the password. */
   final(saltedPassword: Uint8Array): string {
     const mechanism = this.#mechanism
-    // `biws` is `n,,`: what was said about channels at first, so that no machine on the way can have changed it.
+    // `biws` is the base64 of the GS2 header `n,,`. Including it in the proof protects it from tampering.
     const withoutProof = `c=biws,r=${this.#nonces}`
     const messages = `${this.#firstBare},${this.#serverFirst},${withoutProof}`
     const clientKey = clientKeyOf(mechanism, saltedPassword)
@@ -102,7 +102,7 @@ export class ScramClient {
     return `${withoutProof},p=${Buffer.from(proof).toString('base64')}`
   }
 
-  /** Reads the server's last message: the proof that it knows the password too, and is not one that only says yes. */
+  /** Verifies the server's final message, which proves that the server knows the credential too. */
   verify(serverFinal: string): void {
     const signature = Buffer.from(/^v=([A-Za-z0-9+/]+=*)(?:,|$)/.exec(serverFinal)?.[1] ?? '', 'base64')
     const expected = this.#serverSignature

@@ -9,7 +9,7 @@ const hashes = {
 export type ScramName = keyof typeof hashes
 export const scramNames = Object.keys(hashes) as readonly ScramName[]
 
-/** What a broker keeps of a password. It can check a login with that; it is of no use for logging in. */
+/** The credential that a broker stores for a password. It can verify a login, but cannot be used to log in. */
 export interface ScramCredential {
   readonly salt: Uint8Array
   readonly iterations: number
@@ -17,7 +17,7 @@ export interface ScramCredential {
   readonly serverKey: Uint8Array
 }
 
-/** The password as many rounds of a hash make it, off the calling thread. */
+/** Derives the salted password with PBKDF2, off the calling thread. */
 export function saltPassword(
   mechanism: ScramName,
   password: string,
@@ -43,7 +43,7 @@ export function signed(mechanism: ScramName, key: Uint8Array, text: string): Uin
   return createHmac(hashes[mechanism].name, key).update(text).digest()
 }
 
-/** Byte by byte; the two are of one length. */
+/** XORs two arrays of equal length. */
 export function exclusiveOr(left: Uint8Array, right: Uint8Array): Uint8Array {
   return left.map((byte, index) => byte ^ right[index]!)
 }

@@ -13,12 +13,12 @@ async function credentialOf(password: string) {
   return { ...challenge, storedKey, serverKey: serverKeyOf(mechanism, salted) }
 }
 
-/** A login with an authorization id, as Apache Kafka 4.3.1 has answered it. */
+/** A login with an authorization id, recorded with Apache Kafka 4.3.1. */
 const first = 'n,a=alice,n=alice,r=rOprNGfwEbeRWgbNEkqO'
 const nonces = 'rOprNGfwEbeRWgbNEkqOmm7lo3flpp92x8pqe9m9w9uya'
 const final = `c=bixhPWFsaWNlLA==,r=${nonces},p=EUXkw7+jy2e3rlPEjVL9tQC2KMUrHMQSf+BPkoEF/gE=`
 
-it('answers as Kafka does', async () => {
+it('responds as Kafka does', async () => {
   const server = new ScramServer(mechanism, nonces.slice('rOprNGfwEbeRWgbNEkqO'.length))
   expect(server.first(first)).toEqual({ username: 'alice', isToken: false })
   expect(server.challenge(await credentialOf('alice-secret'))).toBe(`r=${nonces},s=c2FsdC1mb3ItZ29sZGVu,i=4096`)
@@ -31,15 +31,15 @@ it.each([
   ['a client that could bind to its channel', 'y,,n=alice,r=x'],
   ['a client that binds to its channel', 'p=tls-unique,,n=alice,r=x'],
   ['a name with a bad escape', 'n,,n=a=b,r=x'],
-])('refuses at first %s', (_title, message) => {
+])('rejects %s as the first message', (_title, message) => {
   expect(() => new ScramServer(mechanism, 'y').first(message)).toThrow(invalid)
 })
 
-it('lets nobody act for another', () => {
+it('rejects an authorization id that differs from the user', () => {
   expect(() => new ScramServer(mechanism, 'y').first('n,a=bob,n=alice,r=x')).toThrow('different from username')
 })
 
-it('refuses proofs of another login, of another password, and none', async () => {
+it('rejects a missing proof, and proofs for another login or password', async () => {
   const credential = await credentialOf('alice-secret')
   const other = await credentialOf('other')
   const attempts: [string, typeof credential][] = [

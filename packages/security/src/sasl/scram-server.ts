@@ -4,12 +4,12 @@ import { invalidCredentials } from '../server/sasl-acceptor.ts'
 import { exclusiveOr, type ScramCredential, type ScramName, signed, storedKeyOf } from './scram-keys.ts'
 
 export interface ScramRequest {
-  /** Whose credential is wanted; the id of a delegation token where `isToken` is set. */
+  /** The user name, or the id of a delegation token if `isToken` is set. */
   readonly username: string
   readonly isToken: boolean
 }
 
-/** The broker's half of SCRAM, message by message. Any step throws SASL_AUTHENTICATION_FAILED in Kafka's words. */
+/** The broker side of SCRAM as a state machine. Any step may throw SASL_AUTHENTICATION_FAILED with Kafka's message. */
 export class ScramServer {
   readonly #mechanism: ScramName
   readonly #nonce: string
@@ -20,7 +20,7 @@ export class ScramServer {
   #nonces = ''
   #credential: ScramCredential | undefined
 
-  /** `nonce` must never be the same twice. */
+  /** `nonce` must be unique for each login. */
   constructor(mechanism: ScramName, nonce: string) {
     this.#mechanism = mechanism
     this.#nonce = nonce
@@ -28,7 +28,7 @@ export class ScramServer {
 
   /** Reads the client's first message. */
   first(message: string): ScramRequest {
-    // Only `n`: a client that could bind the login to its channel (`y`), or does (`p=`), is not served by Kafka either.
+    // Only the GS2 flag `n` is accepted. Like Kafka, reject the channel binding flags `y` and `p=`.
     const match = /^(n,(?:a=([^,]*))?,)(n=([^,]+),r=([^,]+)((?:,[^,]*)*))$/.exec(message)
     if (match === null) throw this.refusal()
     const [, header = '', authorizationId, firstBare = '', name = '', nonce = '', extensions = ''] = match
@@ -47,7 +47,7 @@ export class ScramServer {
     return { username, isToken: extensions.split(',').some((one) => one.toLowerCase() === 'tokenauth=true') }
   }
 
-  /** The salt and the iterations of the user's credential. */
+  /** Returns the server's first message, with the credential's salt and iteration count. */
   challenge(credential: ScramCredential): string {
     this.#credential = credential
     const salt = Buffer.from(credential.salt).toString('base64')
@@ -55,7 +55,7 @@ export class ScramServer {
     return this.#serverFirst
   }
 
-  /** Checks the client's proof, and gives our own. */
+  /** Verifies the client's proof, and returns the server's signature. */
   final(message: string): string {
     const match = /^(c=([^,]+),r=([^,]+)(?:,[^,]*)*),p=([A-Za-z0-9+/]+=*)$/.exec(message)
     const credential = this.#credential
@@ -73,13 +73,16 @@ export class ScramServer {
     return `v=${Buffer.from(signed(this.#mechanism, serverKey, messages)).toString('base64')}`
   }
 
-  /** For a user without a credential too: a client must not learn what was wrong. */
+  /**
+   * Returns the generic authentication error. Use it for an unknown user too, so that the client cannot learn what was
+   * wrong.
+   */
   refusal(): KafkaError {
     return invalidCredentials(this.#mechanism)
   }
 }
 
-/** `undefined` for a name with a `=` that stands for nothing. */
+/** Unescapes a SCRAM user name, or returns `undefined` for an invalid `=` escape. */
 function unescaped(name: string): string | undefined {
   if (/=(?!2C|3D)/.test(name)) return undefined
   return name.replaceAll('=2C', ',').replaceAll('=3D', '=')

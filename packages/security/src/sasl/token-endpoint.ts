@@ -4,7 +4,7 @@ import { claimsOf } from './json-web-token.ts'
 import type { TokenProvider } from './oauth-bearer.ts'
 import { cachedTokens, type TokenCacheWorld } from './token-cache.ts'
 
-/** The question to a token endpoint, without what is the same for all. */
+/** The grant-specific parts of a token request. */
 export interface TokenRequest {
   readonly authorization?: string | undefined
   readonly form: Readonly<Record<string, string>>
@@ -13,7 +13,7 @@ export interface TokenRequest {
 export interface TokenEndpoint {
   readonly tokenEndpointUrl: string
   readonly timeoutMs?: number | undefined
-  /** Who asks, and what may be wrong with it: for errors. */
+  /** The requester's name and a troubleshooting hint, for error messages. */
   readonly asker: string
   readonly advice: string
   readonly request: () => TokenRequest | Promise<TokenRequest>
@@ -46,14 +46,14 @@ async function requestToken(
       method: 'POST',
       headers: { accept: 'application/json', ...(authorization !== undefined && { authorization }) },
       body: new URLSearchParams(form),
-      // Another address would be handed the secret.
+      // A redirect would send the secret to another address.
       redirect: 'error',
       signal: attempt.signal,
     })
     status = response.status
     text = await textOf(response)
   } catch (error) {
-    // fetch says no more than that it failed, and why in its cause.
+    // The message of a fetch error is generic; the reason is in its cause.
     const { message, cause } = error as Error
     const problem = `no token from ${url}: ${cause instanceof Error ? cause.message : message}`
     const masked = maskUrlPasswords(problem)
@@ -71,8 +71,8 @@ async function requestToken(
   }
   const reasons = [answer.error, answer.error_description].filter((reason) => typeof reason === 'string')
   const why = `${maskUrlPasswords(url)} gives no token to ${asker}: ${[status, ...reasons].join(' ')}`
-  // What the identity provider cannot do now it may do later; what it refuses it will refuse again.
-  // A success without a token or an error is the page of a proxy or of planned maintenance.
+  // An outage of the identity provider is retriable, but a rejection is not. A success status without a token or an
+  // error usually comes from a proxy or a maintenance page.
   if (status < 300 && reasons.length === 0) throw new Error(`${why}, but the response has no access_token`)
   if (status >= 500 || status === 429 || status === 408) throw new Error(why)
   throw new KafkaError('SASL_AUTHENTICATION_FAILED', `${why}; ${advice}`)

@@ -43,7 +43,7 @@ function rs256(
   return `${text}.${sign('sha256', Buffer.from(text), key).toString('base64url')}`
 }
 
-it('knows who has a token by each kind of signature', async () => {
+it('verifies tokens with each signature algorithm', async () => {
   const pss = {
     key: rsa.privateKey,
     padding: constants.RSA_PKCS1_PSS_PADDING,
@@ -57,7 +57,7 @@ it('knows who has a token by each kind of signature', async () => {
   const tokens = verifier()
   expect(await tokens.userOf(rs256(valid()))).toBe('ann')
   for (const [alg, signer] of Object.entries(signers)) {
-    // Without the name of a key, all that can have made it are tried.
+    // Without a key id, all keys that fit the algorithm are tried.
     const text = `${encode({ alg })}.${encode(valid())}`
     expect(await tokens.userOf(`${text}.${signer(Buffer.from(text)).toString('base64url')}`)).toBe('ann')
   }
@@ -86,13 +86,13 @@ it.each([
   ['with a condition', () => rs256(valid(), { header: { crit: ['b64'] } }), 'are not taken'],
   ['with other claims', () => rs256(valid()).replace(/\.[^.]+\./, `.${encode({ ...valid(), sub: 'eve' })}.`), 'no key'],
   ['that is none', () => 'a.b.c', 'it is not a JWT'],
-])('refuses a token %s', async (_what, make, problem) => {
+])('rejects a token %s', async (_what, make, problem) => {
   const refused = verifier().userOf(make())
   await expect(refused).rejects.toBeInstanceOf(InvalidTokenError)
   await expect(refused).rejects.toThrow(problem)
 })
 
-it('asks for new keys when a token names one, but not for every stranger', async () => {
+it('reloads the keys for an unknown key id, at a limited rate', async () => {
   const tokens = verifier()
   expect(await tokens.userOf(rs256(valid()))).toBe('ann')
   const next = () => rs256(valid(), { key: stranger.privateKey, header: { kid: 'new' } })
@@ -105,7 +105,7 @@ it('asks for new keys when a token names one, but not for every stranger', async
   expect(askedCount).toBe(2)
 })
 
-it('goes on with the keys that it has while the identity provider is away', async () => {
+it('keeps using the known keys while the identity provider is down', async () => {
   let isAway = true
   const keySet = async () => {
     if (isAway) throw new Error('no answer')

@@ -2,13 +2,19 @@ import { constants, createPublicKey, type KeyObject, verify } from 'node:crypto'
 import type { Clock } from '@ottla/platform'
 
 export interface TokenRules {
-  /** Gives the public keys of the identity provider, as a JSON Web Key Set. Asked again when tokens name a key that it did not have. */
+  /**
+   * Returns the identity provider's public keys as a JSON Web Key Set. It is called again when a token names an unknown
+   * key.
+   */
   readonly keySet: () => Promise<string>
-  /** `iss` of the tokens. If undefined, the signature alone identifies the issuer. */
+  /** The required `iss` claim. If undefined, the signature alone identifies the issuer. */
   readonly issuer: string | undefined
-  /** One of these has to be in `aud`: the provider makes tokens for others too. If empty, tokens must have no `aud`. */
+  /**
+   * The `aud` claim must contain one of these, because the provider also issues tokens for other services. If empty,
+   * tokens must have no `aud`.
+   */
   readonly audiences: readonly string[]
-  /** Which claim names the user; `sub` where it is left out. */
+  /** The claim that names the user; `sub` by default. */
   readonly userClaim?: string
   /** How far the provider's clock may differ; 30 seconds by default. */
   readonly skewMs?: number
@@ -17,14 +23,14 @@ export interface TokenRules {
 
 export interface VerifiedToken {
   readonly user: string
-  /** In milliseconds since the epoch. */
+  /** The token's expiry, in milliseconds since the epoch. */
   readonly expiresAtMs: number
 }
 
-/** A token that does not let anyone in; the message says why, and holds nothing of the token. */
+/** A token failed verification. The message explains why and does not contain the token. */
 export class InvalidTokenError extends Error {}
 
-/** Signatures that need no secret of the provider, by the name of their algorithm. */
+/** The supported asymmetric signature algorithms, by JWS name. */
 const algorithms: Readonly<Record<string, Algorithm>> = {
   ...Object.fromEntries([256, 384, 512].map((bits) => [`RS${bits}`, { hash: `sha${bits}`, keyType: 'rsa' }])),
   ...Object.fromEntries(
@@ -50,36 +56,39 @@ interface ProviderKey {
   readonly key: KeyObject
 }
 
-/** Clocks of two machines differ by less than this. */
+/** The default allowance for clock skew. */
 const SKEW_MS = 30_000
 const KEYS_MAX = 100
 const KEYS_LIVE_MS = 60 * 60 * 1000
-/** Strangers can name keys that do not exist, so that new ones are asked for at most so often. */
-const KEYS_REST_MS = 10_000
+/** The minimum interval between key set reloads, because unauthenticated clients can name keys that do not exist. */
+const RELOAD_INTERVAL_MIN_MS = 10_000
 
-/** Knows the tokens of an identity provider: who has one, and whether it is meant for here and still holds. */
+/** Verifies an identity provider's JWTs: signature, issuer, audience and validity period. */
 export class TokenVerifier {
   readonly #rules: TokenRules
   #keys: readonly ProviderKey[] = []
-  /** When the provider was asked last. */
-  #askedMs = Number.NEGATIVE_INFINITY
-  #asking: Promise<unknown> = Promise.resolve()
-  /** Why it gave no keys then. */
+  /** When the key set was last requested. */
+  #requestedMs = Number.NEGATIVE_INFINITY
+  #reloading: Promise<unknown> = Promise.resolve()
+  /** The error of the last key set request, if it failed. */
   #problem: unknown
 
   constructor(rules: TokenRules) {
     this.#rules = rules
   }
 
-  /** Resolves to the name of the user. Rejects with an `InvalidTokenError`, or with another one where the keys cannot be had. */
+  /**
+   * Verifies a token and returns its user. Rejects with an `InvalidTokenError`, or with another error if the keys
+   * cannot be loaded.
+   */
   async userOf(token: string): Promise<string> {
     return (await this.verify(token)).user
   }
 
   /** Loads the keys now, so that withdrawn ones stop working. If that fails, it rejects and the known keys stay. */
   async refresh(): Promise<void> {
-    this.#ask()
-    await this.#asking
+    this.#startReload()
+    await this.#reloading
     if (this.#problem !== undefined) throw this.#problem
   }
 
@@ -117,24 +126,24 @@ export class TokenVerifier {
     return { user, expiresAtMs: exp * 1000 }
   }
 
-  /** Those that may have signed the token; the provider may have new ones since it was asked last. */
+  /** Returns the keys that may have signed the token, reloading the key set if necessary. */
   async #keysFor({ kid, alg }: Readonly<Record<string, unknown>>, algorithm: Algorithm): Promise<readonly KeyObject[]> {
     const isNamed = (one: ProviderKey) => (kid === undefined || one.id === kid) && (one.alg ?? alg) === alg
     const known = () => this.#keys.filter((one) => isNamed(one) && isFor(one.key, algorithm)).map(({ key }) => key)
     const { clock } = this.#rules
-    const ageMs = clock.monotonicMs() - this.#askedMs
+    const ageMs = clock.monotonicMs() - this.#requestedMs
     const isKnown = known().length > 0
-    if (ageMs >= (isKnown ? KEYS_LIVE_MS : KEYS_REST_MS)) this.#ask()
-    // Keys live longer than an outage of the provider, and no login waits for newer ones.
+    if (ageMs >= (isKnown ? KEYS_LIVE_MS : RELOAD_INTERVAL_MIN_MS)) this.#startReload()
+    // Known keys are used without waiting for a reload, so logins survive an outage of the provider.
     if (isKnown) return known()
-    await this.#asking
+    await this.#reloading
     if (known().length === 0 && this.#problem !== undefined) throw this.#problem
     return known()
   }
 
-  #ask(): void {
-    this.#askedMs = this.#rules.clock.monotonicMs()
-    this.#asking = this.#load().then(
+  #startReload(): void {
+    this.#requestedMs = this.#rules.clock.monotonicMs()
+    this.#reloading = this.#load().then(
       () => {
         this.#problem = undefined
       },
@@ -152,7 +161,7 @@ export class TokenVerifier {
       try {
         return [{ id: one.kid, alg: one.alg, key: createPublicKey({ key: one, format: 'jwk' }) }]
       } catch {
-        // A kind of key that this Node does not know signs nothing that could be checked here.
+        // Skip a key type that this Node version does not support.
         return []
       }
     })

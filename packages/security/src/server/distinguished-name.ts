@@ -15,7 +15,7 @@ export function subjectOf(certificate: Uint8Array): string {
 }
 
 const VERSION_TAG = 0xa0
-/** After the serial number, the algorithm, the issuer and the validity. */
+/** The index of the subject in a certificate: after the serial number, algorithm, issuer and validity. */
 const SUBJECT_INDEX = 4
 
 const keywords: ReadonlyMap<string, string> = new Map([
@@ -30,7 +30,10 @@ const keywords: ReadonlyMap<string, string> = new Map([
   ['0.9.2342.19200300.100.1.25', 'DC'],
 ])
 
-/** By the tags of UTF8String, PrintableString, T61String, IA5String, GeneralString and BMPString. */
+/**
+ * The text encodings for the DER tags of UTF8String, PrintableString, T61String, IA5String, GeneralString and
+ * BMPString.
+ */
 const encodings: ReadonlyMap<number, BufferEncoding> = new Map([
   [0x0c, 'utf8'],
   [0x13, 'latin1'],
@@ -75,7 +78,7 @@ function objectIdOf(bytes: Buffer): string {
 interface Element {
   readonly tag: number
   readonly content: Buffer
-  /** With its tag and length. */
+  /** The complete element, including its tag and length. */
   readonly encoded: Buffer
 }
 

@@ -4,12 +4,15 @@ import type { NameMapping } from './certificate-rules.ts'
 import { kerberosMapping } from './kerberos-rules.ts'
 import { NO_REPLY, type SaslAcceptor, type SaslStep } from './sasl-acceptor.ts'
 
-/** No security layer, as Kafka has TLS for that, and so no size for its buffers. */
+/** The offer of no security layer, with a buffer size of 0. Kafka uses TLS for encryption instead. */
 const NO_LAYER = Uint8Array.of(1, 0, 0, 0)
-/** Kerberos needs one. */
+/** The maximum number of context tokens from a client. Kerberos needs only one. */
 const CONTEXT_STEPS_MAX = 4
 
-/** Checks the keytab and the rules, and returns what starts one login. Rejects with a `SecurityConfigError`. */
+/**
+ * Validates the keytab and mapping rules, and returns a factory of acceptors, one per login. Rejects with a
+ * `SecurityConfigError`.
+ */
 export async function gssapiAcceptors(
   identity: KerberosIdentity,
   rules: readonly string[],
@@ -30,7 +33,10 @@ export async function gssapiAcceptors(
   }
 }
 
-/** The server's side of RFC 4752. The authorization id of the client is ignored, as in Kafka: it is who its ticket says. */
+/**
+ * The server side of GSSAPI (RFC 4752). As in Kafka, the client's authorization id is ignored, and the ticket
+ * determines the user.
+ */
 class GssapiAcceptor implements SaslAcceptor {
   readonly #context: GssContext
   readonly #userOf: NameMapping

@@ -21,6 +21,6 @@ it.each([
   expect(kerberosMapping(rules, () => 'SHOP')(principal)).toBe(user)
 })
 
-it.each(['default', 'RULE:[1:$2]', 'RULE:[1:$1](a', 'RULE:[1:$]'])('refuses the rule %s', (rule) => {
+it.each(['default', 'RULE:[1:$2]', 'RULE:[1:$1](a', 'RULE:[1:$]'])('rejects the rule %s', (rule) => {
   expect(() => kerberosMapping([rule], () => 'SHOP')).toThrow('sasl.kerberos.principal.to.local.rules')
 })

@@ -7,7 +7,10 @@ const RULE = /^RULE:\[([12]):([^\]]*)\](?:\(([^)]*)\))?(?:s\/([^/]*)\/([^/]*)\/(
 /** A name with an escaped separator does not match, so that it cannot pass for another. */
 const PRINCIPAL = /^([^/@\\]+)(?:\/([^/@\\]+))?@([^/@\\]+)$/
 
-/** Parses `DEFAULT` and `RULE:[components:format](pattern)s/from/to/g/L`. A result that still has `/` or `@` is no user. */
+/**
+ * Parses `DEFAULT` and `RULE:[components:format](pattern)s/from/to/g/L`. A result that still contains `/` or `@` is
+ * rejected.
+ */
 export function kerberosMapping(rules: readonly string[], defaultRealm: () => string): NameMapping {
   const mapping = firstMatchOf(rules.map((rule) => (rule === 'DEFAULT' ? ofRealm(defaultRealm()) : ruleOf(rule))))
   return (principal) => {
@@ -16,7 +19,10 @@ export function kerberosMapping(rules: readonly string[], defaultRealm: () => st
   }
 }
 
-/** The realm first, as `$0` of a format has it. Empty for a name that is not valid. */
+/**
+ * Splits a principal into its realm (`$0` in a rule's format) and its components. Returns an empty list for an invalid
+ * name.
+ */
 function partsOf(principal: string): string[] {
   const [, first, second, realm] = PRINCIPAL.exec(principal) ?? []
   return [realm, first, second].filter((part) => part !== undefined)

@@ -18,7 +18,10 @@ export class MissingScopeError extends InvalidTokenError {
 
 const SEPARATOR = '\x01'
 
-/** OAUTHBEARER (RFC 7628). The server answers a bad token with a status, and fails when the client acknowledges that. */
+/**
+ * The server side of OAUTHBEARER (RFC 7628). It responds to an invalid token with a status, and fails the login when
+ * the client acknowledges that.
+ */
 export class OAuthBearerAcceptor implements SaslAcceptor {
   readonly #verify: BearerVerifier
   #rejection: KafkaError | undefined
@@ -53,7 +56,7 @@ export class OAuthBearerAcceptor implements SaslAcceptor {
         : { status: 'invalid_token' }
     const text = JSON.stringify(status)
     const rejection = new KafkaError('SASL_AUTHENTICATION_FAILED', text, { cause })
-    // Otherwise a client could try tokens without end, and never wait for the delay of a failure.
+    // Fail on the second invalid token, or a client could try tokens forever without the failed-authentication delay.
     if (this.#rejection !== undefined) throw rejection
     this.#rejection = rejection
     return { reply: Buffer.from(text), rejection }

@@ -5,7 +5,7 @@ import { NO_REPLY, type SaslAcceptor, type SaslStep } from './sasl-acceptor.ts'
 
 export type PasswordVerifier = (login: PasswordLogin) => boolean | Promise<boolean>
 
-/** Made once: a stack trace for each guess would cost more than checking it. */
+/** The error is created once, because capturing a stack trace costs more than checking a password. */
 const WRONG_PASSWORD = new KafkaError(
   'SASL_AUTHENTICATION_FAILED',
   'Authentication failed: Invalid username or password',

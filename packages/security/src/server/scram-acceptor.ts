@@ -5,7 +5,7 @@ import { invalidCredentials, type SaslAcceptor, type SaslIdentity, type SaslStep
 
 export interface ScramAccount {
   readonly credential: ScramCredential
-  /** Undefined for an unknown user, whose made-up credential carries the login as far as a wrong password would. */
+  /** `undefined` for an unknown user. A fake credential makes that login fail at the same step as a wrong password. */
   readonly identity: SaslIdentity | undefined
 }
 

@@ -1,6 +1,6 @@
 /**
- * The name that OpenSSL has for a cipher suite. Those of TLS 1.3 have the same as in Java; older ones do not:
- * TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 is ECDHE-RSA-AES128-GCM-SHA256.
+ * Converts a Java cipher suite name to OpenSSL's. TLS 1.3 names are the same; for older suites,
+ * TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 becomes ECDHE-RSA-AES128-GCM-SHA256.
  */
 export function opensslCipher(name: string): string {
   const match = /^TLS_(\w+)_WITH_(\w+)$/.exec(name)

@@ -1,14 +1,17 @@
 /**
- * Java's own format of stores (JKS), which keytool wrote until Java 8, and still does for `-storetype JKS`.
+ * The Java KeyStore format (JKS), which was keytool's default until Java 8.
  *
- *   store       := magic: FEEDFEED, version: int32, count: int32, entry*, digest: 20 bytes
- *   entry       := 1, alias, time: int64, key: bytes, count: int32, certificate*      a private key with its chain
- *                | 2, alias, time: int64, certificate                                a trusted certificate
- *   certificate := type (from version 2 on), bytes
- *   alias, type := length: uint16, text          bytes := length: int32, content
+ * ```
+ * store       := magic: FEEDFEED, version: int32, count: int32, entry*, digest: 20 bytes
+ * entry       := 1, alias, time: int64, key: bytes, count: int32, certificate*      a private key with its chain
+ *              | 2, alias, time: int64, certificate                                a trusted certificate
+ * certificate := type (from version 2 on), bytes
+ * alias, type := length: uint16, text
+ * bytes       := length: int32, content
+ * ```
  *
- * The digest is SHA-1 of the password, a phrase, and all before it. Certificates are not encrypted, so that a store without a
- * password can be read and not checked, as in Java.
+ * The digest is the SHA-1 of the password, a fixed phrase and all preceding bytes. Certificates are not encrypted, so a
+ * store can be read without a password, unverified, as in Java.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { SecurityConfigError } from '../security-config-error.ts'
@@ -42,7 +45,7 @@ export function readJavaKeyStore(
       if (keyPassword === undefined) {
         throw new SecurityConfigError(`the private key of ${file} is encrypted: ${passwordSetting} is missing`)
       }
-      const key = unlocked(locked, keyPassword)
+      const key = decryptKey(locked, keyPassword)
       if (key !== undefined) return key
       throw new SecurityConfigError(`the private key of ${file} does not open with ssl.key.password`)
     })
@@ -75,10 +78,10 @@ function entriesIn(reader: StoreReader, open: (locked: Uint8Array) => Uint8Array
 }
 
 /**
- * The key is mixed with a stream: SHA-1 of the password and the digest before, beginning with a salt. Behind it there is the
- * digest of password and key, which tells whether the password was right.
+ * Decrypts a JKS private key, or returns `undefined` for a wrong password. The key is XORed with a stream of chained
+ * SHA-1 digests of the password, starting from a salt. A trailing digest of the password and key verifies the result.
  */
-function unlocked(locked: Uint8Array, password: string): Uint8Array | undefined {
+function decryptKey(locked: Uint8Array, password: string): Uint8Array | undefined {
   const protectedKey = contentOf(locked)
   if (protectedKey.length < 2 * DIGEST_BYTES) throw new RangeError('a key without salt')
   const secret = utf16(password)
@@ -92,7 +95,10 @@ function unlocked(locked: Uint8Array, password: string): Uint8Array | undefined 
   return timingSafeEqual(hash(key), protectedKey.subarray(-DIGEST_BYTES)) ? key : undefined
 }
 
-/** EncryptedPrivateKeyInfo is a sequence of the algorithm, of which there is but one here, and the protected key. */
+/**
+ * Extracts the encrypted key from an EncryptedPrivateKeyInfo, a sequence of the algorithm (JKS has only one) and the
+ * key.
+ */
 function contentOf(der: Uint8Array): Uint8Array {
   const info = elementAt(der, 0)
   const algorithm = elementAt(der, info.from)
@@ -111,7 +117,7 @@ function elementAt(der: Uint8Array, position: number): { readonly from: number; 
   return { from, to: from + length }
 }
 
-/** Throws a `RangeError` behind the end. */
+/** Reads the fields of a JKS file. Throws a `RangeError` if it reads past the end. */
 class StoreReader {
   readonly #bytes: Buffer
   #position = 0
@@ -144,7 +150,7 @@ class StoreReader {
   }
 }
 
-/** As Java's characters are, most significant byte first. */
+/** Encodes a string as big-endian UTF-16, like Java's chars. */
 function utf16(text: string): Buffer {
   return Buffer.from(text, 'utf16le').swap16()
 }

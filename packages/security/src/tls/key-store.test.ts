@@ -11,30 +11,30 @@ const authority = new X509Certificate(stored('authority.pem'))
 const read = (name: string, store: string | undefined = 'changeit', key?: string, bytes = stored(name)) =>
   readKeyStore(bytes, { store, key }, { file: name, passwordSetting: 'ssl.keystore.password' })
 
-describe('Stores of keytool', () => {
+describe('keytool stores', () => {
   it.each([
     ['ann.p12', undefined],
     ['ann-old.p12', undefined],
     ['ann.jks', 'keypass'],
-  ])('%s gives a key with its certificate and the authority behind it', async (name, keyPassword) => {
+  ])('%s yields a key with its certificate chain', async (name, keyPassword) => {
     const { identity, trusted } = await read(name, 'changeit', keyPassword)
     const chain = identity!.certificateChain.match(/-+BEGIN[\s\S]+?-+END CERTIFICATE-+/g)!
     const [own, issuer] = chain.map((pem) => new X509Certificate(pem))
     expect(own!.subject).toBe('CN=ann')
     expect(issuer!.fingerprint256).toBe(authority.fingerprint256)
-    // OpenSSL refuses a key that belongs to another certificate.
+    // OpenSSL rejects a key that does not match the certificate.
     createSecureContext({ cert: identity!.certificateChain, key: identity!.key })
-    // Trusting a client does not mean to trust all that its authority vouches for.
+    // Only the key's own certificate is trusted, not the CA in its chain.
     expect(new X509Certificate(trusted).subject).toBe('CN=ann')
   })
 
-  it.each(['trust.p12', 'trust-old.p12', 'trust.jks'])('%s gives the certificates to trust', async (name) => {
+  it.each(['trust.p12', 'trust-old.p12', 'trust.jks'])('%s yields the trusted certificates', async (name) => {
     const { identity, trusted } = await read(name)
     expect(identity).toBeUndefined()
     expect(new X509Certificate(trusted).fingerprint256).toBe(authority.fingerprint256)
   })
 
-  it('opens without a password what is not encrypted', async () => {
+  it('reads unencrypted content without a password', async () => {
     for (const name of ['trust-open.p12', 'trust.jks']) {
       const { trusted } = await readKeyStore(
         stored(name),
@@ -55,7 +55,7 @@ describe('Stores of keytool', () => {
     await expect(read('ann.jks')).rejects.toThrow('the private key of ann.jks does not open with ssl.key.password')
   })
 
-  it('refuses damage, wherever it is, without hanging', async () => {
+  it('rejects a store that is truncated at any point, without hanging', async () => {
     for (const name of ['trust-open.p12', 'trust.jks']) {
       const whole = stored(name)
       for (let length = 4; length < whole.length; length += 7) {

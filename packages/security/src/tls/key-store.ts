@@ -5,19 +5,24 @@ import { isJavaKeyStore, readJavaKeyStore } from './java-key-store.ts'
 import { readPkcs12 } from './pkcs12.ts'
 import type { StoreNames, StorePasswords } from './store-content.ts'
 
-/** Certificates and keys as Node takes them, out of a file that Java's keytool has made. */
+/** The certificates and key from a Java keystore, in the PEM format that Node accepts. */
 export interface KeyStore {
-  /** In PEM: certificates that stand alone, and that of each private key, as Java counts them. */
+  /**
+   * The trusted certificates in PEM. As in Java, these are the standalone certificates and each private key's own
+   * certificate.
+   */
   readonly trusted: string
   readonly identity: TlsIdentity | undefined
 }
 
-/** Whether these bytes are a store of Java, and not PEM. */
+/** Whether the bytes are a JKS or PKCS #12 store rather than PEM. */
 export function isKeyStore(bytes: Uint8Array): boolean {
   return isJavaKeyStore(bytes) || isDer(bytes)
 }
 
-/** Reads JKS and PKCS #12, in old encryption too. Throws a `SecurityConfigError` that says what does not fit. */
+/**
+ * Reads a JKS or PKCS #12 store, including legacy encryption. Throws a `SecurityConfigError` that names the problem.
+ */
 export async function readKeyStore(bytes: Uint8Array, passwords: StorePasswords, names: StoreNames): Promise<KeyStore> {
   const content = isJavaKeyStore(bytes)
     ? readJavaKeyStore(bytes, passwords, names)
@@ -44,7 +49,7 @@ export async function readKeyStore(bytes: Uint8Array, passwords: StorePasswords,
   }
 }
 
-/** The certificate of a key, and after it each that vouches for the one before. */
+/** Returns a key's certificate followed by its issuers. */
 function chainOf(key: KeyObject, certificates: readonly X509Certificate[]): X509Certificate[] {
   const chain: X509Certificate[] = []
   let next = certificates.find((certificate) => certificate.checkPrivateKey(key))
@@ -69,7 +74,7 @@ function pemOf(certificate: X509Certificate): string {
   return text.endsWith('\n') ? text : `${text}\n`
 }
 
-/** A sequence with a length of more than a byte. */
+/** Whether the bytes start with a DER sequence that has a multi-byte length. */
 function isDer(bytes: Uint8Array): boolean {
   return bytes[0] === 0x30 && (bytes[1] ?? 0) > 0x80
 }

@@ -4,7 +4,7 @@ import { SecurityConfigError } from '../security-config-error.ts'
 
 const block = /-+BEGIN ([A-Z0-9 ]+)-+(.*?)-+END \1-+/gs
 
-/** Of the certificates in a text only those, in PEM as OpenSSL reads it; a file of properties has it in one line. */
+/** Extracts the certificates from a string as normalized PEM. The input may be on one line, as in a properties file. */
 export function certificatesIn(text: string, source: string): string {
   const certificates = blocksIn(text).filter(({ label }) => /CERTIFICATE$/.test(label))
   if (certificates.length === 0)
@@ -12,7 +12,7 @@ export function certificatesIn(text: string, source: string): string {
   return certificates.map(({ pem }) => pem).join('')
 }
 
-/** Certificate chain and key, which may stand in one text. Throws where the key is behind another password. */
+/** Parses a certificate chain and key, which may come from the same string. Throws if the key cannot be decrypted. */
 export function identityIn(chain: string, key: string, source: string, keyPassword: string | undefined): TlsIdentity {
   const certificateChain = certificatesIn(chain, source)
   const found = blocksIn(key).find(({ label }) => /PRIVATE KEY$/.test(label))

@@ -3,8 +3,8 @@ import { SecurityConfigError } from '../security-config-error.ts'
 import type { StoreContent, StoreNames, StorePasswords } from './store-content.ts'
 
 /**
- * Reads PKCS #12, which keytool writes from Java 9 on. Node opens such a file for a connection, and neither lists what is in it nor
- * takes the encryption of older versions, so that a library does it, loaded only for this.
+ * Reads PKCS #12, keytool's default since Java 9. Node can neither list such a file's contents nor read its legacy
+ * encryption, so node-forge is loaded for this.
  */
 export async function readPkcs12(
   bytes: Uint8Array,

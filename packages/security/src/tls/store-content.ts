@@ -1,6 +1,6 @@
 /** What a store holds, whichever format it has. */
 export interface StoreContent {
-  /** DER. */
+  /** The certificates in DER. */
   readonly certificates: readonly Uint8Array[]
   /** PKCS #8 in DER, in the order of the store. */
   readonly keys: readonly Uint8Array[]
@@ -8,11 +8,11 @@ export interface StoreContent {
 
 export interface StorePasswords {
   readonly store: string | undefined
-  /** Of the private key; that of the store where it is left out. */
+  /** The private key's password. Defaults to the store's password. */
   readonly key: string | undefined
 }
 
-/** Where a store comes from, and the settings that open it, for messages. */
+/** A store's file name and password setting, for error messages. */
 export interface StoreNames {
   readonly file: string
   readonly passwordSetting: string

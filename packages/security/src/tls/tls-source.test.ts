@@ -30,7 +30,7 @@ const source = (settings: Partial<TlsSettings>) =>
 const authority = new TestAuthority()
 const client = authority.issue({ name: 'ann' })
 
-it('takes texts, in one line too as a file of properties has them', async () => {
+it('accepts PEM strings, including on one line as in a properties file', async () => {
   const options = await source({
     sslTruststoreCertificates: authority.certificate.replaceAll('\n', ' '),
     sslKeystoreCertificateChain: client.certificate,
@@ -44,7 +44,7 @@ it('takes texts, in one line too as a file of properties has them', async () => 
   expect(options).toMatchObject({ isHostChecked: false, versionMin: 'TLSv1.3', versionMax: 'TLSv1.3' })
 })
 
-it('reads files again once they have changed, and only then', async () => {
+it('rereads files only after they change', async () => {
   const path = join(folder, 'ann.pem')
   writeFileSync(path, client.key + client.certificate)
   const files = source({ sslKeystoreLocation: path })
@@ -55,7 +55,7 @@ it('reads files again once they have changed, and only then', async () => {
   writeFileSync(path, renewed.key + renewed.certificate)
   utimesSync(path, new Date(), new Date(Date.now() + 5_000))
   expect((await files.options()).identity).toMatchObject({ certificateChain: renewed.certificate })
-  // Half of a file changes nothing.
+  // A partly written file is ignored.
   writeFileSync(path, client.key)
   expect((await files.options()).identity).toMatchObject({ certificateChain: renewed.certificate })
   expect(unreadable.splice(0)).toMatchObject([
@@ -66,7 +66,7 @@ it('reads files again once they have changed, and only then', async () => {
   expect(unreadable).toEqual([])
 })
 
-it('looks again at the next connection where the first one found no use in a file', async () => {
+it('retries on the next connection if the file was unusable', async () => {
   const path = join(folder, 'ca.pem')
   writeFileSync(path, '')
   const files = source({ sslTruststoreLocation: path })
@@ -75,7 +75,7 @@ it('looks again at the next connection where the first one found no use in a fil
   expect((await files.options()).authorities).toBe(authority.certificate)
 })
 
-it('takes stores of keytool, each with its password', async () => {
+it('accepts keytool stores with their passwords', async () => {
   const stores = new URL('../../testdata/stores/', import.meta.url).pathname
   const options = await source({
     sslTruststoreLocation: `${stores}trust.jks`,
@@ -92,7 +92,7 @@ it('takes stores of keytool, each with its password', async () => {
   await expect(keyless.options()).rejects.toThrow('trust.jks has no private key')
 })
 
-it('says which setting does not fit, and what the file is instead', async () => {
+it('names the invalid setting and the problem with its file', async () => {
   const path = join(folder, 'store')
   const withFile = (content: string | Uint8Array) => {
     writeFileSync(path, content)

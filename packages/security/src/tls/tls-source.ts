@@ -5,7 +5,7 @@ import { opensslCipher } from './cipher-suite.ts'
 import { isKeyStore, readKeyStore } from './key-store.ts'
 import { certificatesIn, identityIn } from './pem.ts'
 
-/** Kafka's settings of these names, in camelCase. Stores are texts in PEM, or files in PEM, PKCS #12 or JKS. */
+/** Kafka's TLS settings, with their names in camelCase. Stores are PEM strings, or files in PEM, PKCS #12 or JKS. */
 export interface TlsSettings {
   readonly sslTruststoreCertificates: string | undefined
   readonly sslTruststoreLocation: string | undefined
@@ -23,15 +23,15 @@ export interface TlsSettings {
 type Files = Pick<Disk, 'readFile' | 'stat'>
 
 /**
- * What a connection needs of these settings. Files are read again once they have changed, so that certificates can be renewed
- * while the program runs: connections that are open stay, new ones take the new.
+ * Supplies TLS options from Kafka's settings. Changed files are reloaded, so certificates can be renewed without a
+ * restart. Only new connections use the new ones.
  */
 export class TlsSource {
   readonly #settings: TlsSettings
   readonly #files: Files
   readonly #onUnreadable: (error: unknown) => void
   readonly #clock: { now(): number } | undefined
-  /** What the files looked like when they were read last, and what was in them when that could be used. */
+  /** The files' modification times and sizes at the last load, and the last usable options. */
   #stamp: string | undefined
   #options: Promise<TlsClientOptions> | undefined
 
@@ -62,7 +62,7 @@ export class TlsSource {
     this.#onUnreadable = onUnreadable
   }
 
-  /** The same object for as long as no file has changed. */
+  /** Returns the current options, as the same object while no file has changed. */
   async options(): Promise<TlsClientOptions> {
     const stamp = await this.#stampOfFiles()
     if (stamp !== this.#stamp || this.#options === undefined) {
@@ -80,7 +80,7 @@ export class TlsSource {
       if (problem !== undefined) throw new SecurityConfigError(problem.message)
       return loaded
     } catch (error) {
-      // Half written, perhaps: the next connection looks again.
+      // The file may be partly written, so try again on the next connection.
       this.#stamp = undefined
       if (before === undefined) this.#options = undefined
       else this.#onUnreadable(error)

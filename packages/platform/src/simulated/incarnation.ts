@@ -1,21 +1,20 @@
 import type { ScheduledEvent, Scheduler } from './scheduler.ts'
 
-/** Everything that a process does takes time, so that no loop of it can hold the world in one moment for ever. */
+/** The minimum duration of any operation, so that a busy loop cannot stop virtual time. */
 const SHORTEST_MS = 0.001
 
 /**
- * One life of a process on a simulated node, from its start to its end. Everything that a process does
- * goes by way of its life; once that is over, nothing of it touches the world again:
- *  - what was under way for it never completes: its promises stay pending, its callbacks do not run;
- *  - what code of it still asks for (in the turn in which it was killed, or in a clean-up that a test
- *    calls later) is not done and never answers.
+ * One run of a process on a simulated node. All of the process's events are scheduled through it, so nothing has any
+ * effect after it ends:
+ * - In-flight operations never complete: their promises stay pending and their callbacks never run.
+ * - New operations (from the turn in which it was killed, or from a later test cleanup) are ignored and never settle.
  */
-export class Life {
+export class Incarnation {
   readonly node: string
   readonly #scheduler: Scheduler
   readonly #labels = new Map<string, string>()
   #isOver = false
-  /** What happens to a process that stands still, in order, until it goes on. */
+  /** The events that came due while the process was paused, in order. `undefined` while it runs. */
   #held: ((delayMs: number) => void)[] | undefined
 
   constructor(node: string, scheduler: Scheduler) {
@@ -43,18 +42,18 @@ export class Life {
   resume(): void {
     const held = this.#held ?? []
     this.#held = undefined
-    // One after the other, as what each sets going in promises comes before the next.
+    // Space the events out, so that the promise callbacks of each run before the next event.
     for (const [index, again] of held.entries()) again(SHORTEST_MS * (index + 1))
   }
 
-  /** Runs `run` in this process after `delayMs`, or a moment later where that is none. */
+  /** Runs `run` in this process after `delayMs`, or after the minimum delay if that is longer. */
   schedule(delayMs: number, label: string, run: () => void): ScheduledEvent {
     const task = new Task(run)
     this.#plan(task, Math.max(SHORTEST_MS, delayMs), this.#qualify(label))
     return task
   }
 
-  /** Resolves with what `perform` gives after `delayMs`. */
+  /** Calls `perform` after `delayMs` and resolves with its result. */
   perform<Result>(delayMs: number, label: string, perform: () => Result): Promise<Result> {
     return new Promise((resolve, reject) => {
       if (this.#isOver) return

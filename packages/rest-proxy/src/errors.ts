@@ -52,8 +52,8 @@ const callersMistakes: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'UNSUPPORTED_VERSION',
 ])
 
-/** What the caller is told of an error; `undefined` for a bug of the proxy. */
-export function refusalOf(error: unknown): HttpError | undefined {
+/** Converts an error to the HTTP error that the caller receives, or returns `undefined` for a bug in the proxy. */
+export function toHttpError(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error
   if (error instanceof KafkaError) return ofKafka(error)
   if (error instanceof ClientError) return ofClient(error)
@@ -70,7 +70,7 @@ export function isKafkaError(error: unknown, ...names: readonly ErrorName[]): bo
 
 function ofKafka(error: KafkaError): HttpError {
   const { errorName: name, message } = error
-  // Some errors only say where they happened.
+  // Some error messages name only a resource, so append the error's description.
   const text = message.includes(' ') && name !== 'INVALID_TOPIC_EXCEPTION' ? message : `${message}: ${errorText(name)}`
   if (name === 'SASL_AUTHENTICATION_FAILED') return refusal('authentication', text, error)
   if (name.endsWith('_AUTHORIZATION_FAILED')) return refusal('authorization', text, error)

@@ -6,8 +6,8 @@ import { errorText, KafkaError } from '@ottla/protocol'
 import { InputError, UsageError } from '@ottla/record-io'
 import { RegistryClientError } from '@ottla/serdes'
 
-/** What the user is told of an error. `undefined` for a bug, whose words belong into the log. */
-export function refusalOf(error: unknown): HttpError | undefined {
+/** Converts an error to the HTTP error that the user sees, or returns `undefined` for a bug, which is only logged. */
+export function toHttpError(error: unknown): HttpError | undefined {
   const refusal = (status: number, message: string) => new HttpError(status, message, { cause: error })
   if (error instanceof HttpError) return error
   if (error instanceof UsageError || error instanceof InputError) return refusal(400, error.message)
@@ -25,7 +25,10 @@ export function refusalOf(error: unknown): HttpError | undefined {
   return explainSchemaError(error)
 }
 
-/** Without the request, and of an incompatible schema only the differences: the whole has the old schema in it. */
+/**
+ * Shortens a registry error: drops the request line, and for an incompatible schema keeps only the differences, because
+ * the full message includes the old schema.
+ */
 function registryReason(message: string): string {
   const reason = message.replace(/^[A-Z]+ \S+: /, '')
   const differences = [...reason.matchAll(/description: ?['"](.*?)['"](?:, additionalInfo|\})/g)].map(
