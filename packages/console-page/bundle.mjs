@@ -28,7 +28,7 @@ async function bundle(entry, more = {}) {
 }
 
 /**
- * Gives the files by the names under which they are served, and the paths of all that went into them. The script and the
+ * Returns the files by the names they are served under, and the paths of all their inputs. The script and the
  * styles are part of the page, so the first view needs one request. The charts are loaded later.
  */
 export async function bundlePage() {

@@ -2,7 +2,7 @@ import { update } from './state.ts'
 
 export type Params = Readonly<Record<string, string | number | boolean | undefined>>
 
-/** Names stand in the query, where a group may be called `..` or `a/b`. */
+/** Names go in the query string, because a group may be called `..` or `a/b`. */
 export function href(path: string, params: Params = {}): string {
   const given = Object.entries(params).filter(([, value]) => value !== undefined && value !== '' && value !== false)
   const query = new URLSearchParams(given.map(([name, value]) => [name, String(value)])).toString()
@@ -17,7 +17,7 @@ export function params(...names: string[]): Record<string, string> {
   return Object.fromEntries(names.map((name) => [name, param(name)]))
 }
 
-/** The present address with some parameters changed. */
+/** Returns the current URL with some parameters changed. */
 export function here(changes: Params): string {
   return href(location.pathname, { ...Object.fromEntries(new URLSearchParams(location.search)), ...changes })
 }
@@ -31,7 +31,7 @@ export function go(address: string, how: 'push' | 'replace' = 'push'): void {
   document.querySelector('main')?.focus({ preventScroll: true })
 }
 
-/** Follows our own links without loading the page again. */
+/** Follows internal links without reloading the page. */
 export function followLink(event: MouseEvent): void {
   const link = (event.target as Element).closest('a')
   const isPlain = !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey || event.defaultPrevented)

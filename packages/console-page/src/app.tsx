@@ -26,9 +26,9 @@ import { Transactions } from './views/transactions.tsx'
 
 interface Section {
   readonly title: IconName
-  /** The letter that leads there after `g`. */
+  /** The shortcut key that opens this section after `g`. */
   readonly key: string
-  /** By path; the first is the one that the menu leads to. */
+  /** Views by path. The menu links to the first one. */
   readonly views: Readonly<Record<string, FunctionComponent>>
 }
 

@@ -4,7 +4,7 @@ import { href, type Params } from './address.ts'
 import { state, update } from './state.ts'
 
 const RECONNECT_MS = 2_000
-/** What the browser needs to bring a frame to the screen. */
+/** The time that the browser needs to display a frame. */
 const FIRST_FRAME_MS = 50
 
 let firstAnswer: FirstView['answer']
@@ -36,7 +36,7 @@ export async function change<Name extends ChangeName>(name: Name, input: InputOf
   return result
 }
 
-/** Opens a socket that answers `opening` with events, or with an error. */
+/** Opens a socket, sends `opening`, and receives events or an error. */
 export function openSocket<Event>(opening: object, onEvent: (event: Event & { error?: string }) => void): WebSocket {
   const socket = new WebSocket(`${location.origin.replace('http', 'ws')}/api/socket`)
   socket.onopen = () => socket.send(JSON.stringify({ token: state.session?.token, ...opening }))
@@ -51,7 +51,7 @@ export function closeSocket(socket: WebSocket | undefined): void {
   socket.close()
 }
 
-/** Draws the first view from what the page carries, and only then opens a connection. */
+/** Renders the first view from the data embedded in the page before opening a connection. */
 export function start(draw: () => void): void {
   const carried = document.getElementById('first-view')?.textContent
   const first: FirstView | undefined = carried ? JSON.parse(carried) : undefined
@@ -79,7 +79,7 @@ function retry(): void {
   reconnectTimer = setTimeout(connect, RECONNECT_MS)
 }
 
-/** Learns who is signed in, and listens for new samples. It tries again for as long as the page is open. */
+/** Finds out who is signed in and listens for new samples. Reconnects for as long as the page is open. */
 export async function connect(): Promise<void> {
   const session = await request<SessionInfo>('/api/session').catch(retry)
   if (session === undefined) return
@@ -103,7 +103,10 @@ export interface Reading<T> {
   readonly error?: string | undefined
 }
 
-/** Asks the server, and again after each change and, if `isLive`, each sample. The last answer stays until the next is there. */
+/**
+ * Fetches data, and refetches after each change and, if `isLive`, each sample. Keeps the previous response while
+ * loading.
+ */
 export function useRead<Name extends ReadName>(
   name: Name,
   params: Params = {},
@@ -114,7 +117,7 @@ export function useRead<Name extends ReadName>(
   const address = href(name, params)
   const asking = useRef<{ address: string } | undefined>(undefined)
   useLayoutEffect(() => {
-    // A slow answer is waited for; the next sample must not overtake it for ever.
+    // Wait for a slow response, or new samples could supersede it forever.
     if (carried !== undefined || asking.current?.address === address) return
     const asked = { address }
     asking.current = asked

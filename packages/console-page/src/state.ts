@@ -3,19 +3,19 @@ import type { LiveEvent, SessionInfo } from '@ottla/console/api'
 interface State {
   session: SessionInfo | undefined
   live: LiveEvent | undefined
-  /** The console's server does not answer. */
+  /** Whether the console's server is unreachable. */
   isOffline: boolean
   isPaused: boolean
   /** Until the first frame is on the screen, tables leave out the rows below the window. */
   isFirstFrame: boolean
-  /** Grows when views should ask again for what they show. */
+  /** Incremented when views should refetch their data. */
   tick: number
-  /** Grows with each change that this page has made. */
+  /** Incremented for each change made from this page. */
   changes: number
   notice: string | undefined
 }
 
-/** What the whole page shares. Everything that a link should keep is in the address instead. */
+/** State shared by the whole page. Anything that a link should preserve goes in the URL instead. */
 export const state: State = {
   session: undefined,
   live: undefined,
@@ -39,7 +39,7 @@ export function update(change: Partial<State> = {}): void {
   redraw()
 }
 
-/** Says for a few seconds that something was done. */
+/** Shows a confirmation for a few seconds. */
 export function notify(notice: string): void {
   update({ notice })
   clearTimeout(noticeTimer)

@@ -3,8 +3,8 @@
  *
  *   line      := blank | comment | entry            comment begins with `#` or `!`
  *   entry     := key separator value                separator: white space, at most one `=` or `:`
- *   a line that ends in an odd number of backslashes goes on in the next one, whose leading white
- *   space is dropped; `\t \n \r \f \uXXXX` are what they say, any other `\x` is `x`
+ *   a line that ends in an odd number of backslashes continues on the next one, whose leading white
+ *   space is dropped; `\t \n \r \f \uXXXX` are the usual escapes, any other `\x` is `x`
  *
  * The later of two entries with the same key wins, as in Java; `repeated` names them, because in a file
  * that a user edits it is most often a mistake. The text is taken as UTF-8 (Java's own files are
@@ -13,7 +13,7 @@
 export interface Properties {
   readonly entries: Map<string, string>
   readonly repeated: readonly string[]
-  /** Keys with a `\u` that no four hex digits follow, here or in their value: Java refuses such a file. */
+  /** Keys whose name or value has a `\u` without four hex digits. Java rejects such a file. */
   readonly malformed: readonly string[]
 }
 
@@ -52,7 +52,7 @@ function* logicalLines(text: string): Generator<string> {
     const content = line.replace(/^[ \t\f]+/, '')
     if (joined === undefined && (content === '' || content.startsWith('#') || content.startsWith('!'))) continue
     const whole = joined === undefined ? content : joined + content
-    // Of the backslashes at the end an odd one is left over after the others have escaped each other.
+    // An odd number of trailing backslashes leaves the last one unescaped.
     const backslashes = /\\*$/.exec(content)?.[0].length ?? 0
     if (backslashes % 2 === 1) {
       joined = whole.slice(0, -1)
@@ -70,7 +70,7 @@ function splitEntry(line: string): { key: string; value: string } {
   return { key: unescaped(key), value: unescaped(value) }
 }
 
-/** Behind escapes that are whole; a backslash that is itself escaped begins nothing. */
+/** Skips complete escapes, so that an escaped backslash does not start a new one. */
 const MALFORMED = /^(?:[^\\]|\\[^u]|\\u[0-9a-fA-F]{4})*\\u(?![0-9a-fA-F]{4})/s
 
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' }

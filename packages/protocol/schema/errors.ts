@@ -17,7 +17,7 @@ function retriable(code: number, name: string, text: string): ErrorSchema {
 
 export const errors: readonly ErrorSchema[] = [
   final(-1, 'UNKNOWN_SERVER_ERROR', 'The server failed for a reason that no other error describes.'),
-  final(0, 'NONE', 'It worked.'),
+  final(0, 'NONE', 'The request succeeded.'),
   final(1, 'OFFSET_OUT_OF_RANGE', 'The partition has no such offset: it is before the start or after the end.'),
   retriable(2, 'CORRUPT_MESSAGE', 'The records are corrupt: the checksum, size or format is invalid.'),
   retriable(3, 'UNKNOWN_TOPIC_OR_PARTITION', 'This server does not have the topic or partition.'),

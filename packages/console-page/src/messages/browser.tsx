@@ -48,7 +48,7 @@ const columns: readonly Column<Message>[] = [
   { title: 'Size', look: 'number wide spare faint', cell: ({ value }) => size(value?.bytes) },
 ]
 
-/** The date gives way where a message is open beside the list. */
+/** The date is omitted while a message is open next to the list. */
 function Time({ ms }: { ms: number }) {
   const [date, time] = dateTime(ms).split(' ')
   return (
@@ -63,7 +63,7 @@ function Preview({ of, none }: { of: Content | null; none: string }) {
   return of.format === 'hex' ? <span class="faint">0x{of.text}</span> : <bdi>{of.text}</bdi>
 }
 
-/** The messages of a topic. The address holds the whole query and the open message. */
+/** The messages of a topic. The URL contains the query and the open message. */
 export function Browser({ topic, masked }: { topic: string; masked: readonly string[] }) {
   const given = Object.entries(params(...QUERY)).filter(([, value]) => value !== '')
   const query = { topic, ...Object.fromEntries(given) }

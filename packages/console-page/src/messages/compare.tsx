@@ -25,7 +25,7 @@ function useSide(name: string) {
   return { link, reading: useRead('message', { topic, partition, offset }, false) }
 }
 
-/** Two messages, of any topics, line by line. */
+/** A line-by-line diff of two messages from any topics. */
 export function Compare() {
   const [a, b] = [useSide('a'), useSide('b')]
   const [before, after] = [a.reading.data, b.reading.data]

@@ -11,7 +11,7 @@ import { notify, update } from '../state.ts'
 import { chosenTypes } from './part-types.ts'
 import { WriteMessage, writtenText } from './write.tsx'
 
-/** The message that waits for another to be compared with, as `topic:partition:offset`. */
+/** The message selected for comparison, as `topic:partition:offset`. */
 let marked: string | undefined
 
 export function placeText({ partition, offset }: Message): string {

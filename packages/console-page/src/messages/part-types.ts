@@ -8,7 +8,7 @@ export const primitiveChoices = [
   ['uuid', 'UUID'],
 ] as const
 
-/** The binary types of keys and values that the address of the page selects. */
+/** The binary key and value types selected in the URL. */
 export function chosenTypes(): Record<string, string> {
   return Object.fromEntries(Object.entries(params('keyType', 'valueType')).filter(([, type]) => type !== ''))
 }

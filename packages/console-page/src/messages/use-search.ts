@@ -9,7 +9,7 @@ interface Progress extends Omit<SearchEvent, 'isDone'> {
   readonly error?: string
 }
 
-/** The page keeps this many rows, and drops those that came first. */
+/** The maximum number of rows. The oldest are dropped first. */
 const ROWS_MAX = 1_000
 const TAIL_ROWS_MAX = 200
 const START: Progress = { messages: [], scanned: 0, total: 0, skipped: 0, notes: [], isRunning: true }

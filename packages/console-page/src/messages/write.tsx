@@ -18,7 +18,7 @@ export function writtenText({ partition, offset }: ResultOf<'write-message'>): s
 type Part = 'key' | 'value'
 type Samples = ResultOf<'topic-schemas'>[Part]
 
-/** With `like`, the form starts with that message. */
+/** If `like` is set, the form is prefilled with that message. */
 export function WriteMessage({ topic, like }: { topic: string; like?: Message }) {
   const write = async (values: Values) => {
     const part = (name: Part) => {

@@ -36,7 +36,7 @@ export function RangePicker() {
   )
 }
 
-/** The charts of a topic or a group, or of all of them. `count` 1 leaves the second out. */
+/** The charts of a topic, a group or all of them. If `count` is 1, the second chart is omitted. */
 export function Charts({
   of,
   name,
@@ -65,7 +65,7 @@ function Figure(props: { line: Line; times: Chart['times'] | undefined; values: 
   const [problem, setProblem] = useState<string>()
   const [pointed, setPointed] = useState<number>()
   useEffect(() => {
-    // The library is larger than the rest of the page, and comes after the first paint.
+    // The library is larger than the rest of the page, so load it after the first paint.
     import('./plot.ts').then(
       ({ Plot }) => holder.current && setPlot(new Plot(holder.current, line.format, setPointed)),
       () => setProblem('The chart could not be loaded. Reload the page.'),
@@ -86,7 +86,7 @@ function Figure(props: { line: Line; times: Chart['times'] | undefined; values: 
   )
 }
 
-/** A chart of the size of a word. Its scale reaches at least to `least`, so that noise stays flat. */
+/** A sparkline. Its scale extends at least to `least`, so that noise looks flat. */
 export function Trend({ of, tone = 'accent', least = 0 }: { of: Chart['first']; tone?: string; least?: number }) {
   const top = Math.max(least, ...of.map((value) => value ?? 0))
   if (of.length < 2 || top === 0) return <span class="trend" />

@@ -1,13 +1,13 @@
 const NONE = '–'
 const twoDigits = (value: number) => String(value).padStart(2, '0')
 
-/** Not by `Intl`, whose first use delays the first paint. */
+/** Avoids `Intl`, whose first use delays the first paint. */
 export function exact(value: number | undefined): string {
   if (value === undefined) return NONE
   return String(Number(value.toFixed(3))).replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','))
 }
 
-/** Three digits and the unit that they need, where each unit is a thousand times the one before. */
+/** Formats a number with three digits and a unit. Each unit is 1,000 times the previous one. */
 function scaled(value: number, units: readonly string[]): string {
   const rounded = Number(value.toPrecision(3))
   const power = Math.min(units.length - 1, Math.floor(Math.log10(Math.max(rounded, 1)) / 3))
@@ -56,7 +56,7 @@ export function timeOfDay(ms: number): string {
   return [date.getHours(), date.getMinutes(), date.getSeconds()].map(twoDigits).join(':')
 }
 
-/** In the browser's time zone. A timestamp is whatever a producer wrote: one that no calendar holds stays a number. */
+/** Formats in the browser's time zone. A timestamp outside the range of dates is shown as a number. */
 export function dateTime(ms: number): string {
   const date = new Date(ms)
   if (ms < 0 || Number.isNaN(date.getTime())) return ms === -1 ? NONE : String(ms)

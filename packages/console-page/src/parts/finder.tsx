@@ -4,7 +4,7 @@ import { useRead } from '../server.ts'
 import { Dialog } from './form.tsx'
 import type { Place } from './keys.ts'
 
-/** Leads to any topic, group or section by a few letters. */
+/** The command palette, which finds a topic, group or section by name. */
 export function Finder({ places, onClose }: { places: readonly Place[]; onClose: () => void }) {
   const [q, setQ] = useState('')
   const [wanted, setChosen] = useState(0)

@@ -32,11 +32,11 @@ interface FormProps extends Parent {
   readonly canCancel?: boolean
 }
 
-/** A form that shows why it was refused, and keeps what was typed. */
+/** A form that shows submission errors and keeps the input. */
 export function Form({ submit, isDanger, isDisabled, onSubmit, canCancel, children }: FormProps) {
   const [{ isBusy, error }, setProgress] = useState<{ isBusy?: boolean; error?: string }>({})
   const buttons = useRef<HTMLDivElement>(null)
-  // In a long form, the refusal would be out of sight.
+  // In a long form, the error could be off screen.
   useLayoutEffect(() => void (error && buttons.current!.scrollIntoView({ block: 'nearest' })), [error])
   const send = async (form: HTMLFormElement) => {
     setProgress({ isBusy: true })
@@ -73,12 +73,15 @@ export function Form({ submit, isDanger, isDisabled, onSubmit, canCancel, childr
 
 interface ActionProps extends Omit<FormProps, 'submit'> {
   readonly label: string
-  /** The heading of the dialog, where it says more than the label. */
+  /** The dialog's heading, if it differs from the label. */
   readonly title?: string
   readonly look?: string
 }
 
-/** A button that changes something after a dialog. A text that `onSubmit` gives is shown. A read-only console has none. */
+/**
+ * A button that opens a dialog to make a change, and shows any text that `onSubmit` returns. Hidden in a read-only
+ * console.
+ */
 export function Action({ label, title = label, look, onSubmit, children, ...form }: ActionProps) {
   const [isOpen, setOpen] = useState(false)
   if (state.session?.isReadOnly) return null
@@ -164,7 +167,7 @@ export function Choice({ label, name, of, initial, onPick }: ChoiceProps) {
   )
 }
 
-/** Asks for the name of what will be lost. */
+/** Asks the user to confirm by typing the resource's name. */
 export function Confirm({ name }: { name: string }) {
   return <Field label="Type its name to confirm" required pattern={name.replace(/[.\\^$*+?()[\]{}|/]/g, '\\$&')} />
 }

@@ -6,7 +6,7 @@ export interface Token {
 /** Deeper JSON is not indented further, so that its layout cannot grow with the square of its size. */
 const DEPTH_MAX = 40
 
-/** JSON with line breaks and indentation, in tokens. Numbers keep their digits, and JSON that is cut off is laid out too. */
+/** Tokenizes and indents JSON. Numbers keep all their digits, and truncated JSON is supported. */
 export function jsonTokens(json: string): Token[] {
   const found = json.match(/"[^"\\]*(?:\\.[^"\\]*)*"?|[{}[\],:]|[^\s{}[\],:"]+/g) ?? []
   const isOpening = (text?: string) => text === '{' || text === '['
@@ -33,7 +33,7 @@ export function indentedJson(json: string): string {
     .join('')
 }
 
-/** Sixteen bytes a line, with their offset and their letters. */
+/** A hex dump with offsets, 16 bytes per line. */
 export function hexDump(hex: string): string {
   const lines = (hex.match(/.{1,32}/g) ?? []).map((line, index) => {
     const bytes = line.match(/../g) ?? []

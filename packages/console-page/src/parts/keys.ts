@@ -9,7 +9,7 @@ export interface Place {
 
 let isAfterG = false
 
-/** The shortcuts of the whole page. Letters count only outside of fields and dialogs. */
+/** Global keyboard shortcuts. Letter keys are ignored in fields and dialogs. */
 export function onKey(event: KeyboardEvent, places: readonly Place[], find: () => void): void {
   const { key, ctrlKey, metaKey, altKey } = event
   const target = event.target as HTMLElement

@@ -49,7 +49,7 @@ export function Problem({ text, isMild, children }: Parent & { text: string | un
   )
 }
 
-/** Shows an answer once it is there, and above it why the last attempt failed. */
+/** Shows a response once it arrives, below the error from the last attempt, if any. */
 export function Loaded<T>({ reading, children }: { reading: Reading<T>; children: (data: T) => ComponentChildren }) {
   const { data, error } = reading
   return (
@@ -75,7 +75,7 @@ export function Stats({ of }: { of: readonly (readonly [label: string, value: st
   )
 }
 
-/** Tabs by the value of `tab`. Only the parameters of `keep` go along to another one. */
+/** Tabs selected by the `tab` parameter. Switching tabs preserves only the parameters in `keep`. */
 export function Tabs({ of, keep }: { of: Readonly<Record<string, string>>; keep?: Params }) {
   return (
     <nav class="tabs" aria-label="Parts">
@@ -104,7 +104,7 @@ export function Status({ of }: { of: string }) {
   )
 }
 
-/** A name that users chose. It is isolated, so that right-to-left text turns nothing around it. */
+/** A user-chosen name, isolated so that right-to-left text does not reorder its surroundings. */
 export function Name({ of, to }: { of: string; to?: string }) {
   const text = <bdi title={of.length > 30 ? of : undefined}>{of}</bdi>
   return to === undefined ? text : <a href={to}>{text}</a>

@@ -6,7 +6,7 @@ const HEIGHT = 150
 const SECONDS_STEPS = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21_600, 43_200, 86_400]
 const DAYS_STEPS = [2, 5, 10, 30, 100, 365, 3650, 36_500].map((days) => days * 86_400)
 
-/** One line over time on a canvas. It takes its colors from the style of its holder, and so follows the theme. */
+/** A time series on a canvas. It takes its colors from its container's style, so it follows the theme. */
 export class Plot {
   readonly #plot: uPlot
   readonly #holder: HTMLElement
@@ -63,7 +63,7 @@ export class Plot {
     const shown = [values, getComputedStyle(this.#holder).color]
     if (shown.every((part, index) => part === this.#shown[index])) return
     this.#shown = shown
-    // One point makes no line, and an axis of years.
+    // A single point would draw no line, and its axis would span years.
     this.#plot.setData(times.length < 2 ? [[], []] : [[...times], [...values]])
   }
 

@@ -23,7 +23,7 @@ interface TableProps<Row> {
 
 const ROW_HEIGHT = 32
 
-/** The search, order and page that the address names. */
+/** The search, sort order and page from the URL. */
 export const listParams = () => params('q', 'sort', 'page')
 
 export function Table<Row>(props: TableProps<Row> & { rows: readonly Row[]; isSortable?: boolean }) {
@@ -72,7 +72,7 @@ function Head<Row>({ column, isSortable }: { column: Column<Row>; isSortable: bo
   )
 }
 
-/** A list that the server searches, sorts and pages. `children` stand beside the search box. */
+/** A list that the server searches, sorts and pages. `children` appear next to the search box. */
 export function List<Row>(props: TableProps<Row> & Parent & { reading: Reading<Page<Row>>; search: string }) {
   const { reading, search, children, empty, ...table } = props
   return (
@@ -113,7 +113,7 @@ function Pager({ total, page, size }: Page<unknown>) {
   )
 }
 
-/** A check box that lives in the address. */
+/** A checkbox whose state is stored in the URL. */
 export function Toggle({ name, label }: { name: string; label: string }) {
   return (
     <label class="check">

@@ -87,7 +87,7 @@ function Target({
       isCurrent = false
     }
   }, [to, topic, partition, value])
-  // A select is read when it has changed: drawn before that, it would get its old value back.
+  // Read a select on change. Rendering it before then would restore its old value.
   const onEdit = ({ type, target }: Event) => {
     if (type === 'change' || target instanceof HTMLInputElement) setValues(valuesOf((target as HTMLInputElement).form!))
   }

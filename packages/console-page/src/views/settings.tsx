@@ -16,14 +16,14 @@ function inWords({ name, value }: Setting): string | undefined {
   return name.endsWith('.ms') ? duration(number / 1000) : name.endsWith('bytes') ? size(number) : undefined
 }
 
-/** Only Ottla's brokers tell it, and only of dynamic settings. */
+/** Only Ottla brokers report this, and only for dynamic settings. */
 const sinceColumn: Column<Setting> = {
   title: 'Since',
   look: 'wide faint',
   cell: ({ since }) => since && `${since.isExact ? '' : 'before '}${dateTime(since.timeMs)}`,
 }
 
-/** The settings of a topic or broker: those that differ from the default, unless all are asked for. */
+/** The settings of a topic or broker. By default, only those that differ from their default are shown. */
 export function Settings(resource: Resource) {
   const reading = useRead('settings', { ...resource, ...listParams(), all: param('all') })
   const columns: Column<Setting>[] = [

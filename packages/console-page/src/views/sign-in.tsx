@@ -4,7 +4,7 @@ import { Field, Form, type Values } from '../parts/form.tsx'
 import { Problem } from '../parts/layout.tsx'
 import { connect, post } from '../server.ts'
 
-/** It stands in for any view, so a link leads to its page after the sign-in. */
+/** Replaces any view, so that a link opens its target after sign-in. */
 export function SignIn({ session }: { session: SessionInfo }) {
   const signIn = async (login: Values) => {
     await post('sign-in', login)

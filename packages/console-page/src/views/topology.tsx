@@ -34,7 +34,7 @@ function graphOf(subtopologies: Subtopologies): { boxes: Box[]; edges: [Box, Box
       edges.push([box, topicBox(store, 'changelog')])
     }
   }
-  // As many rounds as there are subtopologies, so that a cycle ends too.
+  // Limit the rounds to the number of subtopologies, so that cycles terminate.
   for (const _ of subtopologies) for (const [from, to] of edges) to.column = Math.max(to.column, from.column + 1)
   return { boxes: [...boxes.values()], edges }
 }

@@ -3,7 +3,7 @@ import { DAY_MS, fromEpochDay, monthNames, toEpochDay, weekdayNames, weekdayOf }
 import type { PatternField, PatternPart } from './date-pattern.ts'
 import { parseZoneAt } from './zone-names.ts'
 
-/** What a text says, by the letters of the pattern. */
+/** The parsed fields, keyed by pattern letter. */
 type Fields = Map<string, number>
 
 interface Parsed {
@@ -54,7 +54,7 @@ function parseField(part: PatternField, text: string, position: number): Parsed 
   return digits === undefined ? undefined : { value: Number(digits), end: start + digits.length }
 }
 
-/** The longest of the names, or of their first three letters, that stands there in any case. */
+/** Matches the longest full name or three-letter abbreviation at the position, ignoring case. */
 function parseName(names: readonly string[], text: string, start: number, first: number): Parsed | undefined {
   const found = names
     .flatMap((name, index) => [name, name.slice(0, 3)].map((form) => ({ form, value: index + first })))

@@ -1,12 +1,12 @@
 import { JavaFormatError } from '../format-error.ts'
 
-/** A part of a pattern: text that stands for itself, or a field such as `yyyy`. */
+/** A part of a pattern: literal text, or a field such as `yyyy`. */
 export type PatternPart = { readonly text: string } | PatternField
 
 export interface PatternField {
   readonly letter: string
   readonly count: number
-  /** Whether another number follows at once, so that this one ends after `count` digits. */
+  /** Whether another number follows directly, so that this one ends after `count` digits. */
   readonly isAbutting: boolean
 }
 

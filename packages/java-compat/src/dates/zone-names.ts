@@ -1,4 +1,4 @@
-/** Zones that texts name by letters, in minutes east of UTC. Where Java knows several of a name, this is its choice. */
+/** Zone abbreviations, in minutes east of UTC. Ambiguous names resolve as in Java. */
 const zones: Readonly<Record<string, number>> = {
   UTC: 0,
   GMT: 0,
@@ -37,8 +37,8 @@ const zones: Readonly<Record<string, number>> = {
 }
 
 /**
- * Reads a zone: `+0530`, `GMT+5:30`, `CEST`. With `isoCount` it is one of ISO 8601 instead, such as `Z` or `+05:30`, as long as that
- * count of letters says. The value is in milliseconds.
+ * Parses a zone such as `+0530`, `GMT+5:30` or `CEST`, and returns its offset in milliseconds. If `isoCount` is set, parses an
+ * ISO 8601 zone such as `Z` or `+05:30`, in the form for that number of pattern letters.
  */
 export function parseZoneAt(text: string, start: number, isoCount: number): { value: number; end: number } | undefined {
   const form = isoCount > 0 ? isoForms[isoCount] : /(?:GMT)?([+-])(\d{1,2}):?(\d\d)|[A-Z]+/iy

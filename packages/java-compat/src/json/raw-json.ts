@@ -1,12 +1,10 @@
 import { isUtf8 } from 'node:buffer'
 
 /**
- * JSON taken apart without changing what it says: numbers keep their digits, names that stand twice are there twice, and
- * bytes that are not UTF-8 stay as they are.
+ * Splits JSON losslessly: numbers keep their digits, and duplicate names and invalid UTF-8 are preserved.
  *
- * All texts here hold one character for each byte (`latin1`), for a string of JavaScript cannot hold bytes that are not
- * text. They have to be valid JSON already, which `JSON.parse` finds out: it takes such a text as well, because all that
- * has a meaning in JSON is ASCII.
+ * All strings here have one character per byte (`latin1`), so that they can hold any bytes. They must already be valid JSON.
+ * `JSON.parse` can check that, because all JSON syntax is ASCII.
  */
 
 const SPACE = 0x20
@@ -19,7 +17,7 @@ const CLOSING_BRACE = 0x7d
 
 export interface JsonMember {
   readonly name: string
-  /** The value as it stands there. */
+  /** The source text of the value. */
   readonly text: string
 }
 
@@ -41,7 +39,7 @@ function nameOf(string: string): string {
   return /[\\\x80-\xff]/.test(string) ? bytesOfString(string).toString() : string.slice(1, -1)
 }
 
-/** The elements of an array, each as it stands there. */
+/** The source text of each array element. */
 export function elementsOf(array: string): string[] {
   const elements: string[] = []
   let position = skipSpace(array, 1 + skipSpace(array, 0))
@@ -75,7 +73,7 @@ function withFewestEscapes(string: string): string {
   return isUtf8(bytes) ? Buffer.from(JSON.stringify(JSON.parse(bytes.toString()))).toString('latin1') : string
 }
 
-/** What a string of JSON, with its quotes, says. Throws a `HalfCharacterError` where UTF-8 has no bytes for that. */
+/** Decodes a quoted JSON string. Throws `HalfCharacterError` for a lone surrogate, which UTF-8 cannot encode. */
 export function bytesOfString(text: string): Buffer {
   const bytes = Buffer.from(text, 'latin1')
   if (!text.includes('\\')) return bytes.subarray(1, -1)
@@ -93,7 +91,7 @@ function charactersOf(text: string): string {
   return characters
 }
 
-/** Half of a character that takes two `\u` escapes, as is left where a text was cut in the middle of an emoji. */
+/** A lone surrogate, such as remains when a string is cut in the middle of an emoji. */
 export class HalfCharacterError extends Error {
   constructor(half: string) {
     super(`\\u${half.charCodeAt(0).toString(16)} is half a character, for which UTF-8 has no bytes`)
@@ -114,7 +112,7 @@ function endOfValue(text: string, start: number): number {
   return text.length
 }
 
-/** The position after the quote that ends a string, which is one behind an even number of backslashes. */
+/** Returns the position after a string's closing quote, which follows an even number of backslashes. */
 export function endOfString(text: string, start: number): number {
   for (let quote = text.indexOf('"', start + 1); ; quote = text.indexOf('"', quote + 1)) {
     let backslashes = 0

@@ -1,4 +1,4 @@
-/** A group that is being read: what its parts take so far, and the part that a repetition would take again. */
+/** An open group: the size of its parts so far, and the part that a repetition would apply to. */
 interface OpenGroup {
   sizeBefore: number
   lastPart: number
@@ -12,8 +12,8 @@ const PROPERTY_SIZE = 10
 const CODE_POINT = /x\{[^}]*\}/y
 
 /**
- * About how many instructions `pattern` becomes once its counted repetitions are written out, found in one look over it. It
- * understands only as much of the syntax as that takes: what RE2 refuses gets a number too.
+ * Estimates in one pass how many instructions `pattern` has once its counted repetitions are expanded. It does not validate
+ * the syntax, so it also returns a size for patterns that RE2 rejects.
  */
 export function expandedSize(pattern: string): number {
   const outer: OpenGroup[] = []
@@ -28,7 +28,7 @@ export function expandedSize(pattern: string): number {
     if (character === '\\' && pattern[at + 1] === 'Q') {
       const end = pattern.indexOf('\\E', at + 2)
       const quotedEnd = end === -1 ? pattern.length : end
-      // Each character is a part of its own: a repetition that follows takes the last one again.
+      // Each character is a separate part, because a repetition applies only to the last one.
       if (quotedEnd > at + 2) {
         part(quotedEnd - at - 3)
         part(1)
@@ -50,7 +50,7 @@ export function expandedSize(pattern: string): number {
       const repeat = matchAt(COUNTED_REPEAT, pattern, at)
       if (repeat !== null) {
         const times = Math.max(Number(repeat[1]), Number(repeat[3] || 0), 1)
-        // What may be left out is a branch of its own, each time.
+        // Each optional repetition adds a branch.
         group.lastPart = repeat[2] === undefined ? group.lastPart * times : (group.lastPart + 1) * times
         at += repeat[0].length
         continue
@@ -69,7 +69,7 @@ export function expandedSize(pattern: string): number {
   return outer.reduce((sum, open) => sum + open.sizeBefore + open.lastPart, group.sizeBefore + group.lastPart)
 }
 
-/** Where the one character, escape or class ends that begins at `at`. */
+/** Returns the end of the character, escape or class that starts at `at`. */
 function endOfAtom(pattern: string, at: number): number {
   if (pattern[at] === '\\') return endOfEscape(pattern, at)
   if (pattern[at] !== '[') return at + 1

@@ -1,22 +1,22 @@
 /**
- * Regular expressions that peers send: RE2's syntax and semantics, as Kafka's RE2/J has them.
+ * Regular expressions from peers, with the syntax and semantics of RE2/J, which Kafka uses.
  *
- * A match takes time in proportion to the length of the text times the size of the program, whatever the expression is: there
- * is no backtracking, and so no look-around and no back-reference. What is left to bound is the size, since `a{1000}` is seven
- * characters and a thousand instructions. It is estimated before anything is compiled, and known after.
+ * Matching time is proportional to the text length times the program size. There is no backtracking, and therefore no
+ * lookaround or backreferences. The program size must be limited, because `a{1000}` has seven characters but a thousand
+ * instructions. It is estimated before compilation and checked exactly afterwards.
  */
 import { RE2JS, RE2JSException, RE2JSSyntaxException } from 're2js'
 import { expandedSize } from './expanded-size.ts'
 
-/** An expression of more characters than this is refused: compiling one of them takes some tenths of a second already. */
+/** Longer expressions are rejected. Compiling one of this length already takes a few tenths of a second. */
 export const MAX_PATTERN_LENGTH = 10_000
 
-/** A program of more instructions than this is refused. The longest topic name takes some 150 ms of the worst one that is let in. */
+/** Larger programs are rejected. The worst accepted one takes about 150 ms on the longest topic name. */
 export const MAX_PROGRAM_SIZE = 5_000
 
 /**
- * So many steps are taken before others have their turn: some ten milliseconds of the worst expression, whose steps take an
- * eighth of a microsecond each. Most expressions are a thousand times faster.
+ * The number of steps before yielding to other work. That is about 10 ms for the worst expression. Most expressions are a
+ * thousand times faster.
  */
 export const STEPS_PER_TURN = 100_000
 
@@ -28,7 +28,7 @@ export class InvalidRegexError extends Error {}
 export interface LinearRegex {
   /** Instructions. */
   readonly programSize: number
-  /** How many steps `matches` takes at most: the program for each character, and for the end. */
+  /** The maximum number of steps in `matches`: the program size for each character and for the end of input. */
   stepsOf(text: string): number
   /** Whether the whole text matches. */
   matches(text: string): boolean
@@ -36,13 +36,14 @@ export interface LinearRegex {
 
 /**
  * Compiles `pattern`, which `subject` names in the error, as in "Transaction ID pattern".
- * @throws InvalidRegexError with the reason: what RE2 says of the syntax, or the size that is too much.
+ * @throws InvalidRegexError if the syntax is invalid or the pattern is too large.
  */
 export function compileLinearRegex(pattern: string, subject: string): LinearRegex {
   if (pattern.length > MAX_PATTERN_LENGTH) {
     throw invalid(pattern, subject, `it has ${pattern.length} characters, and ${MAX_PATTERN_LENGTH} may be`)
   }
-  // The estimate knows nothing of alternatives that share what they begin with, hence the double: it only keeps compiling short.
+  // Allow twice the limit, because the estimate ignores shared prefixes of alternatives. This check only bounds compile
+  // time.
   if (expandedSize(pattern) > 2 * MAX_PROGRAM_SIZE) throw invalid(pattern, subject, TOO_LARGE)
   const regex = compile(pattern, subject)
   const programSize = regex.programSize()

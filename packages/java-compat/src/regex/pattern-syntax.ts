@@ -123,7 +123,7 @@ class Translator {
   }
 
   #countChoice(quantifier: string, repeated: string): void {
-    // A choice between two ways costs much less than one between all lengths.
+    // A two-way choice costs much less than a choice between all lengths.
     if (quantifier.startsWith('?')) this.#choices += 0.25
     else if (repeated.endsWith(')')) this.#choices = Number.POSITIVE_INFINITY
     else if (!/^\{\d+\}/.test(quantifier)) this.#choices++

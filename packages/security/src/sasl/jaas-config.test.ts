@@ -17,11 +17,11 @@ it("parses a login module and its options in all of Java's quoting styles", () =
 })
 
 it.each([
-  ['', 'it begins with the class'],
-  ['a.B username="x";', '"required" follows a.B'],
-  ['a.B required username="secret"', 'it ends with a semicolon'],
-  ['a.B required username "secret";', 'options are name="value"'],
-  ['a.B required password="secret;', 'a quote is open'],
+  ['', 'expected the class of a login module first'],
+  ['a.B username="x";', 'expected "required" after a.B'],
+  ['a.B required username="secret"', 'expected a semicolon at the end'],
+  ['a.B required username "secret";', 'expected options of the form name="value"'],
+  ['a.B required password="secret;', 'a quote is not closed'],
   ['a.B required; c.D required;', 'one login module'],
 ])('reports the problem with %j without revealing secrets', (text, problem) => {
   expect(() => parseJaasConfig(text)).toThrow(problem)
