@@ -1,6 +1,6 @@
 /**
- * What package.json says when a package is packed. In the workspace its exports lead to the sources; whoever installs it
- * gets the files that tools/workspace/library.mjs makes.
+ * Rewrites package.json for publishing. In the workspace, exports point to the sources; in the tarball, they point to
+ * the files that tools/workspace/library.mjs builds.
  */
 function beforePacking(manifest) {
   const { devDependencies: _development, scripts: _scripts, ...published } = manifest
@@ -17,12 +17,12 @@ function beforePacking(manifest) {
     main: main.default,
     types: main.types,
     exports: Object.fromEntries([
-      // Libraries read the version of KafkaJS from there.
+      // Some libraries read the KafkaJS version from package.json.
       ...Object.entries(manifest.exports).filter(([name]) => name === './package.json'),
       ...entries.map(([name, entry]) => [
         name,
         {
-          // Taken for `import` and `require` alike by Node from 20.19 on, and by Bun: one copy of every class.
+          // Node 20.19+ and Bun use the ES modules for both `import` and `require`, so each class is loaded only once.
           'module-sync': filesOf('esm', entry),
           bun: filesOf('esm', entry),
           import: filesOf('esm', entry),
@@ -30,7 +30,7 @@ function beforePacking(manifest) {
         },
       ]),
     ]),
-    // For versions and settings of TypeScript that do not read `exports`.
+    // For TypeScript versions and module resolution modes that ignore `exports`.
     typesVersions: {
       '*': Object.fromEntries(
         entries
@@ -41,7 +41,7 @@ function beforePacking(manifest) {
   }
 }
 
-/** Packages of others in any version that fits, so that a project need not have them twice. Ours are released together. */
+/** Turns third-party versions into caret ranges so that installers can deduplicate them. Ottla packages stay pinned. */
 function withRanges(dependencies = {}) {
   return Object.fromEntries(
     Object.entries(dependencies).map(([name, version]) => [

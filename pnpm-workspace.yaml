@@ -75,13 +75,13 @@ catalog:
   yaml: 2.9.1
   zod: 4.6.7
 
-# What fastify brings for its own tests, and NestJS 12 for uploads: the versions after these want Node 22.
+# Dependencies of Fastify and NestJS 12. Later versions require Node 22.
 overrides:
   light-my-request: 6.6.0
   file-type: 21.3.4
 
-# The tools of tools/workspace, in the folder and on the path of the whole workspace. They are not dependencies of the root,
-# because npm brings those whenever it installs the program from the repository.
+# Hoist the development tools of tools/workspace so that every package can use them. They are not root dependencies,
+# because npm would then download them whenever it installs the CLI from the repository.
 publicHoistPattern:
   - "@biomejs/biome"
   - "@changesets/cli"
@@ -93,7 +93,7 @@ publicHoistPattern:
   - typescript
   - vitest
 
-# Build scripts run for these alone; every other package installs without running code.
+# Build scripts run only for these packages.
 onlyBuiltDependencies:
   - "@mongodb-js/zstd"
   - esbuild

@@ -1,4 +1,4 @@
 import { cpSync } from 'node:fs'
 
-// TypeScript makes ES modules of files that belong to a package of that type, so they have to lie in this one.
+// TypeScript emits ES modules only for files inside a `"type": "module"` package, so copy the sources here.
 cpSync('../nestjs/src', 'dist/src', { recursive: true, filter: (path) => !path.endsWith('.test.ts') })

@@ -8,7 +8,7 @@ const mails = topic(`mails-${Date.now()}`, { value: json() })
 const groupId = `${mails.name}-senders`
 
 succeeded(await client.admin.topics.create([{ name: mails.name, partitions: 1 }]))
-// A new share group begins at the end of the topic unless it is told otherwise.
+// By default, a new share group starts at the end of the topic.
 succeeded(
   await client.admin.configs.alter([
     {
@@ -28,19 +28,19 @@ const allDone = new AbortController()
 let left = addresses.length
 
 async function work(name) {
-  // One record at a time, so that a slow mail does not hold up others behind it.
+  // Acquire one record at a time, so that a slow mail does not delay the others.
   const settings = { shareAcquireMode: 'record_limit', maxPollRecords: 1 }
   for await (const mail of client.shareConsumer({ groupId, topics: [mails], ...settings, signal: allDone.signal })) {
     const outcome = await send(mail.value.to, mail.deliveryCount)
     console.log(`${name}: ${mail.value.to}, attempt ${mail.deliveryCount}: ${outcome}`)
     if (outcome === 'try again') mail.retry(outcome, { delayMs: 200 })
     else if (outcome === 'invalid') mail.reject(outcome)
-    // A record without a verdict is accepted when the loop asks for the next one.
+    // A record that was neither released nor rejected is accepted on the next iteration.
     if (outcome !== 'try again' && --left === 0) allDone.abort()
   }
 }
 
-/** Stands in for a mail server. */
+/** A fake mail server. */
 async function send(to, attempt) {
   await delay(300)
   if (!to.includes('@')) return 'invalid'

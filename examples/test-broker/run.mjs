@@ -4,7 +4,9 @@ import { mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 
-/** `probe` succeeds where the language is installed. A distribution's Python has the distribution's packages. */
+/**
+ * `probe` succeeds if the language is installed. /usr/bin/python3 is tried too, because it sees the system's packages.
+ */
 const recipes = {
   go: [{ probe: ['go', 'version'], run: ['go', 'test', '-count=1', './...'] }],
   python: ['python3', '/usr/bin/python3'].map((python) => ({

@@ -1,11 +1,12 @@
 /**
- * Makes what is published of a library, in its folder: its `prepack` runs this. Out of the same sources come
+ * Builds a library for publishing. Each library's `prepack` script runs this file. The output includes type
+ * declarations:
  *
- *   dist/esm   ES modules: one file for each entry; what entries share or load late has files of its own
- *   dist/cjs   the same files as CommonJS, for jest, bundlers and old versions of TypeScript
+ * - dist/esm has ES modules: one file per entry point, plus shared and lazily loaded chunks.
+ * - dist/cjs has the same files as CommonJS, for jest, bundlers and old TypeScript versions.
  *
- * each with its types. Node takes the ES modules for `import` and `require` alike (`module-sync` in the exports), so that
- * each class is there once. .pnpmfile.cjs writes what package.json says of these files.
+ * Node uses the ES modules for both `import` and `require` (the `module-sync` condition), so each class is loaded only
+ * once. .pnpmfile.cjs writes the matching `exports`.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -30,11 +31,15 @@ const typesCode = await run(join(root, 'node_modules', '.bin', 'tsc'), ['-b', fo
 if (typesCode !== 0) process.exit(typesCode)
 for (const format of ['esm', 'cjs']) rmSync(join(dist, format), { recursive: true, force: true })
 
-/** Node takes about a millisecond for each module, and a test runner loads them again for each test file. */
+/**
+ * Reduces the number of modules. Node takes about a millisecond to load each, and test runners reload them for every
+ * test file.
+ */
 const fewerModules = {
   name: 'fewer-modules',
   setup({ onResolve }) {
-    // The table of APIs imports each message late, which would make a file of each. Broker and client load all of them anyway.
+    // The API table imports each message lazily, which would create one chunk per message. The broker and client load
+    // them all anyway.
     onResolve({ filter: /^\.\/messages\/\d+-/ }, ({ kind, resolveDir }) =>
       kind === 'dynamic-import' ? { path: join(resolveDir, 'messages/index.ts') } : undefined,
     )
@@ -42,10 +47,10 @@ const fewerModules = {
       const entry = inlinedEntry(path)
       return entry && { path: join(javaCompatFolder, entry.source), sideEffects: false }
     })
-    // It has a hundred modules, most of them translations. The few functions that settings use are copied in.
+    // zod has about a hundred modules, mostly translations, so inline the few functions that settings use.
     onResolve({ filter: /^zod\/mini$/ }, ({ importer }) => {
       const zod = dirname(createRequire(importer).resolve('zod/package.json'))
-      // pnpm leaves our own LICENSE out of a package that has a file with that word in its name.
+      // Avoid "license" in this file's name, or pnpm would omit the workspace's LICENSE from the package.
       for (const format of ['esm', 'cjs'])
         write(join(dist, format, 'zod-notice.txt'), readFileSync(join(zod, 'LICENSE')))
       return { path: join(zod, 'mini/index.js'), sideEffects: false }
@@ -74,7 +79,7 @@ for (const { path, text } of outputFiles) {
   write(path.replace(join(dist, 'esm'), join(dist, 'cjs')), await toCommonJs(text))
 }
 for (const { types } of entries) copyTypes(inDist(types, '.d.ts'))
-// The package as a whole consists of ES modules.
+// Override the package's `"type": "module"` for this folder.
 write(join(dist, 'cjs', 'package.json'), '{ "type": "commonjs" }\n')
 
 function readManifest(packageFolder) {
@@ -87,20 +92,23 @@ function inlinedEntry(specifier) {
   return readManifest(javaCompatFolder).exports[`.${specifier.slice(JAVA_COMPAT.length)}`]
 }
 
-/** `./dist/record/index.js` as `record/index`. */
+/** Converts `./dist/record/index.js` to `record/index`. */
 function inDist(path, extension) {
   return path.slice('./dist/'.length, -extension.length)
 }
 
-/** Fails on a top-level `await`, which would also keep `require` from loading the ES modules. */
+/**
+ * Converts a module to CommonJS. Fails on top-level `await`, which would also prevent `require` from loading the ES
+ * modules.
+ */
 async function toCommonJs(text) {
   const { code } = await transform(text, {
-    // A name that says that imports are those of Node, where the default of a CommonJS module is all of it.
+    // The .mjs extension selects Node's interop, in which the default import of a CommonJS module is `module.exports`.
     sourcefile: 'module.mjs',
     format: 'cjs',
     platform: 'node',
     target: 'node20.19',
-    // jest cannot do `import()` without a flag.
+    // jest does not support `import()` without a flag.
     supported: { 'dynamic-import': false },
     define: { 'import.meta.url': 'moduleUrl' },
     banner: text.includes('import.meta.url') ? MODULE_URL : '',
@@ -108,7 +116,7 @@ async function toCommonJs(text) {
   return code
 }
 
-/** The types of a module and of all that they refer to, for both formats. */
+/** Copies the declarations of a module and its imports into both output formats. */
 function copyTypes(name) {
   const target = join(dist, 'esm', `${name}.d.ts`)
   if (existsSync(target)) return

@@ -1,6 +1,6 @@
 /**
- * Writes package-lock.json, from which npm installs what the root package.json names; run it when that has changed.
- * npm works in an empty folder, because it would take the packages of pnpm's node_modules for projects of ours.
+ * Regenerates package-lock.json. Run this after changing dependencies in the root package.json. npm runs in an empty
+ * directory, because it would mistake the packages in pnpm's node_modules for local projects.
  */
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs'

@@ -1,6 +1,6 @@
 /**
- * Bundles the program for npm, which runs this when it installs Ottla from the repository and when a developer packs the
- * root package. When pnpm installs the workspace there is nothing to do: `npm start` builds what it needs.
+ * Bundles the CLI when npm installs Ottla from the repository or packs the root package. Does nothing during `pnpm
+ * install`, because `npm start` builds on demand.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'

@@ -2,7 +2,7 @@ import { Controller } from '@nestjs/common'
 import { Ctx, EventPattern, type KafkaContext, MessagePattern, Payload } from '@nestjs/microservices'
 import type { Order } from './order.ts'
 
-/** Answers questions, and takes up what happens elsewhere. */
+/** Handles requests and events that arrive through Kafka. */
 @Controller()
 export class BillingController {
   @MessagePattern('orders.total')

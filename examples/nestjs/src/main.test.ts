@@ -16,7 +16,7 @@ beforeAll(async () => {
 afterEach(() => service?.kill())
 afterAll(() => broker.stop())
 
-// Node itself runs the programs, as it does for their users.
+// Run the compiled programs with plain Node, as users do.
 it.each([
   ['NestJS 11', 'nestjs'],
   ['NestJS 12', 'nestjs-12'],

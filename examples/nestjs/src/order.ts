@@ -3,5 +3,5 @@ export interface Order {
   readonly prices: readonly number[]
 }
 
-/** The first argument of the program, or a broker on this machine. */
+/** The broker address: the first command-line argument, or a local broker. */
 export const broker = process.argv[2] ?? '127.0.0.1:9092'

@@ -3,7 +3,7 @@ import generateConnector from './connector.mjs'
 import generateHandler from './handler.mjs'
 import generatePackage from './package.mjs'
 
-/** What nx hands to a generator, as far as ours use it. */
+/** A fake of the part of nx's `Tree` that the generators use. */
 function treeOf(files: Record<string, string>) {
   const map = new Map(Object.entries(files))
   return {
@@ -15,7 +15,7 @@ function treeOf(files: Record<string, string>) {
 }
 
 describe('the package generator', () => {
-  it('writes a whole member and refers to it from the root', async () => {
+  it('writes a complete package and references it from the root', async () => {
     const tree = treeOf({ 'tsconfig.json': '{"references":[]}' })
     await generatePackage(tree, { name: 'raft', layer: 'L1', purpose: 'The quorum.' })
     expect([...tree.map.keys()].sort()).toEqual([
@@ -32,7 +32,7 @@ describe('the package generator', () => {
 })
 
 describe('the handler generator', () => {
-  it('names the files after the API and refuses to overwrite', async () => {
+  it('names the files after the API and does not overwrite existing files', async () => {
     const tree = treeOf({})
     await generateHandler(tree, { key: 9, name: 'OffsetFetch' })
     expect([...tree.map.keys()]).toEqual([
@@ -44,7 +44,7 @@ describe('the handler generator', () => {
 })
 
 describe('the connector generator', () => {
-  it('names folder and class after the package, and refuses a name that npm would refuse', async () => {
+  it('names the folder and class after the package, and rejects an invalid npm name', async () => {
     const tree = treeOf({})
     await generateConnector(tree, { name: '@team/my-sink', kind: 'sink' })
     expect(tree.read('connectors/my-sink/src/index.ts')).toContain("name: 'MySink'")

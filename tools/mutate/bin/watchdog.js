@@ -1,6 +1,6 @@
 /**
- * Runs before each test file, in its process. A change may make a loop that never ends, in which neither the process nor
- * vitest can do anything any more. So another thread ends the process.
+ * Runs before each test file, in its process. A mutation may cause an infinite loop that vitest cannot interrupt, so a
+ * worker thread kills the process.
  */
 import { Worker } from 'node:worker_threads'
 import { afterAll, inject } from 'vitest'

@@ -11,7 +11,7 @@ const api = new API({
 })
 afterAll(() => api.close())
 
-/** Each change as the old text and the new one. */
+/** Returns each mutation as its old and new text. */
 function changesIn(source: string): string[] {
   text = source
   const snapshot = api.updateSnapshot({ openProjects: ['/tsconfig.json'], fileChanges: { changed: ['/a.ts'] } })
@@ -20,7 +20,7 @@ function changesIn(source: string): string[] {
   return changes.map(({ start, end, shown }) => `${text.slice(start, end)} -> ${shown}`)
 }
 
-describe('the changes of a source', () => {
+describe('mutations of a source file', () => {
   it.each([
     ['if (a) b()', ['a -> true', 'a -> false']],
     ['if (a) b(); else c()', ['a -> true', 'a -> false', 'b(); -> removed', 'c() -> removed']],
@@ -49,7 +49,7 @@ describe('the changes of a source', () => {
     expect(changesIn(source)).toEqual(expected)
   })
 
-  it('spare what no test has to hold: types, names and what is logged', () => {
+  it('skip types, names and logging', () => {
     expect(changesIn("import { a } from 'up'; type T = 1 | 'up'; let x: 7; this.#logger.info({ b: 1 }, 'up')")).toEqual(
       [],
     )

@@ -29,18 +29,18 @@ import {
   SyntaxKind,
 } from 'typescript/unstable/ast'
 
-/** What stands between `start` and `end` becomes `text`. */
+/** A mutation that replaces the range from `start` to `end` with `text`. */
 export interface Change {
   readonly start: number
   readonly end: number
   readonly text: string
-  /** The same for people. */
+  /** The replacement as shown in the report. */
   readonly shown: string
 }
 
 /**
- * All changes of a source that a test may be expected to notice, in the order of the source. Some do not fit the types.
- * `otherOf` gives another one of the few strings that may stand in a place.
+ * Lists the mutations that a test should detect, in source order. Some may not type-check. `otherOf` returns another
+ * member of a string literal's union type.
  */
 export function changesOf(source: SourceFile, otherOf: (node: StringLiteral) => string | undefined): Change[] {
   const finder = new ChangeFinder(source, otherOf)
@@ -52,7 +52,7 @@ class ChangeFinder {
   readonly changes: Change[] = []
   readonly #source: SourceFile
   readonly #otherOf: (node: StringLiteral) => string | undefined
-  /** Conditions, and what they are made of. */
+  /** Conditions and their subexpressions. */
   readonly #conditions = new Set<Node>()
 
   constructor(source: SourceFile, otherOf: (node: StringLiteral) => string | undefined) {
@@ -86,7 +86,7 @@ class ChangeFinder {
     })
   }
 
-  /** Holds a condition, and each part that matters, at these values. */
+  /** Adds mutations that force a condition, and its relevant operands, to the given values. */
   #condition(node: Expression, values: readonly boolean[]): void {
     this.#conditions.add(node)
     if (isParenthesizedExpression(node)) {
@@ -103,13 +103,16 @@ class ChangeFinder {
       for (const value of values) this.#hold(node, value)
       return
     }
-    // The value with which one part settles the whole is tried at the whole alone.
+    // Try the short-circuit value only on the whole expression: forcing one operand to it would be equivalent.
     if (values.includes(settling)) this.#hold(node, settling)
     this.#condition(node.left, [!settling])
     this.#condition(node.right, [!settling])
   }
 
-  /** The old condition stays for the types that follow from it, and a constant would make code unreachable. */
+  /**
+   * Forces a condition to a value. The original expression stays, to preserve type narrowing and avoid unreachable
+   * code.
+   */
   #hold(node: Expression, value: boolean): void {
     if (node.kind === SyntaxKind.TrueKeyword || node.kind === SyntaxKind.FalseKeyword) return
     const held = value ? '|| Boolean(1)' : '&& Boolean(0)'
@@ -123,7 +126,7 @@ class ChangeFinder {
     for (const side of [left, right]) this.#add(token.parent, this.#textOf(side))
   }
 
-  /** Without the call there is what it was called on, or with. */
+  /** Replaces a call with its receiver or its argument. */
   #call(node: CallExpression): void {
     const { expression, arguments: given } = node
     const isFreeze = this.#textOf(expression) === 'Object.freeze'
@@ -139,7 +142,7 @@ class ChangeFinder {
   #literal(node: Node): void {
     if (isPrefixUnaryExpression(node) && isNumericLiteral(node.operand)) this.#add(node, '0')
     else if (isNumericLiteral(node) && !isPrefixUnaryExpression(node.parent)) {
-      // One more or less of a large limit is no fault.
+      // Changing a large limit by one is not a bug, so use 0 instead.
       this.#add(node, Number(node.text) <= 10 ? String(Number(node.text) + 1) : '0')
     } else if (isStringLiteral(node)) {
       const other = this.#otherOf(node)
@@ -182,7 +185,7 @@ const FUNCTIONS: ReadonlySet<SyntaxKind> = new Set([
   SyntaxKind.GetAccessor,
 ])
 
-/** The value of one side that settles what both sides make. */
+/** The operand value that short-circuits each logical operator. */
 const SETTLING: ReadonlyMap<SyntaxKind, boolean> = new Map([
   [SyntaxKind.AmpersandAmpersandToken, false],
   [SyntaxKind.BarBarToken, true],
@@ -223,28 +226,28 @@ const OTHER_OPERATORS: ReadonlyMap<SyntaxKind, string> = new Map([
   [SyntaxKind.QuestionQuestionEqualsToken, '='],
 ])
 
-/** Whether it is true or false wherever it stands. */
+/** Whether the expression is always boolean. */
 function isCondition(node: Node): boolean {
   if (isPrefixUnaryExpression(node)) return node.operator === SyntaxKind.ExclamationToken
   if (!isBinaryExpression(node)) return false
   return COMPARISONS.has(node.operatorToken.kind) || SETTLING.has(node.operatorToken.kind)
 }
 
-/** An `if` that has nothing else to do is the same without it as with a condition that is false. */
+/** Whether the statement is the only one in its `if`. Removing it would duplicate the always-false mutation. */
 function isWholeBranch(node: Node): boolean {
   const { parent } = node
   const branch = isBlock(parent) && parent.statements.length === 1 ? parent : node
   return isIfStatement(branch.parent) && branch.parent.thenStatement === branch && !branch.parent.elseStatement
 }
 
-/** At its end a function returns nothing all the same. */
+/** Whether this is a final `return` without a value, whose removal changes nothing. */
 function isIdleReturn(node: Node): boolean {
   if (!isReturnStatement(node) || !isBlock(node.parent) || !FUNCTIONS.has(node.parent.parent.kind)) return false
   const isNothing = node.expression === undefined || node.expression.getText() === 'undefined'
   return isNothing && node.parent.statements.at(-1) === node
 }
 
-/** What is logged is for people, and no test has to hold it. */
+/** Whether the statement only logs. Tests are not expected to cover logging. */
 function isLogging(node: Node): boolean {
   return isExpressionStatement(node) && /\blogger(\.|\?\.)\w+\(/i.test(node.getText())
 }

@@ -19,7 +19,7 @@ interface MutateOptions {
 /** Resolves to the exit code. */
 export async function main(argv: readonly string[]): Promise<number> {
   const program = new Command('mutate')
-    .description('Changes a source in one place at a time and prints each change that no test noticed')
+    .description('Mutate source files one place at a time and print the mutations that no test detects')
     .argument('<path...>', 'sources, or folders of them; the files stay as they are')
     .option('--sample <n>', 'try only so many changes of each source, drawn by --seed', parseCount)
     .option('--seed <n>', 'which ones --sample draws', parseCount, 1)
@@ -66,7 +66,7 @@ async function mutate(path: string, options: MutateOptions, deadlineMs: number):
   }
 }
 
-/** All that the compiler is asked. It answers while everything else waits, so nothing else runs meanwhile. */
+/** Makes all compiler queries for a file up front, because they block the event loop. */
 function read(path: string, options: MutateOptions): { text: string; tests: readonly string[]; changes: Change[] } {
   const source = new TypedSource(path)
   try {
@@ -77,7 +77,7 @@ function read(path: string, options: MutateOptions): { text: string; tests: read
   }
 }
 
-/** Those that the compiler lets pass. */
+/** Samples mutations that type-check. */
 function drawn(source: TypedSource, { sample = Number.POSITIVE_INFINITY, seed }: MutateOptions): Change[] {
   const changes = changesOf(source.tree, (node) => source.otherOf(node))
   const taken: Change[] = []

@@ -4,7 +4,7 @@ import { workspaceFolder } from '@ottla/rig'
 import { expect, it } from 'vitest'
 import { TestRun } from './test-run.ts'
 
-it('tells which texts of a source its tests notice, one without an end too, and leaves the file alone', async () => {
+it('reports which mutations the tests detect, including infinite loops, without modifying the file', async () => {
   const path = join(workspaceFolder(), 'packages/broker/src/replica/leader-state.ts')
   const text = readFileSync(path, 'utf8')
   const run = await TestRun.open(workspaceFolder(), path, ['replica/leader-state.test.ts'], { slackMs: 500 })

@@ -4,12 +4,12 @@ import { createVitest, type TestSpecification, type Vitest } from 'vitest/node'
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** How long a test file may take. */
+    /** The time limit for one test file. */
     limitMs: number
   }
 }
 
-/** Runs the same test files again and again, each time with another text in place of one source. */
+/** Runs the same test files repeatedly, each time with a different mutation of one source file. */
 export class TestRun {
   readonly #vitest: Vitest
   readonly #source: { readonly path: string; text: string | undefined }
@@ -29,7 +29,9 @@ export class TestRun {
     this.#tests = tests.map((specification) => ({ specification, limitMs: FIRST_LIMIT_MS }))
   }
 
-  /** `tests` are paths, or parts of them. A test file may take `slackMs` and five times as long as it does now. */
+  /**
+   * `tests` are paths or substrings of paths. Each test file may take five times its normal duration plus `slackMs`.
+   */
   static async open(root: string, path: string, tests: readonly string[], { slackMs = 5_000 } = {}): Promise<TestRun> {
     const source: { path: string; text: string | undefined } = { path, text: undefined }
     const vitest = await createVitest(
@@ -39,7 +41,7 @@ export class TestRun {
         watch: true,
         maxWorkers: 1,
         bail: 1,
-        // A process that has read the source once would keep the text of then.
+        // A reused process would keep the previously loaded source.
         isolate: true,
         silent: true,
         reporters: [{}],
@@ -70,7 +72,7 @@ export class TestRun {
     return this.#tests.length
   }
 
-  /** Runs the tests as things are, and learns how long each of them takes. Answers with one that fails. */
+  /** Runs the tests without a mutation to measure their duration. Returns the path of a failing test file, if any. */
   async rehearse(): Promise<string | undefined> {
     for (const test of this.#tests) {
       const startedMs = performance.now()
@@ -80,7 +82,7 @@ export class TestRun {
     return undefined
   }
 
-  /** Whether a test fails, or does not end, with this text; `undefined` stands for the file's. */
+  /** Whether a test fails or times out with this source text. `undefined` means the original text. */
   async notices(text: string | undefined): Promise<boolean> {
     this.#source.text = text
     this.#forgetSource()
@@ -88,7 +90,7 @@ export class TestRun {
     return false
   }
 
-  /** The source alone: what imports it stays as it was read first, which is quicker, and safe from edits meanwhile. */
+  /** Invalidates only the mutated file. Its importers stay cached, which is faster and ignores concurrent edits. */
   #forgetSource(): void {
     for (const { vite } of this.#vitest.projects) {
       for (const { moduleGraph } of Object.values(vite.environments)) {
@@ -104,7 +106,7 @@ export class TestRun {
   async #passes({ specification, limitMs }: { specification: TestSpecification; limitMs: number }): Promise<boolean> {
     this.#vitest.provide('limitMs', limitMs)
     const { testModules, unhandledErrors } = await this.#vitest.runTestSpecifications([specification])
-    // Beside it stand the results that other test files had before.
+    // `testModules` also contains earlier results of other test files.
     const module = testModules.find(({ moduleId }) => moduleId === specification.moduleId)
     return unhandledErrors.length === 0 && module?.state() === 'passed'
   }

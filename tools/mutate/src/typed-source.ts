@@ -4,7 +4,7 @@ import { ToolError } from '@ottla/rig'
 import { isImportDeclaration, type SourceFile, type StringLiteral, SyntaxKind } from 'typescript/unstable/ast'
 import { API, type Project, TypeFlags, type UnionType } from 'typescript/unstable/sync'
 
-/** A source in its package, as the compiler sees it. The file on the disk is only read. */
+/** A source file loaded into the TypeScript compiler with its package. The file on disk is never modified. */
 export class TypedSource {
   readonly path: string
   readonly text: string
@@ -31,7 +31,7 @@ export class TypedSource {
     return this.#project.program.getSourceFile(this.path)!
   }
 
-  /** Another string that may stand here, where the type names a few. */
+  /** Returns another member of the string literal's union type, if there is one. */
   otherOf(node: StringLiteral): string | undefined {
     const type = this.#project.checker.getContextualType(node)
     if (type === undefined || (type.flags & TypeFlags.Union) === 0) return undefined
@@ -40,7 +40,7 @@ export class TypedSource {
     return values.includes(node.text) ? values.find((value) => value !== node.text) : undefined
   }
 
-  /** Whether the compiler takes this text in place of the file's. */
+  /** Whether the file type-checks with this text. */
   accepts(text: string): boolean {
     this.#changedText = text
     const snapshot = this.#api.updateSnapshot({ fileChanges: { changed: [this.path] } })
@@ -50,7 +50,7 @@ export class TypedSource {
     return errors.every(({ code }) => UNUSED.has(code))
   }
 
-  /** Tests of the package that import this source, directly or through `steps` others, the nearest first. */
+  /** Lists the package's tests that import this file, directly or through up to `steps` other files, nearest first. */
   testsWithin(steps: number): string[] {
     const { program, rootFiles } = this.#project
     const importers = new Map<string, string[]>()
@@ -91,5 +91,5 @@ function projectOf(path: string): string {
   throw new ToolError(`there is no tsconfig.json above ${path}`)
 }
 
-/** What is left without a use by a change was not the point of it. */
+/** Diagnostics about unused declarations. They are side effects of a mutation and are ignored. */
 const UNUSED: ReadonlySet<number> = new Set([6133, 6138, 6192, 6196, 6198, 6199])

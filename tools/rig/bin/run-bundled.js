@@ -1,10 +1,9 @@
 /**
- * Runs a tool that is written in TypeScript on a Node that cannot read TypeScript.
+ * Runs a TypeScript tool on a Node version without type stripping.
  *
- * The tool's sources, and those of the workspace packages that it imports, are bundled into one file under the
- * tool's own dist/ and imported from there. The bundle is made again only when one of the files that went into it
- * is newer than it. Packages from npm stay outside the bundle and are named by their absolute path, because a
- * bundled workspace package may depend on one that the tool itself cannot resolve.
+ * The tool and the workspace packages that it imports are bundled into one file in the tool's dist/. The bundle is
+ * rebuilt only if an input is newer. npm packages stay external and are imported by absolute path, because the tool may
+ * be unable to resolve the dependencies of a bundled package.
  */
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
@@ -23,7 +22,7 @@ export async function runBundled(toolFolder, entry) {
   try {
     process.exitCode = await main(process.argv.slice(2))
   } catch (error) {
-    // What a person can do something about needs no stack; everything else does.
+    // Print errors that the user can fix without a stack trace.
     if (error?.name !== 'ToolError') throw error
     process.stderr.write(`${error.message}\n`)
     process.exitCode = 2
@@ -67,7 +66,7 @@ async function makeBundle(toolFolder, entry, bundle, list) {
   replaceFile(bundle, result.outputFiles[0].contents)
 }
 
-/** Another run of the same tool may be reading the file. */
+/** Replaces a file atomically, because another run of the tool may be reading it. */
 function replaceFile(path, contents) {
   writeFileSync(`${path}.${process.pid}`, contents)
   renameSync(`${path}.${process.pid}`, path)
@@ -91,7 +90,7 @@ const outsidePackages = {
   },
 }
 
-// A module that finds files or native packages from where it stands must find the same ones from inside a bundle.
+// Preserves `import.meta` paths, so that bundled modules still find their files and native addons.
 const modulesKnowTheirPlace = {
   name: 'modules know their place',
   setup(build) {

@@ -11,7 +11,7 @@ const STOP_MS_MAX = 90_000
 /** A user's application as a process that runs until it is stopped or killed. */
 export class AppProcess {
   readonly name: string
-  /** The end of what it has printed on both streams. */
+  /** The tail of the process's stdout and stderr. */
   output = ''
   readonly #child: ChildProcess
   readonly #exited: Promise<void>
@@ -43,7 +43,7 @@ export class AppProcess {
     if (this.#hasExited) throw new Error(`${this.name} has ended by itself:\n${lastLines(this.output, 30)}`)
   }
 
-  /** Waits until it has printed a match. */
+  /** Waits until the process's output matches the pattern. */
   async printed(pattern: RegExp, withinMs: number): Promise<RegExpExecArray> {
     for (const startMs = performance.now(); performance.now() - startMs < withinMs; await delay(50)) {
       const match = pattern.exec(this.output)
@@ -53,7 +53,7 @@ export class AppProcess {
     throw new Error(`${this.name} has not printed ${pattern} within ${withinMs} ms:\n${lastLines(this.output, 30)}`)
   }
 
-  /** Sends SIGTERM, and rejects unless it ends in order. A JVM then exits with 143. */
+  /** Sends SIGTERM and rejects unless the process exits cleanly. For a JVM, that is exit code 143. */
   async stop(): Promise<void> {
     this.requireAlive()
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), STOP_MS_MAX)
@@ -71,7 +71,7 @@ export class AppProcess {
   }
 }
 
-/** Compiles a member of the workspace and what it depends on, for programs that Node runs without a bundler. */
+/** Compiles a workspace package and its dependencies, for programs that run without a bundler. */
 export async function compile(member: string): Promise<void> {
   const root = workspaceFolder()
   const tsc = join(root, 'node_modules/.bin/tsc')

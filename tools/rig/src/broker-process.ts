@@ -21,27 +21,27 @@ export function externalBroker(bootstrap: string): BrokerTarget {
 
 export interface LaunchOptions {
   settings?: Readonly<Record<string, string>>
-  /** Where data and logs go; a temporary folder, removed by `dispose`, when not given. */
+  /** The directory for data and logs. Defaults to a temporary directory that `dispose` removes. */
   folder?: string
-  /** Where the temporary folder is made, to choose the disk; that of the system when not given. */
+  /** The parent of the temporary directory, which selects the disk. Defaults to the system's temporary directory. */
   parentFolder?: string
   ports?: readonly number[]
-  /** Where the program listens, if that is not the loopback address. */
+  /** The address that the broker listens on. Defaults to loopback. */
   host?: string
-  /** How long a start may take until ApiVersions is answered, and how long a stop may; a minute when not given. */
+  /** The timeout for startup (until ApiVersions succeeds) and for shutdown. Defaults to one minute. */
   readyWithinMs?: number
-  /** Trust and certificate for that ApiVersions, where the first port speaks TLS. */
+  /** TLS options for the readiness check, if the first port uses TLS. */
   tls?: ConnectionOptions | undefined
 }
 
-/** One broker on its own folder and port, that can be stopped, killed and started again on them. */
+/** A broker process that can be stopped, killed and restarted with the same directory and port. */
 export class BrokerProcess implements BrokerTarget {
   readonly name: string
   readonly host: string
   readonly port: number
   readonly bootstrap: string
   readonly folder: string
-  /** From exec to the first answered ApiVersions, at the latest start. */
+  /** The duration of the latest startup, from exec to the first ApiVersions response. */
   readyMs = 0
   readonly #program: BrokerProgram
   readonly #place: BrokerPlace
@@ -85,12 +85,12 @@ export class BrokerProcess implements BrokerTarget {
     return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null
   }
 
-  /** The last that the broker printed, for a message about what went wrong. */
+  /** The broker's last lines of output, for error messages. */
   get output(): string {
     return lastLines(this.#output, 30)
   }
 
-  /** Starts the process and waits until it answers ApiVersions. */
+  /** Starts the process and waits until it responds to ApiVersions. */
   async start(): Promise<void> {
     const { file, args, env } = this.#program.command(this.#place)
     const startedAt = performance.now()
@@ -122,23 +122,24 @@ export class BrokerProcess implements BrokerTarget {
         const seconds = this.#readyWithinMs / 1000
         throw new Error(`${this.name} did not answer ApiVersions within ${seconds} s:\n${this.output}`)
       }
-      // Each try takes processor time from the start that it waits for. Long starts are not measured.
+      // Polling takes CPU time from the starting broker, so poll less often once the startup is too slow to be a
+      // measurement.
       await delay(performance.now() - startedAt < 2_000 ? 5 : 50)
     }
     this.readyMs = performance.now() - startedAt
   }
 
-  /** Asks it to stop and waits until it has. */
+  /** Sends SIGTERM and waits for the broker to exit. */
   async stop(): Promise<void> {
     await this.#end('SIGTERM')
   }
 
-  /** Takes its life without notice, as a crash of the process would. */
+  /** Kills the broker with SIGKILL to simulate a crash. */
   async kill(): Promise<void> {
     await this.#end('SIGKILL')
   }
 
-  /** The exit code of one that ends by itself, within that time. */
+  /** Waits for the broker to exit by itself and returns its exit code. */
   async ended(withinMs: number): Promise<number | null> {
     const child = this.#child
     if (child === undefined) throw new Error(`${this.name} is not running`)
@@ -149,7 +150,7 @@ export class BrokerProcess implements BrokerTarget {
     return child.exitCode
   }
 
-  /** Ends it, and removes its folder where that was a temporary one. */
+  /** Kills the broker and removes its directory if it is temporary. */
   async dispose(): Promise<void> {
     if (this.#child !== undefined) await this.kill()
     if (this.#isTemporary) rmSync(this.folder, { recursive: true, force: true })

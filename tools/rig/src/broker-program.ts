@@ -1,12 +1,12 @@
-/** What it takes to run one kind of broker as a process. */
+/** Describes how to run one broker implementation as a process. */
 export interface BrokerProgram {
-  /** As tables name it: `ottla`, `kafka 3.9.1`. */
+  /** The name in reports, such as `ottla` or `kafka 3.9.1`. */
   readonly name: string
-  /** Settings that every run of this program begins with; those of the launch win. */
+  /** Default broker settings. Launch options override them. */
   readonly settings: Readonly<Record<string, string>>
-  /** How many ports a broker takes: the first is for clients. */
+  /** The number of ports that the broker needs. The first is for clients. */
   readonly portCount: number
-  /** What must happen once before the folder can be started: formatting, where the program does not do it itself. */
+  /** Prepares the directory before the first start, for example by formatting it. */
   prepare(place: BrokerPlace): Promise<void>
   command(place: BrokerPlace): BrokerCommand
 }

@@ -1,4 +1,4 @@
-/** A broker that clients can connect to, ours to stop or not. */
+/** The address of a broker, which this process may or may not have started. */
 export interface BrokerTarget {
   readonly name: string
   readonly host: string

@@ -7,7 +7,7 @@ import { workspaceFolder } from './workspace.ts'
 
 export type { Browser, Page }
 
-/** The distribution's Chromium, or the browser that OTTLA_CHROMIUM names. `undefined` without one. */
+/** Returns the browser named by OTTLA_CHROMIUM, the system's Chromium, or `undefined` if there is none. */
 export function chromiumPath(): string | undefined {
   return process.env.OTTLA_CHROMIUM ?? ['/usr/bin/chromium', '/usr/bin/chromium-browser'].find(existsSync)
 }
@@ -15,7 +15,7 @@ export function chromiumPath(): string | undefined {
 export function launchBrowser(): Promise<Browser> {
   const executablePath = chromiumPath()
   if (executablePath === undefined) throw new ToolError('no Chromium: install it, or name a browser in OTTLA_CHROMIUM')
-  // Not imported, because the tools are bundled and playwright reads its own files.
+  // Use `require` to keep Playwright out of the bundle, because it reads files from its own package.
   const load = createRequire(join(workspaceFolder(), 'tools/rig/package.json'))
   const { chromium } = load('playwright-core') as typeof import('playwright-core')
   return chromium.launch({ executablePath, args: ['--disable-gpu', '--disable-lcd-text'] })

@@ -6,7 +6,7 @@ export interface ProgramResult {
   stderr: string
 }
 
-/** Runs a program to its end. A program that is not there, or not done in time, rejects; an exit code is a result. */
+/** Runs a program to completion. Rejects if it is missing or times out, but not for a non-zero exit code. */
 export function runProgram(
   file: string,
   args: readonly string[],
@@ -32,7 +32,7 @@ export function runProgram(
       clearTimeout(timer)
       resolve({ code: code ?? (signal === null ? 0 : 128), stdout: Buffer.concat(stdout), stderr })
     })
-    // A program that ends early closes its input; its exit code tells the story, not the broken pipe.
+    // Ignore a broken pipe if the program exits early. Its exit code reports the failure.
     child.stdin.on('error', () => child.stdin.destroy())
     child.stdin.end(options.input ?? '')
   })
@@ -44,7 +44,7 @@ export function lastLines(text: string, count: number): string {
 
 const living = new Set<ChildProcess>()
 
-/** A child that must not outlive this process: killed when it exits, however it exits. */
+/** Registers a child process to be killed when this process exits. */
 export function adopt(child: ChildProcess): void {
   if (living.size === 0) installExitHooks()
   living.add(child)

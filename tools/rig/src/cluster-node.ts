@@ -8,22 +8,22 @@ import { ottla, ottlaFile } from './ottla-program.ts'
 
 export interface ClusterNodeOptions {
   readonly id: number
-  /** A node with both roles takes two ports: the first for clients, the second for its controller. */
+  /** A combined node needs two ports: the first for clients and the second for its controller. */
   readonly role: 'broker' | 'controller' | 'broker,controller'
   readonly clusterId: string
-  /** By the id of each controller. */
+  /** Controller ports by node ID. */
   readonly controllerPorts: ReadonlyMap<number, number>
-  /** The address of each node; the loopback address by default. */
+  /** Returns the address of a node. Defaults to loopback. */
   readonly hostOf?: (id: number) => string
-  /** The release whose features the cluster begins with; by default the newest that the program knows. */
+  /** The release whose feature levels the cluster is formatted with. Defaults to the newest supported. */
   readonly release?: string
-  /** `id@host:port:directory,...`: the voters stand in the log and may change (KIP-853), and not in the settings. */
+  /** The voters of a dynamic quorum (KIP-853), as `id@host:port:directory,...`. */
   readonly initialControllers?: string
 }
 
 /**
- * One node of a cluster as a program of this workspace. Its folder is formatted for the cluster before the first start.
- * `fileOf` is asked at each start, so that a node can restart as another build.
+ * Describes an Ottla cluster node, whose directory is formatted before the first start. `fileOf` is called on each
+ * start, so that the node can restart with another build.
  */
 export function ottlaNode(options: ClusterNodeOptions, fileOf: () => string = ottlaFile): BrokerProgram {
   const base = ottla()
@@ -39,7 +39,7 @@ export function ottlaNode(options: ClusterNodeOptions, fileOf: () => string = ot
   }
 }
 
-/** The same by Apache Kafka, with a heap that lets several of them live on one machine. */
+/** Describes an Apache Kafka cluster node, with a heap small enough to run several on one machine. */
 export async function kafkaNode(version: string, options: ClusterNodeOptions): Promise<BrokerProgram> {
   const { java } = await findJava()
   const classPath = join(await kafkaJars(version), '*')
@@ -51,7 +51,7 @@ export async function kafkaNode(version: string, options: ClusterNodeOptions): P
     async prepare(place) {
       writeLogSettings(place)
       const storageTool = [...quickStart, '-cp', classPath, 'kafka.tools.StorageTool']
-      // One after the other: each is a Java machine that takes all it gets.
+      // Format one node at a time, because each JVM uses all available CPU.
       const storage: StorageProgram = (args) => runProgram(java, [...storageTool, ...args], { timeoutMs: 180_000 })
       formatting = formatting.catch(() => {}).then(() => prepareNode(place, options, storage))
       await formatting

@@ -11,18 +11,18 @@ import { ToolError } from './tool-error.ts'
 
 type Settings = Readonly<Record<string, string>>
 
-/** A Connect worker of some make. */
+/** The command that runs a Connect worker, either Ottla's or Kafka's. */
 export interface ConnectProgram {
   readonly name: string
   readonly file: string
-  /** All arguments before the file of settings. */
+  /** The arguments that precede the properties file. */
   readonly args: readonly string[]
 }
 
 export interface ConnectProcessOptions {
   readonly bootstrap: string
   readonly groupId: string
-  /** Where its file of settings goes. */
+  /** The directory for the worker's properties file. */
   readonly folder: string
   readonly settings?: Settings
 }
@@ -41,7 +41,7 @@ export function ottlaConnect(): ConnectProgram {
   return { name: 'ottla', file: process.execPath, args: [ottlaFile(), 'connect-distributed'] }
 }
 
-/** The default flags are those of Kafka's own script. */
+/** Describes Kafka's Connect worker. The JVM flags default to those of Kafka's start script. */
 export async function kafkaConnect(
   version: string,
   flags: readonly string[] = ['-Xms256M', '-Xmx2G'],
@@ -64,7 +64,7 @@ export class ConnectProcess {
   #child: ChildProcess | undefined
   #output = ''
 
-  /** Writes its settings. It does not start yet. */
+  /** Writes the worker's properties file without starting the worker. */
   static async prepare(program: ConnectProgram, options: ConnectProcessOptions): Promise<ConnectProcess> {
     return new ConnectProcess(program, options, await freePort())
   }
@@ -88,7 +88,7 @@ export class ConnectProcess {
     return this.#child.pid
   }
 
-  /** Resolves when it is in its group. */
+  /** Starts the worker and waits until it has joined its group. */
   async start(): Promise<void> {
     const child = spawn(this.#program.file, [...this.#program.args, this.#file], { stdio: ['ignore', 'pipe', 'pipe'] })
     adopt(child)
@@ -108,7 +108,7 @@ export class ConnectProcess {
     if (this.#child?.kill(signal)) await once(this.#child, 'exit')
   }
 
-  /** Throws for any status but success. */
+  /** Sends a REST request. Throws unless the response status indicates success. */
   async request<T>(request: string, body?: unknown): Promise<T> {
     const [method = '', path] = request.split(' ')
     const content = body === undefined ? {} : { body: JSON.stringify(body) }
@@ -122,7 +122,7 @@ export class ConnectProcess {
     return JSON.parse(text || '{}') as T
   }
 
-  /** Retries, because Kafka's worker refuses changes while it rebalances. */
+  /** Creates or updates a connector. Retries, because Kafka's worker rejects changes during a rebalance. */
   put(name: string, config: Settings): Promise<void> {
     return this.until(`the connector ${name}`, () => this.request(`PUT /connectors/${name}/config`, config))
   }
@@ -133,7 +133,7 @@ export class ConnectProcess {
     return Object.values(all).flatMap(({ status }) => status.tasks)
   }
 
-  /** Waits until so many tasks run, spread evenly over these workers. */
+  /** Waits until `taskCount` tasks are running, spread evenly over the workers. */
   untilShared(taskCount: number, workers: readonly ConnectProcess[]): Promise<void> {
     return this.until(`${taskCount} tasks on ${workers.length} workers`, async () => {
       const tasks = await this.tasks()
@@ -146,7 +146,7 @@ export class ConnectProcess {
     })
   }
 
-  /** Waits until the check returns something truthy without throwing. */
+  /** Waits until `check` returns a truthy value without throwing. */
   async until(what: string, check: () => unknown): Promise<void> {
     let reason = ''
     for (const endMs = performance.now() + PATIENCE_MS; performance.now() < endMs && this.#child !== undefined; ) {
@@ -163,7 +163,7 @@ export class ConnectProcess {
   }
 }
 
-/** The settings of a cluster of workers on a single broker. */
+/** Returns worker settings for a Connect cluster that uses a single broker. */
 export function connectSettings({ bootstrap, groupId, settings }: Omit<ConnectProcessOptions, 'folder'>): Settings {
   const topics = ['config', 'offset', 'status'].flatMap((kind) => [
     [`${kind}.storage.topic`, `${groupId}-${kind}`],

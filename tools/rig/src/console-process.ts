@@ -3,7 +3,7 @@ import { ottlaFile } from './ottla-program.ts'
 
 const READY_WITHIN_MS = 120_000
 
-/** `ottla console` as a process on a free port. The program has to be built, as it is once a broker was launched. */
+/** Runs `ottla console` on a free port. The CLI must already be built; launching a broker builds it. */
 export class ConsoleProcess extends AppProcess {
   url = ''
 

@@ -33,7 +33,7 @@ export class FilePipe {
     appendFileSync(this.#input, Array.from({ length: count }, () => `<${++this.lineCount}>\n`).join(''))
   }
 
-  /** What the sink has written. A line that a kill has cut short is left out. */
+  /** Returns the lines that the sink has written, except those cut short by a kill. */
   received(): string[] {
     return readFileSync(this.#output, 'utf8').match(/<\d+>/g) ?? []
   }
@@ -42,7 +42,7 @@ export class FilePipe {
     return readFileSync(this.#output).includes(`<${this.lineCount}>`)
   }
 
-  /** Counts the lines that came again. Throws where a line is missing, or comes before its turn. */
+  /** Counts duplicate lines. Throws if a line is missing or out of order. */
   repeatsIn(lines: readonly string[]): number {
     let highest = 0
     for (const line of lines) {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { FrameSplitter } from './frame-splitter.ts'
 
-test('frames come out whole, however the bytes arrive', () => {
+test('reassembles frames regardless of chunk boundaries', () => {
   const frames = [
     Buffer.from('00000003616263', 'hex'),
     Buffer.from('00000000', 'hex'),

@@ -1,8 +1,8 @@
-/** Cuts a stream of bytes into frames: a length of four bytes, then that many. The prefix stays on the frame. */
+/** Splits a byte stream into frames with a four-byte length prefix. Frames include the prefix. */
 export class FrameSplitter {
   #pending: Buffer = Buffer.alloc(0)
 
-  /** The frames that are whole now. */
+  /** Adds a chunk and returns the frames that it completes. */
   push(chunk: Buffer): Buffer[] {
     const bytes = this.#pending.length === 0 ? chunk : Buffer.concat([this.#pending, chunk])
     const frames: Buffer[] = []

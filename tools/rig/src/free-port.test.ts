@@ -3,14 +3,14 @@ import { createServer } from 'node:net'
 import { expect, it } from 'vitest'
 import { freePort, freePortRange, freePorts } from './free-port.ts'
 
-it('gives each port once, with room above it, below the range of outgoing connections', async () => {
+it('returns unique ports below the ephemeral range and keeps the next port free', async () => {
   const ports = (await Promise.all([freePorts(100), freePorts(100)])).flat()
   expect(new Set(ports.flatMap((port) => [port, port + 1])).size).toBe(400)
   expect(Math.max(...ports)).toBeLessThan(32_767)
 })
 
-it('skips a port that another server has', async () => {
-  // Only a new block has room for this range, and the ports behind it come next.
+it('skips a port that is in use', async () => {
+  // This range needs a new block, so the ports after it are allocated next.
   await freePortRange(127)
   const taken = (await freePortRange(100)) + 100
   const server = createServer().listen(taken, '127.0.0.1')

@@ -1,8 +1,8 @@
 /**
- * Ports for the servers of tests and tools, which must stay free until a server starts and while it restarts.
+ * Allocates ports for test servers. A port must stay free until its server starts and while it restarts.
  *
- * They lie below the range that the kernel gives to outgoing connections and to `listen(0)`. A process claims a block of them by
- * listening on the block's first port, so two processes never hand out the same port.
+ * The ports are below the kernel's ephemeral range. A process claims a block of ports by listening on the first one, so
+ * two processes never allocate the same port.
  */
 import { randomInt } from 'node:crypto'
 import { createServer, type Server } from 'node:net'
@@ -12,7 +12,7 @@ const FIRST_PORT = 10_240
 const BLOCK_SIZE = 128
 const BLOCK_COUNT = 176
 
-/** What is left of the block that this process claimed last. */
+/** The unallocated part of the most recently claimed block. */
 let block = { next: 0, end: 0 }
 let lastTurn: Promise<unknown> = Promise.resolve()
 
@@ -20,12 +20,12 @@ export function freePorts(count: number): Promise<number[]> {
   return Promise.all(Array.from({ length: count }, freePort))
 }
 
-/** The port above it stays free too, because a lone broker opens its controller listener there. */
+/** Reserves a port and the one after it, which a single-node broker uses for its controller listener. */
 export function freePort(): Promise<number> {
   return freePortRange(2)
 }
 
-/** The first of `size` free ports in a row. */
+/** Reserves `size` consecutive ports and returns the first. */
 export function freePortRange(size: number): Promise<number> {
   if (size >= BLOCK_SIZE) throw new RangeError(`at most ${BLOCK_SIZE - 1} ports in a row can be reserved, not ${size}`)
   const range = lastTurn.then(() => takeRange(size))
@@ -62,7 +62,7 @@ async function isFree(port: number): Promise<boolean> {
   return true
 }
 
-/** Gives `undefined` where another server has the port. */
+/** Listens on the port. Returns `undefined` if the port is in use. */
 function listen(port: number): Promise<Server | undefined> {
   return new Promise((resolve, reject) => {
     const server = createServer((socket) => socket.destroy())

@@ -9,7 +9,7 @@ export interface JavaTools {
   version: string
 }
 
-/** Java 17 or later from JAVA_HOME or the path. Throws with a sentence to show when there is none. */
+/** Finds Java 17 or later in JAVA_HOME or on the PATH. Throws if there is none. */
 export async function findJava(): Promise<JavaTools> {
   const home = process.env.JAVA_HOME
   const java = home === undefined ? 'java' : join(home, 'bin', 'java')
@@ -26,29 +26,29 @@ export async function findJava(): Promise<JavaTools> {
 }
 
 /**
- * The folder with the jars of one Kafka version and all that they need, brought by Maven the first time.
- * OTTLA_KAFKA_HOME names a folder that holds `VERSION/libs` where they are there already.
+ * Returns the directory with the jars of a Kafka version and their dependencies. Maven downloads them on first use,
+ * unless OTTLA_KAFKA_HOME contains `VERSION/libs`.
  */
 export function kafkaJars(version: string): Promise<string> {
   return jarsOf(version, 'libs')
 }
 
-/** Kafka's metadata shell, which stands on the jars above. */
+/** Returns the directory with Kafka's metadata shell, which also needs the jars from `kafkaJars`. */
 export function kafkaShellJars(version: string): Promise<string> {
   return jarsOf(version, 'shell', ['-DincludeArtifactIds=kafka-shell,jline,argparse4j'])
 }
 
-/** Kafka's Connect worker with its connectors for files. */
+/** Returns the directory with Kafka's Connect worker and its file connectors. */
 export function kafkaConnectJars(version: string): Promise<string> {
   return jarsOf(version, 'connect')
 }
 
-/** Kafka's MirrorMaker 2. */
+/** Returns the directory with Kafka's MirrorMaker 2. */
 export function kafkaMirrorJars(version: string): Promise<string> {
   return jarsOf(version, 'mirror')
 }
 
-/** Kafka Streams with its `TopologyTestDriver`. */
+/** Returns the directory with Kafka Streams and its `TopologyTestDriver`. */
 export function kafkaStreamsTestJars(version: string): Promise<string> {
   return jarsOf(version, 'streams-test')
 }
@@ -69,8 +69,8 @@ async function jarsOf(version: string, name: string, filter: readonly string[] =
   await runProgram('mvn', ['-v']).catch((cause) => {
     throw new ToolError(`Maven is not installed (it brings the jars of Apache Kafka ${version})`, { cause })
   })
-  process.stderr.write(`Bringing Apache Kafka ${version} (${name}) with Maven into ${folder} (once)\n`)
-  // Copied aside and renamed, so that a download that broke off is not taken for a whole one.
+  process.stderr.write(`Downloading Apache Kafka ${version} (${name}) with Maven into ${folder} (once)\n`)
+  // Download into a temporary directory and rename it, so that an interrupted download never looks complete.
   const partial = join(folder, `${name}.${process.pid}`)
   mkdirSync(partial, { recursive: true })
   const pom = join(partial, 'pom.xml')
@@ -92,7 +92,7 @@ function pomOf(version: string, more: readonly string[]): string {
     ['org.apache.kafka', 'kafka-tools', version],
     ['org.apache.kafka', 'kafka-shell', version],
     ...more.map((artifact) => ['org.apache.kafka', artifact, version]),
-    // The tools and our own driver read and write JSON with it; kafka-tools only brings it as a provided library.
+    // Kafka's tools and our Java driver need Jackson, which kafka-tools declares only with `provided` scope.
     ['com.fasterxml.jackson.core', 'jackson-databind', isFour ? '2.21.2' : '2.16.2'],
     ...(isFour ? [['org.apache.logging.log4j', 'log4j-slf4j-impl', '2.25.4']] : []),
   ]

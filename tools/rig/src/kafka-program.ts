@@ -4,21 +4,21 @@ import type { BrokerPlace, BrokerProgram } from './broker-program.ts'
 import { lastLines, runProgram } from './child-program.ts'
 import { findJava, kafkaJars } from './java.ts'
 
-/** Apache Kafka as one node that is broker and controller, from the jars that Maven brings. */
+/** Describes a single Apache Kafka node in combined mode (broker and controller). */
 export async function apacheKafka(version: string): Promise<BrokerProgram> {
   const { java } = await findJava()
   const classPath = join(await kafkaJars(version), '*')
   const run = (mainClass: string, ...args: string[]) => runProgram(java, ['-cp', classPath, mainClass, ...args])
   return {
     name: `kafka ${version}`,
-    // The same allowances for a single node that Kafka's shipped server.properties makes.
+    // The single-node settings from Kafka's default server.properties.
     settings: {
       'offsets.topic.replication.factor': '1',
       'transaction.state.log.replication.factor': '1',
       'transaction.state.log.min.isr': '1',
       'share.coordinator.state.topic.replication.factor': '1',
       'share.coordinator.state.topic.min.isr': '1',
-      // Later versions serve the consumer protocol without being told.
+      // Kafka 4 enables the consumer protocol by default.
       ...(version.startsWith('3.') && { 'group.coordinator.rebalance.protocols': 'classic,consumer' }),
     },
     portCount: 2,
@@ -33,7 +33,7 @@ export async function apacheKafka(version: string): Promise<BrokerProgram> {
     command: (place) => ({
       file: java,
       args: [
-        // The heap and collector that Kafka's own start script asks for.
+        // The heap and GC flags of Kafka's start script.
         ...['-Xmx1G', '-Xms1G', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20', '-XX:InitiatingHeapOccupancyPercent=35'],
         `-Dlog4j.configuration=file:${join(place.folder, 'log4j.properties')}`,
         `-Dlog4j2.configurationFile=${join(place.folder, 'log4j2.properties')}`,
@@ -43,7 +43,7 @@ export async function apacheKafka(version: string): Promise<BrokerProgram> {
   }
 }
 
-/** Only warnings and errors, on standard error; each major version reads a file of its own. */
+/** Configures Kafka to log only warnings and errors, to stderr. Kafka 3 and 4 read different files. */
 export function writeLogSettings({ folder }: BrokerPlace): void {
   writeFileSync(join(folder, 'log4j.properties'), log4j1)
   writeFileSync(join(folder, 'log4j2.properties'), log4j2)

@@ -27,7 +27,7 @@ export function ottlaMirror(): ConnectProgram {
   return { name: 'ottla', file: process.execPath, args: [ottlaFile(), 'connect-mirror-maker'] }
 }
 
-/** The default flags are those of Kafka's own script. */
+/** Describes Kafka's MirrorMaker 2. The JVM flags default to those of Kafka's start script. */
 export async function kafkaMirror(
   version: string,
   flags: readonly string[] = ['-Xms256M', '-Xmx2G'],

@@ -6,14 +6,14 @@ import { ToolError } from './tool-error.ts'
 import { workspaceFolder } from './workspace.ts'
 
 /**
- * The program of this workspace, built first when its sources have changed. OTTLA_PROGRAM names another build to run
- * instead, as it is.
+ * Describes this workspace's Ottla, which is rebuilt if its sources have changed. Set OTTLA_PROGRAM to run another
+ * build instead.
  */
 export function ottla(): BrokerProgram {
   return ottlaAt('ottla', process.env.OTTLA_PROGRAM)
 }
 
-/** Another build of the program, as it is: the path of its `bin/ottla.js`. */
+/** Describes an existing Ottla build, given the path of its `bin/ottla.js`. */
 export function ottlaBuild(path: string): BrokerProgram {
   return ottlaAt(`ottla of ${path}`, path)
 }
@@ -47,7 +47,7 @@ function ottlaAt(name: string, given: string | undefined): BrokerProgram {
 
 let build: Promise<void> | undefined
 
-/** Once per run: a broker that is started again must be the same program as before. */
+/** Builds Ottla at most once per run, so that a restarted broker runs the same code. */
 function upToDate(): Promise<void> {
   build ??= (async () => {
     const workspace = pathToFileURL(join(workspaceFolder(), 'tools/workspace/workspace.mjs')).href

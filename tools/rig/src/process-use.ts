@@ -1,19 +1,19 @@
 import { readFileSync } from 'node:fs'
 import { runProgram } from './child-program.ts'
 
-/** CPU seconds, user and system, of all threads that the process has had so far. */
+/** Returns the user and system CPU seconds that all threads of a process have used. */
 export async function cpuSecondsOf(pid: number): Promise<number> {
   if (process.platform !== 'linux') return parsePsTime(await ps(pid, 'time='))
-  // The command's name stands in parentheses and may hold spaces and parentheses itself: count from the last one.
+  // The command name is in parentheses and may itself contain spaces and parentheses, so parse from the last `)`.
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-  // Fields 14 and 15 of the line, in ticks of which every Linux that Node runs on has 100 a second.
+  // Fields 14 and 15 are utime and stime, in ticks. Every Linux that Node supports has 100 ticks per second.
   return (Number(fields[11]) + Number(fields[12])) / 100
 }
 
 export interface MemoryUse {
   residentBytes: number
-  /** The most that was ever resident; what there is now where the system does not keep it. */
+  /** Peak resident memory, or current resident memory if the OS does not track the peak. */
   peakBytes: number
 }
 
@@ -27,7 +27,7 @@ export async function memoryOf(pid: number): Promise<MemoryUse> {
   return { residentBytes: kilobytes('VmRSS'), peakBytes: kilobytes('VmHWM') }
 }
 
-/** `[[days-]hours:]minutes:seconds[.hundredths]`, as ps prints it. */
+/** Converts the `ps` format `[[days-]hours:]minutes:seconds[.hundredths]` to seconds. */
 export function parsePsTime(text: string): number {
   const [clock = '', days = '0'] = text.trim().split('-').reverse()
   const seconds = clock.split(':').reduce((total, part) => total * 60 + Number(part), 0)

@@ -3,10 +3,10 @@ import { connect, type Socket } from 'node:net'
 import type { BrokerTarget } from './broker-target.ts'
 import { FrameSplitter } from './frame-splitter.ts'
 
-/** ApiVersions v0 from a client without a name, correlation id 1: the oldest greeting there is. */
+/** An ApiVersions v0 request with a null client ID and correlation ID 1. */
 export const apiVersionsGreeting: Buffer = Buffer.from(`0000000a${'0012'}${'0000'}${'00000001'}ffff`, 'hex')
 
-/** A connection that sends whatever bytes it is given, sense or nonsense, and hands out the frames that come back. */
+/** A connection that sends arbitrary bytes, valid or not, and returns the response frames. */
 export class RawConnection {
   /** Resolves when the connection has ended, whichever side ended it. */
   readonly closed: Promise<void>
@@ -21,7 +21,7 @@ export class RawConnection {
     return new RawConnection(socket)
   }
 
-  /** Over a socket that the caller has opened, such as one with TLS. */
+  /** Wraps an open socket, such as a TLS socket. */
   constructor(socket: Socket) {
     this.socket = socket
     const splitter = new FrameSplitter()
@@ -30,7 +30,7 @@ export class RawConnection {
       this.#hand()
     })
     this.closed = new Promise((resolve) => {
-      // A reset is one of the ways in which a broker ends a connection; `close` follows.
+      // A broker may end the connection with a reset. The `close` event follows.
       socket.on('error', () => socket.destroy())
       socket.once('close', () => {
         this.#isClosed = true
@@ -44,7 +44,7 @@ export class RawConnection {
     this.socket.write(bytes)
   }
 
-  /** The next frame that the broker sends, length prefix and all. */
+  /** Returns the next frame from the broker, including its length prefix. */
   nextFrame(): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       this.#waiting = { resolve, reject }

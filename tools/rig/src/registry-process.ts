@@ -5,7 +5,7 @@ import { ottlaFile } from './ottla-program.ts'
 
 const READY_WITHIN_MS = 60_000
 
-/** `ottla schema-registry start` as a process that is killed, paused, and started again on its port. */
+/** A schema registry process that can be killed, paused and restarted on the same port. */
 export class RegistryProcess {
   readonly url: string
   readonly #args: readonly string[]
@@ -20,7 +20,7 @@ export class RegistryProcess {
     this.#args = ['schema-registry', 'start', '--bootstrap-server', bootstrap, '--listen', `127.0.0.1:${port}`]
   }
 
-  /** The last that it printed. */
+  /** The registry's last lines of output. */
   get output(): string {
     return lastLines(this.#output, 20)
   }
@@ -30,12 +30,12 @@ export class RegistryProcess {
     return this.#child.pid
   }
 
-  /** The one that its log has named last as the one that writes. */
+  /** The URL of the leader that this registry logged most recently. */
   get leaderUrl(): string | undefined {
     return [...this.#output.matchAll(/"leader":"([^"]+)"/g)].at(-1)?.[1]
   }
 
-  /** Resolves when it answers. */
+  /** Starts the registry and waits until it responds. */
   async start(): Promise<void> {
     const child = spawn(process.execPath, [this.#program, ...this.#args], { stdio: ['ignore', 'pipe', 'pipe'] })
     adopt(child)
@@ -62,7 +62,7 @@ export class RegistryProcess {
     await ready
   }
 
-  /** Stands still, as a virtual machine that is moved, until `resume`. */
+  /** Freezes the process until `resume`, like a virtual machine during a migration. */
   pause(): void {
     this.#child?.kill('SIGSTOP')
   }
@@ -71,7 +71,7 @@ export class RegistryProcess {
     this.#child?.kill('SIGCONT')
   }
 
-  /** Without notice, as a crash. */
+  /** Kills the process to simulate a crash. */
   async kill(): Promise<void> {
     const child = this.#child
     this.#child = undefined

@@ -8,7 +8,7 @@ export interface RestProcess {
   readonly process: AppProcess
 }
 
-/** `ottla rest` on a free port. Resolves when it answers. */
+/** Starts `ottla rest` on a free port and waits until it is ready. */
 export async function startRestProcess(bootstrap: string): Promise<RestProcess> {
   const args = [ottlaFile(), 'rest', '--bootstrap-server', bootstrap, '--listen', '127.0.0.1:0']
   const app = new AppProcess('ottla rest', process.execPath, args)

@@ -6,24 +6,24 @@ import { freePorts } from './free-port.ts'
 
 export const NODE_IDS: readonly number[] = [1, 2, 3]
 const CLUSTER_ID = 'dGhyZWUtbm9kZXMtb2YtMQ'
-/** Three processes may share a busy processor. */
+/** The timeout is generous because three processes may share a busy CPU. */
 const READY_WITHIN_MS = 180_000
 
 export interface ThreeNodesOptions {
   readonly programOf: (options: ClusterNodeOptions) => BrokerProgram | Promise<BrokerProgram>
   readonly settings: Readonly<Record<string, string>>
   readonly hostOf?: (id: number) => string
-  /** A temporary folder by default. */
+  /** Returns a node's data directory. Defaults to a temporary directory. */
   readonly folderOf?: (id: number) => string | undefined
 }
 
-/** The smallest cluster that survives the loss of a machine: three processes that are broker and controller each. */
+/** A cluster of three combined nodes (broker and controller), the smallest that survives the loss of one. */
 export class ThreeNodes {
   readonly ids = NODE_IDS
   readonly #nodes = new Map<number, BrokerProcess>()
   readonly #ports = new Map<number, readonly number[]>()
   readonly #temporaryFolders: string[] = []
-  /** For a run that ends by Ctrl-C, which leaves no time for `dispose`. */
+  /** Cleans up after Ctrl-C, which leaves no time for `dispose`. */
   readonly #removeFolders = () => {
     for (const folder of this.#temporaryFolders) rmSync(folder, { recursive: true, force: true, maxRetries: 10 })
   }
@@ -31,9 +31,9 @@ export class ThreeNodes {
   static async launch(options: ThreeNodesOptions): Promise<ThreeNodes> {
     const cluster = new ThreeNodes()
     for (const id of NODE_IDS) cluster.#ports.set(id, await freePorts(2))
-    // Together, because a broker does not answer before a majority of the controllers runs.
+    // Start the nodes concurrently, because a broker is not ready until a majority of the controllers is up.
     const launches = await Promise.allSettled(NODE_IDS.map((id) => cluster.#launch(id, options)))
-    // After the launches, so that it runs after the hook that kills the processes.
+    // Register after launching, so that this hook runs after the one that kills the processes.
     process.on('exit', cluster.#removeFolders)
     const failure = launches.find((launch) => launch.status === 'rejected')
     if (failure === undefined) return cluster
@@ -49,7 +49,7 @@ export class ThreeNodes {
     return this.all.map(({ bootstrap }) => bootstrap).join()
   }
 
-  /** The last lines that each node printed, for a message about what went wrong. */
+  /** Each node's last lines of output, for error messages. */
   get output(): string {
     return this.all.map(({ name, output }) => `${name}:\n${output}`).join('\n')
   }

@@ -1,4 +1,4 @@
-/** Something that the person at the keyboard can do something about: a tool prints it without a stack. */
+/** An error that the user can fix. Tools print it without a stack trace. */
 export class ToolError extends Error {
   override readonly name = 'ToolError'
 }

@@ -3,8 +3,8 @@ import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 
 /**
- * The folder of the workspace, found by walking up: this module runs from its source in a test and from inside a
- * tool's bundle otherwise, so its own place says nothing certain.
+ * Finds the workspace root by walking up. A fixed relative path would not work, because this module runs both from
+ * source and from bundles.
  */
 export function workspaceFolder(): string {
   let folder = import.meta.dirname
@@ -16,7 +16,7 @@ export function workspaceFolder(): string {
   return folder
 }
 
-/** A folder for what is brought from outside once and used by every clone: jars, a newer Node, clients. */
+/** Returns a directory for downloads that all clones share, such as jars, Node versions and clients. */
 export function cacheFolder(...names: string[]): string {
   const root = process.env.OTTLA_CACHE ?? join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'ottla')
   const folder = join(root, ...names)

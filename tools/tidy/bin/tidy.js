@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Runs the checks of the house; exits non-zero when one of them fails.
+// Runs the repository checks and exits with a non-zero code if any fails.
 import { join } from 'node:path'
 import { runBundled } from '@ottla/rig/run'
 

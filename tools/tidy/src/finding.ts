@@ -1,12 +1,12 @@
-/** One thing that a check found: where, what, and what to do instead. */
+/** A problem that a check found, with its location and how to fix it. */
 export interface Finding {
   file: string
-  /** From 1; absent where the whole file is meant. */
+  /** The 1-based line number, or absent if the finding concerns the whole file. */
   line?: number
   message: string
 }
 
-/** A check looks at the tree and gives findings; one that only reports never fails the run. */
+/** A check of the source tree. Findings of level `reports` do not fail the run. */
 export interface Check {
   name: string
   level: 'fails' | 'reports'

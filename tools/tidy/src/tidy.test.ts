@@ -12,7 +12,7 @@ afterEach(() => {
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true })
 })
 
-/** A tree of one package with the given files, which passes every check but for what a test adds. */
+/** Creates a tree with one valid package, plus the given files. */
 function treeOf(files: Record<string, string>): Tree {
   const root = mkdtempSync(join(tmpdir(), 'tidy-'))
   folders.push(root)
@@ -41,7 +41,7 @@ function treeOf(files: Record<string, string>): Tree {
   return new Tree(root)
 }
 
-/** The messages of all failing checks, by name of the check. */
+/** Returns the messages of failing checks, by check name. */
 function failures(tree: Tree): Record<string, string[]> {
   return Object.fromEntries(
     checks
@@ -52,11 +52,11 @@ function failures(tree: Tree): Record<string, string[]> {
 }
 
 describe('tidy', () => {
-  it('finds nothing in a tidy tree', () => {
+  it('reports nothing for a clean tree', () => {
     expect(failures(treeOf({}))).toEqual({})
   })
 
-  it('finds what the docs name and the tree does not have', () => {
+  it('finds references in the docs to things that do not exist', () => {
     const page = [
       'See `a.ts`, `storage/src/index.ts` and [the code](packages/storage), but not `b.ts` or [this](docs/none.md).',
       'A `PartitionLog` is gone; `NONE` and `NN-name.ts` are no names of ours.',
@@ -81,7 +81,7 @@ describe('tidy', () => {
     expect(found['pure folders import nothing else']).toEqual(['packages/storage/src/ may not import node:fs'])
   })
 
-  it('finds an import cycle, also one of types', () => {
+  it('finds import cycles, including type-only cycles', () => {
     const found = failures(
       treeOf({ 'packages/storage/src/a.ts': "import type { b } from './index.ts'\nexport const a: b = 1\n" }),
     )
@@ -94,7 +94,7 @@ describe('tidy', () => {
     expect(found['README file map equals src']).toEqual(['does not list src/lost.ts'])
   })
 
-  it('finds names that say nothing and leftovers', () => {
+  it('finds generic file names and leftovers', () => {
     const found = failures(
       treeOf({
         'packages/storage/src/a.ts': "export * from './utils.ts' // TODO rename\n",
@@ -119,7 +119,7 @@ describe('tidy', () => {
     expect(found['no host in the lock file']).toHaveLength(1)
   })
 
-  it('finds what npm would not install with the program', () => {
+  it('finds dependencies that are missing from the root package.json', () => {
     const program = {
       name: '@ottla/cli',
       version: '2.0.0',
@@ -172,7 +172,7 @@ describe('reading sources', () => {
     expect(findCycles(edges)).toEqual([['a', 'b', 'a']])
   })
 
-  it('takes a folder in a file map for all of its files, and finds one that is gone', () => {
+  it('accepts a folder in a file map for all its files, and finds a missing folder', () => {
     const readme = '## File map\n- `{a,index}.ts`\n- `gone/`\n- `log/`\n'
     const found = failures(
       treeOf({
@@ -184,7 +184,7 @@ describe('reading sources', () => {
     expect(found['README file map equals src']).toEqual(['lists src/gone/, which is not there'])
   })
 
-  it('holds imports to the order of a file map that is one, but for tests and what they alone use', () => {
+  it('enforces the import order of an ordered file map, except for tests and test-only files', () => {
     const rows =
       '## File map\nEach row imports only from rows below it.\n- `index.ts`\n- `top/`\n- `bottom/`\n- `a.ts`\n'
     const treeWith = (readme: string) =>
@@ -214,7 +214,7 @@ describe('reading sources', () => {
     })
   })
 
-  it('reads file maps with braces and stops at the next chapter', () => {
+  it('expands braces in file maps and stops at the next heading', () => {
     expect([...filesInMap('## File map\n| `x/{a,b}.ts` | two |\n## Other\n| `c.ts` | no |\n')]).toEqual([
       'x/a.ts',
       'x/b.ts',

@@ -33,7 +33,7 @@ export const checks: readonly Check[] = [
   size,
 ]
 
-/** Programs that make committed files, each with a mode that only compares. */
+/** Generators of committed files. Each has a mode that only checks whether its output is current. */
 const generators = [
   ['packages/protocol', 'generate'],
   ['packages/broker', 'generate'],
@@ -41,7 +41,7 @@ const generators = [
   ['apps/cli', 'generate'],
 ] as const
 
-/** Runs every check from the current folder; gives the exit code. */
+/** Runs every check on the current directory and returns the exit code. */
 export async function main(args: readonly string[]): Promise<number> {
   const root = process.cwd()
   const tree = new Tree(root)

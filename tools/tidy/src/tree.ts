@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, posix, relative } from 'node:path'
 
-/** A file of the tree by its path from the root, with forward slashes. */
+/** A source file. Its path is relative to the root and uses forward slashes. */
 export interface SourceFile {
   path: string
   text: string
@@ -9,7 +9,7 @@ export interface SourceFile {
 }
 
 export interface Member {
-  /** `packages/storage` */
+  /** The package's directory, such as `packages/storage`. */
   path: string
   name: string
   manifest: Manifest
@@ -24,7 +24,7 @@ export interface Manifest {
   exports?: Record<string, { source: string } | string>
 }
 
-/** All TypeScript sources of all members, read once; checks ask it and never touch the disk themselves. */
+/** The TypeScript sources of all packages, read once. Checks use this class instead of the file system. */
 export class Tree {
   readonly root: string
   readonly members: Member[]
@@ -38,7 +38,7 @@ export class Tree {
     for (const member of this.members) this.#readFolder(posix.join(member.path, 'src'))
   }
 
-  /** Text of a file that need not be a source; `undefined` where there is none. */
+  /** Reads any file in the tree. Returns `undefined` if it does not exist. */
   read(path: string): string | undefined {
     const full = join(this.root, path)
     return existsSync(full) ? readFileSync(full, 'utf8') : undefined
@@ -48,7 +48,7 @@ export class Tree {
     return existsSync(join(this.root, path))
   }
 
-  /** The pages that people write and read: at the root, below `docs`, and the README of each member. */
+  /** Lists the Markdown pages at the root and in `docs`, and each package's README. */
   pages(): string[] {
     const atRoot = this.has('') ? readdirSync(this.root).filter((name) => name.endsWith('.md')) : []
     const docs = this.has('docs') ? readdirSync(join(this.root, 'docs'), { encoding: 'utf8', recursive: true }) : []
@@ -61,12 +61,12 @@ export class Tree {
     return this.members.find((member) => path.startsWith(`${member.path}/`))
   }
 
-  /** Files that people write: neither generated nor test data. */
+  /** Lists the source files that are neither generated nor test data. */
   handwritten(): SourceFile[] {
     return [...this.sources.values()].filter((file) => !isGenerated(file.path))
   }
 
-  /** The source file that an import of `specifier` in `from` reaches inside the tree, if it does. */
+  /** Resolves an import to a source file in the tree. Returns `undefined` for external modules. */
   resolve(from: string, specifier: string): string | undefined {
     if (specifier.startsWith('.')) return posix.normalize(posix.join(dirname(from), specifier))
     const member = this.members.find((one) => specifier === one.name || specifier.startsWith(`${one.name}/`))
@@ -109,7 +109,7 @@ export function isGenerated(path: string): boolean {
   return path.includes('/src/generated/')
 }
 
-/** Module specifiers that a source names, with their lines; type-only ones are marked. */
+/** Lists a file's import specifiers with their line numbers, marking type-only and dynamic imports. */
 export function importsOf(file: SourceFile): { specifier: string; line: number; isType: boolean; isLazy: boolean }[] {
   const found = []
   const statement = /(?:^|\n)[ \t]*(?:import|export)\b(\s+type\b)?\s*(?:[\w*{$][^'"]*?\bfrom\s*)?['"]([^'"\n]+)['"]/
@@ -124,7 +124,7 @@ export function importsOf(file: SourceFile): { specifier: string; line: number; 
   return found
 }
 
-/** The text with every comment blanked out, line breaks kept, so that positions stay right. */
+/** Replaces comments with spaces, preserving line and column positions. */
 export function withoutComments(text: string): string {
   return text.replace(/\/\*[\s\S]*?\*\/|(^|[^:'"`])\/\/[^\n]*/g, (match, before: string | undefined) =>
     before === undefined ? match.replace(/[^\n]/g, ' ') : before + ' '.repeat(match.length - before.length),

@@ -61,7 +61,7 @@ async function call(url: string, body?: object, type = 'application/json'): Prom
   return text
 }
 
-test('each app installs from one tarball, and together they carry a record with variables alone', {
+test('installs each app from one tarball and passes a record through them, configured only by environment variables', {
   timeout: 900_000,
 }, async ({ skip }) => {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-apps-'))

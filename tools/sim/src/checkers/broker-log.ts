@@ -1,7 +1,7 @@
 import type { World } from '@ottla/platform/simulated'
 import { Violation } from './violation.ts'
 
-/** What no broker should have to log, however ill its disk is. */
+/** Errors that a broker must never log, even with disk faults. */
 const ALWAYS_WRONG: ReadonlySet<string> = new Set([
   'request failed unexpectedly',
   'response cannot be encoded',
@@ -9,7 +9,7 @@ const ALWAYS_WRONG: ReadonlySet<string> = new Set([
   'a metadata listener failed',
 ])
 
-/** A coordinator has nothing to log as an error but that it cannot read. */
+/** Checks that the coordinator logged no error other than a failed load. */
 export function checkCoordinatorLog(log: World['log']): void {
   for (const { message, fields } of log.errors()) {
     if (message === 'coordinator failed to load; retrying') continue
@@ -17,7 +17,7 @@ export function checkCoordinatorLog(log: World['log']): void {
   }
 }
 
-/** An error in the log of a broker means that a human must act: without a reason for that, something is wrong. */
+/** Checks that brokers logged no errors, except those that injected disk faults can explain. */
 export function checkLog(log: World['log'], options: { hasDiskFaults: boolean }): void {
   for (const line of log.errors()) {
     if (options.hasDiskFaults && !ALWAYS_WRONG.has(line.message)) continue

@@ -6,7 +6,7 @@ import { tableOf } from './table.ts'
 import { fatesOf } from './transaction-fates.ts'
 import { demand } from './violation.ts'
 
-/** A record that a reader of committed data was given. */
+/** A record delivered to a `read_committed` consumer. */
 interface SeenRecord {
   readonly offset: number
   readonly key: string | null
@@ -14,8 +14,8 @@ interface SeenRecord {
 }
 
 /**
- * Reads a log from somewhere as a consumer with `isolation.level=read_committed` does, who knows of aborted transactions
- * only what the reads tell, and compares that with what was committed.
+ * Reads a log from a random offset as a `read_committed` consumer does, using only the aborted transactions that the
+ * reads return, and compares the result with the committed records.
  */
 export async function compareCommitted(model: LogModel, log: PartitionLog, random: SeededRandom): Promise<void> {
   const { cutCount } = model
@@ -28,7 +28,7 @@ export async function compareCommitted(model: LogModel, log: PartitionLog, rando
   for (const { offset } of seen) {
     const batch = model.at(offset)!
     const { kind } = fates.get(batch)!
-    // A hole that a loss of power has left may have taken a marker, and a snapshot of producers behind it knows of that.
+    // A power loss may have removed a transaction marker whose effect survives in a later producer snapshot.
     const isOpen = kind === 'open' && !model.hasForgotten
     demand(kind !== 'aborted' && !isOpen, () => {
       return `${model.name}: a reader of committed data from ${from} on was given offset ${offset}, which is ${kind}`
@@ -49,7 +49,7 @@ export async function compareCommitted(model: LogModel, log: PartitionLog, rando
     })
     return
   }
-  // A high watermark that went back with a kill hides from readers what took the place of older values.
+  // If a kill moved the high watermark back, consumers cannot see the records that replaced compacted values.
   if (limit < model.cleanLimit) return
   model.demandTable(`up to ${limit} for a reader of committed data from ${from} on`, tableOf(committed), tableOf(seen))
 }
@@ -77,7 +77,7 @@ async function readCommitted(
   return seen
 }
 
-/** What of one answer to a fetch is given to the reader, as clients tell it. */
+/** Yields the batches of one fetch response, hiding control batches and aborted transactions as a client does. */
 function* committedBatches(
   model: LogModel,
   { chunks, abortedTransactions }: ReadResult,

@@ -5,20 +5,20 @@ import { type Fate, fatesOf } from './transaction-fates.ts'
 import { demand } from './violation.ts'
 
 interface Looked {
-  /** All that was read, from the log start to `end`. */
+  /** All batches read, from the log start offset to `end`. */
   readonly views: readonly BatchView[]
   readonly start: number
   readonly end: number
   readonly nowMs: number
-  /** From where readers begin to make a table. */
+  /** Start offsets of the consumers whose key-value tables are checked. */
   readonly from: readonly number[]
 }
 
 /**
- * What compaction may remove, and what not: a value whose key comes again, tombstones and markers that every reader had
- * time to see, records of aborted transactions and records without a key. Nothing above the last stable offset or above
- * what is on the disk, nothing that is too young, and no marker of which a record is left. A reader that starts at any
- * offset ends with the same table as if nothing had been removed.
+ * Checks that compaction removed only superseded values, expired tombstones and markers, aborted records and records
+ * without a key. It must keep records above the last stable offset or the recovery point, records within the compaction
+ * lag, and markers whose transaction still has records. A consumer that starts at any offset must build the same table
+ * as without compaction.
  */
 export function demandCompaction(model: LogModel, looked: Looked): void {
   const { views, start, end, nowMs } = looked
@@ -67,7 +67,7 @@ function demandTableFrom(
     const present = left.get(batch.baseOffset)?.offsets
     batch.records.forEach(({ key, value }, index) => {
       const offset = batch.baseOffset + index
-      // What was aborted may be gone for those, too, who would have seen it.
+      // Compaction may remove aborted records, although `read_uncommitted` consumers would have seen them.
       if (offset >= from && (!isAborted || present?.has(offset))) wanted.push({ offset, key, value })
     })
   }
@@ -77,7 +77,7 @@ function demandTableFrom(
 
 type Fates = ReadonlyMap<KnownBatch, Fate>
 
-/** By the offset at which a batch begins. */
+/** Indexes the remaining batches and their record offsets by base offset. */
 function leftIn(views: readonly BatchView[]): ReadonlyMap<number, { view: BatchView; offsets: ReadonlySet<number> }> {
   return new Map(
     views.map((view) => {
@@ -88,7 +88,7 @@ function leftIn(views: readonly BatchView[]): ReadonlyMap<number, { view: BatchV
   )
 }
 
-/** Where the newest record of each key stands in the part that may have been compacted. */
+/** Returns the latest offset of each key in the cleanable part of the log. */
 function latestBelow(model: LogModel, fates: Fates): ReadonlyMap<string, number> {
   const latest = new Map<string, number>()
   for (const batch of model.batches) {
@@ -100,7 +100,7 @@ function latestBelow(model: LogModel, fates: Fates): ReadonlyMap<string, number>
   return latest
 }
 
-/** Markers of transactions of which a record is left. */
+/** Returns the markers of transactions that still have records in the log. */
 function markersNeeded(model: LogModel, fates: Fates, left: ReturnType<typeof leftIn>): ReadonlySet<KnownBatch> {
   const needed = new Set<KnownBatch>()
   for (const batch of model.batches) {
@@ -122,7 +122,7 @@ function demandMayBeCleaned(model: LogModel, batch: KnownBatch, nowMs: number): 
   })
 }
 
-/** Readers have `delete.retention.ms` from the first cleaning on to see a tombstone or a marker. */
+/** Checks that tombstones and markers stay for at least `delete.retention.ms`. */
 function demandHorizon(model: LogModel, { baseOffset, sentMs }: KnownBatch, view: BatchView | undefined): void {
   const horizonMs = view?.deleteHorizonMs
   demand(horizonMs === undefined || horizonMs >= sentMs + model.deleteRetentionMs, () => {

@@ -13,12 +13,12 @@ import {
 } from '@ottla/protocol/records'
 import { demand } from './violation.ts'
 
-/** A group of the consumer protocol as the log has it. */
+/** The state of a consumer-protocol group according to the coordinator's log. */
 export interface LoggedConsumerGroup {
   epoch: number
   assignmentEpoch: number
   readonly members: Map<string, LoggedConsumerMember>
-  /** What members have, or are still to give up. */
+  /** Each member's assigned partitions and partitions pending revocation. */
   readonly current: Map<string, LoggedAssignment>
   /** Topics by regular expression. */
   readonly resolved: Map<string, readonly string[]>
@@ -32,7 +32,7 @@ export interface LoggedConsumerMember {
 
 export interface LoggedAssignment {
   readonly memberEpoch: number
-  /** At which epoch each partition was given; by `partitionKey`. */
+  /** The epoch at which each partition was assigned, by `partitionKey`. */
   readonly assigned: ReadonlyMap<string, number>
   readonly revoking: ReadonlyMap<string, number>
 }
@@ -42,27 +42,27 @@ export function partitionKey(topicId: Uuid, partition: number): string {
 }
 
 /**
- * Reads along what is written of groups of the consumer protocol, and demands of it:
- *  - no partition has two owners, be it one that is still to give it up;
- *  - epochs of groups and of members only rise, and none is ahead of its group;
- *  - a group ends when it has no members.
+ * Follows the coordinator records of consumer-protocol groups and checks that:
+ * - no partition has two owners, counting partitions pending revocation;
+ * - group and member epochs never decrease, and no member is ahead of its group;
+ * - only empty groups are deleted.
  */
 export class ConsumerGroupLog {
   readonly #groups = new Map<string, LoggedConsumerGroup>()
   readonly #touched = new Set<string>()
-  /** By group and member. */
+  /** Assignment histories by group ID and member ID. */
   readonly #histories = new Map<string, LoggedAssignment[]>()
 
   group(groupId: string): LoggedConsumerGroup | undefined {
     return this.#groups.get(groupId)
   }
 
-  /** All that a member has ever had, oldest first, also in a group that is no more. */
+  /** Returns all assignments of a member, oldest first, even if the group was deleted. */
   history(groupId: string, memberId: string): readonly LoggedAssignment[] {
     return this.#histories.get(`${groupId} ${memberId}`) ?? []
   }
 
-  /** Whether some member reads the topic. */
+  /** Whether any member subscribes to the topic. */
   isRead(groupId: string, topic: string): boolean {
     const group = this.#groups.get(groupId)
     for (const { topics, regex } of group?.members.values() ?? []) {
@@ -91,7 +91,9 @@ export class ConsumerGroupLog {
     }
   }
 
-  /** What is decided together is written together: in between, a partition may go from one to another. */
+  /**
+   * Checks partition ownership at the end of a batch. Within a batch, a moving partition may briefly have two owners.
+   */
   batchEnded(): void {
     for (const groupId of this.#touched) {
       const group = this.#groups.get(groupId)

@@ -14,7 +14,7 @@ import type { GroupLog } from './group-log.ts'
 import { assignedPartitions } from './subscribed-topics.ts'
 import { demand } from './violation.ts'
 
-/** Of one group, in whatever version. */
+/** One group's part of an OffsetFetch response, in any version. */
 export interface FetchAnswer {
   readonly errorCode: number
   readonly topics: readonly {
@@ -27,8 +27,7 @@ export interface FetchAnswer {
 }
 
 /**
- * Looks at what a group coordinator answers, in the moment in which it does: nothing may be answered before the records
- * that it rests on are in the log.
+ * Checks each response of a group coordinator as it is sent: the records that it depends on must already be in the log.
  */
 export class GroupAnswers {
   readonly #log: GroupLog
@@ -59,7 +58,7 @@ export class GroupAnswers {
     demand(false, () => `${memberId} was given an assignment of generation ${generationId} that is not in the log`)
   }
 
-  /** To a member of a consumer group that speaks the classic protocol, the generation is its own epoch. */
+  /** Checks a classic-protocol member of a consumer group, whose generation ID is its member epoch. */
   #isOwn({ groupId, memberId, generationId }: SyncGroupRequest, assignment: Uint8Array): boolean {
     const told = assignedPartitions(assignment).map(({ topic, partition }) => {
       return partitionKey(this.#log.topicIdOf(topic) ?? '', partition)
@@ -70,7 +69,7 @@ export class GroupAnswers {
     )
   }
 
-  /** What a member of the consumer protocol is told of itself has been so in the log. */
+  /** Checks that the epoch and assignment in a heartbeat response appear in the log. */
   beat(
     { groupId, memberEpoch: askedEpoch }: ConsumerGroupHeartbeatRequest,
     { errorCode, memberId, memberEpoch, assignment }: ConsumerGroupHeartbeatResponse,
@@ -104,7 +103,7 @@ export class GroupAnswers {
     }
   }
 
-  /** What is read has been so in the log at some time since the question came. */
+  /** Checks that each fetched offset was the committed offset at some time since the request arrived. */
   fetched({ groupId }: { readonly groupId: string }, answer: FetchAnswer, sinceMs: number): void {
     if (answer.errorCode !== 0) return
     for (const { name, partitions } of answer.topics) {
@@ -132,14 +131,14 @@ export class GroupAnswers {
 
 const NO_OFFSET = -1
 
-/** What a coordinator may say that is not there, is on its way, or cannot write. */
+/** Errors of a coordinator that is unavailable, loading or unable to write. */
 export const COORDINATOR_ERRORS: ReadonlySet<ErrorName> = new Set([
   'COORDINATOR_NOT_AVAILABLE',
   'COORDINATOR_LOAD_IN_PROGRESS',
   'NOT_COORDINATOR',
 ])
 
-/** The name of an error that is among those that may be answered; a violation otherwise. */
+/** Returns the error's name, or throws a violation if the error is not an expected one. */
 export function expectedError(errorCode: number, expected: ReadonlySet<ErrorName>, what: string): ErrorName {
   const errorName = errorNameOf(errorCode)
   demand(errorName === 'NONE' || expected.has(errorName), () => `${what} was answered with ${errorName}`)

@@ -5,7 +5,7 @@ import { ConsumerGroupLog, partitionKey } from './consumer-group-log.ts'
 import { subscribedTopics } from './subscribed-topics.ts'
 import { demand } from './violation.ts'
 
-/** A classic group as the log has it. */
+/** The state of a classic group according to the coordinator's log. */
 export interface LoggedGroup {
   readonly generation: number
   readonly members: ReadonlyMap<string, LoggedMember>
@@ -19,7 +19,7 @@ export interface LoggedMember {
   readonly assignment: Uint8Array
 }
 
-/** An offset as the log has it; `null`: gone. `by` is what the commit says of who made it. */
+/** A committed offset in the log. `by` identifies the committer and comes from the commit's metadata. */
 export interface LoggedOffset {
   readonly offset: number
   readonly by: Committer
@@ -38,13 +38,13 @@ export interface OffsetChange {
   readonly value: LoggedOffset | null
 }
 
-/** What an operator has asked for, and may come about at any time from then on. */
+/** Deletions that an operator has requested. Each may take effect at any later time. */
 export interface Orders {
   mayDeleteGroup(groupId: string): boolean
   mayDeleteOffset(groupId: string, topic: string): boolean
-  /** The topic was deleted once, and what is committed now may be for another one of that name. */
+  /** Whether the topic was ever deleted, so that commits may refer to a new topic of the same name. */
   wasTopicDeleted(topic: string): boolean
-  /** Of the topic that has the name now. */
+  /** Returns the ID of the topic that currently has this name. */
   topicIdOf(topic: string): Uuid | undefined
 }
 
@@ -57,7 +57,7 @@ export interface GroupLogOptions {
   readonly offsetsRetentionMs: number
 }
 
-/** A commit by a client that is not a member. */
+/** The committer name for commits from outside the group. */
 export const OPERATOR = 'operator'
 
 export function writeCommitter({ name, memberId, generation, sequence }: Committer): string {
@@ -70,20 +70,22 @@ function readCommitter(metadata: string): Committer {
 }
 
 /**
- * Reads along what a group coordinator writes, record by record, and demands what holds whatever clients have asked:
- *  - a commit is one of a member of the generation that the log knows;
- *  - an offset only goes back by order, or where one member's requests have overtaken each other;
- *  - an offset that no client has deleted goes only when its time is up and no member reads its topic;
- *  - generations only rise, and each has one assignment.
+ * Follows the records that a group coordinator writes and checks that:
+ * - each commit comes from a member of the current generation;
+ * - an offset decreases only by an operator's commit, or if one member's requests were reordered;
+ * - an offset expires only after the retention time, and only if no member subscribes to its topic;
+ * - generations never decrease, and each has one assignment.
  */
 export class GroupLog {
   readonly consumers = new ConsumerGroupLog()
   readonly #options: GroupLogOptions
   readonly #groups = new Map<string, LoggedGroup>()
-  /** All that was ever written of a generation, of this incarnation of the group. */
+  /** The records written for each generation since the group was last created. */
   readonly #generations = new Map<string, Map<number, LoggedGroup[]>>()
   readonly #offsets = new Map<string, OffsetChange[]>()
-  /** Groups whose end stands in the batch, and how many members they had: it may be the beginning of another kind. */
+  /**
+   * Member counts of groups with a tombstone in the current batch. The tombstone may be part of a protocol conversion.
+   */
   readonly #ended = new Map<string, number>()
 
   constructor(options: GroupLogOptions) {
@@ -94,12 +96,12 @@ export class GroupLog {
     return this.#groups.get(groupId)
   }
 
-  /** What was written of a generation, oldest first. */
+  /** Returns the records written for a generation, oldest first. */
   generation(groupId: string, generation: number): readonly LoggedGroup[] {
     return this.#generations.get(groupId)?.get(generation) ?? []
   }
 
-  /** All that an offset has been, oldest first. */
+  /** Returns the history of a committed offset, oldest first. */
   changes(groupId: string, topic: string, partition: number): readonly OffsetChange[] {
     return this.#offsets.get(placeOf(groupId, topic, partition)) ?? []
   }
@@ -108,7 +110,9 @@ export class GroupLog {
     return this.#options.orders.topicIdOf(topic)
   }
 
-  /** Whether the member belongs to the group as it is now, at this generation or epoch, whichever protocol that speaks. */
+  /**
+   * Whether the member is currently in the group with this generation (classic) or member epoch (consumer protocol).
+   */
   isCurrent(groupId: string, { memberId, generation }: { memberId: string; generation: number }): boolean {
     const consumers = this.consumers.group(groupId)
     if (consumers !== undefined) return consumers.current.get(memberId)?.memberEpoch === generation
@@ -171,7 +175,7 @@ export class GroupLog {
     generations.set(group.generation, [...written, group])
   }
 
-  /** A group goes for good when it has neither members nor offsets, or by order. */
+  /** Checks that a deleted group had no members, and had no offsets unless an operator deleted it. */
   #demandReasonToEnd(groupId: string, memberCount: number): void {
     if (this.#groups.has(groupId) || this.consumers.group(groupId) !== undefined) return
     demand(memberCount === 0, () => `${groupId} was deleted with ${memberCount} members`)
@@ -221,7 +225,7 @@ export class GroupLog {
     )
   }
 
-  /** Of an epoch before its own, a member may commit for what it has had since then. */
+  /** A member may commit with an older epoch only for partitions that it has owned since that epoch. */
   #demandConsumer(
     at: { groupId: string; topic: string; partition: number; place: string },
     { by, offset }: LoggedOffset,
@@ -269,7 +273,7 @@ function demandForward(place: string, before: LoggedOffset, after: LoggedOffset)
   )
 }
 
-/** Whom they belong to may change within a generation: a static member comes back under another id. */
+/** Serializes the assignments without member IDs, because a static member can rejoin a generation with a new ID. */
 function assignmentsOf({ members }: LoggedGroup): string {
   return [...members.values()]
     .map(({ assignment }) => Buffer.from(assignment).toString('latin1'))

@@ -3,7 +3,7 @@ import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { expect, it } from 'vitest'
 import { checkInSyncReplicas } from './in-sync-replicas.ts'
 
-it('finds an in-sync replica that lacks a committed record, or its whole log', async () => {
+it('detects an in-sync replica that is missing a committed record or its whole log', async () => {
   const world = new World(1)
   const [full, empty] = [world.node('a'), world.node('b')]
   const builder = new RecordBatchBuilder({ baseOffset: 4 })

@@ -3,8 +3,8 @@ import { copyOn } from './replica-copies.ts'
 import { demand } from './violation.ts'
 
 /**
- * Each in-sync replica may be elected at any moment, so it has all records that were acknowledged or read. `committedEnd` must have
- * been known before the metadata that names these replicas was the newest.
+ * Checks that every in-sync replica has all acknowledged or consumed records, because any of them may become leader.
+ * `committedEnd` must have been known before the metadata that lists these replicas became current.
  */
 export function checkInSyncReplicas(folder: string, machines: readonly SimulatedNode[], committedEnd: number): void {
   for (const machine of machines) {

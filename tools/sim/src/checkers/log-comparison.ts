@@ -7,13 +7,15 @@ import { isControl, type KnownBatch, type LogModel } from './log-model.ts'
 import { producerIn } from './producer-model.ts'
 import { demand } from './violation.ts'
 
-/** What was read of a log from its start to its end. */
+/** The batches read from a whole log. */
 interface Content {
   readonly views: readonly BatchView[]
   readonly known: readonly KnownBatch[]
 }
 
-/** Reads a log from its start to its end and notes each batch; `undefined` where it was cut on the way. */
+/**
+ * Reads a whole log and records each batch in the model. Returns `undefined` if the log was truncated during the read.
+ */
 export async function readLog(
   model: LogModel,
   log: PartitionLog,
@@ -25,7 +27,7 @@ export async function readLog(
   for (;;) {
     const maxBytes = random.pick([1, 300, 2_000, 100_000])
     const result = await log.read({ offset, maxBytes, minOneBatch: true, upTo: 'log-end' })
-    // Retention or a truncation has come meanwhile.
+    // Retention or a truncation removed the offset during the read.
     if (result.errorName === 'OFFSET_OUT_OF_RANGE' && (!isQuiet || offset < log.logStartOffset)) return undefined
     demand(result.errorName === 'NONE', () => `${model.name} cannot be read at ${offset}: ${result.errorName}`)
     if (result.sizeBytes === 0) return { views, known }
@@ -40,7 +42,7 @@ export async function readLog(
   }
 }
 
-/** Compares all that a log says with what is known of it. `isQuiet`: no caller appends meanwhile. */
+/** Compares a log with its model. `isQuiet` means that there are no concurrent appends. */
 export async function compareLog(
   model: LogModel,
   log: PartitionLog,
@@ -94,7 +96,7 @@ function demandEpochs(
   for (const { baseOffset, lastOffset, leaderEpoch } of known) {
     if (lastOffset < log.logStartOffset) continue
     const offset = Math.max(baseOffset, log.logStartOffset)
-    // A log start that was lost has taken along what was known of the epochs before it.
+    // If a crash moved the log start offset back, the leader epochs before the lost start offset are unknown.
     if (log.epochAt(offset) === -1 && offset < model.logStartMax) continue
     demand(log.epochAt(offset) === leaderEpoch, () => {
       return `${model.name}: leader epoch ${log.epochAt(offset)} at ${offset}, and the batch there is of ${leaderEpoch}; ${JSON.stringify(log.epochs)}`
@@ -114,7 +116,7 @@ function demandEpochs(
   }
 }
 
-/** An idempotent producer's batch stands once. */
+/** Checks that no batch of an idempotent producer is duplicated. */
 function demandOnce(model: LogModel): void {
   const seen = new Map<string, KnownBatch>()
   for (const batch of model.batches) {
@@ -130,7 +132,7 @@ function demandOnce(model: LogModel): void {
   }
 }
 
-/** The last stable offset against transactions as the batches tell of them. */
+/** Checks the last stable offset against the transactions in the model's batches. */
 function demandStable(model: LogModel, log: PartitionLog): void {
   const open = new Map<number, number>()
   let unstable = Number.POSITIVE_INFINITY
@@ -142,17 +144,17 @@ function demandStable(model: LogModel, log: PartitionLog): void {
       const first = open.get(producerId)
       if (first !== undefined && baseOffset >= log.highWatermark) {
         unstable = Math.min(unstable, first)
-        // A snapshot of producers knows nothing of transactions that have ended.
+        // Producer snapshots do not record completed transactions.
         if (batch.number < model.firstOfLife) isEndForgotten = true
       }
       open.delete(producerId)
     } else if (!open.has(producerId)) open.set(producerId, baseOffset)
   }
   const first = Math.min(unstable, ...open.values())
-  // A transaction may have lost its beginning, or all of it with what is known of its producer.
+  // The log may have lost the start of a transaction, or the whole transaction and its producer state.
   if (first < log.logStartOffset || model.hasForgotten) return
   const expected = Math.min(log.highWatermark, first)
-  // A high watermark that went back with a kill may stand before a transaction that was compacted in part since.
+  // A kill may move the high watermark back to before a transaction that has been partly compacted.
   const isAbove = model.wasCompacted && log.lastStableOffset > expected && log.lastStableOffset <= log.highWatermark
   const withoutEnded = Math.min(log.highWatermark, ...open.values())
   demand(
@@ -163,7 +165,7 @@ function demandStable(model: LogModel, log: PartitionLog): void {
   )
 }
 
-/** What the log knows of its producers against what their batches tell. */
+/** Checks the log's producer state against the producers' batches. */
 function demandProducers(model: LogModel, log: PartitionLog, expiredMs: number): void {
   const entries = new Map(log.producers().map((entry) => [entry.producerId, entry]))
   for (const producerId of new Set(model.batches.map((batch) => batch.producerId))) {
@@ -177,10 +179,10 @@ function demandProducers(model: LogModel, log: PartitionLog, expiredMs: number):
         ? undefined
         : [entry.producerEpoch, entry.batches.at(-1)?.lastSequence ?? -1, entry.currentTxnFirstOffset]
     const openSince = (known.openSince as KnownBatch | undefined)?.baseOffset ?? -1
-    // Of a transaction whose beginning was deleted, what is left tells of a later one.
+    // If the start of a transaction was deleted, recovery finds a later first offset.
     const isCutOff =
       openSince >= 0 && openSince < log.logStartOffset && entry !== undefined && entry.currentTxnFirstOffset > openSince
-    // Where the batches of a producer were deleted, and its marker was not, a start may know of the marker alone.
+    // If a producer's data batches were deleted but its marker was not, recovery may see only the marker.
     const lastData = known.batches.at(-1) as KnownBatch | undefined
     const isDataGone = lastData !== undefined && lastData.lastOffset < log.logStartOffset
     const lastSequence = isDataGone && entry?.batches.length === 0 ? -1 : known.lastSequence
@@ -207,7 +209,7 @@ async function compareTimes(
     const timestampMs = random.pick(records).timestampMs + random.pick([-1, 0, 1])
     const expected = records.find((record) => record.timestampMs >= timestampMs)
     const found = await log.offsetForTimestamp(timestampMs)
-    // Retention has come meanwhile.
+    // Retention deleted segments during the lookup.
     if (log.logStartOffset !== logStartOffset) return
     demandSame(model, `the first since ${timestampMs}`, expected, found)
   }
@@ -225,7 +227,7 @@ function demandSame(
   found: TimestampedOffset | undefined,
 ): void {
   const text = (value: TimestampedOffset | undefined) => {
-    // A log start that was lost has taken along what was known of the epochs before it.
+    // If a crash moved the log start offset back, the leader epochs before the lost start offset are unknown.
     const isEpochLost = value !== undefined && value.offset < model.logStartMax
     return JSON.stringify(value, ['offset', 'timestampMs', ...(isEpochLost ? [] : ['leaderEpoch'])])
   }

@@ -7,7 +7,7 @@ import { demand } from './violation.ts'
 
 export interface PlacedBatch {
   readonly view: BatchView
-  /** In its file. */
+  /** The batch's byte position in its segment file. */
   readonly position: number
 }
 
@@ -18,8 +18,8 @@ export interface SegmentFile {
 }
 
 /**
- * The segments of a log as they lie on the volume, whatever the process thinks of them. Zeros behind the last batch, which a
- * preallocated file has until its log is stopped, are passed over.
+ * Reads a log's segments directly from the volume, bypassing the broker. Ignores the trailing zeros of preallocated
+ * files.
  */
 export function segmentFilesOf(volume: Volume, directories: readonly string[], model: LogModel): SegmentFile[] {
   return directories.flatMap((directory) => {
@@ -62,8 +62,8 @@ function read(bytes: Uint8Array, segment: NamedSegment): SegmentFile {
 }
 
 /**
- * Below the recovery point that is written down a start believes the files as they are, so there they have to tell the
- * truth at every moment: after a kill, and after a loss of power.
+ * Checks the segments below the checkpointed recovery point. Recovery trusts them without validation, so they must be
+ * correct after any kill or power loss.
  */
 export function checkTrustedFiles(volume: Volume, directories: readonly string[], model: LogModel): void {
   for (const directory of directories) {
@@ -72,7 +72,7 @@ export function checkTrustedFiles(volume: Volume, directories: readonly string[]
     const trusted = names.filter(
       (_, index) => (names[index + 1]?.baseOffset ?? Number.POSITIVE_INFINITY) <= recoveryPoint,
     )
-    // The next start ends a swap of segments that has begun, and until then names and contents may not fit.
+    // During a segment swap, file names and contents may not match. The next startup completes the swap.
     if (trusted.length === 0 || isSwapping(volume, `${directory}/${model.name}`)) continue
     checkFiles(
       volume,
@@ -82,7 +82,7 @@ export function checkTrustedFiles(volume: Volume, directories: readonly string[]
   }
 }
 
-/** As it is written down; 0 where nothing is. */
+/** Returns the checkpointed recovery point, or 0 if there is none. */
 export function recoveryPointIn(volume: Volume, directory: string, { topic, partition }: LogModel): number {
   const path = `${directory}/recovery-point-offset-checkpoint`
   if (volume.find(path)?.kind !== 'file') return 0
@@ -97,7 +97,7 @@ function isSwapping(volume: Volume, folder: string): boolean {
   return [...volume.directory(folder, 'list').entries()].some(([name]) => name.endsWith('.swap'))
 }
 
-/** After a clean stop every index tells the truth about its log, all of it. */
+/** Checks that all indexes match their segments after a clean shutdown. */
 export function checkLogFiles(volume: Volume, directories: readonly string[], model: LogModel): void {
   const files = directories.flatMap((directory) => {
     return segmentsIn(volume, directory, model).map((segment) => read(volume.content(segment.path), segment))
@@ -105,7 +105,10 @@ export function checkLogFiles(volume: Volume, directories: readonly string[], mo
   checkFiles(volume, files, { mayMissLast: false })
 }
 
-/** The log rebuilds a missing one when a read needs it. That of the active segment is written by a stop. */
+/**
+ * Checks the indexes of segments. The log rebuilds missing indexes on demand, but a shutdown must write those of the
+ * active segment.
+ */
 function checkFiles(volume: Volume, files: readonly SegmentFile[], options: { mayMissLast: boolean }): void {
   for (const { path, baseOffset, placed } of files) {
     const stem = path.slice(0, -'.log'.length)
@@ -124,11 +127,11 @@ function checkFiles(volume: Volume, files: readonly SegmentFile[], options: { ma
   )
 }
 
-/** What a start finds of removals and replacements that did not come to their end, and ends. */
+/** Lists the files left by interrupted deletions and swaps, which startup must clean up. */
 export function leftoversIn(volume: Volume, directories: readonly string[]): string[] {
   const names = [...volume.files()].map(({ path }) => path)
   return names.filter((path) => {
-    // A checkpoint that was not finished lies in the directory itself until the next one takes its name.
+    // An unfinished checkpoint file may stay at the top of the log directory until the next checkpoint replaces it.
     return directories.some((directory) => {
       const name = path.startsWith(`${directory}/`) ? path.slice(directory.length + 1) : ''
       return /\/.*\.(swap|tmp)$|-delete\//.test(name) && !/-stray\//.test(name)

@@ -2,7 +2,10 @@ import type { Volume } from '@ottla/platform/simulated'
 import type { LogModel } from './log-model.ts'
 import { demand } from './violation.ts'
 
-/** After a start one folder bears the name of a log: whatever a move had come to, its other copy is out of the way. */
+/**
+ * Checks that a partition has exactly one directory after startup, even if a move between log directories was
+ * interrupted.
+ */
 export function demandOneFolder(volume: Volume, directories: readonly string[], model: LogModel): void {
   const folders = directories
     .map((directory) => `${directory}/${model.name}`)
@@ -10,7 +13,7 @@ export function demandOneFolder(volume: Volume, directories: readonly string[], 
   demand(folders.length === 1, () => `${model.name} stands in ${folders.length} folders: ${folders.join(', ')}`)
 }
 
-/** Copies of logs on their way to another directory. */
+/** Lists the directories of future replicas, which are being moved between log directories. */
 export function futureFoldersIn(volume: Volume, directories: readonly string[]): string[] {
   return directories.flatMap((directory) => {
     const names = volume.directory(directory, 'list').entries()

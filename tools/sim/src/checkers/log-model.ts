@@ -11,34 +11,34 @@ export interface ModelRecord {
 
 /** A batch that a caller has asked a log to append. */
 export interface ModelBatch {
-  /** In the order of the calls. */
+  /** Sequence number of the append call. */
   readonly number: number
   readonly records: readonly ModelRecord[]
   readonly producerId: number
   readonly producerEpoch: number
   readonly baseSequence: number
   readonly isTransactional: boolean
-  /** For a transaction marker. */
+  /** Set only for a transaction marker. */
   readonly marker?: 'ABORT' | 'COMMIT'
   readonly coordinatorEpoch?: number
   readonly leaderEpoch: number
-  /** By the clock of the node. */
+  /** The time of the append call, by the node's clock. */
   readonly sentMs: number
-  /** Of magic 0 or 1. */
+  /** Whether the batch uses magic 0 or 1. */
   readonly isLegacy?: boolean
-  /** The log stamps its own time on it, not before this moment. */
+  /** With `LogAppendTime`, the earliest timestamp that the log may assign. */
   readonly stampedFromMs?: number
-  /** For one whose place was given by another log. */
+  /** The base offset assigned by the leader, for a follower append. */
   readonly givenOffset?: number
-  /** What is expected of a call without an answer: true where the log will take it, `undefined` where it is uncertain. */
+  /** Whether a pending append is expected to succeed; `undefined` if that is uncertain. */
   isExpected?: boolean | undefined
 }
 
-/** One that stands in the log. */
+/** A batch that is known to be in the log. */
 export interface KnownBatch extends ModelBatch {
   readonly baseOffset: number
   readonly lastOffset: number
-  /** As the log gave it when it was first read. */
+  /** The bytes that the log returned for the batch. */
   stored?: Uint8Array
 }
 
@@ -61,58 +61,58 @@ const NOT_STAMPED = -1
 const decoder = new TextDecoder()
 
 /**
- * All that is known of one log: what stands in it, what may, and what of it no loss of power may take. It is told of
- * every call and every answer, and of everything that was read; whatever contradicts what it knows is a violation.
+ * The reference model of one log: which batches it contains, which it may contain, and which must survive a power loss.
+ * The model sees every call, result and read, and throws a violation on any contradiction.
  */
 export class LogModel {
   readonly topic: string
   readonly topicId: string
   readonly partition: number
   config: LogConfig
-  /** Records may be missing from here on, as compaction has it. */
+  /** Whether compaction was ever enabled, so that records may be missing. */
   wasCompacted = false
-  /** Offsets may be missing: the log copies another one that was compacted. */
+  /** Whether offsets may be missing because the log replicates a compacted log. */
   hasGaps = false
-  /** By offset. */
+  /** Batches in the log, sorted by offset. */
   batches: KnownBatch[] = []
-  /** Calls without an answer, in their order. */
+  /** Appends in flight, in call order. */
   pending: ModelBatch[] = []
-  /** Calls that were answered with a failure of the disk: they may be found after a restart. */
+  /** Appends that failed with a disk error. They may still appear after a restart. */
   doubtful: ModelBatch[] = []
-  /** Cut off by a truncation that did not come to its end: a loss of power may bring them back. */
+  /** Batches removed by an interrupted truncation. A power loss may bring them back. */
   ghosts: ModelBatch[] = []
-  /** Below it no crash takes anything. */
+  /** Records below this offset must survive any crash. */
   durableEnd = 0
-  /** Where the log ends, as far as that is known. */
+  /** The highest known log end offset. */
   end = 0
   logStart = 0
-  /** The highest offset that the log may have been asked to begin at. */
+  /** The highest log start offset that may have been requested. */
   logStartMax = 0
-  /** A restart brings the log start back to this at the least. */
+  /** The lowest log start offset allowed after a restart. */
   durableStart = 0
   leaderEpoch = 0
-  /** Retention may move the log start. */
+  /** Whether retention may advance the log start offset. */
   retains = false
-  /** It is being truncated: to this offset at the least. */
+  /** The target offset of the truncation in progress. */
   truncatedTo: number | undefined
-  /** Transactions may be open of which nothing is left. */
+  /** Whether transactions may be open although none of their records remain. */
   hasForgotten = false
-  /** How often something was cut off. */
+  /** The number of truncations so far. */
   cutCount = 0
-  /** Compaction has never touched anything from here on: it was not stable or not on the disk. */
+  /** Compaction must not have touched this offset or later ones, which were unstable or not yet flushed. */
   cleanLimit = 0
-  /** The shortest `min.compaction.lag.ms` and `delete.retention.ms` that compaction has ever known. */
+  /** The lowest `min.compaction.lag.ms` and `delete.retention.ms` ever configured. */
   compactionLagMs = Number.POSITIVE_INFINITY
   deleteRetentionMs = Number.POSITIVE_INFINITY
-  /** The shortest `retention.ms` and the smallest `retention.bytes` that deletion has ever known. */
+  /** The lowest `retention.ms` and `retention.bytes` ever configured. */
   retentionMs = Number.POSITIVE_INFINITY
   retentionBytes = Number.POSITIVE_INFINITY
-  /** Keys whose newest value was cut off, and below which offset older ones may be gone already. */
+  /** Keys whose latest value was truncated, with the offset below which older values may already be compacted away. */
   readonly doubtfulKeys = new Map<string, number>()
   state: 'creating' | 'there' | 'deleting' = 'creating'
-  /** Producers of which it cannot be told what the log remembers. */
+  /** Producers whose state in the log the model cannot predict. */
   readonly forgetful = new Set<number>()
-  /** Batches of lower numbers were sent in an earlier life of the process. */
+  /** Batches with lower numbers were sent before the last restart. */
   firstOfLife = 0
   #nextNumber = 0
 
@@ -151,13 +151,13 @@ export class LogModel {
     this.pending.push(batch)
   }
 
-  /** A call was answered: its batches stand from `baseOffset` on. */
+  /** Records a successful append of the batches at `baseOffset`. */
   acknowledge(batches: readonly ModelBatch[], answer: { baseOffset: number; stampMs: number }): void {
     let baseOffset = answer.baseOffset
     for (const batch of batches) {
       baseOffset = batch.givenOffset ?? baseOffset
       const index = this.pending.indexOf(batch)
-      // A read may have found it before the answer came.
+      // A read may have seen the batch before the append returned.
       if (index < 0) {
         const known = this.at(baseOffset)
         demand(known?.number === batch.number, () => {
@@ -171,11 +171,11 @@ export class LogModel {
     }
   }
 
-  /** A call was answered with an error. */
+  /** Records a failed append. */
   refuse(batches: readonly ModelBatch[], isDoubtful: boolean): void {
     for (const batch of batches) {
       const index = this.pending.indexOf(batch)
-      // It may stand in the log, and only the fsync failed that its answer waited for.
+      // The batch may be in the log if only its fsync failed.
       if (index < 0 && isDoubtful) continue
       demand(index >= 0, () => `${this.name}: batch ${batch.number} failed, and was read before that`)
       this.pending.splice(index, 1)
@@ -183,14 +183,14 @@ export class LogModel {
     }
   }
 
-  /** The one that holds this offset. */
+  /** Returns the batch that contains the offset. */
   at(offset: number): KnownBatch | undefined {
     const index = this.indexAt(offset)
     const batch = this.batches[index]
     return batch !== undefined && batch.baseOffset <= offset ? batch : undefined
   }
 
-  /** Index of the first one that ends at or after the offset. */
+  /** Returns the index of the first batch that ends at or after the offset. */
   indexAt(offset: number): number {
     let low = 0
     let high = this.batches.length
@@ -202,7 +202,7 @@ export class LogModel {
     return low
   }
 
-  /** A batch that was read: one that is known, or one that was on its way. */
+  /** Records a batch that was read. It must match a known batch or a pending append. */
   note(view: BatchView): KnownBatch {
     const { baseOffset } = view
     demand(view.isCrcValid(), () => `${this.name}: wrong checksum at offset ${baseOffset}`)
@@ -216,7 +216,7 @@ export class LogModel {
       this.#compare(known, view)
       return known
     }
-    // What a loss of power brings back stands in the place of what was written there since.
+    // A truncated batch restored by a power loss replaces the batches written at its offsets since.
     if (isUndone) this.cut(baseOffset)
     const waiting = this.pending.some((each) => this.#isSame(each, view)) ? this.pending : this.doubtful
     const index = waiting.findIndex((each) => this.#isSame(each, view))
@@ -226,29 +226,29 @@ export class LogModel {
     return this.#add(batch, baseOffset, view.timestampType === 'append' ? view.maxTimestamp : NOT_STAMPED, view)
   }
 
-  /** The log was opened again, and what was not answered is not going to be. */
+  /** Starts recovery after the log was reopened. Pending appends will never complete. */
   beginRecovery(): void {
     this.firstOfLife = this.#nextNumber + 1
-    // In the order in which they were sent: what failed may have come before or after what was on its way.
+    // Restore call order: failed appends and pending appends may be interleaved.
     this.pending = [...this.pending, ...this.doubtful, ...this.ghosts].sort((left, right) => left.number - right.number)
     this.doubtful = []
   }
 
-  /** After a restart the log ends here. What is known to have been behind that is gone. */
+  /** Checks the log end offset after a restart, and drops the model's batches beyond it. */
   demandEnd(end: number, options: { mayLose: boolean; lostFrom: number }): void {
     if (this.truncatedTo !== undefined) this.durableEnd = Math.min(this.durableEnd, this.truncatedTo)
     const least = options.mayLose ? this.durableEnd : Math.min(this.end, this.truncatedTo ?? this.end)
     const reached = this.#reachedBelow(Math.min(least, options.lostFrom))
     demand(end >= reached, () => `${this.name} ends at ${end}, though all up to ${reached} must be there`)
     if (this.truncatedTo !== undefined) this.ghosts = this.batches.filter(({ lastOffset }) => lastOffset >= end)
-    // What a loss of power takes was not on the disk, and so compaction has taken nothing for its sake.
+    // Records lost to a power loss were never flushed, so they cannot have caused compaction to remove older values.
     const lost = this.batches.filter(({ lastOffset }) => lastOffset >= end)
     if (this.truncatedTo !== undefined) this.#doubtKeys(lost)
     this.#doubtEnded(lost)
     this.#cut(end)
   }
 
-  /** All of it has been read. */
+  /** Ends recovery after the whole log has been read. */
   endRecovery(end: number, wasSettled: boolean): void {
     this.pending = []
     if (wasSettled) this.ghosts = []
@@ -256,7 +256,7 @@ export class LogModel {
     this.end = end
   }
 
-  /** What stands at or behind the offset was cut off. */
+  /** Records a truncation to the offset. */
   cut(endOffset: number): void {
     const lost = this.batches.filter(({ lastOffset }) => lastOffset >= endOffset)
     this.#doubtKeys(lost)
@@ -267,14 +267,14 @@ export class LogModel {
   #cut(endOffset: number): void {
     this.cutCount += 1
     const kept = this.batches.findIndex((batch) => batch.lastOffset >= endOffset)
-    // Compaction spares the last batch of each producer. When that is cut off, the one before may be gone already.
+    // Compaction keeps each producer's last batch. If that batch is truncated, the previous one may already be gone.
     if (this.wasCompacted && kept >= 0) for (const { producerId } of this.batches) this.forgetful.add(producerId)
     if (kept >= 0) this.batches.length = kept
     this.end = Math.min(this.end, endOffset)
     this.durableEnd = Math.min(this.durableEnd, endOffset)
   }
 
-  /** Everything was removed, and the log begins here. */
+  /** Records that the log was emptied and now starts at the offset. */
   beginAnew(offset: number): void {
     this.cut(0)
     this.end = offset
@@ -283,7 +283,7 @@ export class LogModel {
     this.durableStart = 0
   }
 
-  /** Nothing is left of what it held, whatever that was. */
+  /** Forgets all batches and marks their producers' state as unknown. */
   forgetAll(): void {
     for (const { producerId } of this.batches) if (producerId >= 0) this.forgetful.add(producerId)
     this.batches = []
@@ -294,12 +294,12 @@ export class LogModel {
     this.durableEnd = Math.max(this.durableEnd, endOffset)
   }
 
-  /** Nothing from the log end of now on was ever compacted, nor what is not stable or not on the disk. */
+  /** Raises the limit below which compaction may run: records must be both stable and flushed. */
   noteCleanable({ lastStableOffset, recoveryPoint }: { lastStableOffset: number; recoveryPoint: number }): void {
     this.cleanLimit = Math.max(this.cleanLimit, Math.min(lastStableOffset, recoveryPoint))
   }
 
-  /** A reader ends with the right value of each key; a tombstone is as good as no record. */
+  /** Checks that a consumer ends with the right value for each key. A tombstone equals a missing record. */
   demandTable(what: string, wanted: Table, found: Table): void {
     for (const key of new Set([...wanted.keys(), ...found.keys()])) {
       const [right, left] = [wanted.get(key), found.get(key)]
@@ -311,12 +311,15 @@ export class LogModel {
     }
   }
 
-  /** Those from the log start on. */
+  /** Yields the batches from the log start offset on. */
   *present(): IterableIterator<KnownBatch> {
     for (let index = this.indexAt(this.logStart); index < this.batches.length; index += 1) yield this.batches[index]!
   }
 
-  /** What a lost marker has aborted may be gone already: the coordinator that writes it again will abort again. */
+  /**
+   * Compaction may already have removed records aborted by a lost marker. That is safe: the coordinator will abort them
+   * again.
+   */
   #doubtEnded(lost: readonly KnownBatch[]): void {
     const ended = new Set(lost.filter(isControl).map(({ producerId }) => producerId))
     if (!this.wasCompacted || ended.size === 0) return
@@ -333,17 +336,17 @@ export class LogModel {
     }
   }
 
-  /** Where offsets may be missing, a log ends behind its last batch. */
+  /** Returns the lowest acceptable log end offset. A log with gaps ends after its last batch. */
   #reachedBelow(offset: number): number {
     if (!this.wasCompacted && !this.hasGaps) return offset
-    // After a truncation its last batch may be one that compaction has taken away before.
+    // After a truncation, the expected last batch may already have been removed by compaction.
     if (this.wasCompacted && this.cutCount > 0) return 0
     return (this.batches.findLast(({ lastOffset }) => lastOffset < offset)?.lastOffset ?? -1) + 1
   }
 
   #add(batch: ModelBatch, baseOffset: number, stampMs: number, view?: BatchView): KnownBatch {
     const lastOffset = baseOffset + batch.records.length - 1
-    // What an fsync is waited for is answered later than what came after it.
+    // An append that waits for an fsync may complete after later appends.
     const index = this.indexAt(baseOffset)
     const other = this.batches[index]
     demand(other === undefined || other.baseOffset > lastOffset, () => {

@@ -2,7 +2,7 @@ import { posix } from 'node:path'
 import type { Check, Finding } from '../finding.ts'
 import type { Tree } from '../tree.ts'
 
-/** Prose goes stale in silence: whatever file, link or type it names has to be there. */
+/** Checks that every file, link and type named in the docs exists. */
 export const citations: Check = {
   name: 'what the docs name is there',
   level: 'fails',
@@ -29,7 +29,7 @@ export const citations: Check = {
   },
 }
 
-/** The lines of a page, with those of code and drawings blanked out. */
+/** Returns the lines of a page with fenced code blocks blanked out. */
 function withoutFences(text: string): string[] {
   let isInside = false
   return text.split('\n').map((line) => {
@@ -45,12 +45,12 @@ function linksOf(line: string): string[] {
     .filter((target) => !/^[a-z]+:/.test(target))
 }
 
-/** A path of a source; `NN-name.ts` stands for many, and `dist` is made by a build. */
+/** Whether the name is a source path, excluding placeholders such as `NN-name.ts` and build output. */
 function isSourcePath(name: string): boolean {
   return /^[\w./-]+\.m?ts$/.test(name) && !/\bNN\b|^dist\//.test(name)
 }
 
-/** From the root, from the page's folder, from a member, or the end of the path of some source. */
+/** Whether the path exists relative to the root, the page or a package, or is the suffix of a source path. */
 function isThere(tree: Tree, page: string, name: string): boolean {
   if (tree.has(name) || tree.has(posix.join(posix.dirname(page), name))) return true
   for (const { path } of tree.members) {
@@ -60,7 +60,7 @@ function isThere(tree: Tree, page: string, name: string): boolean {
   return false
 }
 
-/** `RecentBatches`: a capital, a small letter, and a second capital, as our classes and types have. */
+/** Whether the name is PascalCase with at least two words, such as `RecentBatches`. */
 function isTypeName(name: string): boolean {
   return /^[A-Z][a-z]+(?:[A-Z][a-z]+)+$/.test(name)
 }

@@ -1,7 +1,7 @@
 import type { Check } from '../finding.ts'
 import { importsOf } from '../tree.ts'
 
-/** No import cycle, inside a package or between packages. Types count too: a cycle of types is a cycle of ideas. */
+/** Checks that there are no import cycles within or between packages, including type-only imports. */
 export const cycles: Check = {
   name: 'no import cycle',
   level: 'fails',
@@ -17,7 +17,7 @@ export const cycles: Check = {
   },
 }
 
-/** One cycle for each strongly connected group that has any (Tarjan, without recursion). */
+/** Returns one cycle for each cyclic strongly connected component, using an iterative Tarjan's algorithm. */
 export function findCycles(edges: ReadonlyMap<string, readonly string[]>): string[][] {
   const index = new Map<string, number>()
   const low = new Map<string, number>()
@@ -64,7 +64,7 @@ function popGroup(stack: string[], onStack: Set<string>, root: string): string[]
   }
 }
 
-/** The shortest way from the first of the group back to itself, for a message that one can act on. */
+/** Finds the shortest cycle through the component's first file, to keep the message short. */
 function cycleThrough(group: readonly string[], edges: ReadonlyMap<string, readonly string[]>): string[] {
   const start = group[0] as string
   const inside = new Set(group)

@@ -1,7 +1,7 @@
 import type { Check, Finding } from '../finding.ts'
 import { isGenerated, isTest } from '../tree.ts'
 
-/** The map in a package's README leads to every source file, by its name or its folder's, and to nothing that is not there. */
+/** Checks that a README's file map covers every source file, by name or by folder, and lists no missing files. */
 export const fileMap: Check = {
   name: 'README file map equals src',
   level: 'fails',
@@ -33,15 +33,15 @@ export const fileMap: Check = {
   },
 }
 
-/** `a/`, `a/b/` for `a/b/c.ts`. */
+/** Returns the parent folders of a path: `a/` and `a/b/` for `a/b/c.ts`. */
 function foldersOf(path: string): string[] {
   const parts = path.split('/').slice(0, -1)
   return parts.map((_, index) => `${parts.slice(0, index + 1).join('/')}/`)
 }
 
 /**
- * Paths in backticks at the start of a table row, list item or line below a heading "File map"; braces list several, and a
- * slash at the end stands for all files of a folder.
+ * Extracts the backticked paths that start a table row, list item or line under the "File map" heading. Braces list
+ * alternatives, and a trailing slash covers a whole folder.
  */
 export function filesInMap(text: string): Set<string> {
   const section = /^#+ .*file map.*$/im.exec(text)

@@ -2,12 +2,11 @@ import type { Check, Finding } from '../finding.ts'
 import { importsOf, isTest, type Tree } from '../tree.ts'
 import { filesInMap } from './file-map.ts'
 
-/** What a README says whose file map is also an order. */
+/** The phrase with which a README declares that its file map is also the import order. */
 const MARK = 'imports only from rows below'
 
 /**
- * Where the file map of a package says that each row imports only from rows below, that holds. Tests may look anywhere,
- * and so may what is there for tests alone.
+ * Checks that each row of an ordered file map imports only from rows below it. Tests and test-only files are exempt.
  */
 export const folderOrder: Check = {
   name: 'folders import in the order of their file map',
@@ -40,7 +39,7 @@ export const folderOrder: Check = {
   },
 }
 
-/** Sources of a member without tests, and without those that tests alone import. */
+/** Returns a package's source files, excluding tests and files that only tests import. */
 function productOf(member: string, tree: Tree): Set<string> {
   const sources = [...tree.sources.values()].filter(({ path }) => path.startsWith(`${member}/src/`))
   const importers = new Map<string, string[]>()

@@ -1,6 +1,6 @@
 import type { Check, Finding } from '../finding.ts'
 
-/** The lock file names packages and versions, never the host that they came from. */
+/** Checks that the lock file contains no registry host names. */
 export const lockFile: Check = {
   name: 'no host in the lock file',
   level: 'fails',

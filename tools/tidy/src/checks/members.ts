@@ -2,7 +2,10 @@ import { posix } from 'node:path'
 import type { Check, Finding } from '../finding.ts'
 import { isTest, type Member, type Tree } from '../tree.ts'
 
-/** Every member looks alike: scripts, references equal to workspace dependencies, a layer tag, outputs. */
+/**
+ * Checks each package's scripts, layer tag and outputs, and that its TypeScript references match its workspace
+ * dependencies.
+ */
 export const members: Check = {
   name: 'members look alike',
   level: 'fails',
@@ -13,7 +16,7 @@ export const members: Check = {
   },
 }
 
-/** Makes what is published of a library. */
+/** The script that builds a library for publishing. */
 const PREPACK = 'tools/workspace/library.mjs'
 
 function checkMember(tree: Tree, member: Member): Finding[] {
@@ -23,7 +26,7 @@ function checkMember(tree: Tree, member: Member): Finding[] {
       findings.push({ file: `${member.path}/package.json`, message: `has no script '${script}'` })
     }
   }
-  // `npm test` runs the tests of a member through this script, and would otherwise leave them out.
+  // `npm test` would skip the tests of a package without this script.
   const testScript = `node ${posix.relative(member.path, 'tools/workspace/test-package.mjs')}`
   const hasTests = [...tree.sources.keys()].some((path) => path.startsWith(`${member.path}/`) && isTest(path))
   if (hasTests && member.manifest.scripts?.test !== testScript) {

@@ -8,7 +8,7 @@ const markers = [
   { pattern: /\.only\(/, message: 'a test that keeps the others from running' },
 ]
 
-/** Files are named after what they hold; nothing half-done stays behind. */
+/** Checks for generic file names and for leftovers of unfinished work. */
 export const names: Check = {
   name: 'names and leftovers',
   level: 'fails',

@@ -13,7 +13,10 @@ const globals = [
   { pattern: /\bconsole\.\w+\(/, instead: 'take a Logger' },
 ]
 
-/** Time, randomness, files and sockets come as arguments, or no simulation can replay what happened. */
+/**
+ * Checks that packages access time, randomness, files and sockets only through the platform, so that simulations are
+ * replayable.
+ */
 export const outsideWorld: Check = {
   name: 'outside world only in platform/node, apps and tools',
   level: 'fails',
@@ -21,13 +24,13 @@ export const outsideWorld: Check = {
     const findings: Finding[] = []
     for (const file of tree.handwritten()) {
       if (!file.path.startsWith('packages/') || isTest(file.path)) continue
-      // Helpers for tests may use the machine as tests do, and connectors are there to reach it.
+      // Test helpers and connectors may access the real system.
       if (/^packages\/(platform\/src\/node|connect\/src\/(connectors|node)|[^/]+\/src\/testing)\//.test(file.path))
         continue
       if (/^packages\/(app-kit|connectors|connect-databases|testing)\//.test(file.path)) continue
-      // This runs in the browser.
+      // The console page runs in the browser.
       if (file.path.startsWith('packages/console-page/')) continue
-      // fastify listens by Node's own server, whose classes a WebSocket needs.
+      // Fastify listens with Node's HTTP server, and WebSocket upgrades need its classes.
       if (file.path === 'packages/http-server/src/websockets.ts') continue
       for (const { specifier, line, isType } of importsOf(file)) {
         if (!isType && modules.test(specifier)) {

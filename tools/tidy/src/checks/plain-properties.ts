@@ -1,7 +1,9 @@
 import type { Check, Finding } from '../finding.ts'
 import { withoutComments } from '../tree.ts'
 
-/** The compiler finds a misspelt option among plain properties. In a literal that is spread into another it finds none. */
+/**
+ * Rejects object literals spread into other literals, because the spread hides misspelled options from the compiler.
+ */
 export const plainProperties: Check = {
   name: 'no object literal is spread into another',
   level: 'fails',

@@ -1,7 +1,7 @@
 import type { Check, Finding } from '../finding.ts'
 import { importsOf, isTest } from '../tree.ts'
 
-/** What each pure folder may import beside itself. Everything else would let effects into it. */
+/** The external modules that each pure folder may import. Any other import could introduce side effects. */
 const allowed: { folder: string; outside: RegExp }[] = [
   {
     folder: 'packages/protocol/src/',

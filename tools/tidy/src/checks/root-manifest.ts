@@ -9,8 +9,8 @@ interface RootManifest extends Manifest {
 }
 
 /**
- * npm installs the program by the package.json of the root and knows nothing of the workspace. So that file says in npm's
- * words what the manifests of the members say in pnpm's.
+ * Checks that the root package.json matches the workspace manifests. npm installs the CLI from that file alone and
+ * cannot read a pnpm workspace.
  */
 export const rootManifest: Check = {
   name: 'package.json of the root installs the program',
@@ -46,7 +46,7 @@ export const rootManifest: Check = {
   },
 }
 
-/** Packages from outside that the bundles of the program hold: its own, and those of the members that it is made of. */
+/** Returns the third-party packages bundled into the CLI, including those of its workspace dependencies. */
 function bundledBy(tree: Tree, program: Manifest): Set<string> {
   const found = new Set<string>()
   const seen = new Set<string>()
@@ -69,14 +69,14 @@ function bundledNames(app: Manifest): string[] {
   return Object.keys(app.devDependencies ?? {}).filter((name) => !tools.includes(name))
 }
 
-/** What the program is built and tested with, as opposed to what it holds. */
+/** Development dependencies that are build or test tools and are not bundled. */
 const tools = ['esbuild', 'fast-check', 'vitest']
 
 function withVersions(names: readonly string[], versions: Map<string, string>): Record<string, string> {
   return Object.fromEntries(names.map((name) => [name, versions.get(name) ?? 'a version in the catalog']))
 }
 
-/** A section of pnpm-workspace.yaml with a package and its version on each line. */
+/** Parses a section of pnpm-workspace.yaml that maps packages to versions. */
 function versionsOf(tree: Tree, section: string): Map<string, string> {
   const [, after = ''] = (tree.read('pnpm-workspace.yaml') ?? '').split(new RegExp(`^${section}:\n`, 'm'))
   const [lines = ''] = /^(?: .*\n)*/.exec(after) ?? []

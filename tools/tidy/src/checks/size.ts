@@ -1,7 +1,7 @@
 import type { Check, Finding } from '../finding.ts'
 import { isTest } from '../tree.ts'
 
-/** Aims, not limits: the check names long files for a developer to look at, and never fails. */
+/** Reports long files. The sizes are guidelines, so this check never fails. */
 export const size: Check = {
   name: 'size',
   level: 'reports',

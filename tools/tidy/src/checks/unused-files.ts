@@ -1,7 +1,7 @@
 import type { Check, Finding } from '../finding.ts'
 import { importsOf, isTest } from '../tree.ts'
 
-/** A source that nothing imports is dead, and a test without its subject has lost it. */
+/** Checks that every source file is imported and that every test file has a matching source file. */
 export const unusedFiles: Check = {
   name: 'every source is imported, every test has its subject',
   level: 'fails',
@@ -21,7 +21,7 @@ export const unusedFiles: Check = {
     const findings: Finding[] = []
     for (const file of tree.handwritten()) {
       if (isTest(file.path)) {
-        // A subject with many tests may have several files: `index.avro.test.ts` tests `index.ts`.
+        // A source file may have several test files: `index.avro.test.ts` tests `index.ts`.
         const subject = file.path.replace(/(\.[\w-]+)?\.test(-d)?\.ts$/, '.ts')
         if (file.path.startsWith('packages/') && !tree.sources.has(subject)) {
           findings.push({ file: file.path, message: `there is no ${subject}` })
@@ -34,7 +34,7 @@ export const unusedFiles: Check = {
   },
 }
 
-/** Files that a launcher, a bundler or a person starts. */
+/** Whether the file is an entry point, which needs no importer. */
 function isEntry(path: string, member: string | undefined): boolean {
   if (member === undefined) return true
   const inside = path.slice(member.length + 1)
