@@ -7,10 +7,13 @@ import { defineConfig, type Plugin } from 'vitest/config'
 const FILTER_THREAD = '/record-io/src/filter-thread.ts'
 const moduleCache = process.env.VITEST_MODULE_CACHE
 
-/** The thread of a filter loads the module that names itself by `import.meta.url`, and Node 20 does not load TypeScript. */
+/**
+ * Gives the filter's worker thread a JavaScript build. The thread loads its module by `import.meta.url`, and Node 20
+ * cannot load TypeScript.
+ */
 const filterThread: Plugin = {
   name: 'filter thread',
-  // The result names a file that is removed when this process ends.
+  // Do not cache the transformed module: it refers to a temporary file of this process.
   configureVitest({ experimental_defineCacheKeyGenerator }) {
     experimental_defineCacheKeyGenerator(({ id }) => (id.endsWith(FILTER_THREAD) ? false : undefined))
   },
@@ -44,11 +47,11 @@ export default defineConfig({
     // The tests of tools/mutate run vitest on changed sources, which must not come from that cache.
     env: { VITEST_MODULE_CACHE: '' },
     pool: 'forks',
-    // Files share processes: starting one, and loading the broker into it anew, costs more than most files take.
+    // Share processes between test files, because starting one and loading the broker takes longer than most files.
     isolate: false,
-    // A core for each, where vitest would leave one to itself: the longest files wait for other processes most of the time.
+    // Use all cores, one more than vitest's default, because the slowest files mostly wait for child processes.
     maxWorkers: '100%',
-    // These end tests that hang, and no others: on a machine that does much else, one takes twenty times as long.
+    // These timeouts only catch hangs. On a busy machine, a test can take twenty times longer than usual.
     testTimeout: 300_000,
     hookTimeout: 300_000,
   },

@@ -1,7 +1,6 @@
 /**
- * `npm start`: a broker on 127.0.0.1:9092 with its data under ./data. Arguments after `--` go to
- * `ottla broker start`. When nothing has changed since the last build, the built program runs in this
- * very process: no package manager, no second Node.
+ * `npm start`: runs a broker on 127.0.0.1:9092 with its data in ./data. Arguments after `--` go to `ottla broker
+ * start`. If the build is current, the CLI runs in this process, without a package manager or a second Node process.
  */
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -13,7 +12,7 @@ if (isFresh) {
   await install()
   await buildProgram()
 }
-// The broker says how long its own start took, which is not the time of an install.
+// Exclude installation time from the startup time that the broker reports.
 if (isFresh) performance.mark('ottla:launch')
 const program = join(root, 'apps', 'cli', 'bin', 'ottla.js')
 process.argv = [process.argv[0], program, 'broker', 'start', ...process.argv.slice(2)]

@@ -1,4 +1,7 @@
-/** The `test` script of every member: runs vitest on the current folder, and leaves a report for `npm test` to add up. */
+/**
+ * The `test` script of every package. Runs vitest on the current folder and writes a report for `npm test` to
+ * summarize.
+ */
 import { join, relative, sep } from 'node:path'
 import { REPORT_FILE } from './test-report.mjs'
 import { root, run } from './workspace.mjs'

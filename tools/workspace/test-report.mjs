@@ -25,7 +25,7 @@ export default class ReportWriter {
       if (!module.ok() && report.failed === failedBefore) report.failed++
     }
     report.seconds = (performance.now() - this.#startedMs) / 1000
-    // `npm test` watches for the file, and must not see half of it.
+    // Write atomically, because `npm test` watches for this file.
     const file = process.env.OTTLA_TEST_REPORT
     writeFileSync(`${file}.tmp`, JSON.stringify(report))
     renameSync(`${file}.tmp`, file)

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path'
 import { REPORT_FILE } from './test-report.mjs'
 import { memberFiles, root } from './workspace.mjs'
 
-/** Prints one line for each member as its tests end, and adds up the counts. */
+/** Prints one line per package as its tests finish, and totals the counts. */
 export class TestSummary {
   total = { passed: 0, failed: 0, skipped: 0 }
   /** The members that have tests and have not reported yet. */

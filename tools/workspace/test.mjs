@@ -63,7 +63,10 @@ async function step(name, command, args) {
   if (code !== 0) failedSteps.push(name)
 }
 
-/** Part of the cache key of tests: they run again with another Node, and when a program that they skipped without is installed. */
+/**
+ * Describes the machine for the test cache key, so that tests rerun if Node changes or an optional program is
+ * installed.
+ */
 function describeMachine() {
   const folders = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin', '/usr/lib/python3/dist-packages']
   const programs = folders

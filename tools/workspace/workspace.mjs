@@ -1,8 +1,8 @@
 /**
- * What `npm start`, `npm test` and `.ci/run` share: bringing pnpm by way of npm, installing from the
- * lock file, and deciding from a stamp whether anything has to be done at all.
+ * Shared code of `npm start`, `npm test` and `.ci/run`: gets pnpm through npm, installs from the lock file, and uses
+ * stamp files to skip work that is up to date.
  *
- * Plain JavaScript with Node's own modules, because it runs before anything is installed.
+ * This is plain JavaScript that uses only Node's built-in modules, because it runs before anything is installed.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -26,10 +26,10 @@ const stateFolder = join(root, 'node_modules', '.cache', 'ottla')
 const program = join(root, 'apps', 'cli', 'dist', 'ottla.js')
 
 const FORWARDED = ['SIGINT', 'SIGTERM', 'SIGHUP']
-/** What a shell adds to the number of a signal. */
+/** Shells report death by a signal as this value plus the signal number. */
 const SIGNALLED = 128
 
-/** Ends the process with one line for a human where Node is too old to run anything else here. */
+/** Exits with a one-line message if the Node version is too old. */
 export function requireNode() {
   const [major, minor] = process.versions.node.split('.').map(Number)
   if (major > 20 || (major === 20 && minor >= 19)) return
@@ -37,7 +37,7 @@ export function requireNode() {
   process.exit(1)
 }
 
-/** The command that runs the pinned pnpm: the one on the PATH when it is that very version, else through npm. */
+/** Returns the command for the pinned pnpm version: from the PATH if the version matches, otherwise through npm. */
 export function pnpmCommand() {
   const version = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).packageManager.split('@')[1]
   const onPath = spawnSync('pnpm', ['--version'], { cwd: root, encoding: 'utf8' })
@@ -46,8 +46,8 @@ export function pnpmCommand() {
 }
 
 /**
- * Runs a command in the root; resolves with its exit code, as a shell has it for one that a signal ended. Signals to this
- * process reach the command, and this process waits for its end.
+ * Runs a command in the workspace root and returns its exit code, or 128 plus the signal number. Signals to this
+ * process are forwarded to the command.
  */
 export function run(command, args, options = {}) {
   return new Promise((resolve, reject) => {
@@ -67,7 +67,7 @@ export function run(command, args, options = {}) {
     })
     child.on('close', (code, signal) => {
       stopForwarding()
-      // One that had finished all the same is not to be followed by the next.
+      // Report a forwarded signal even if the command succeeded, so that the next step does not run.
       const by = told ?? signal
       resolve(by === null ? code : SIGNALLED + constants.signals[by])
     })
@@ -94,7 +94,7 @@ function isInterrupted(code) {
   return FORWARDED.some((signal) => code === SIGNALLED + constants.signals[signal])
 }
 
-/** Installs from the lock file, unless the last install was from these very files and npm has not taken the tools away. */
+/** Installs from the lock file, unless the manifests are unchanged and the tools are still installed. */
 export async function install() {
   const files = ['pnpm-lock.yaml', 'pnpm-workspace.yaml', 'package.json', ...memberFiles('package.json')]
   const stamp = hashOf(files.map((file) => [file, readFileSync(join(root, file))]))
@@ -112,7 +112,7 @@ export async function install() {
   writeStamp('install', stamp)
 }
 
-/** Bundles the `ottla` program, unless the last bundles were from these very sources. */
+/** Bundles the `ottla` CLI if its sources have changed. */
 export async function bundleProgram(stamp = sourceStamp()) {
   if (existsSync(program) && readStamp('bundle') === stamp) return
   console.error('Building ottla ...')
@@ -121,29 +121,29 @@ export async function bundleProgram(stamp = sourceStamp()) {
   writeStamp('bundle', stamp)
 }
 
-/** Builds the `ottla` program and the client, unless the last build was from these very sources. */
+/** Builds the `ottla` CLI and the client if their sources have changed. */
 export async function buildProgram() {
   const stamp = sourceStamp()
   if (existsSync(program) && readStamp('program') === stamp) return
   await bundleProgram(stamp)
-  // Programs of the user's own, the examples among them, import the client's compiled modules.
+  // The examples and users' own scripts import the client's compiled modules.
   const types = await run(join(root, 'node_modules', '.bin', 'tsc'), ['-b', join('packages', 'client')])
   if (types !== 0) giveUp(types, 'packages/client could not be built; what is wrong stands above')
   writeStamp('program', stamp)
 }
 
-/** What failed has said why; a stack of ours would push that out of sight. The sender of a signal knows why. */
+/** Exits without a stack trace, which would hide the failed command's output. Prints nothing after a signal. */
 function giveUp(code, message) {
   if (!isInterrupted(code)) console.error(message)
   process.exit(code)
 }
 
-/** True when neither an install nor a build is needed: a few hundred `stat` calls and nothing else. */
+/** Whether the installation and build are current. Costs only a few hundred `stat` calls. */
 export function isUpToDate() {
   return existsSync(program) && readStamp('program') === sourceStamp()
 }
 
-/** Name, size and time of each file that goes into the program, and of the lock file. */
+/** Returns a stamp of the names, sizes and modification times of the CLI's inputs and the lock file. */
 function sourceStamp() {
   const bundlers = [join('apps', 'cli', 'build.mjs'), join('packages', 'app-kit', 'bundle.mjs')]
   const files = ['pnpm-lock.yaml', ...bundlers, ...memberFiles('package.json')]
@@ -158,7 +158,7 @@ function sourceStamp() {
   )
 }
 
-/** The file of this name in each member that has one. */
+/** Lists the file with this name in every workspace package that has it. */
 export function memberFiles(name) {
   const found = []
   for (const group of ['packages', join('packages', 'aliases'), 'apps', 'tools', 'examples']) {

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 export interface FailedSeed {
   readonly workload: string
   readonly seed: number
-  /** What it brought to light. */
+  /** The bug that the seed exposed. */
   readonly remark: string
 }
 

@@ -16,13 +16,13 @@ interface SimOptions {
   log?: LogLevel
 }
 
-/** Slow seeds are told of this often, before there are a hundred. */
+/** The interval between progress reports if seeds are slow. */
 const PROGRESS_MS = 10_000
 
 /** Resolves to the exit code. */
 export async function main(argv: readonly string[]): Promise<number> {
   let exitCode = 0
-  const program = new Command('sim').description('Whole brokers in the simulated world, seed after seed')
+  const program = new Command('sim').description('Run complete brokers in a deterministic simulation, one run per seed')
   program.addCommand(
     sweepCommand((code) => {
       exitCode = code

@@ -4,7 +4,7 @@ import { runSeed, runTwice, seedsBetween, swarm } from './swarm.ts'
 import type { Workload } from './workload.ts'
 import { workloads } from './workloads.ts'
 
-/** Those of `storage`, `groups` and `transactions` have files of their own. */
+/** Seeds to run per workload. `storage`, `groups` and `transactions` have their own test files. */
 const SEED_COUNTS: Readonly<Record<string, number>> = {
   produce: 80,
   storage: 0,
@@ -14,7 +14,7 @@ const SEED_COUNTS: Readonly<Record<string, number>> = {
   transactions: 0,
 }
 
-/** A workload that only does what `step` says. */
+/** Creates a workload that only runs `step`. */
 function workloadOf(step: (seed: number) => Promise<string>): Workload {
   return {
     name: 'test',
@@ -41,7 +41,7 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
 })
 
 describe('swarm', () => {
-  it('goes on after a failure', async () => {
+  it('continues after a failure', async () => {
     const workload = workloadOf(async (seed) => {
       if (seed === 2) throw new Error('two is wrong')
       return 'a'
@@ -55,13 +55,13 @@ describe('swarm', () => {
     ])
   })
 
-  it('fails a run with a rejected promise that no code awaits', async () => {
+  it('fails a run with an unhandled rejection', async () => {
     const workload = workloadOf(async () => {
       void Promise.reject(new Error('lost'))
       await new Promise(setImmediate)
       return 'a'
     })
-    // The test program would take the rejection for its own.
+    // Remove vitest's listeners, which would report the rejection as a test failure.
     const listeners = process.listeners('unhandledRejection')
     process.removeAllListeners('unhandledRejection')
     try {
@@ -71,7 +71,7 @@ describe('swarm', () => {
     }
   })
 
-  it('tells two runs of a seed that differ', async () => {
+  it('detects two different runs of one seed', async () => {
     let count = 0
     const workload = workloadOf(async () => {
       count += 1

@@ -5,7 +5,7 @@ export type SeedOutcome = { readonly seed: number } & (
   | { readonly report?: undefined; readonly error: unknown }
 )
 
-/** Runs a workload once per seed, one after the other, and goes on after a failure. */
+/** Runs a workload once per seed, sequentially, and continues after failures. */
 export async function* swarm(
   workload: Workload,
   seeds: Iterable<number>,
@@ -20,14 +20,14 @@ export async function* swarm(
   }
 }
 
-/** One run. A rejection that no code handles fails it too: it would end a real process. */
+/** Runs one seed. An unhandled rejection fails the run, because it would crash a real process. */
 export async function runSeed(workload: Workload, seed: number, options: RunOptions = {}): Promise<RunReport> {
   const unhandled: unknown[] = []
   const onUnhandled = (error: unknown) => unhandled.push(error)
   process.on('unhandledRejection', onUnhandled)
   try {
     const report = await workload.run(seed, options).catch((error: unknown) => {
-      // What was rejected unseen came first, and is likely why the rest went wrong.
+      // Prefer an earlier unhandled rejection, which probably caused this error.
       if (unhandled.length === 0) throw error
     })
     if (unhandled.length > 0 || report === undefined) {
@@ -39,7 +39,7 @@ export async function runSeed(workload: Workload, seed: number, options: RunOpti
   }
 }
 
-/** A run twice, which must be the same run. */
+/** Runs a seed twice and checks that both runs are identical. */
 export async function runTwice(workload: Workload, seed: number, options: RunOptions = {}): Promise<RunReport> {
   const first = await runSeed(workload, seed, options)
   const second = await runSeed(workload, seed)

@@ -3,26 +3,26 @@ import type { LogLine } from '@ottla/platform/simulated'
 
 export interface RunOptions {
   readonly logLevel?: LogLevel
-  /** What the seed has decided before its run begins. */
+  /** Called with the seed's plan before the run starts. */
   readonly onPlan?: (plan: unknown) => void
-  /** What the nodes have logged, when the run is over, however it ended. */
+  /** Called with the nodes' logs after the run, whether it passed or failed. */
   readonly onLog?: (lines: readonly LogLine[]) => void
 }
 
 export interface RunReport {
   readonly seed: number
-  /** Equal for two runs of a seed by the same code. */
+  /** A hash of the event trace. It is the same for every run of a seed with the same code. */
   readonly traceHash: string
   readonly eventCount: number
   readonly virtualMs: number
   readonly counts: Readonly<Record<string, number>>
 }
 
-/** One kind of load on a simulated cluster, with everything that is checked about it. */
+/** A simulated load together with its invariant checks. */
 export interface Workload {
   readonly name: string
   /** One line for `--help`. */
   readonly description: string
-  /** Rejects with what went wrong. */
+  /** Runs one seed. Rejects if a check fails. */
   run(seed: number, options?: RunOptions): Promise<RunReport>
 }

@@ -11,7 +11,7 @@ import { streamsWorkload } from './workload/streams.ts'
 import { transactionsWorkload } from './workload/transactions.ts'
 import type { Workload } from './workload.ts'
 
-/** All that there are. */
+/** All workloads of the simulator. */
 export const workloads: readonly Workload[] = [
   produceWorkload,
   storageWorkload,

@@ -5,7 +5,7 @@ import { BrokerProcess, ottla, runProgram, workspaceFolder } from '@ottla/rig'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { npmInstall, packWithDependencies, RegistryUnreachable } from './published-package.ts'
 
-/** The client, KafkaJS's API and what they depend on are installed by npm, beside the oldest compiler and types that we serve. */
+/** The oldest supported TypeScript and Node types, installed alongside the packed libraries. */
 const beside = ['typescript@5.4.5', '@types/node@20']
 let project: string
 let broker: BrokerProcess
@@ -48,7 +48,7 @@ async function run(program: string, args: readonly string[]) {
 
 const everyCodec = { code: 0, stdout: 'none gzip snappy lz4 zstd\n', stderr: '' }
 
-test('the packages hold programs and their types, and nothing else', () => {
+test('the packages contain only code and type declarations', () => {
   const expected =
     /^(package\.json|README\.md|LICENSE|dist\/cjs\/package\.json|dist\/(esm|cjs)\/(.*\.(js|d\.ts)|zod-notice\.txt))$/
   for (const name of published()) {
@@ -63,13 +63,13 @@ test('the packages hold programs and their types, and nothing else', () => {
 test.each([
   ['import, which gives the same classes as require', ['use.mjs']],
   ['require', ['use.cjs']],
-  // So do jest and what else takes CommonJS only.
+  // This is also how jest and other CommonJS-only tools load the packages.
   ['require where ES modules cannot be required', ['--no-experimental-require-module', 'use.cjs']],
 ])('a program produces and consumes by %s', async (_way, args) => {
   expect(await node(...args)).toEqual(everyCodec)
 })
 
-test('jest runs a program that uses it, without flags', { timeout: 600_000 }, async () => {
+test('jest can use the client without flags', { timeout: 600_000 }, async () => {
   await npmInstall(project, ['jest@30'])
   const jest = ['node_modules/jest/bin/jest.js', '--rootDir', '.', '--testMatch', '**/in-jest.cjs']
   const { code, stdout, stderr } = await node(...jest)
@@ -90,7 +90,7 @@ test('Bun runs the same programs', async ({ skip }) => {
   expect(await run(bun, ['use-kafkajs.cjs'])).toMatchObject({ code: 0, stdout: 'hello true\n' })
 })
 
-test("KafkaJS's API takes the place of KafkaJS", async () => {
+test('the KafkaJS-compatible package replaces KafkaJS', async () => {
   expect(await node('use-kafkajs.cjs')).toEqual({ code: 0, stdout: 'hello true\n', stderr: '' })
 })
 
@@ -110,7 +110,7 @@ test.each([
   },
 )
 
-test('without native libraries the codecs are WebAssembly', async () => {
+test('the codecs fall back to WebAssembly without native libraries', async () => {
   const modules = join(project, 'node_modules')
   const native = readdirSync(modules, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.node'))
   expect(native.length).toBeGreaterThan(0)

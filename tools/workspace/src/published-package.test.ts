@@ -16,7 +16,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-/** Without a registry there is nothing to install from: the test says so and is skipped. */
+/** Installs the packages, or skips the test if the npm registry is unreachable. */
 async function installOrSkip(packages: readonly string[], { skip, task }: TestContext): Promise<void> {
   try {
     await npmInstall(folder, packages)
@@ -27,7 +27,7 @@ async function installOrSkip(packages: readonly string[], { skip, task }: TestCo
   }
 }
 
-test('the program installs from one tarball with npm alone, and runs a broker and commands', {
+test('the CLI installs from one tarball with npm, and runs a broker and commands', {
   timeout: 300_000,
 }, async (context) => {
   await installOrSkip([await packMember('@ottla/cli', folder)], context)
@@ -50,13 +50,13 @@ test('the program installs from one tarball with npm alone, and runs a broker an
       if (code !== 0) throw new Error(`ottla ${args.join(' ')} ended with ${code}: ${stderr}`)
       return stdout.toString()
     }
-    // The codecs are what the tarball does not hold: each has to be found where npm has put it.
+    // The codecs are not bundled, so check that each resolves from npm's installation.
     const codecs = ['gzip', 'snappy', 'lz4', 'zstd']
     for (const codec of codecs) await run(['produce', 'greetings', '--compression', codec], `hello ${codec}\n`)
     expect(await run(['consume', 'greetings', '--from', 'earliest', '--exit-at-end'])).toBe(
       codecs.map((codec) => `hello ${codec}\n`).join(''),
     )
-    // From a file that is loaded with its command.
+    // This command is loaded lazily from a separate file.
     expect(await run(['features', 'describe'])).toContain('metadata.version')
     const metrics = await fetch(`http://${metricsAt}/metrics`)
     expect(await metrics.text()).toMatch(/^kafka_controller_topics 1$/m)

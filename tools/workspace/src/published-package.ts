@@ -3,16 +3,16 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { lastLines, runProgram, workspaceFolder } from '@ottla/rig'
 
-/** npm could not get at the packages that a published one depends on: there is no network, or no registry. */
+/** npm could not download dependencies because the registry is unreachable. */
 export class RegistryUnreachable extends Error {}
 
-/** Packs a member of the workspace as it would be published, into `folder`; resolves to the path of the tarball. */
+/** Packs a workspace package into `folder` and returns the tarball's path. */
 export async function packMember(name: string, folder: string): Promise<string> {
   const [tarball] = await pack(name, folder)
   return tarball!
 }
 
-/** The same with each member that it depends on, as they are published together. */
+/** Packs a workspace package and all its workspace dependencies. */
 export function packWithDependencies(name: string, folder: string): Promise<string[]> {
   return pack(`${name}...`, folder)
 }
@@ -31,7 +31,7 @@ async function pack(filter: string, folder: string): Promise<string[]> {
   return tarballs.map((name) => join(folder, name))
 }
 
-/** Installs packages into `folder` with npm, as a user would. Throws `RegistryUnreachable` where npm could not ask for them. */
+/** Installs packages into `folder` with npm, as a user would. Throws `RegistryUnreachable` on network errors. */
 export async function npmInstall(folder: string, packages: readonly string[]): Promise<void> {
   const quiet = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline', '--fetch-retries=1']
   const { code, stderr } = await runProgram('npm', ['install', '--prefix', folder, ...quiet, ...packages], {

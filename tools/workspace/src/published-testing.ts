@@ -7,7 +7,10 @@ import { npmInstall, packWithDependencies } from './published-package.ts'
 const beside = 'vitest@4 jest@30 mocha@11 bun@1 kafkajs@2 typescript@5.9 @types/node@20 @types/jest@30'.split(' ')
 const tsc = 'tsc --noEmit --strict --target es2022 --lib esnext,dom'
 
-/** Each must also end by itself, which it does not if a closed broker leaves a timer or a socket behind. */
+/**
+ * The command for each test runner. Each must exit by itself, which proves that a closed broker leaves no timer or
+ * socket open.
+ */
 const runs: Readonly<Record<string, string>> = {
   vitest: 'vitest run in-vitest',
   jest: 'jest --testMatch **/in-jest.cjs',

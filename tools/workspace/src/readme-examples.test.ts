@@ -22,7 +22,7 @@ function codeBlocks(file: string, language: string): string[] {
 describe("the examples of the client's README and the root README, bundled and without node_modules", () => {
   const blocks = ['packages/client/README.md', 'README.md'].flatMap((file) => codeBlocks(file, 'ts'))
   const first = blocks[0]!
-  /** What later examples take for granted: the first one up to its `connect`, and a steady supply of orders. */
+  /** The setup that later examples assume: the first example up to `connect`, and a steady stream of orders. */
   const prelude = `${first.slice(0, first.indexOf('\n', first.indexOf('await connect')))}
     const order = () => client.producer().send(orders, { key: 'ann', value: { customer: 'ann', total: 7 } })
     await order()
@@ -146,7 +146,7 @@ describe("the examples of the client's README and the root README, bundled and w
 })
 
 describe('the quickstart', () => {
-  /** Blocks that install or start things are left to published-package.test.ts, published-library.test.ts and CI itself. */
+  /** The quickstart's shell blocks, except installation and startup, which the published-package tests and CI cover. */
   const blocks = codeBlocks('docs/start/quickstart.md', 'sh').filter((block) => !/^(npm|npx|pnpm) /.test(block))
 
   beforeAll(() => ottla().prepare({ folder: '', ports: [], settings: {} }))

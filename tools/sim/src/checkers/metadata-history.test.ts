@@ -9,7 +9,7 @@ async function batch(baseOffset: number): Promise<Uint8Array> {
   return builder.build()
 }
 
-/** A history of two batches, the first of which was synced. */
+/** Creates a history of two batches, of which the first is flushed. */
 async function scene() {
   const history = new MetadataHistory()
   let endOffset = 0
@@ -29,14 +29,14 @@ async function scene() {
   return history
 }
 
-describe('the end of a metadata log after a start', () => {
-  it('is not below what was synced', async () => {
+describe('the metadata log end offset after a restart', () => {
+  it('is not below the flushed offset', async () => {
     const history = await scene()
     history.lostPower()
     expect(() => history.cut(0)).toThrow('the log ends at 0, and all up to 1 was synced')
   })
 
-  it('counts as synced after a loss of power, which leaves only what is on the disk', async () => {
+  it('counts as flushed after a power loss', async () => {
     const history = await scene()
     history.lostPower()
     history.cut(2)
@@ -44,7 +44,7 @@ describe('the end of a metadata log after a start', () => {
     expect(() => history.cut(1)).toThrow('all up to 2 was synced')
   })
 
-  it('does not count as synced after a kill: the next loss of power may take it', async () => {
+  it('does not count as flushed after a kill', async () => {
     const history = await scene()
     history.cut(2)
     expect(history.durableEnd).toBe(1)

@@ -10,21 +10,21 @@ interface WrittenBatch {
 }
 
 /**
- * Everything that was ever appended to a metadata log, from its first record on, whatever the log itself has let go since.
- * Replayed from the beginning it says what snapshots and the rest of the log have to add up to.
+ * Every batch ever appended to a metadata log, including those that the log has deleted. Replaying the history must
+ * give the same image as a snapshot plus the rest of the log.
  */
 export class MetadataHistory {
   #batches: WrittenBatch[] = []
-  /** Below it a loss of power takes nothing. */
+  /** Records below this offset must survive a power loss. */
   durableEnd = 0
-  /** Since the log was last looked at. */
+  /** Whether power was lost since the log was last checked. */
   #hasLostPower = false
 
   get endOffset(): number {
     return (this.#batches.at(-1)?.lastOffset ?? -1) + 1
   }
 
-  /** The log as its quorum sees it, with everything noted that goes into it. */
+  /** Wraps the quorum's log store to record every append and flush. */
   watched(store: LogStore): LogStore {
     return changed(store, {
       append: async (bytes: Uint8Array) => {
@@ -39,7 +39,7 @@ export class MetadataHistory {
     })
   }
 
-  /** A log that still has everything, and no snapshot. */
+  /** Returns a view of the log with its full history and no snapshots. */
   whole(log: MetadataLog): MetadataLog {
     return changed(log, {
       startOffset: 0,
@@ -52,7 +52,7 @@ export class MetadataHistory {
     this.#hasLostPower = true
   }
 
-  /** The log ends here after a start: a loss of power has taken what was at or behind the offset. */
+  /** Records the log end offset after a restart and drops the batches that were lost. */
   cut(endOffset: number): void {
     demand(
       endOffset >= this.durableEnd,
@@ -60,7 +60,7 @@ export class MetadataHistory {
     )
     this.#batches = this.#batches.filter(({ lastOffset }) => lastOffset < endOffset)
     demand(this.endOffset === endOffset, () => `the log ends at ${endOffset}, and no batch ended there`)
-    // What a loss of power has left stands on the disk. What a kill has left may be in memory alone until the next fsync.
+    // Records that survive a power loss are on disk. Records that survive a kill may be only in the page cache.
     if (this.#hasLostPower) this.durableEnd = endOffset
     this.#hasLostPower = false
   }
@@ -78,7 +78,7 @@ export class MetadataHistory {
   }
 }
 
-/** What the log answers itself changes with it. */
+/** Returns a view of the log with some members overridden. The log's own methods see the overrides too. */
 function changed<Log extends object>(log: Log, changes: Partial<Record<keyof Log, unknown>>): Log {
   const descriptors = Object.fromEntries(Object.entries(changes).map(([name, value]) => [name, { value }]))
   return Object.create(log, descriptors) as Log

@@ -1,26 +1,26 @@
 import type { Uuid } from '@ottla/protocol'
 import { demand } from './violation.ts'
 
-/** A member as far as it matters who has which partition. */
+/** A group member, as seen by the ownership checker. */
 export interface Owner {
   readonly name: string
   readonly groupId: string
   readonly instanceId: string | null
   readonly memberId: string
   readonly generation: number
-  /** Partitions that it has, and since when. */
+  /** The partitions that the member owns, and since when. */
   readonly held: ReadonlyMap<string, Possession>
 }
 
 export interface Possession {
   readonly sinceMs: number
-  /** Of a topic that was deleted, there may be another one by that name. */
+  /** Distinguishes a deleted topic from a new one with the same name. */
   readonly topicId: Uuid | undefined
-  /** How many of the owner's requests that said what it had were not answered then. */
+  /** The number of the owner's earlier join requests that got no response. */
   readonly lostJoinsBefore: number
 }
 
-/** What a leader has given out. */
+/** The assignment that a group leader made in one rebalance. */
 export interface Round {
   readonly id: string
   readonly groupId: string
@@ -30,9 +30,9 @@ export interface Round {
 }
 
 /**
- * Watches who has what. In one round of a group no partition is given to two members; and no member takes a partition
- * while another member of the round still has it. A client that is not a member any more may go on until it knows; what
- * it commits is refused.
+ * Checks partition ownership: a rebalance assigns no partition twice, and no member takes a partition that another
+ * member of that rebalance still owns. A removed member may keep consuming until it finds out, but its commits are
+ * rejected.
  */
 export class Ownership {
   readonly #rounds = new Map<string, Round>()
@@ -62,7 +62,7 @@ export class Ownership {
     return [...this.#owners].filter((owner) => owner.groupId === groupId)
   }
 
-  /** `owner` has been told by a leader to take these. */
+  /** Records that `owner` takes partitions assigned by the group leader. */
   takes(owner: Owner, roundId: string, partitions: readonly string[]): void {
     const round = this.#rounds.get(roundId)
     demand(
@@ -80,8 +80,8 @@ export class Ownership {
   }
 
   /**
-   * `owner` has been told by the coordinator to take these, of which no other member may have any. `isMember`: whether it
-   * is one, and whether it is where the group knows it to be: who takes what he was given may be late.
+   * Records that `owner` takes partitions assigned by the coordinator, and checks that no other member owns them.
+   * `isMember` checks membership and optionally the member's epoch, because a member may act on an outdated assignment.
    */
   takesOfCoordinator(
     owner: Owner,
@@ -104,7 +104,7 @@ export class Ownership {
       if (other === owner || other.groupId !== owner.groupId || !taking.counts(other)) continue
       for (const { name, topicId } of taking.partitions) {
         const held = other.held.get(name)
-        // A request from before, that was held up on its way, may have spoken for the other.
+        // A delayed earlier request may have released the partition on the other member's behalf.
         if (held === undefined || held.lostJoinsBefore > 0) continue
         if (topicId !== undefined && held.topicId !== undefined && topicId !== held.topicId) continue
         demand(
@@ -118,10 +118,11 @@ export class Ownership {
   }
 
   #countsIn(round: Round, owner: Owner, other: Owner): boolean {
-    // Who takes what he was given may be late: the group may have gone on without him.
+    // A member may act on its assignment late, after the group has moved to a newer generation.
     if (!round.memberIds.has(other.memberId) || other.generation > round.generation) return false
     if (other.instanceId === null) return true
-    // A static member keeps its place in rounds that it misses; of two processes with one id, one is fenced.
+    // A static member stays in the group when it misses a rebalance. If two processes share an instance ID, one is
+    // fenced.
     return other.instanceId !== owner.instanceId && other.generation === round.generation
   }
 }

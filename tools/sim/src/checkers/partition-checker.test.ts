@@ -4,10 +4,10 @@ import { PartitionChecker } from './partition-checker.ts'
 import { type Guarantee, SentBatch, SentBatches } from './sent-batch.ts'
 
 const encoder = new TextEncoder()
-/** Where the checksum of a batch stands. */
+/** The position of the CRC in a batch. */
 const CRC_AT = 17
 
-/** A partition, and who sends to it. */
+/** Creates a partition checker and a producer. */
 function scene() {
   const sent = new SentBatches()
   const partition = new PartitionChecker({ topic: 't', partition: 0, sent, isVerbatim: true, machineLife: 0 })
@@ -31,7 +31,7 @@ function scene() {
   return { sent, partition, send }
 }
 
-/** As it stands in a log. */
+/** Returns the batch as a log would store it at `baseOffset`. */
 function stored(bytes: Uint8Array, baseOffset: number): Uint8Array {
   const copy = bytes.slice()
   const view = new BatchView(copy)
@@ -41,7 +41,7 @@ function stored(bytes: Uint8Array, baseOffset: number): Uint8Array {
 }
 
 describe('reading', () => {
-  it('knows two batches apart whose checksums happen to be the same', () => {
+  it('distinguishes two batches with the same checksum', () => {
     const { sent, send } = scene()
     const [one, other] = [send(), send(3)]
     const checksum = 0x12345678
@@ -53,7 +53,7 @@ describe('reading', () => {
     expect(sent.find(new BatchView(stored(other.bytes, 9)))).toBe(other.batch)
   })
 
-  it('takes whole batches without gaps, and says where to go on', () => {
+  it('accepts complete, contiguous batches and returns the next offset', () => {
     const { partition, send } = scene()
     const [first, second] = [send(3), send(2)]
     expect(partition.read(1, Buffer.concat([stored(first.bytes, 0), stored(second.bytes, 3)]))).toBe(5)
@@ -61,7 +61,7 @@ describe('reading', () => {
     expect(partition.knownEnd).toBe(5)
   })
 
-  it('finds a gap, a torn end, a damaged and a foreign batch', () => {
+  it('detects a gap, a truncated batch, a corrupt batch and an unknown batch', () => {
     const { partition, send } = scene()
     const [first, second] = [send(3), send(2)]
     expect(() => partition.read(0, Buffer.concat([stored(first.bytes, 0), stored(second.bytes, 4)]))).toThrow(
@@ -76,7 +76,7 @@ describe('reading', () => {
     expect(() => partition.read(3, stored(scene().send(9).bytes, 3))).toThrow('no producer sent')
   })
 
-  it('knows records again that the broker was told to compress anew', () => {
+  it('recognizes records that the broker recompressed', () => {
     const { partition, send } = scene()
     const { batch } = send(3)
     const builder = new RecordBatchBuilder({ compression: 'gzip' })
@@ -88,8 +88,8 @@ describe('reading', () => {
   })
 })
 
-describe('what is known', () => {
-  it('stays where it is', () => {
+describe('a known batch', () => {
+  it('stays at its offset', () => {
     const { partition, send } = scene()
     const [first, second] = [send(), send()]
     partition.acknowledge(first.batch, 0, 0)
@@ -99,7 +99,7 @@ describe('what is known', () => {
     expect(() => partition.read(1, stored(send(3).bytes, 1))).toThrow('batch 2 stands at 2')
   })
 
-  it('is there once, or as often as it was sent', () => {
+  it('appears once, or at most once per send', () => {
     const { partition, send } = scene()
     const [once, often] = [send(), send(2, 'at least once')]
     partition.acknowledge(once.batch, 0, 0)
@@ -110,7 +110,7 @@ describe('what is known', () => {
     expect(() => partition.acknowledge(often.batch, 8, 0)).toThrow('sent 2 times) stands at 4, 6, 8')
   })
 
-  it('is there in the order in which it was sent', () => {
+  it('appears in send order', () => {
     const { partition, send } = scene()
     const [first, second] = [send(), send()]
     partition.acknowledge(second.batch, 0, 0)
@@ -119,7 +119,7 @@ describe('what is known', () => {
     expect(() => partition.demandOrder()).toThrow('batch 1 stands at 2, behind batch 2')
   })
 
-  it('tells which record is the first of a time', () => {
+  it('is found by timestamp', () => {
     const { partition, send } = scene()
     partition.acknowledge(send(3).batch, 0, 0)
     partition.acknowledge(send(3).batch, 3, 0)
@@ -128,8 +128,8 @@ describe('what is known', () => {
   })
 })
 
-describe('the high watermark and the start', () => {
-  it('do not go back behind what was known when the request was sent', () => {
+describe('the high watermark and log start offset', () => {
+  it('do not fall below the values known when the request was sent', () => {
     const { partition, send } = scene()
     const before = partition.floor()
     partition.acknowledge(send(3).batch, 0, 0)
@@ -145,8 +145,8 @@ describe('the high watermark and the start', () => {
   })
 })
 
-describe('a loss of power', () => {
-  it('may take what was not synced, from the end', () => {
+describe('a power loss', () => {
+  it('may remove an unflushed suffix', () => {
     const { partition, send } = scene()
     const [kept, lost] = [send(), send()]
     partition.acknowledge(kept.batch, 0, 0)
@@ -158,14 +158,14 @@ describe('a loss of power', () => {
     partition.read(2, stored(lost.bytes, 2))
   })
 
-  it('must not take what was synced', () => {
+  it('must not remove flushed records', () => {
     const { partition, send } = scene()
     partition.acknowledge(send(4).batch, 0, 0)
     partition.synced(4)
     expect(() => partition.loseTail(3, 1)).toThrow('ends at 3 after a loss of power, though all up to 4 was synced')
   })
 
-  it('makes late acknowledgements of what it took worthless, and those of the rest not', () => {
+  it('invalidates late acknowledgements of lost records only', () => {
     const { partition, send } = scene()
     const [kept, lost, next] = [send(), send(), send()]
     partition.loseTail(2, 1)

@@ -8,7 +8,7 @@ interface Entry {
   readonly lastOffset: number
 }
 
-/** What a request to the partition may rely on, taken when it is sent. */
+/** Lower bounds for a response, captured when the request is sent. */
 export interface Floor {
   readonly machineLife: number
   readonly highWatermark: number
@@ -16,29 +16,28 @@ export interface Floor {
 }
 
 /**
- * What is known of one partition, and what of it must still be so: the log checker.
- *
- * Two things make an offset known, an acknowledgement and a read. From then on the same batch stands there, until
- * the machine loses power. A loss of power may take what was not synced, and takes it from the end: what is left is
- * a beginning, and what comes next stands on that.
+ * Checks the contents of one partition. Once an acknowledgement or a read reveals the batch at an offset, that batch
+ * must stay there. The only exception is a power loss, which may remove an unflushed suffix of the log.
  */
 export class PartitionChecker {
   readonly topic: string
   readonly partition: number
   readonly #sent: SentBatches
-  /** False where the topic's settings let the broker make new bytes out of the producer's. */
+  /** False if the topic's settings let the broker rewrite the producer's batches. */
   isVerbatim: boolean
   readonly #entries = new Map<number, Entry>()
-  /** One past the last offset that is known to be taken. */
+  /** One past the highest offset known to hold a record. */
   #knownEnd = 0
   #highWatermark = 0
-  /** Below it a loss of power takes nothing. */
+  /** Records below this offset must survive a power loss. */
   #syncedEnd = 0
-  /** The highest offset that a client has asked to delete up to, and what a broker of this life has said. */
+  /**
+   * The highest offset requested in DeleteRecords, and the log start offset that the current broker process reported.
+   */
   #startOffsetMax = 0
   #startOffset = 0
   #machineLife = 0
-  /** Where the log ended after each loss of power. */
+  /** The log end offset after each power loss. */
   readonly #cuts: { readonly machineLife: number; readonly endOffset: number }[] = []
 
   constructor(fields: {
@@ -67,7 +66,7 @@ export class PartitionChecker {
     return this.#syncedEnd
   }
 
-  /** Reads from here on must find something, or the end. */
+  /** An upper bound on the log start offset. Reads from this offset must not be out of range. */
   get startOffsetMax(): number {
     return this.#startOffsetMax
   }
@@ -80,7 +79,7 @@ export class PartitionChecker {
     return { machineLife: this.#machineLife, highWatermark: this.#highWatermark, startOffset: this.#startOffset }
   }
 
-  /** A producer was told that its batch stands at `baseOffset`, on a connection of `machineLife`. */
+  /** Records an acknowledgement at `baseOffset`, received from machine incarnation `machineLife`. */
   acknowledge(batch: SentBatch, baseOffset: number, machineLife: number): void {
     const lastOffset = baseOffset + batch.records.length - 1
     demand(
@@ -88,16 +87,13 @@ export class PartitionChecker {
       () => `${batch.name} was acknowledged in ${this.name}, not ${batch.partition.name}`,
     )
     demand(baseOffset >= 0, () => `${batch.name} was acknowledged at offset ${baseOffset} of ${this.name}`)
-    // An answer may have been on its way when the machine lost power.
+    // The response may have been in flight when the machine lost power.
     if (this.#cuts.some((cut) => cut.machineLife > machineLife && cut.endOffset <= lastOffset)) return
     this.#note(batch, baseOffset, 'acknowledged')
     this.#highWatermark = Math.max(this.#highWatermark, lastOffset + 1)
   }
 
-  /**
-   * Takes what a broker answered to a fetch at `fetchOffset`: whole batches without a gap, each as it was sent.
-   * Gives the offset to go on from.
-   */
+  /** Checks that fetched batches are complete, contiguous and equal to those sent. Returns the next fetch offset. */
   read(fetchOffset: number, bytes: Uint8Array): number {
     let expected = -1
     let end = 0
@@ -118,7 +114,7 @@ export class PartitionChecker {
     return expected < 0 ? fetchOffset : expected
   }
 
-  /** What a broker said of the partition, in an answer to a request that was sent when `floor` held. */
+  /** Checks the offsets in a response against the `floor` captured when the request was sent. */
   observe(floor: Floor, answer: { highWatermark: number; startOffset?: number }): void {
     if (floor.machineLife !== this.#machineLife) return
     demand(answer.highWatermark >= floor.highWatermark, () => {
@@ -132,7 +128,7 @@ export class PartitionChecker {
     })
   }
 
-  /** A client is about to ask for the deletion of all before `offset`. */
+  /** Call before sending DeleteRecords for `offset`. */
   expectDeletion(offset: number): void {
     this.#startOffsetMax = Math.max(this.#startOffsetMax, offset)
   }
@@ -141,23 +137,26 @@ export class PartitionChecker {
     if (floor.machineLife === this.#machineLife) this.#startOffset = Math.max(this.#startOffset, lowWatermark)
   }
 
-  /** Everything up to `endOffset` is on the drive. */
+  /** Records that the log is flushed up to `endOffset`. */
   synced(endOffset: number): void {
     this.#syncedEnd = Math.max(this.#syncedEnd, endOffset)
   }
 
-  /** The process is another one. Where the log starts is written down now and then, so that may go back. */
+  /**
+   * Records a broker restart. The log start offset is checkpointed periodically, so an unclean restart may move it
+   * back.
+   */
   beginProcessLife(wasCleanStop: boolean): void {
     if (!wasCleanStop) this.#startOffset = 0
   }
 
-  /** The machine has lost power, and what it brought back ends at `endOffset`. */
+  /** Records that the log ends at `endOffset` after a power loss. */
   loseTail(endOffset: number, machineLife: number): void {
     demand(endOffset >= this.#syncedEnd, () => {
       return `${this.name} ends at ${endOffset} after a loss of power, though all up to ${this.#syncedEnd} was synced`
     })
     for (const [baseOffset, { batch, lastOffset }] of this.#entries) {
-      // What was lost below the offset of a deletion cannot be told.
+      // Below a requested deletion offset, the checker cannot tell which batches were lost.
       if (lastOffset < endOffset && endOffset > this.#startOffsetMax) continue
       this.#entries.delete(baseOffset)
       batch.offsets.delete(baseOffset)
@@ -169,7 +168,7 @@ export class PartitionChecker {
     this.#highWatermark = endOffset
   }
 
-  /** What one writer sent stands in the order in which it was sent. */
+  /** Checks that each producer's batches are in send order. */
   demandOrder(): void {
     const lastByWriter = new Map<string, SentBatch>()
     for (const { batch, baseOffset } of this.#sorted()) {
@@ -182,7 +181,7 @@ export class PartitionChecker {
     }
   }
 
-  /** First offset at or after `startOffset` whose record is at least as young; `undefined` where there is none. */
+  /** Returns the first offset from `startOffset` on whose timestamp is at least `timestampMs`, or `undefined`. */
   offsetForTimestamp(timestampMs: number, startOffset: number): number | undefined {
     for (const { batch, baseOffset } of this.#sorted()) {
       const index = batch.records.findIndex(

@@ -1,17 +1,17 @@
 import { isControl, type LogModel, lastSequenceOf, type ModelBatch } from './log-model.ts'
 
-/** What a log has to answer to a batch of an idempotent producer. */
+/** The outcome of appending an idempotent producer's batch. */
 export type Verdict = 'accepted' | 'duplicate' | 'refused'
 
-/** What a log knows of a producer, told from all that it has taken, the oldest first. */
+/** The expected producer state, derived from the batches that the log has accepted. */
 export interface ProducerView {
   readonly epoch: number
-  /** Of the latest epoch. */
+  /** The batches of the producer's latest epoch. */
   readonly batches: readonly ModelBatch[]
   readonly lastSequence: number
-  /** In the open transaction. */
+  /** The first batch of the open transaction. */
   readonly openSince: ModelBatch | undefined
-  /** Of the batch or marker that came last. */
+  /** The timestamp of the producer's last batch or marker. */
   readonly lastTimestampMs: number
   readonly last: ModelBatch
 }
@@ -19,7 +19,7 @@ export interface ProducerView {
 const BATCHES_KEPT = 5
 const ANY_VERDICT: ReadonlySet<Verdict> = new Set(['accepted', 'refused', 'duplicate'])
 
-/** `undefined` for one that has written nothing. */
+/** Derives a producer's state from the batches. Returns `undefined` if the producer has written nothing. */
 export function producerIn(batches: Iterable<ModelBatch>, producerId: number): ProducerView | undefined {
   let view: ProducerView | undefined
   for (const batch of batches) {
@@ -50,7 +50,7 @@ export function producerIn(batches: Iterable<ModelBatch>, producerId: number): P
   return view
 }
 
-/** Every answer that would be right. */
+/** Returns all acceptable outcomes of appending the batch. */
 export function verdictsFor(
   known: ProducerView | undefined,
   batch: ModelBatch,
@@ -69,7 +69,7 @@ export function verdictsFor(
     if (sameIndex >= 0) {
       const isKept = sameIndex >= known.batches.length - BATCHES_KEPT
       if (isKept) verdicts.add('duplicate')
-      // After a restart only the last batch of a producer may still be known.
+      // After a restart, the log may remember only each producer's last batch.
       const isSurelyKnown = known.batches[sameIndex]!.number >= options.surelyKnownFrom
       if (!isKept || (!isSurelyKnown && sameIndex < known.batches.length - 1)) verdicts.add('refused')
     } else verdicts.add(baseSequence === known.lastSequence + 1 ? 'accepted' : 'refused')
@@ -77,7 +77,7 @@ export function verdictsFor(
   return verdicts
 }
 
-/** All that a log has taken and is about to take, in that order. An fsync may hold up the answer to the earlier one. */
+/** Returns the accepted and expected batches in call order. An fsync can make an earlier append complete later. */
 export function takenBy({ batches, pending }: LogModel): readonly ModelBatch[] {
   const expected = pending.filter(({ isExpected }) => isExpected !== false)
   if (expected.length === 0) return batches

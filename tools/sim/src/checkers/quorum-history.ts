@@ -2,18 +2,18 @@ import type { BatchMark } from '@ottla/raft/testing'
 import { FIRST_STATE, type ProgramState } from '../workload/quorum/program-state.ts'
 import { demand } from './violation.ts'
 
-/** All that the nodes of a quorum have done which must never be undone, whichever of them crash. */
+/** Records the votes, elections and commits of a Raft quorum, and checks that no crash undoes any of them. */
 export class QuorumHistory {
-  /** By base offset. */
+  /** Committed batches by base offset. */
   readonly #committed = new Map<number, BatchMark>()
   readonly #refused = new Set<string>()
   readonly #leaders = new Map<number, number>()
   readonly #votes = new Map<string, number>()
-  /** What all batches up to an offset come to. */
+  /** The state machine's checksum at each offset. */
   readonly #states = new Map<number, number>([[FIRST_STATE.offset, FIRST_STATE.checksum]])
   #committedOffset = 0
 
-  /** Everything below it is committed, and some node has said so. */
+  /** The highest commit offset that any node has reported. */
   get committedOffset(): number {
     return this.#committedOffset
   }
@@ -22,14 +22,14 @@ export class QuorumHistory {
     return this.#leaders.size
   }
 
-  /** One epoch has one leader. */
+  /** Checks that each epoch has at most one leader. */
   leads(nodeId: number, epoch: number): void {
     const leaderId = this.#leaders.get(epoch) ?? nodeId
     demand(leaderId === nodeId, () => `node ${nodeId} leads epoch ${epoch}, and so did node ${leaderId}`)
     this.#leaders.set(epoch, nodeId)
   }
 
-  /** A node votes once in an epoch, also when it has crashed in between. */
+  /** Checks that a node votes for only one candidate per epoch, even across crashes. */
   votes(nodeId: number, epoch: number, candidateId: number): void {
     const key = `${nodeId} ${epoch}`
     const votedId = this.#votes.get(key) ?? candidateId
@@ -37,7 +37,7 @@ export class QuorumHistory {
     this.#votes.set(key, candidateId)
   }
 
-  /** What a node takes for committed is what all others do. */
+  /** Checks that all nodes agree on the committed batch at an offset. */
   commits(nodeId: number, mark: BatchMark): void {
     demand(
       !this.#refused.has(textOf(mark)),
@@ -57,14 +57,14 @@ export class QuorumHistory {
     demand(textOf(known) === textOf(mark), () => `node ${nodeId} commits ${textOf(mark)}, where ${textOf(known)} was`)
   }
 
-  /** A node that hears of all batches and one that begins with a snapshot come to the same. */
+  /** Checks that nodes reach the same state at an offset, whether they replayed the log or loaded a snapshot. */
   reaches(nodeId: number, { offset, checksum }: ProgramState): void {
     const known = this.#states.get(offset) ?? checksum
     demand(known === checksum, () => `node ${nodeId} has come to ${checksum} at ${offset}, and others to ${known}`)
     this.#states.set(offset, checksum)
   }
 
-  /** The writer of a batch was told that it is committed. */
+  /** Records that the writer was told that the batch is committed. */
   acknowledged(mark: BatchMark): void {
     const known = this.#committed.get(mark.baseOffset)
     demand(
@@ -73,7 +73,7 @@ export class QuorumHistory {
     )
   }
 
-  /** The writer of a batch was told that it never will be in the log. */
+  /** Records that the writer was told that the batch will never be committed. */
   refused(mark: BatchMark): void {
     const known = this.#committed.get(mark.baseOffset)
     const isThere = known !== undefined && textOf(known) === textOf(mark)

@@ -1,6 +1,6 @@
 import type { Volume } from '@ottla/platform/simulated'
 
-/** What a broker has written down of how far its logs are on the drive: docs/formats/checkpoint-files.md. */
+/** Reads a log directory's recovery point checkpoint. See docs/formats/checkpoint-files.md. */
 export function recoveryPointsOn(
   volume: Volume,
   directory: string,

@@ -36,13 +36,13 @@ it('compares the logs of all machines byte for byte', async () => {
   )
   await write(machines[1]!, '/data/t-0/0.log', [batchOf(0, 'k', 'never committed, and deleted'), log[1]!])
   checkReplicaCopies('t-0', machines, range(1, 2))
-  // Begun after the first record was deleted.
+  // This replica was created after the first record was deleted.
   await write(machines[1]!, '/data/t-0/0.log', [log[1]!])
   checkReplicaCopies('t-0', machines, range(1, 2))
   expect(() => checkReplicaCopies('t-0', machines, range(0, 2))).toThrow('of b begins at 1')
 })
 
-it('takes an empty copy only where all records were deleted', async () => {
+it('accepts an empty replica only if all records were deleted', async () => {
   const machines = ['f', 'g'].map((name) => world.node(name))
   await write(machines[0]!, '/data/t-0/0.log', [batchOf(0, 'k', 'one')])
   await write(machines[1]!, '/data/t-0/1.log', [])
@@ -52,7 +52,7 @@ it('takes an empty copy only where all records were deleted', async () => {
   expect(() => checkReplicaCopies('t-0', machines, range(1, 2))).toThrow('of g ends at 1')
 })
 
-it('takes nothing but markers above the high watermark', async () => {
+it('accepts only transaction markers above the high watermark', async () => {
   const machines = ['h', 'i'].map((name) => world.node(name))
   const first = batchOf(0, 'k', 'one')
   const producer = { producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, partitionLeaderEpoch: 0 }
@@ -64,7 +64,7 @@ it('takes nothing but markers above the high watermark', async () => {
   expect(() => checkReplicaCopies('t-0', machines, range(0, 1))).toThrow('of i has a record at 1')
 })
 
-it('takes compacted copies for equal that lack what was written over, or a last record', async () => {
+it('accepts compacted replicas that lack overwritten values or a final record', async () => {
   const machines = ['c', 'd'].map((name) => world.node(name))
   const whole = [batchOf(0, 'k', 'old'), batchOf(1, 'l', 'gone'), batchOf(2, 'l', null), batchOf(3, 'k', 'new')]
   await write(machines[0]!, '/data/t-0/0.log', [...whole, batchOf(4, 'm', 'last')])
@@ -75,7 +75,7 @@ it('takes compacted copies for equal that lack what was written over, or a last 
   expect(() => checkCompactedCopies('t-0', machines, range(0, 4))).toThrow('the copies of t-0 differ: d has')
   await write(machines[1]!, '/data/t-0/0.log', [whole[0]!, whole[1]!, whole[3]!])
   expect(() => checkCompactedCopies('t-0', machines, range(0, 4))).toThrow('the tables of t-0 differ: d has')
-  // What was deleted may still be in the first segment of a copy.
+  // Deleted records may remain in a replica's first segment.
   checkCompactedCopies('t-0', machines, range(3, 4))
 })
 

@@ -18,9 +18,9 @@ export interface KeptRange {
 }
 
 /**
- * The logs of one partition on the machines that have it, which are to be equal byte for byte after a clean stop of all. Where records
- * were deleted a copy that was begun later has less of them, or none. A coordinator that takes over during the stop may write a marker
- * again, which not all replicas get.
+ * Checks that a partition's replicas are byte-identical after a clean shutdown. A replica created after DeleteRecords
+ * may have fewer of the deleted records, or none. A coordinator that takes over during the shutdown may write a marker
+ * that not all replicas receive.
  */
 export function checkReplicaCopies(folder: string, machines: readonly SimulatedNode[], kept: KeptRange): void {
   const copies = machines.map((machine) => copyOn(machine, folder))
@@ -53,8 +53,9 @@ interface KeyedRecord {
 }
 
 /**
- * The same of a partition that each broker compacts for itself. What several have of an offset is equal, and up to the end of the
- * shortest copy all give the same table: brokers that stop at the same time may leave a last record that some do not have.
+ * Checks replicas that are compacted independently. Records at the same offset must be equal, and all replicas must
+ * yield the same table up to the end of the shortest one. A simultaneous shutdown may leave a final record on only some
+ * replicas.
  */
 export function checkCompactedCopies(folder: string, machines: readonly SimulatedNode[], kept: KeptRange): void {
   const copies = machines.map((machine) => copyOn(machine, folder))
@@ -71,7 +72,7 @@ export function checkCompactedCopies(folder: string, machines: readonly Simulate
       known.set(record.offset, before)
       demand(before === told, () => `the copies of ${folder} differ: ${name} has ${told}, and another ${before}`)
     }
-    // A tombstone may be gone on one of them already.
+    // One replica may already have removed a tombstone.
     const living = [...tableOf(records).values()].filter(({ value }) => value !== null)
     const table = JSON.stringify(living.sort((left, right) => left.offset - right.offset))
     expected ??= table
@@ -86,7 +87,7 @@ function keyedRecords(batch: BatchView): KeyedRecord[] {
 }
 
 interface Copy {
-  /** Of its machine. */
+  /** The name of the replica's machine. */
   readonly name: string
   readonly batches: readonly BatchView[]
   readonly start: number
@@ -97,7 +98,9 @@ function demandEnd(folder: string, { name, end }: Copy, committedEnd: number): v
   demand(end >= committedEnd, () => `${folder} of ${name} ends at ${end}, below the high watermark ${committedEnd}`)
 }
 
-/** The log in a folder of that name, in any log directory. A segment without a batch tells its offset by its name. */
+/**
+ * Reads a replica from any of the machine's log directories. For an empty segment, the offset comes from the file name.
+ */
 export function copyOn({ name: machine, disk: { volume } }: SimulatedNode, folder: string): Copy {
   const path = logDirectoriesOn(volume)
     .map((directory) => `${directory}/${folder}`)
@@ -113,14 +116,14 @@ export function copyOn({ name: machine, disk: { volume } }: SimulatedNode, folde
   return { name: machine, batches: found, start: found[0]?.baseOffset ?? end, end }
 }
 
-/** A broker keeps no partition that is not its own, and none of a topic that was deleted, whatever has the same name now. */
+/** Checks that a broker has no stray partitions, including those of a deleted topic whose name was reused. */
 export function checkStrays(
   { name, disk: { volume } }: SimulatedNode,
   directory: string,
   own: readonly { readonly folder: string; readonly topicId: string }[],
 ): void {
   for (const [folder] of volume.directory(directory, 'list').entries()) {
-    // Those of deleted topics wait under another name until they are removed.
+    // Directories of deleted topics are renamed while they wait for removal.
     if (!/^.+-\d+$/.test(folder) || folder.startsWith('__cluster_metadata')) continue
     const known = own.find((one) => one.folder === folder)
     demand(known !== undefined, () => `${name} has ${directory}/${folder}, which is not its own`)

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { ReplicatedHistory } from './replicated-history.ts'
 
-it('notices an offset that holds something else than before', () => {
+it('detects an offset whose record has changed', () => {
   const history = new ReplicatedHistory(2)
   history.acknowledged(0, 5, 'a')
   history.read(0, 5, 'a')
@@ -11,7 +11,7 @@ it('notices an offset that holds something else than before', () => {
   expect(() => history.acknowledged(1, 5, 'c')).toThrow('1@5 was b, and is acknowledged as c')
 })
 
-it('notices an epoch with two leaders, and takes one that cannot be reached for none', () => {
+it('detects two leaders in one epoch, and ignores an unavailable leader', () => {
   const history = new ReplicatedHistory(1)
   history.led(0, 3, 1)
   history.led(0, 3, -1)

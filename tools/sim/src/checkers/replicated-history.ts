@@ -1,6 +1,6 @@
 import { demand } from './violation.ts'
 
-/** What clients of a cluster were told of the partitions of one topic: a record stays at its offset, and an epoch has one leader. */
+/** Checks what clients learn about a replicated topic: a record stays at its offset, and each epoch has one leader. */
 export class ReplicatedHistory {
   readonly #partitions: {
     readonly values: Map<number, string>
@@ -23,12 +23,12 @@ export class ReplicatedHistory {
     return this.#acknowledgedCount
   }
 
-  /** The newest that any client has heard of; -1 before. */
+  /** Returns the highest leader epoch that any client has seen, or -1. */
   epochOf(index: number): number {
     return this.#partitions[index]!.newestEpoch
   }
 
-  /** One past the last offset that is known to be taken. */
+  /** Returns one past the highest offset known to hold a record. */
   endOf(index: number): number {
     return this.#partitions[index]!.end
   }
@@ -42,7 +42,7 @@ export class ReplicatedHistory {
     this.#note(index, offset, value, 'read')
   }
 
-  /** -1 is told where the leader cannot be reached. */
+  /** Records the leader of an epoch. `leaderId` is -1 if the leader is unavailable. */
   led(index: number, epoch: number, leaderId: number): void {
     const partition = this.#partitions[index]!
     partition.newestEpoch = Math.max(partition.newestEpoch, epoch)

@@ -4,16 +4,16 @@ import { segmentFilesOf } from './log-files.ts'
 import type { LogModel } from './log-model.ts'
 import { demand } from './violation.ts'
 
-/** What no client has asked to delete went because it was too old, or because what came after it was enough. */
+/** Checks that records deleted without a DeleteRecords request exceeded `retention.ms` or `retention.bytes`. */
 export function demandRetention(model: LogModel, log: PartitionLog, nowMs: number): void {
   const { logStartOffset } = log
   if (logStartOffset <= Math.max(model.logStart, model.logStartMax)) return
   const gone = model.batches.filter(({ lastOffset }) => lastOffset >= model.logStart && lastOffset < logStartOffset)
-  // What was enough then may have been compacted since.
+  // Compaction may have shrunk the log since retention ran.
   let bytesBehind = model.wasCompacted ? undefined : log.sizeBytes
   for (const { baseOffset, records, stored } of gone.reverse()) {
     const youngest = Math.max(...records.map(({ timestampMs }) => timestampMs))
-    // Those without a timestamp are as old as their file.
+    // Records without a timestamp expire by their file's modification time.
     const isOld = youngest < 0 || nowMs - youngest > model.retentionMs
     demand(isOld || bytesBehind === undefined || bytesBehind >= model.retentionBytes, () => {
       return `${model.name}: the batch at ${baseOffset} of ${youngest} went by ${nowMs}, with ${bytesBehind} bytes behind it`
@@ -23,7 +23,7 @@ export function demandRetention(model: LogModel, log: PartitionLog, nowMs: numbe
   }
 }
 
-/** The file of the first segment where retention has to take it now; `undefined` where it need not. */
+/** Returns the first segment's file if retention must delete it now, otherwise `undefined`. */
 export function overdueFile(volume: Volume, model: LogModel, log: PartitionLog, nowMs: number): string | undefined {
   const { isDeleted, isCompacted, retentionMs, retentionBytes } = model.config
   if (!isDeleted || isCompacted || log.failure !== undefined) return undefined

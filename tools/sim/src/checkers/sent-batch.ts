@@ -1,6 +1,6 @@
 import { ATTRIBUTES_AT, type BatchView } from '@ottla/protocol/record'
 
-/** `once`: an idempotent producer, whatever it had to send again. `at least once`: a plain one. */
+/** The delivery guarantee: `once` for an idempotent producer, `at least once` for a plain one. */
 export type Guarantee = 'once' | 'at least once'
 
 export interface SentRecord {
@@ -9,19 +9,19 @@ export interface SentRecord {
   readonly value: Uint8Array | null
 }
 
-/** What some producer wants to have in the log, from its first sending to the end of the run. */
+/** A batch that a producer has sent, tracked across all its retries. */
 export class SentBatch {
-  /** Tells it from all others of the run. */
+  /** A name that is unique within the run. */
   readonly name: string
-  /** The checker of the partition that it is meant for. */
+  /** The checker of the destination partition. */
   readonly partition: { readonly name: string }
   readonly guarantee: Guarantee
-  /** Who sent it, as far as order goes: what one writer sent stands in the order of its numbers. */
+  /** The batch's producer and sequence number, used to check ordering. */
   readonly writer: { readonly name: string; readonly number: number } | undefined
   readonly records: readonly SentRecord[]
-  /** How often it has been handed to a connection. Each of them may have arrived. */
+  /** The number of send attempts. Any of them may have reached the broker. */
   sendCount = 0
-  /** Base offsets at which it is known to stand. */
+  /** The base offsets at which the batch is known to be stored. */
   readonly offsets = new Set<number>()
 
   constructor(fields: Pick<SentBatch, 'name' | 'partition' | 'guarantee' | 'writer' | 'records'>) {
@@ -34,15 +34,15 @@ export class SentBatch {
 }
 
 /**
- * All that was sent in a run, found again by what stands in the log. A batch has several forms when its producer
- * had to begin anew under another id.
+ * Indexes all batches sent in a run, so that stored batches can be matched to them. A batch has several encodings if it
+ * was resent with a new producer ID.
  */
 export class SentBatches {
-  /** Of some thousand checksums of 32 bits two are the same now and then. */
+  /** Each CRC maps to a list, because 32-bit checksums occasionally collide among thousands of batches. */
   readonly #byCrc = new Map<number, { batch: SentBatch; bytes: Uint8Array }[]>()
   readonly #byFirstKey = new Map<string, SentBatch>()
 
-  /** `bytes` are kept as they are now: the network hands them over, and a broker writes offsets into them. */
+  /** Stores a copy of the batch's bytes, because the broker writes offsets into the original buffer. */
   add(batch: SentBatch, view: BatchView): void {
     const sent = { batch, bytes: view.batchBytes.slice() }
     const alike = this.#byCrc.get(view.crc)
@@ -51,16 +51,16 @@ export class SentBatches {
     this.#byFirstKey.set(batch.name, batch)
   }
 
-  /** The batch that stands in the log byte for byte as it was sent, but for what is the broker's to write. */
+  /** Finds the sent batch with the same bytes, ignoring the fields that the broker sets. */
   find(stored: BatchView): SentBatch | undefined {
     const alike = this.#byCrc.get(stored.crc) ?? []
     const { position, bytes } = stored
-    // Base offset and leader epoch stand before the checksum and are the broker's.
+    // The broker sets the base offset and leader epoch, which precede the CRC.
     const body = bytes.subarray(position + ATTRIBUTES_AT, position + stored.sizeBytes)
     return alike.findLast((sent) => areEqual(body, sent.bytes.subarray(ATTRIBUTES_AT)))?.batch
   }
 
-  /** The batch that holds the same records, where the broker was told to compress or stamp them anew. */
+  /** Finds the sent batch with the same records, for topics that recompress batches or set timestamps. */
   findByRecords(stored: BatchView): SentBatch | undefined {
     const records = [...stored.decodedRecordsSync(RECORD_BYTES_MAX)]
     const name = records[0]?.key

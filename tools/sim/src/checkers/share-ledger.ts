@@ -1,6 +1,6 @@
 import { demand } from './violation.ts'
 
-/** One stay of a worker on a broker: a share session and its connection. */
+/** One share session of a worker, with its connection. */
 export interface Stay {
   readonly worker: string
   /** Violations that count once the broker shows that this session was still open. */
@@ -10,7 +10,7 @@ export interface Stay {
 export interface Delivery {
   readonly stay: Stay
   readonly deliveryCount: number
-  /** Of the leader that served the fetch; `undefined` where it changed meanwhile. */
+  /** The epoch of the leader that served the fetch, or `undefined` if it changed during the fetch. */
   readonly leaderEpoch: number | undefined
   readonly askedMs: number
   readonly receivedMs: number
@@ -18,14 +18,14 @@ export interface Delivery {
 
 interface Story {
   readonly deliveries: Delivery[]
-  /** Deliveries for which the worker has sent no verdict yet. */
+  /** Deliveries that the worker has not acknowledged yet. */
   readonly held: Set<Delivery>
   isAcceptSent: boolean
-  /** The first answer that said that the record is finished. */
+  /** The first response that confirmed the record's final acknowledgement. */
   finished?: { readonly atMs: number; readonly leaderEpoch: number }
 }
 
-/** All that the workers of a share group were told about the records of one partition. */
+/** Tracks every delivery and acknowledgement of one partition's records in a share group. */
 export class ShareLedger {
   readonly #name: string
   readonly #limits: { readonly lockMs: number; readonly deliveryCountLimit: number }
@@ -42,7 +42,7 @@ export class ShareLedger {
     const { stay, deliveryCount, leaderEpoch, askedMs, receivedMs } = delivery
     const what = `${this.#name} offset ${offset}, given to ${stay.worker} at ${receivedMs.toFixed()} ms,`
     demand(deliveryCount <= this.#limits.deliveryCountLimit, () => `${what} has ${deliveryCount} deliveries`)
-    // A leader that does not know yet that it is replaced may still hand records out.
+    // A replaced leader may keep delivering records until it learns of the change.
     if (leaderEpoch !== undefined) {
       const { finished } = story
       const isFinished = finished !== undefined && finished.atMs < askedMs && finished.leaderEpoch <= leaderEpoch
@@ -71,7 +71,10 @@ export class ShareLedger {
     this.#stories.get(offset)!.finished ??= { atMs, leaderEpoch }
   }
 
-  /** When the group has no lag. `letters`: the offsets in the dead letter topic, if the group has one. */
+  /**
+   * Runs the final checks once the group has no lag. `letters` has the offsets sent to the dead letter topic, if there
+   * is one.
+   */
   checkEnd(offsets: readonly number[], letters: ReadonlySet<number> | undefined): void {
     for (const offset of offsets) {
       const story = this.#stories.get(offset)

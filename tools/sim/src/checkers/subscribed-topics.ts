@@ -1,7 +1,7 @@
 import { Reader } from '@ottla/protocol'
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '@ottla/protocol/records'
 
-/** The topics in what a member of a classic group says of itself. */
+/** Decodes the topics of a classic group member's subscription. */
 export function subscribedTopics(subscription: Uint8Array): readonly string[] {
   if (subscription.length === 0) return []
   const reader = new Reader(subscription)
@@ -9,7 +9,7 @@ export function subscribedTopics(subscription: Uint8Array): readonly string[] {
   return consumerProtocolSubscription.read(reader, 0).topics
 }
 
-/** The partitions in what a member of a classic group is given. */
+/** Decodes the partitions of a classic group member's assignment. */
 export function assignedPartitions(assignment: Uint8Array): { topic: string; partition: number }[] {
   const reader = new Reader(assignment)
   const version = reader.int16()

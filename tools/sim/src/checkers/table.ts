@@ -1,4 +1,4 @@
-/** The record of each key that reading these in their order ends with; a tombstone counts as one. */
+/** Returns the last record of each key, including tombstones. */
 export function tableOf<R extends { readonly offset: number; readonly key: string | null }>(
   records: Iterable<R>,
 ): Map<string, R> {

@@ -18,7 +18,7 @@ function scene() {
 }
 
 describe('a topic that was created', () => {
-  it('is there with its id and at least its partitions', () => {
+  it('exists with its ID and at least its original partitions', () => {
     const { topics, topic, compare } = scene()
     compare(described('t', ID, 2))
     compare(described('t', ID, 3))
@@ -35,7 +35,7 @@ describe('a topic that was created', () => {
     ).toThrow('t-0: leader -1, error 5')
   })
 
-  it('has an id and a name of its own', () => {
+  it('has a unique ID and name', () => {
     const { topics, topic } = scene()
     expect(() => topics.created('u', ID, 1, new Map())).toThrow('was created with the id of t')
     expect(() => topics.created('t', OTHER_ID, 1, new Map())).toThrow('was created twice')
@@ -44,7 +44,7 @@ describe('a topic that was created', () => {
   })
 })
 
-it('a deleted topic stays deleted, and none appears that no client has asked for', () => {
+it('a deleted topic stays deleted, and no unexpected topic appears', () => {
   const { topics, topic, compare } = scene()
   topic.state = 'deleting'
   compare(described('t', ID, 2))
@@ -58,7 +58,7 @@ it('a deleted topic stays deleted, and none appears that no client has asked for
   expect(() => compare(described('u', OTHER_ID, 1))).toThrow('no client has created topic u')
 })
 
-it('settings are certain when they are acknowledged, and bytes are the producer’s while no setting says otherwise', () => {
+it('tracks acknowledged settings, and expects verbatim batches unless a setting allows rewriting', () => {
   const { topics, topic } = scene()
   topics.expectConfig(topic, 'segment.ms', '20')
   expect(topic.configs.has('segment.ms')).toBe(false)

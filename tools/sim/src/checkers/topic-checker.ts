@@ -8,12 +8,12 @@ export class KnownTopic {
   readonly name: string
   readonly id: Uuid
   readonly partitions: PartitionChecker[] = []
-  /** What was acknowledged; a name is missing while it is uncertain which value holds. */
+  /** Acknowledged topic settings. A setting is absent while its value is uncertain. */
   readonly configs: Map<string, string>
   readonly uncertainConfigs = new Set<string>()
-  /** False once a client has asked for a setting that lets the broker make new bytes. */
+  /** False once a client has requested a setting that lets the broker rewrite batches. */
   isVerbatim: boolean
-  /** `deleting` once a client has asked for it. */
+  /** Becomes `deleting` as soon as a client requests the deletion. */
   state: 'live' | 'deleting' | 'deleted' = 'live'
 
   constructor(name: string, id: Uuid, configs: ReadonlyMap<string, string>) {
@@ -42,13 +42,13 @@ export interface Expectation {
 }
 
 /**
- * Which topics there are, and which there may be: the metadata checker. What the controller has acknowledged is
- * synced, so no loss of power takes it back.
+ * Tracks which topics must exist and which may exist. Changes that the controller acknowledged are flushed, so they
+ * must survive a power loss.
  */
 export class TopicChecker {
   readonly #sent: SentBatches
   readonly #byId = new Map<Uuid, KnownTopic>()
-  /** Names that a client has asked to create, as long as the outcome is unknown. */
+  /** Topics whose creation was requested but whose outcome is unknown. */
   readonly #uncertainNames = new Set<string>()
   machineLife = 0
 
@@ -56,7 +56,7 @@ export class TopicChecker {
     this.#sent = sent
   }
 
-  /** In the order of creation. */
+  /** Returns all topics in creation order. */
   all(): KnownTopic[] {
     return [...this.#byId.values()]
   }
@@ -69,12 +69,12 @@ export class TopicChecker {
     for (const topic of this.#byId.values()) if (topic.isLive) yield* topic.partitions
   }
 
-  /** A creation is about to be asked for. */
+  /** Call before requesting a topic's creation. */
   expect(name: string): void {
     this.#uncertainNames.add(name)
   }
 
-  /** What was asked for is done, or refused for good. */
+  /** Call when a topic's creation has definitely succeeded or failed. */
   settle(name: string): void {
     this.#uncertainNames.delete(name)
   }
@@ -103,7 +103,7 @@ export class TopicChecker {
     }
   }
 
-  /** To be called before a change is asked for: from then on either value may hold. */
+  /** Call before changing a setting. From then on, either the old or the new value is acceptable. */
   expectConfig(topic: KnownTopic, name: string, value: string): void {
     topic.configs.delete(name)
     if (isVerbatim(new Map([[name, value]]))) return
@@ -115,12 +115,12 @@ export class TopicChecker {
     if (!topic.uncertainConfigs.has(name)) topic.configs.set(name, value)
   }
 
-  /** Some request to change it may still be on its way, so its value stays uncertain. */
+  /** Marks a setting as uncertain, because an abandoned request to change it may still be in flight. */
   giveUpConfig(topic: KnownTopic, name: string): void {
     topic.uncertainConfigs.add(name)
   }
 
-  /** What an answer about all topics that is asked for now has to say. */
+  /** Captures what a Metadata request for all topics must return if it is sent now. */
   expectation(): Expectation {
     return {
       live: this.live().map((topic) => ({ topic, partitionCount: topic.partitions.length })),
@@ -128,7 +128,7 @@ export class TopicChecker {
     }
   }
 
-  /** Compares an answer about all topics with what was expected when it was asked for. */
+  /** Compares a Metadata response with the expectation captured when the request was sent. */
   compare({ live, deleted }: Expectation, described: readonly DescribedTopic[]): void {
     const byId = new Map(described.map((topic) => [topic.id, topic]))
     for (const { topic, partitionCount } of live) {
@@ -160,7 +160,7 @@ function comparePartitions({ name, partitions }: DescribedTopic, count: number):
   }
 }
 
-/** Whether such a topic keeps the bytes that its producers have sent. */
+/** Whether a topic with these settings stores producers' batches unchanged. */
 function isVerbatim(configs: ReadonlyMap<string, string>): boolean {
   const compression = configs.get('compression.type') ?? 'producer'
   return compression === 'producer' && configs.get('message.timestamp.type') !== 'LogAppendTime'

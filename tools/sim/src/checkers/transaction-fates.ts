@@ -9,7 +9,7 @@ export interface Fate {
 const PLAIN: Fate = { kind: 'plain', marker: undefined }
 const OPEN: Fate = { kind: 'open', marker: undefined }
 
-/** Told from the batches alone, in the order of their offsets: the next marker of its producer ends a transaction. */
+/** Derives each batch's outcome from the log: a transaction ends at its producer's next marker. */
 export function fatesOf(batches: readonly KnownBatch[]): ReadonlyMap<KnownBatch, Fate> {
   const fates = new Map<KnownBatch, Fate>()
   const next = new Map<number, Fate>()

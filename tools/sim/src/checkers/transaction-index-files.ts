@@ -2,10 +2,10 @@ import { type BatchView, controlRecordType } from '@ottla/protocol/record'
 import { transactionIndexEntries } from '@ottla/storage/inspect'
 import { demand } from './violation.ts'
 
-/** The transaction index of a segment, and what stands in its log. */
+/** A segment's transaction index and batches. */
 export interface IndexedSegment {
   readonly path: string
-  /** Empty where there is no such file: nothing that ends in it was aborted. */
+  /** The index file's bytes. Empty if the file is missing, which means that the segment has no aborts. */
   readonly bytes: Uint8Array
   readonly batches: readonly BatchView[]
 }
@@ -18,11 +18,11 @@ interface Entry {
 }
 
 /**
- * Every ABORT marker that ends something which is still in the log has its entry, and no entry takes away what was
- * committed. The segments follow one another from somewhere on.
+ * Checks that the indexes list every aborted transaction that still has records, and hide no committed record. The
+ * segments must be consecutive.
  */
 export function checkTransactionIndexes(segments: readonly IndexedSegment[]): void {
-  /** First offset of what each producer has written since its last marker. */
+  /** The first offset of each producer's open transaction. */
   const open = new Map<number, number>()
   const committed = new Map<number, number>()
   let earlier: Entry[] = []
@@ -50,7 +50,8 @@ export function checkTransactionIndexes(segments: readonly IndexedSegment[]): vo
       })
     }
     for (const entry of entries) {
-      // A reader stops at the first entry that says so. Deleted records cannot be hidden: a copy of the log may have begun after them.
+      // A reader stops at the first entry with a higher last stable offset. Ignore deleted records, because a replica
+      // may start after them.
       const hiding = earlier.find((each) => each.lastStableOffset > Math.max(entry.firstOffset, startOffset))
       demand(hiding === undefined, () => `${path}: ${JSON.stringify(entry)} is hidden by ${JSON.stringify(hiding)}`)
       earlier = [...earlier, entry]
@@ -80,6 +81,6 @@ function entriesIn(path: string, bytes: Uint8Array): Entry[] {
 
 function typeOf(view: BatchView): string | undefined {
   const cursor = view.recordCursor()
-  // What compaction has left of a marker has no record.
+  // A compacted marker batch has no record.
   return cursor.moveNext() ? controlRecordType(cursor.key) : undefined
 }

@@ -3,18 +3,18 @@ import { demand } from './violation.ts'
 export interface WrittenRecord {
   readonly topic: string
   readonly partition: number
-  /** In the record: which transaction it is of, and which of its records. */
+  /** The record's value, which identifies its transaction and its position in it. */
   readonly text: string
   isAcknowledged: boolean
 }
 
-/** What its producer knows of one transaction. */
+/** A transaction as its producer knows it. */
 export interface LedgerEntry {
-  /** Counts the transactions of a run. Those of one transactional id that are committed are so in this order. */
+  /** The transaction's sequence number in the run. Transactions with the same transactional ID commit in this order. */
   readonly number: number
   readonly transactionalId: string
   readonly records: WrittenRecord[]
-  /** It has handed over offsets, which are its number. */
+  /** Whether the transaction includes an offset commit. The offset equals `number`. */
   hasOffsets: boolean
   areOffsetsAcknowledged: boolean
   /** Whether its producer has ever asked for a commit. */
@@ -22,17 +22,17 @@ export interface LedgerEntry {
   outcome: 'open' | 'committed' | 'aborted' | 'unknown'
 }
 
-/** Records of one partition as a reader of committed data sees them. */
+/** The records of one partition as a `read_committed` consumer sees them. */
 export type CommittedView = readonly { readonly offset: number; readonly text: string }[]
 
-/** Where offsets of a transactional id stand. */
+/** The group offset committed by a transactional ID. */
 export interface GroupOffset {
   readonly transactionalId: string
-  /** -1: none. */
+  /** The committed offset, or -1 if there is none. */
   readonly number: number
 }
 
-/** All transactions of a run, held against what can be read: all of a transaction, or nothing of it. */
+/** Tracks all transactions of a run and checks that each is visible either completely or not at all. */
 export class TransactionLedger {
   readonly #entries: LedgerEntry[] = []
   readonly #byText = new Map<string, LedgerEntry>()
@@ -64,7 +64,7 @@ export class TransactionLedger {
     return this.#entries.filter((entry) => entry.outcome === outcome).length
   }
 
-  /** A reader of committed data has seen this record while work went on. */
+  /** Checks a record that a `read_committed` consumer received during the run. */
   observe(text: string): void {
     const entry = this.#byText.get(text)
     demand(entry !== undefined, () => `a record was read that no producer has written: ${text}`)
@@ -72,7 +72,7 @@ export class TransactionLedger {
     demand(entry.outcome !== 'aborted', () => `${text} was read as committed, of a transaction that was aborted`)
   }
 
-  /** Offsets of a group only go forward, as the transactions of their id do. */
+  /** Checks that a group's committed offset never decreases. */
   observeOffset({ transactionalId, number }: GroupOffset): void {
     const last = this.#lastOffset.get(transactionalId) ?? -1
     demand(number >= last, () => `offsets of ${transactionalId} went back from transaction ${last} to ${number}`)
@@ -87,7 +87,7 @@ export class TransactionLedger {
     })
   }
 
-  /** Everything that can be read, once nothing moves any more. */
+  /** Checks all visible records and offsets at the end of the run. */
   compare(views: readonly CommittedView[], offsets: readonly GroupOffset[]): void {
     const visible = new Set<string>()
     for (const view of views) {
@@ -122,7 +122,7 @@ export class TransactionLedger {
     let expected = -1
     for (const entry of this.#entries) {
       if (entry.transactionalId !== transactionalId || !entry.areOffsetsAcknowledged) continue
-      // Each transaction has a record by which it can be told.
+      // Every transaction has at least one record, which reveals whether it committed.
       if (entry.records.some(({ text }) => visible.has(text))) expected = entry.number
     }
     demand(number === expected, () => {

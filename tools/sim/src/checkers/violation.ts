@@ -1,4 +1,4 @@
-/** Something has happened that must never happen. The run of a seed ends with the first one. */
+/** A broken invariant. The first violation ends the run. */
 export class Violation extends Error {
   constructor(message: string, options?: { cause?: unknown }) {
     super(message, options)
@@ -6,7 +6,7 @@ export class Violation extends Error {
   }
 }
 
-/** Throws a `Violation` unless `holds`; the text is made only then. */
+/** Throws a `Violation` unless `holds` is true. The message is built only on failure. */
 export function demand(holds: boolean, describe: () => string): asserts holds {
   if (!holds) throw new Violation(describe())
 }

@@ -13,7 +13,7 @@ async function elapsedMs({ world }: Stage, work: Promise<unknown>): Promise<numb
 
 const near = (ms: number) => expect.toSatisfy((value: number) => value >= ms * 0.75 && value <= ms * 1.3 + 20)
 
-/** A client that has the metadata of both topics. */
+/** Creates a client that has already loaded the metadata of both topics. */
 async function warm(stage: Stage, options: ClientOptions = {}): Promise<Client> {
   const client = stage.client(options)
   await client.cluster.refresh({ topics: ['a', 'b'] })

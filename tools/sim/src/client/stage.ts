@@ -10,7 +10,7 @@ export interface SentRequest {
   readonly request: any
 }
 
-/** A real broker and real clients in simulated time, with what the clients have sent and logged. */
+/** A test fixture with a real broker and clients in simulated time. It records the clients' requests and logs. */
 export class Stage {
   readonly world: World
   readonly broker: SimulatedBroker
@@ -58,7 +58,7 @@ export class Stage {
     return this.#requests.filter((one) => one.api === api)
   }
 
-  /** Resolves with the simulated time that it took; throws after `limitMs`. */
+  /** Waits for a condition and returns the elapsed simulated time. Throws after `limitMs`. */
   async until(isDone: () => boolean | Promise<boolean>, limitMs = 20_000): Promise<number> {
     const startMs = this.world.nowMs
     while (!(await isDone())) {

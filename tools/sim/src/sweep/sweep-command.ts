@@ -16,7 +16,7 @@ interface SweepFlags {
   readonly lowPriority?: boolean
 }
 
-/** Where `bin/sim.js` puts the program that is running. */
+/** The bundle that `bin/sim.js` builds and runs. */
 const BUNDLE = join(import.meta.dirname, '..', '..', 'dist', 'main.bundle.js')
 /** Each core has a worker, so garbage collection on other threads only adds overhead. */
 const WORKER_FLAGS = ['--single-threaded-gc', '--min-semi-space-size=32', '--max-semi-space-size=32']
@@ -39,7 +39,7 @@ export function sweepCommand(onDone: (exitCode: number) => void): Command {
 }
 
 async function runSweep(names: readonly string[], flags: SweepFlags): Promise<number> {
-  // The workers inherit it.
+  // The workers inherit this process's priority.
   if (flags.lowPriority) setPriority(constants.priority.PRIORITY_LOW)
   // With a copy, all seeds run the same code even if the sources change during the sweep.
   const directory = mkdtempSync(join(tmpdir(), 'ottla-sweep-'))

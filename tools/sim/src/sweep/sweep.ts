@@ -23,7 +23,7 @@ export interface WorkloadProgress {
 export interface SweepOptions {
   readonly workloads: readonly string[]
   readonly firstSeed: number
-  /** Per workload. */
+  /** The maximum number of seeds per workload. */
   readonly countMax: number
   readonly runners: readonly SeedRunner[]
   /** No further seed starts once this returns true. Running seeds finish, so that the ranges have no gaps. */

@@ -49,7 +49,7 @@ export class WorkerProcess implements SeedRunner {
       stderr = `${stderr}${text}`.slice(-STDERR_LENGTH_MAX)
     }
     child.stderr?.on('data', note)
-    // 'close' follows, and reports it.
+    // Only record the error here. The 'close' event follows and reports the failure.
     child.on('error', note)
     child.on('message', (result) => this.#onResult?.(result as SeedResult))
     child.on('close', (code, signal) => {

@@ -3,14 +3,14 @@ import type { Platform } from '@ottla/platform'
 import type { SeededRandom } from '@ottla/platform/simulated'
 import type { Scene } from './scene.ts'
 
-/** A connection, and which lives of the broker's process and machine it leads to. It does not outlive them. */
+/** A connection, tagged with the incarnations of the broker process and machine that accepted it. */
 export interface Session {
   readonly connection: Connection
   readonly processLife: number
   readonly machineLife: number
 }
 
-/** A machine of its own with one client on it, which comes back after everything that happens to the broker. */
+/** A simulated machine with one client, which reconnects after any broker failure. */
 export class ClientMachine {
   readonly name: string
   readonly scene: Scene
@@ -36,7 +36,7 @@ export class ClientMachine {
     return this.#platform.clock.sleep(delayMs)
   }
 
-  /** Tries until the broker is there. */
+  /** Connects to the broker, retrying until it succeeds. */
   async connect(): Promise<Session> {
     const { gate, lives, broker } = this.scene
     const { network, clock, logger } = this.#platform
@@ -54,7 +54,8 @@ export class ClientMachine {
           connectTimeoutMs: 500,
           requestTimeoutMs: this.#requestTimeoutMs,
         })
-        // Who knocked before the machine went down may be let in after it, when the gate is closed.
+        // A connection attempt from before a power loss may succeed afterwards, while clients must still wait at the
+        // gate.
         if (machineLife === lives.machine || !this.#waitsAtGate) return { connection, processLife, machineLife }
         connection.close()
       } catch (error) {

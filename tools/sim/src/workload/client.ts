@@ -8,8 +8,8 @@ import { WrittenRecords } from './client/written-records.ts'
 import { createWorld } from './create-world.ts'
 
 /**
- * Producers of `@ottla/client` as programs use them, plain and with transactions, while the broker is killed and stopped and
- * the network fails. In the end the log has what they were told, once and in order.
+ * Runs plain and transactional `@ottla/client` producers during broker restarts and network faults. Every acknowledged
+ * record must end up in the log once and in order.
  */
 export const clientWorkload: Workload = {
   name: 'client',
@@ -72,7 +72,7 @@ async function play({ world, plan, broker, written }: Scene): Promise<void> {
     })
   })
   const work = Promise.all(writers.map((writer) => writer.run()))
-  // The run reports a failure at its end, and does not wait for it before.
+  // Avoid an unhandled rejection. The run awaits `work` at its end.
   work.catch(() => undefined)
   const random = world.random.fork('troubles')
   for (const { lengthMs, ending, downMs } of plan.lives) {

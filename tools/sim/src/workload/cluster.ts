@@ -11,10 +11,10 @@ import { createWorld } from './create-world.ts'
 const METADATA_VERSION_3_9 = 21
 
 /**
- * Several brokers and controllers with a replicated topic, and clients that write with acks=all and read. Nodes are killed, stopped
- * and cut off, and lose what they have not synced. No acknowledged record is lost, all readers see the same, an epoch has one
- * leader; and when the faults are over, all replicas get in sync, take new records, and are equal byte for byte. A healthy cluster
- * fails no operation, and one that lacks a node serves its clients again within a bounded time.
+ * Runs several brokers and controllers with a replicated topic and `acks=all` clients. Nodes are killed, stopped and
+ * isolated, and lose unflushed data. No acknowledged record may be lost, all consumers must see the same records, and
+ * each epoch must have one leader. After the faults, replicas must catch up and be byte-identical. A healthy cluster
+ * must fail no operation, and failover must complete in bounded time.
  */
 export const clusterWorkload: Workload = {
   name: 'cluster',

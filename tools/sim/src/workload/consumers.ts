@@ -8,8 +8,8 @@ import { ReadingBook } from './consumers/reading-book.ts'
 import { createWorld } from './create-world.ts'
 
 /**
- * Consumers of `@ottla/client` that share a group, come and go and are killed, while the broker is killed and stopped. Each partition
- * has one reader, no commit runs ahead of the work, and in the end every record was handled.
+ * Runs a group of `@ottla/client` consumers that join, leave and crash while the broker restarts. Each partition must
+ * have one consumer, no commit may be premature, and every record must be processed.
  */
 export const consumersWorkload: Workload = {
   name: 'consumers',
@@ -58,7 +58,7 @@ async function play({ world, plan, broker, book }: Scene): Promise<void> {
     return new GroupReader({ ...options, name: `reader-${index}`, isEnding: () => isEnding })
   })
   const work = Promise.all(readers.map((reader) => reader.run()))
-  // What fails ends the run, wherever that is by then.
+  // A failure of the background work ends the run at any stage.
   const failure = work.then(() => new Promise<never>(() => undefined))
   failure.catch(() => undefined)
   await Promise.race([failure, write(keeper, plan, world)])
@@ -68,7 +68,8 @@ async function play({ world, plan, broker, book }: Scene): Promise<void> {
     const machine = `reader-${random.integer(plan.readers.length)}`
     if (plan.network === 'reset') network.resetConnections(machine)
     if (plan.network === 'cut') {
-      // For longer than a session: others take over, and the reader has to see by itself that it is out.
+      // Cut the link for longer than the session timeout, so that others take over and the consumer must detect that by
+      // itself.
       network.cut(...(random.shuffled([machine, broker.node.name]) as [string, string]))
       await Promise.race([failure, world.sleep(random.between([1_000, 15_000]))])
       network.heal()
@@ -83,7 +84,7 @@ async function play({ world, plan, broker, book }: Scene): Promise<void> {
   await work
 }
 
-/** In several goes, so that some records find readers that wait for them. */
+/** Produces in several bursts, so that some records arrive while consumers are waiting. */
 async function write(client: Client, { recordCount }: ConsumersPlan, world: World): Promise<void> {
   const goes = 5
   for (let go = 0; go < goes; go += 1) {

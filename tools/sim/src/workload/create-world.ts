@@ -1,7 +1,7 @@
 import type { LogLevel } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 
-/** A workload waits for nothing real, so the event loop need not poll between its events. */
+/** Workloads do no real I/O, so many simulated events can run per event loop turn. */
 const EVENTS_PER_TURN = 128
 
 export function createWorld(seed: string, logLevel: LogLevel): World {

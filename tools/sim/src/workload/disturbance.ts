@@ -3,7 +3,7 @@ import { ssdLatency } from '@ottla/platform/simulated'
 import type { LifePlan } from './produce-plan.ts'
 import type { Scene } from './scene.ts'
 
-/** What holds from the first moment to the last. */
+/** Applies the fault conditions that last for the whole run. */
 export function setConditions({ world, plan, broker }: Scene): void {
   if (plan.network === 'slow') world.network.setQuality({ latencyMs: [1, 25], bytesPerMs: 2_000 })
   if (plan.network === 'lossy') world.network.setQuality({ lossProbability: 0.01 })
@@ -12,7 +12,7 @@ export function setConditions({ world, plan, broker }: Scene): void {
   }
 }
 
-/** Disturbs one life of the broker, as the plan has it. Gives what puts an end to all of it. */
+/** Schedules the planned faults for one broker incarnation. Returns a function that clears them. */
 export function disturb(scene: Scene, life: LifePlan, clients: readonly string[], random: SeededRandom): () => void {
   const { world, plan, broker } = scene
   const due: ScheduledEvent[] = []
@@ -46,7 +46,8 @@ export function disturb(scene: Scene, life: LifePlan, clients: readonly string[]
 function drawFault(kind: Scene['plan']['disk'], life: LifePlan, random: SeededRandom): DiskFault {
   const probability = random.pick([0.05, 0.5, 1])
   if (kind === 'full') return { operations: ['write'], kind: 'full', probability, times: 1 + random.integer(20) }
-  // What a failed sync has lost is still there to be read until the machine goes down: no later process can tell.
+  // Fail fsync only before a power loss. Until then, the dropped pages stay readable and no process could detect the
+  // loss.
   const operations = life.ending === 'crash' ? (['write', 'sync', 'read'] as const) : (['write', 'read'] as const)
   return { operations: [random.pick(operations)], kind: 'io', probability, times: 1 }
 }

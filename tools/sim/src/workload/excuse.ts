@@ -4,7 +4,7 @@ import type { Session } from './client-machine.ts'
 import { hasDiskFaults } from './produce-plan.ts'
 import type { Scene } from './scene.ts'
 
-/** A broker that is neither ill nor on its way down has no reason to refuse what the clients of a run ask for. */
+/** Checks that an error response is explained by a disk fault or a shutdown. */
 export function demandExcuse(scene: Scene, session: Session, errorName: ErrorName, what: string): void {
   const { plan, lives } = scene
   if (hasDiskFaults(plan) && DISK_ERRORS.has(errorName)) return
@@ -22,6 +22,6 @@ const STOPPING_ERRORS: ReadonlySet<ErrorName> = new Set([
   'BROKER_NOT_AVAILABLE',
   'NOT_ENOUGH_REPLICAS',
   'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
-  // The only broker that could have a replica takes none any more.
+  // The only broker cannot host new replicas after its disk has failed.
   'INVALID_REPLICATION_FACTOR',
 ])

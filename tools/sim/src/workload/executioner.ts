@@ -6,7 +6,7 @@ import type { Inspector } from './inspector.ts'
 import { hasDiskFaults, type LifePlan } from './produce-plan.ts'
 import type { Scene } from './scene.ts'
 
-/** Starts the broker and puts an end to it, life after life, as it is planned. */
+/** Starts, kills and restarts the broker according to the plan. */
 export class Executioner {
   readonly #scene: Scene
   readonly #inspector: Inspector
@@ -20,7 +20,7 @@ export class Executioner {
     this.#random = scene.world.random.fork('executioner')
   }
 
-  /** For the first time and, in a run that only kills, the only one without anything to recover. */
+  /** Starts the broker for the first time, with nothing to recover. */
   async start(): Promise<void> {
     const { broker } = this.#scene
     try {
@@ -30,7 +30,7 @@ export class Executioner {
     }
   }
 
-  /** Lets the broker live, ends it, and has it back when this resolves. */
+  /** Runs one broker incarnation with its faults, ends it, and restarts the broker. */
   async live(life: LifePlan): Promise<void> {
     const { world } = this.#scene
     const calm = disturb(this.#scene, life, this.#clients, this.#random)
@@ -48,7 +48,7 @@ export class Executioner {
     await this.#takeStock()
   }
 
-  /** In good order, after which nothing may be missing, whatever happens to the machine while it is down. */
+  /** Restarts the broker cleanly. No data may be lost, even if the machine loses power while the broker is down. */
   async restartCleanly(): Promise<void> {
     await this.#stop()
     if (this.#random.chance(0.5)) this.#crash()
@@ -56,7 +56,7 @@ export class Executioner {
     await this.#takeStock()
   }
 
-  /** After a loss of power no client may write before it is known what is left. */
+  /** Inspects the broker after a restart. After a power loss, clients wait until the surviving data is known. */
   async #takeStock(): Promise<void> {
     const { gate, lives, topics } = this.#scene
     if (topics.machineLife === lives.machine) {
@@ -105,10 +105,10 @@ export class Executioner {
 
   #crash(): void {
     const { broker, lives, gate, topics } = this.#scene
-    // A recovery point is a promise: below it a loss of power takes nothing.
+    // Records below a checkpointed recovery point must survive a power loss.
     for (const { topic, partition, offset } of recoveryPointsOn(broker.node.disk.volume, broker.directory)) {
       const namesakes = topics.all().filter(({ name }) => name === topic)
-      // Of one that is deleted the file may still speak.
+      // If the name was reused, the checkpoint entry may belong to the deleted topic.
       if (namesakes.length === 1) namesakes[0]!.partitions[partition]?.synced(offset)
     }
     gate.close()
@@ -126,7 +126,7 @@ export class Executioner {
 
   #flush(): void {
     const { broker, topics, plan, fail } = this.#scene
-    // Its only disk has failed, and it has ended.
+    // The broker has already exited because its only disk failed.
     if (broker.lastWords !== undefined) return
     const ends = [...topics.partitions()].map((partition) => ({ partition, endOffset: partition.knownEnd }))
     broker.broker.flush().then(

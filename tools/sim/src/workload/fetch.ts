@@ -15,7 +15,10 @@ export function targetsOf(topic: KnownTopic): Target[] {
   return topic.partitions.map((partition) => ({ topic, partition }))
 }
 
-/** One fetch with limits as they come. Gives where to go on in those partitions that were answered. */
+/**
+ * Sends one fetch with random limits and checks the response. Returns the next offset of each partition in the
+ * response.
+ */
 export async function fetchAndCheck(
   { scene, random }: ClientMachine,
   session: Session,
@@ -66,7 +69,7 @@ export async function fetchAndCheck(
   return reached
 }
 
-/** Asks until there is an answer; -1 where no record is that young. */
+/** Sends ListOffsets until it succeeds. Returns -1 if no record is at or after the timestamp. */
 export async function listOffset(
   machine: ClientMachine,
   session: Session,
@@ -88,6 +91,6 @@ export async function listOffset(
 export const LATEST = -1
 export const EARLIEST = -2
 
-/** KIP-227: the epoch of a fetch that neither has a session nor wants one. */
+/** The session epoch of a sessionless fetch (KIP-227). */
 const NO_SESSION = -1
 const NO_RECORDS = new Uint8Array(0)

@@ -17,10 +17,9 @@ import { TopicBoard } from './groups/topic-board.ts'
 import { Troubles } from './groups/troubles.ts'
 
 /**
- * Members of groups, as consumers are, and the coordinator that keeps them, on a network and a log as the seed has them. They
- * come, go, stand still, crash and return; connections break, answers are lost, requests come late; the coordinator is
- * killed, moves, fails to write and to read; its log is compacted. No partition has two owners that both count, each has one
- * once things are quiet, and what was committed stays committed.
+ * Runs a group coordinator and its members. Members join, leave, freeze and crash; the network drops and delays
+ * messages; the coordinator is killed and moved; its log fails and is compacted. No partition may have two valid
+ * owners, each must have one once faults stop, and committed offsets must persist.
  */
 export const groupsWorkload: Workload = {
   name: 'groups',

@@ -5,7 +5,7 @@ import { ClientMachine, type Session } from './client-machine.ts'
 import { EARLIEST, fetchAndCheck, LATEST, listOffset, type Target, targetsOf } from './fetch.ts'
 import type { Scene } from './scene.ts'
 
-/** Looks at everything that a broker has while no client works: after a loss of power, and at the end. */
+/** Checks a broker's data while no client is active: after a power loss and at the end of the run. */
 export class Inspector {
   readonly #machine: ClientMachine
   readonly #scene: Scene
@@ -15,12 +15,12 @@ export class Inspector {
     this.#scene = scene
   }
 
-  /** Asks where each log ends now, and holds that against what was synced. */
+  /** Fetches each log end offset and checks it against the flushed offset. */
   async surveyLoss(): Promise<void> {
     const { topics, lives } = this.#scene
     await this.#eachTarget(async (session, { topic, partition }) => {
       const endOffset = await listOffset(this.#machine, session, { topic, partition }, LATEST)
-      // A creation that is acknowledged while we ask has a log that no producer has written to.
+      // A topic whose creation is acknowledged during the inspection has an empty log.
       if (topic.isLive && partition.machineLife < lives.machine) partition.loseTail(endOffset, lives.machine)
     })
     for (const partition of topics.partitions()) {
@@ -28,7 +28,7 @@ export class Inspector {
     }
   }
 
-  /** May be called while others are at work. */
+  /** Checks the broker's topic metadata. Safe to call while other clients are active. */
   async compareTopics(): Promise<void> {
     await this.#withSession((session) => this.#compareTopics(session))
   }
@@ -63,7 +63,7 @@ export class Inspector {
   async #readWhole(session: Session, target: Target): Promise<number> {
     const { topic, partition } = target
     const startOffset = await listOffset(this.#machine, session, target, EARLIEST)
-    // What a producer has not waited for may still arrive, and be read, after the end was asked for.
+    // An abandoned produce request may still arrive after ListOffsets, so the read may go further.
     const { knownEnd } = partition
     const endOffset = await listOffset(this.#machine, session, target, LATEST)
     let offset = startOffset
@@ -84,7 +84,7 @@ export class Inspector {
     return startOffset
   }
 
-  /** What the index of times finds must be what a look at every record finds. */
+  /** Checks that timestamp lookups agree with a scan of all records. */
   async #compareTimes(session: Session, target: Target, startOffset: number, count: number): Promise<void> {
     const { random } = this.#machine
     const { partition } = target
@@ -98,7 +98,7 @@ export class Inspector {
     }
   }
 
-  /** Every partition once, on as many connections as it takes. */
+  /** Visits each partition once, reconnecting as needed. */
   async #eachTarget(look: (session: Session, target: Target) => Promise<void>): Promise<void> {
     const targets = this.#scene.topics.live().flatMap(targetsOf)
     let done = 0

@@ -5,7 +5,7 @@ import type { KnownTopic } from '../checkers/topic-checker.ts'
 import type { ProducerPlan } from './produce-plan.ts'
 import type { Scene } from './scene.ts'
 
-/** Who sends, as far as a broker can tell. */
+/** A producer ID and epoch. */
 export interface Identity {
   readonly producerId: number
   readonly producerEpoch: number
@@ -13,15 +13,15 @@ export interface Identity {
 
 export interface QueuedBatch {
   readonly batch: SentBatch
-  /** As it is sent. */
+  /** The encoded batch. */
   readonly bytes: Uint8Array
   readonly baseSequence: number
-  /** Of the broker. A later process can have forgotten what an earlier one took. */
+  /** The broker incarnation at the first send. A later incarnation may have forgotten the batch. */
   readonly firstProcessLife: number
   state: 'waiting' | 'in flight' | 'refused'
 }
 
-/** One producer's way to one partition: its batches in their order, up to the answer to each. */
+/** One producer's ordered queue of unacknowledged batches for one partition. */
 export class Lane {
   readonly topic: KnownTopic
   readonly partition: number
@@ -29,10 +29,12 @@ export class Lane {
   readonly #plan: ProducerPlan
   readonly #scene: Scene
   readonly #random: SeededRandom
-  /** Not answered yet, oldest first. */
+  /** Unacknowledged batches, oldest first. */
   queue: QueuedBatch[] = []
   identity: Identity | undefined
-  /** Something of it was refused: nothing is sent until the rest is answered, and then all of it again. */
+  /**
+   * Set when a batch is rejected. Sending pauses until all requests in flight complete, and then the queue is resent.
+   */
   isRewinding = false
   #nextSequence = 0
 
@@ -56,12 +58,12 @@ export class Lane {
     return this.queue.filter(({ state }) => state === 'in flight').length
   }
 
-  /** The next batch that may go out now. */
+  /** Returns the next batch that may be sent. */
   next(): QueuedBatch | undefined {
     return this.isRewinding ? undefined : this.queue.find(({ state }) => state === 'waiting')
   }
 
-  /** `number` tells the batch from all others of the producer. */
+  /** Creates a batch. `number` must be unique for the producer. */
   make(number: number, nowMs: number): QueuedBatch {
     const count = 1 + this.#random.integer(this.#plan.recordsMax)
     const name = `${this.#producer}/${number} to ${this.name}`
@@ -82,7 +84,7 @@ export class Lane {
     return queued
   }
 
-  /** Everything that is left goes again, in order. For a new connection, and after a refusal. */
+  /** Marks all queued batches for resending, after a reconnect or a rejected batch. */
   rewind(): void {
     for (const queued of this.queue) queued.state = 'waiting'
     this.isRewinding = false
@@ -105,7 +107,7 @@ export class Lane {
     return { bytes, baseSequence }
   }
 
-  /** The first one bears the name of its batch. */
+  /** Creates a record. The first record of a batch has the batch's name as its key. */
   #record(name: string | undefined, nowMs: number): SentRecord {
     const random = this.#random
     const text = random.chance(0.5) ? 'compressible '.repeat(random.integer(this.#plan.recordBytesMax / 12)) : undefined

@@ -3,8 +3,8 @@ import type { SeededRandom, Volume } from '@ottla/platform/simulated'
 import { damageFile, type FileDamage } from '@ottla/platform/testing'
 
 /**
- * What a start has to do without: files that it can rebuild from the rest, damaged while no process runs. What some
- * damage leaves of the others looks whole, and no check could tell that there was more.
+ * The damage to inject into files that startup can rebuild. Damage that leaves a valid-looking file is excluded,
+ * because recovery could not detect it.
  */
 const DAMAGES: readonly (readonly [RegExp, readonly FileDamage[]])[] = [
   [/\.index$/, ['emptied', 'zeroed', 'truncated', 'missing']],
@@ -16,7 +16,7 @@ const DAMAGES: readonly (readonly [RegExp, readonly FileDamage[]])[] = [
   [/\.kafka_cleanshutdown$/, ['zeroed', 'truncated', 'missing']],
 ]
 
-/** Gives what was done to which files. */
+/** Damages random rebuildable files and returns the damage by path. */
 export async function loseSomeFiles(
   disk: Disk,
   volume: Volume,
@@ -29,7 +29,7 @@ export async function loseSomeFiles(
     const damage = random.pick(damages)
     await damageFile(disk, path, damage)
     lost.set(path, damage)
-    // People remove all indexes of a segment where they want them made anew.
+    // Operators remove all indexes of a segment to have them rebuilt.
     if (path.endsWith('.index') && damage === 'missing') await disk.remove(path.replace(/index$/, 'txnindex'))
   }
   return lost

@@ -5,9 +5,9 @@ import { MetadataLives } from './metadata/metadata-lives.ts'
 import { drawMetadataPlan } from './metadata/plan.ts'
 
 /**
- * A controller without a broker around it: settings are changed, snapshots written, and the log trimmed behind them, while
- * the process is killed, loses power and is stopped between any two steps of that. What a start makes of a snapshot and
- * the log behind it is what the whole history would give.
+ * Runs a controller without a broker. It changes settings, writes snapshots and trims its log, while being killed,
+ * stopped or losing power at any step. Loading a snapshot and the rest of the log must give the same image as replaying
+ * the full history.
  */
 export const metadataWorkload: Workload = {
   name: 'metadata',

@@ -1,15 +1,15 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
 import type { CompressionType } from '@ottla/protocol/compression'
 
-/** How a life of the broker ends. `stop, then kill`: in the middle of its stop. */
+/** How a broker incarnation ends. `stop, then kill` kills it during shutdown. */
 export type Ending = 'kill' | 'crash' | 'stop' | 'stop, then kill' | 'stop, then crash'
 
 export interface LifePlan {
   readonly lengthMs: number
   readonly ending: Ending
-  /** After the end: starts that do not come to theirs. */
+  /** Startups after this incarnation that are interrupted before they complete. */
   readonly interruptedStarts: readonly { readonly afterMs: number; readonly ending: 'kill' | 'crash' }[]
-  /** When all that was written up to then is synced, from the beginning of the life on. */
+  /** The times at which all logs are flushed, relative to the start of the incarnation. */
   readonly flushesMs: readonly number[]
 }
 
@@ -21,37 +21,37 @@ export interface ProducerPlan {
   readonly codecs: readonly CompressionType[]
   readonly recordsMax: number
   readonly recordBytesMax: number
-  /** Between two requests. */
+  /** The range of pauses between requests. */
   readonly pauseMs: readonly [number, number]
-  /** Of a plain producer: whether it sends again what was not answered. */
+  /** Whether a non-idempotent producer retries requests that got no response. */
   readonly sendsAgain: boolean
 }
 
-/** Everything that a seed decides before its run begins. What happens in the run draws from other forks of it. */
+/** The parameters that a seed determines before the run starts. The run itself uses other forks of the seed. */
 export interface ProducePlan {
   readonly settings: Readonly<Record<string, string>>
   readonly lives: readonly LifePlan[]
-  /** How long work goes on at least in a life that nothing disturbs. */
+  /** The minimum duration of the final, fault-free incarnation. */
   readonly lastLifeMs: number
   readonly producers: readonly ProducerPlan[]
   readonly readerCount: number
   readonly keeperCount: number
-  /** Topics of one keeper. */
+  /** The maximum number of topics per admin client. */
   readonly topicsMax: number
   readonly partitionsMax: number
-  /** How busy the keepers are. */
+  /** The range of intervals between an admin client's topic changes. */
   readonly changeEveryMs: readonly [number, number]
   readonly network: 'calm' | 'slow' | 'lossy' | 'reset' | 'cut'
   readonly disk: 'sound' | 'slow' | 'full' | 'failing'
   readonly requestTimeoutMs: number
 }
 
-/** Whether a broker may answer with KAFKA_STORAGE_ERROR. */
+/** Whether the broker may respond with KAFKA_STORAGE_ERROR. */
 export function hasDiskFaults(plan: ProducePlan): boolean {
   return plan.disk === 'full' || plan.disk === 'failing'
 }
 
-/** Whether what a client has given up may reach the broker after what it has asked since. */
+/** Whether an abandoned request may reach the broker after the client's later requests. */
 export function holdsUpRequests(plan: ProducePlan): boolean {
   return plan.network === 'cut' || plan.network === 'lossy'
 }

@@ -14,9 +14,9 @@ import { Gate, type Scene } from './scene.ts'
 import { TopicKeeper } from './topic-keeper.ts'
 
 /**
- * Producers, readers and those who create and delete topics, on a network and a disk as the seed has them, while
- * the broker is killed, loses power and is stopped, in the middle of its work and of its starts. What was
- * acknowledged is there after a kill; what was synced is there after a loss of power, and of the rest a beginning.
+ * Runs producers, consumers and admin clients while the broker is killed, stopped or loses power, also during startup.
+ * Acknowledged records must survive a kill. After a power loss, each log must be a prefix that includes all flushed
+ * records.
  */
 export const produceWorkload: Workload = {
   name: 'produce',

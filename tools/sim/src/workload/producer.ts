@@ -14,8 +14,8 @@ interface Sent {
 }
 
 /**
- * Writes to whatever topics there are, some requests ahead of the answers. An idempotent one sends again, in order,
- * whatever was not answered; a plain one does so too, or gives up, as it is planned.
+ * Produces to all topics with several requests in flight. An idempotent producer retries unacknowledged batches in
+ * order. A plain producer retries or gives up, according to its plan.
  */
 export class Producer {
   readonly #machine: ClientMachine
@@ -26,7 +26,7 @@ export class Producer {
   #identity: Identity | undefined
   #madeCount = 0
 
-  /** `producerIds` are those that any producer of the run was ever given. */
+  /** `producerIds` holds every producer ID allocated in the run. */
   constructor(scene: Scene, name: string, parts: { plan: ProducerPlan; producerIds: Set<number> }) {
     this.#machine = new ClientMachine(scene, name)
     this.#scene = scene
@@ -38,7 +38,7 @@ export class Producer {
     return this.#machine.name
   }
 
-  /** Until the scene ends and all that was begun has its answer. */
+  /** Produces until the run ends and every batch has a response. */
   async run(): Promise<void> {
     while (!this.#isDone) {
       const session = await this.#machine.connect()
@@ -105,7 +105,7 @@ export class Producer {
     if (failure !== undefined) throw failure
   }
 
-  /** What goes into the next request: at most one batch of each partition. */
+  /** Selects the batches for the next request, at most one per partition. */
   async #prepare(session: Session): Promise<Sent[]> {
     const { random } = this.#machine
     const sent: Sent[] = []
@@ -163,7 +163,7 @@ export class Producer {
     if (isRefused) await this.#machine.sleep(10)
   }
 
-  /** By topic id, so that a namesake that comes after a deletion is not meant. */
+  /** Builds a Produce request. It uses topic IDs, so that it cannot reach a recreated topic of the same name. */
   #requestOf(sent: readonly Sent[]) {
     return {
       acks: this.#plan.acks,
@@ -171,7 +171,7 @@ export class Producer {
       topicData: sent.map(({ lane, queued }) => ({
         name: lane.topic.name,
         topicId: lane.topic.id,
-        // The broker writes into the bytes that it gets, and the simulated network hands over these.
+        // Copy the batch, because the simulated network passes the buffer itself and the broker modifies it.
         partitionData: [{ index: lane.partition, records: queued.bytes.slice() }],
       })),
     }
@@ -179,8 +179,8 @@ export class Producer {
 
   #onAcknowledged(lane: Lane, queued: QueuedBatch, baseOffset: number, machineLife: number): void {
     const index = lane.queue.indexOf(queued)
-    // A broker that has lost all of a producer lets it go on anywhere. If the next batch then does not fit on the disk,
-    // the one behind it, which was on its way, may.
+    // A broker that has lost a producer's state accepts any sequence number. If one batch then fails on a full disk,
+    // the next batch in flight may succeed.
     const mayGoOnAnywhere = this.#scene.lives.machine > 0 && hasDiskFaults(this.#scene.plan)
     if (this.#plan.isIdempotent && !mayGoOnAnywhere) {
       demand(index <= 0, () => `${queued.batch.name} was acknowledged before ${lane.queue[0]!.batch.name}`)
@@ -206,9 +206,9 @@ export class Producer {
   }
 
   /**
-   * Behind a batch that was refused itself that is what has to come. The oldest one can only meet it where the
-   * broker has forgotten what it had: with the end of its log, or, of several in flight, all but the last at a
-   * restart, because a snapshot of producers holds no more than that.
+   * Handles OUT_OF_ORDER_SEQUENCE_NUMBER, which is expected after a rejected batch. For the oldest batch, it is valid
+   * only if the broker lost producer state: either the log's tail was lost, or the broker restarted from a snapshot,
+   * which holds only each producer's last batch.
    */
   #onOutOfOrder(lane: Lane, queued: QueuedBatch): void {
     const isOldest = lane.queue[0] === queued
@@ -219,7 +219,7 @@ export class Producer {
     const { lives } = this.#scene
     const hasForgotten = lives.machine > 0 || (this.#plan.inFlightMax > 1 && queued.firstProcessLife < lives.process)
     demand(hasForgotten, () => `${queued.batch.name} with sequence ${queued.baseSequence} came out of order`)
-    // What was on its way before may be in the log for all we know: it is left at that, and another producer goes on.
+    // The batches in flight may or may not be in the log. Abandon them and continue as a new producer.
     lane.queue = []
     this.#lanes.delete(keyOf(lane.topic, lane.partition))
     this.#identity = undefined

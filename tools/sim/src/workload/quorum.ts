@@ -5,9 +5,9 @@ import { QuorumStage } from './quorum/quorum-stage.ts'
 import { QuorumStory } from './quorum/quorum-story.ts'
 
 /**
- * The nodes that agree on the metadata log, without anything around them: voters and observers are killed, frozen and cut off,
- * and lose what they have not synced. No committed record is lost or changed, an epoch has one leader, and when all is quiet
- * there is a leader whom all follow.
+ * Runs a Raft quorum without brokers. Voters and observers are killed, frozen and isolated, and lose unflushed data. No
+ * committed record may be lost or changed, each epoch must have one leader, and all nodes must follow one leader after
+ * the faults end.
  */
 export const quorumWorkload: Workload = {
   name: 'quorum',

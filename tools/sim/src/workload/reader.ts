@@ -4,7 +4,7 @@ import { ClientMachine, type Session } from './client-machine.ts'
 import { fetchAndCheck, targetsOf } from './fetch.ts'
 import type { Scene } from './scene.ts'
 
-/** Follows the ends of the logs, reads again what lies further back, and compares all of it with what is known. */
+/** A consumer that tails the logs, rereads older records, and checks everything that it fetches. */
 export class Reader {
   readonly #machine: ClientMachine
   readonly #scene: Scene
@@ -52,7 +52,7 @@ export class Reader {
     await this.#machine.sleep(random.between([0, 15]))
   }
 
-  /** Mostly where it has come to; now and then somewhere before that. */
+  /** Returns the fetch offset: usually the current position, sometimes an earlier one. */
   #positionIn(partition: PartitionChecker): number {
     const { random } = this.#machine
     const known = this.#positions.get(partition)

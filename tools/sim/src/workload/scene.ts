@@ -4,7 +4,7 @@ import type { SentBatches } from '../checkers/sent-batch.ts'
 import type { TopicChecker } from '../checkers/topic-checker.ts'
 import type { ProducePlan } from './produce-plan.ts'
 
-/** What all parts of a run share. */
+/** The state shared by all parts of a run. */
 export interface Scene {
   readonly world: World
   readonly plan: ProducePlan
@@ -12,25 +12,25 @@ export interface Scene {
   readonly gate: Gate
   readonly sent: SentBatches
   readonly topics: TopicChecker
-  /** Counted by the executioner. */
+  /** The broker's incarnation counters, which `Executioner` updates. */
   readonly lives: Lives
-  /** The clients come to an end: what they have begun is finished, nothing more is begun. */
+  /** When set, clients finish their pending work and start nothing new. */
   isEnding: boolean
   readonly counts: Counts
-  /** Ends the run. For errors in work that no caller awaits. */
+  /** Fails the run with an error from background work. */
   readonly fail: (error: unknown) => void
 }
 
 export interface Lives {
-  /** Counts the beginnings of ends, and the ends. */
+  /** Incremented when the broker process starts to shut down and when it ends. */
   process: number
-  /** Counts the losses of power. */
+  /** The number of power losses. */
   machine: number
-  /** The broker is on its way down in good order: it may refuse. */
+  /** Whether the broker is shutting down cleanly, and so may reject requests. */
   isStopping: boolean
 }
 
-/** For the closing line: a run in which nothing happened proves nothing. */
+/** Activity counters for the run's summary, which show that the run exercised something. */
 export interface Counts {
   sent: number
   acknowledged: number
@@ -40,7 +40,7 @@ export interface Counts {
   refused: number
 }
 
-/** Holds clients back while the inspector looks at what a loss of power has left. */
+/** Blocks clients while the inspector checks which data survived a power loss. */
 export class Gate {
   #isOpen = true
   #waiting: (() => void)[] = []

@@ -4,7 +4,7 @@ import type { Workload } from '../workload.ts'
 
 const SEEDS_PER_TEST = 25
 
-/** Tests that run these seeds, several in each: one takes some hundredths of a second. */
+/** Declares tests for a range of seeds. Seeds are fast, so each test runs several. */
 export function itRunsSeeds(workload: Workload, first: number, last: number): void {
   for (let from = first; from <= last; from += SEEDS_PER_TEST) {
     const to = Math.min(from + SEEDS_PER_TEST - 1, last)

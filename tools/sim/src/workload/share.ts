@@ -4,9 +4,9 @@ import { runCluster } from './cluster.ts'
 import { LOCK_MS } from './share/share-worker.ts'
 
 /**
- * The faults of the workload `cluster`, and workers of a share group that fail records, freeze and die. A finished record is not
- * delivered again, a leader counts every delivery and never lets two workers hold one record, and in the end each record is
- * accepted or has its dead letter.
+ * Runs share group workers that fail records, freeze and crash, under the faults of the `cluster` workload. A finished
+ * record must not be redelivered, a leader must count every delivery and never give a record to two workers at once,
+ * and each record must end up accepted or in the dead letter topic.
  */
 export const shareWorkload: Workload = {
   name: 'share',
@@ -27,7 +27,7 @@ export const shareWorkload: Workload = {
         'share.coordinator.state.topic.prune.interval.ms': '3000',
         'share.coordinator.cold.partition.snapshot.interval.ms': '5000',
       }
-      // The check after the faults runs transactions, which this workload has none of.
+      // Check health only before the faults. The later check needs transactions, which this workload does not use.
       return { ...plan, work: 'share', settings, healthCheck: plan.healthCheck && 'before faults' }
     }),
 }

@@ -8,10 +8,9 @@ import type { Stage } from './storage/stage.ts'
 import { StorageLives } from './storage/storage-lives.ts'
 
 /**
- * The logs of one node without a broker around them: everything that one may do to them, while the process is killed,
- * loses power and is stopped, and the disk is full, fails and rots. What was synced is there after all that, what was
- * written is there after a kill, nothing is there that was not sent, and all that is made from the log (indexes,
- * producers, leader epochs) agrees with it.
+ * Runs random log operations without a broker, during kills, power losses, shutdowns and disk faults. Flushed records
+ * must survive every fault, and written records must survive a kill. Logs must contain only records that were sent, and
+ * indexes, producer state and leader epochs must match them.
  */
 export const storageWorkload: Workload = {
   name: 'storage',
@@ -19,7 +18,7 @@ export const storageWorkload: Workload = {
   run: (seed, options) => runStorage(seed, { ...options, isCompacting: false }),
 }
 
-/** The same on few logs that are all compacted, round after round, under transactions. */
+/** The storage workload on a few logs with continuous compaction and transactions. */
 export const compactionWorkload: Workload = {
   name: 'compaction',
   description: 'the same on logs that are compacted all the time, under transactions',

@@ -14,8 +14,9 @@ import { drawStreamsPlan, hasReliableState, SESSION_TIMEOUT_MS } from './streams
 import { inputTopics, outputTopics } from './streams/streams-program.ts'
 
 /**
- * Instances of one Streams application die, freeze, rebalance and lose their disks. The output has each input once, or at
- * least once. Active, standby and restored stores equal their changelogs.
+ * Runs Streams instances that crash, freeze, rebalance and lose their disks. Each input must appear in the output
+ * exactly once or at least once, depending on the guarantee. Active, standby and restored stores must equal their
+ * changelogs.
  */
 export const streamsWorkload: Workload = {
   name: 'streams',
@@ -23,7 +24,7 @@ export const streamsWorkload: Workload = {
   run: runStreams,
 }
 
-/** After the last fault. */
+/** The time within which the application must catch up after the last fault. */
 const SETTLING_MS_MAX = 120_000
 
 async function runStreams(seed: number, options: RunOptions = {}): Promise<RunReport> {
@@ -96,7 +97,10 @@ async function play(broker: SimulatedBroker, parts: InstanceParts): Promise<RunR
   return { acknowledged: input.events.length, stores, restored }
 }
 
-/** Twice in a row, because a task may be checked just before another one writes to its input. */
+/**
+ * Waits until the application is settled twice in a row, because a task may be checked just before another one writes
+ * to its input.
+ */
 async function settle(world: World, inspector: StreamsInspector, instances: readonly StreamsInstance[]): Promise<void> {
   const deadlineMs = world.nowMs + SETTLING_MS_MAX
   const apps = instances.map(({ app }) => app)

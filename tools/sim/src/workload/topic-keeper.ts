@@ -23,8 +23,8 @@ interface Wanted {
 }
 
 /**
- * Creates topics of its own, changes and deletes them, one step after the other. Each step is tried until its
- * outcome is certain, whatever becomes of the answers.
+ * An admin client that creates, alters and deletes its own topics, one step at a time. It retries each step until the
+ * outcome is certain.
  */
 export class TopicKeeper {
   readonly #machine: ClientMachine
@@ -32,9 +32,9 @@ export class TopicKeeper {
   readonly #own: KnownTopic[] = []
   #step: ((session: Session) => Promise<void>) | undefined
   #createdCount = 0
-  /** Names of topics that are deleted, to be used again. */
+  /** Names of deleted topics, for reuse. */
   readonly #freeNames: string[] = []
-  /** The step was tried before, and what was asked then may still be on its way to the broker. */
+  /** Whether an earlier attempt at the current step may still be in flight. */
   #isStepLate = false
 
   constructor(scene: Scene, name: string) {
@@ -125,7 +125,7 @@ export class TopicKeeper {
       return { response, errorCode: response.topics[0]!.errorCode }
     })
     if (topics[0]!.errorCode === 0) return topics[0]!.topicId
-    // It was this keeper, whose answer was lost: no other client uses the name.
+    // An earlier attempt must have created the topic, because no other client uses this name.
     const response = await session.connection.send(metadataApi, { topics: [{ name }] })
     const { topicId, errorCode } = response.topics[0]!
     demand(errorCode === 0, () => `topic ${name} exists and is described with ${errorNameOf(errorCode)}`)
@@ -183,7 +183,7 @@ export class TopicKeeper {
     }
   }
 
-  /** What was acknowledged holds, whatever has happened since. */
+  /** Returns a step that checks that the topic's acknowledged settings are in effect. */
   #describing(topic: KnownTopic): (session: Session) => Promise<void> {
     return async (session) => {
       const { results } = await this.#until(session, `DescribeConfigs of ${topic.name}`, [], async () => {
@@ -215,13 +215,13 @@ export class TopicKeeper {
         })
         return { response, errorCode: response.topics[0]!.partitions[0]!.errorCode }
       })
-      // An answer of an earlier process says nothing about this one: where a log starts is written down later.
+      // Ignore a response from an earlier broker process, which may not have checkpointed the log start offset.
       if (session.processLife < this.#scene.lives.process) return
       partition.deleted(floor, topics[0]!.partitions[0]!.lowWatermark)
     }
   }
 
-  /** Asks again while there is an excuse for a refusal. `settled` are refusals that tell the outcome as well. */
+  /** Retries a request while a fault explains its errors. The errors in `settled` are final outcomes. */
   async #until<Response>(
     session: Session,
     what: string,
@@ -250,6 +250,6 @@ function drawConfigs(random: ClientMachine['random']): [string, string][] {
   return random.shuffled(configs).slice(0, 1 + random.integer(configs.length))
 }
 
-/** Resource type and operation, as IncrementalAlterConfigs numbers them. */
+/** The resource type and operation codes of IncrementalAlterConfigs. */
 const TOPIC = 2
 const SET = 0

@@ -20,15 +20,14 @@ import {
   type TransactionsStage,
 } from './transactions/transactions-stage.ts'
 
-/** Longer than any transaction may be open, and its end take. */
+/** Longer than any transaction's timeout plus the time to complete it. */
 const QUIET_MS_MAX = 60_000
 const LOOK_MS = 100
 
 /**
- * Producers that write in transactions, each to several partitions and to the offsets of a group, while the broker that
- * coordinates them is killed and stopped, while requests leave late, come twice and overtake each other, while two
- * producers fight for one id, and while time runs out. All of a transaction can be read or nothing of it, also by a reader
- * meanwhile; and when no producer writes any more, no reader is held back.
+ * Runs transactional producers that write to several partitions and commit group offsets. The broker restarts, requests
+ * are delayed, duplicated and reordered, producers fence each other, and transactions time out. Each transaction must
+ * be visible completely or not at all, and no consumer may stay blocked after the producers stop.
  */
 export const transactionsWorkload: Workload = {
   name: 'transactions',
@@ -107,7 +106,7 @@ async function setUp({ world, topicIds }: TransactionsStage, caller: Caller, ids
   await caller.call(createTopicsApi, { topics, timeoutMs: 10_000 }, { ...ask, version: 7 })
   const described = await caller.call(metadataApi, { topics: names.map((name) => ({ name })) }, { ...ask, version: 12 })
   for (const { name, topicId } of described?.topics ?? []) topicIds.set(name!, topicId)
-  // This is what makes the topics of the coordinators.
+  // FindCoordinator requests create the coordinators' internal topics.
   const all: [number, string][] = [[0, GROUP_ID], ...ids.map((id): [number, string] => [1, id])]
   for (const [keyType, key] of all) {
     for (;;) {
@@ -141,7 +140,7 @@ async function live(
   counts.lives += 1
 }
 
-/** Waits until nothing moves any more, which has to be soon. */
+/** Waits until all transactions have completed, and fails if that takes too long. */
 async function calm({ world }: TransactionsStage, caller: Caller, ids: readonly string[]): Promise<void> {
   const endMs = world.nowMs + QUIET_MS_MAX
   for (;;) {

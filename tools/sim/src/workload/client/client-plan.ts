@@ -3,15 +3,15 @@ import type { SeededRandom } from '@ottla/platform/simulated'
 
 export interface WriterPlan {
   readonly settings: ProducerOptions
-  /** Of a writer of transactions: how many records one has at most; 0 writes without them. */
+  /** The maximum number of records per transaction, or 0 for a non-transactional producer. */
   readonly transactionMax: number
   readonly recordsMax: number
   readonly pauseMs: readonly [number, number]
-  /** Whether the next records are sent before the last ones have their answer. */
+  /** Whether the writer sends more records without waiting for acknowledgements. */
   readonly isHasty: boolean
 }
 
-/** Everything that a seed decides before its run begins. */
+/** The parameters that a seed determines before the run starts. */
 export interface ClientPlan {
   readonly partitionCount: number
   readonly writers: readonly WriterPlan[]

@@ -10,13 +10,13 @@ export interface WriterParts {
   readonly partitionCount: number
   readonly random: SeededRandom
   readonly written: WrittenRecords
-  /** Gives a new producer with the same settings. */
+  /** Creates a new producer with the same settings. */
   readonly makeProducer: () => Producer
   readonly sleep: (delayMs: number) => Promise<void>
   readonly isEnding: () => boolean
 }
 
-/** A program that writes numbered records through a producer, and remembers what it was told of each. */
+/** An application that produces numbered records and remembers the outcome of each. */
 export class Writer {
   readonly #parts: WriterParts
   #producer: Producer
@@ -27,7 +27,7 @@ export class Writer {
     this.#producer = parts.makeProducer()
   }
 
-  /** Until the scene ends and everything has its outcome. */
+  /** Produces until the run ends and every send has completed. */
   async run(): Promise<void> {
     const { plan, random, sleep, isEnding } = this.#parts
     const open = new Set<Promise<void>>()
@@ -45,7 +45,7 @@ export class Writer {
     await this.#producer.close()
   }
 
-  /** Sends some records to one partition, in one call or in many. False where one was not written. */
+  /** Sends records to one partition, in one or several calls. Returns false if any send failed. */
   async #write(count: number): Promise<boolean> {
     const { name, topic, partitionCount, random, written } = this.#parts
     const partition = random.integer(partitionCount)

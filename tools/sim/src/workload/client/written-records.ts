@@ -4,11 +4,11 @@ import { demand } from '../../checkers/violation.ts'
 interface Sent {
   readonly partition: number
   place?: ProducedRecord
-  /** Of a record that was written in a transaction. */
+  /** The outcome of the record's transaction, if it has one. */
   fate?: { readonly outcome: 'committed' | 'aborted' | 'unknown'; readonly key: string }
 }
 
-/** What writers were told, and whether the logs agree: nothing acknowledged is lost, nothing is there twice, all is in order. */
+/** Checks the logs against the producers' outcomes: no acknowledged record is lost, duplicated or reordered. */
 export class WrittenRecords {
   readonly #sent = new Map<string, Sent>()
   acknowledgedCount = 0
@@ -31,7 +31,7 @@ export class WrittenRecords {
     }
   }
 
-  /** Compares with what a reader of committed records has found, by partition. */
+  /** Checks the records that a `read_committed` consumer found in each partition. */
   check(found: readonly (readonly { readonly offset: number; readonly value: string }[])[]): void {
     const seen = new Set<string>()
     for (const [partition, records] of found.entries()) {

@@ -16,7 +16,7 @@ export class ClusterClient {
   readonly #random: SeededRandom
   readonly #platform: Platform
   readonly #connections = new Map<number, Connection>()
-  /** By partition, from the last Metadata response. */
+  /** Leader IDs by partition, from the last Metadata response. */
   #leaderIds: readonly number[] = []
   #writtenCount = 0
   /** Why the last write was not acknowledged. */
@@ -37,7 +37,7 @@ export class ClusterClient {
     }
   }
 
-  /** Reads until the run is over, each partition from its beginning. */
+  /** Consumes each partition from its beginning until the run ends. */
   async consume(): Promise<void> {
     const positions = new Array<number>(this.#stage.plan.partitionCount).fill(0)
     while (!this.#stage.isOver) {
@@ -47,7 +47,7 @@ export class ClusterClient {
     }
   }
 
-  /** Tells whether the record was acknowledged. */
+  /** Produces one record and returns whether it was acknowledged. */
   async write(index: number): Promise<boolean> {
     const value = `${this.#name}/${this.#writtenCount}`
     this.#writtenCount += 1
@@ -67,11 +67,11 @@ export class ClusterClient {
     return isWritten ?? false
   }
 
-  /** Gives the next offset. */
+  /** Fetches from a partition and returns the next offset. */
   async readFrom(index: number, offset: number): Promise<number> {
     const { history, topicId } = this.#stage
     const next = await this.#atLeader(index, async (leader) => {
-      // One that was deposed and does not know it yet is told by the epoch.
+      // Send the latest known epoch, so that a deposed leader rejects the fetch.
       const currentLeaderEpoch = history.epochOf(index)
       const partition = { partition: index, currentLeaderEpoch, fetchOffset: offset, partitionMaxBytes: 10_000 }
       const topics = [{ topicId, partitions: [partition] }]
@@ -97,7 +97,7 @@ export class ClusterClient {
     return next ?? offset
   }
 
-  /** In order, as some broker knows them; none where it does not answer. */
+  /** Returns the topic's partitions in order, from a random broker. Empty if the broker does not respond. */
   async partitions() {
     const found = await this.onAny(async (connection) => {
       const request = { topics: [{ name: TOPIC }], allowAutoTopicCreation: false }
@@ -109,7 +109,7 @@ export class ClusterClient {
     return found?.toSorted((left, right) => left.partitionIndex - right.partitionIndex) ?? []
   }
 
-  /** All of the cluster, internal ones too, as some broker knows them; none where it does not answer. */
+  /** Returns all topics, including internal ones, from a random broker. Empty if the broker does not respond. */
   topics() {
     return this.topicsOn(this.#random.pick(this.#stage.plan.brokerIds))
   }
@@ -119,7 +119,7 @@ export class ClusterClient {
     return answer?.topics ?? []
   }
 
-  /** `undefined` where that broker does not tell it. */
+  /** Asks one broker for a partition's earliest or latest offset. Returns `undefined` on failure. */
   offsetOn(brokerId: number, name: string, partitionIndex: number, which: 'earliest' | 'latest') {
     return this.on(brokerId, async (connection) => {
       const topics = [{ name, partitions: [{ partitionIndex, timestamp: which === 'latest' ? -1 : -2 }] }]
@@ -144,7 +144,7 @@ export class ClusterClient {
     return result
   }
 
-  /** `undefined` where the broker does not answer. */
+  /** Runs `act` on a connection to the broker. Returns `undefined` if the broker does not respond. */
   async on<Result>(id: number, act: (connection: Connection) => Promise<Result>): Promise<Result | undefined> {
     try {
       return await act(await this.#connectionTo(id))

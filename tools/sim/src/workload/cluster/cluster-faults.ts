@@ -13,7 +13,7 @@ import { type ClusterStage, TOPIC } from './cluster-stage.ts'
 import { loseDisks, rotUnsynced } from './disk-losses.ts'
 import { Outage } from './outage.ts'
 
-/** That operators change while the cluster works. */
+/** Dynamic settings that the simulated operator changes during a run. */
 const SETTINGS = [
   ['num.replica.fetchers', '1'],
   ['num.replica.fetchers', '3'],
@@ -25,20 +25,20 @@ const SETTINGS = [
 /** In a compacted log, the last valid batch before a flipped bit may end below the recovery point. */
 const ROT_MESSAGE = 'log truncated at its last valid batch before damage'
 
-/** Does to the cluster what the plan says, to nodes that the seed draws. */
+/** Injects the planned faults into randomly chosen nodes. */
 export class ClusterFaults {
   readonly #stage: ClusterStage
   readonly #random: SeededRandom
   readonly #operator: ClusterClient
-  /** What an operator has begun, and what has to end before all is mended. */
+  /** Operations in flight, which must complete before the faults are repaired. */
   #underWay: Promise<unknown>[] = []
-  /** Brokers whose disk is full, which may end by themselves. */
+  /** Brokers with a full disk, which are allowed to exit. */
   readonly #full = new Set<number>()
   readonly #withDiskFault = new Set<string>()
   readonly #withRot = new Set<string>()
   /** Restarts the broker whose second directory has failed, with that disk repaired or replaced. */
   #repair: (() => Promise<void>) | undefined
-  /** Each gives a delayed link its quality back; the newest first. */
+  /** Functions that restore the latency of delayed links, newest first. */
   readonly #undoDelays: (() => void)[] = []
 
   constructor(stage: ClusterStage) {
@@ -48,8 +48,8 @@ export class ClusterFaults {
   }
 
   /**
-   * Causes the data loss or the outage of a turn. To a controller, a killed process may have lost as much as a machine without power.
-   * `min.insync.replicas` of 2 does not make up for two lost copies, so a data loss comes first, and alone.
+   * Causes a turn's data loss or outage. The controller treats a killed process like one that lost data, and
+   * `min.insync.replicas=2` cannot tolerate two lost replicas, so a data loss happens first and on its own.
    */
   async begin({ loss, outage }: ClusterTurn): Promise<void> {
     const { world, plan, machines } = this.#stage
@@ -94,7 +94,7 @@ export class ClusterFaults {
       demand(lastWords === undefined || this.#full.has(id), () => `node ${id} has ended by itself: ${lastWords}`)
       this.#full.delete(id)
     }
-    // A broker that restarts waits for controllers, which may be down as well.
+    // Start all nodes together: a restarting broker waits for controllers, which may also be down.
     await this.#stage.machines.startAll(staysDown)
     await Promise.all(this.#underWay)
     this.#underWay = []
@@ -161,7 +161,7 @@ export class ClusterFaults {
         const [name, value] = this.#random.pick(SETTINGS)
         this.#stage.noteFault(`set ${name} to ${value}`)
         const configs = [{ name, configOperation: 0, value }]
-        // Of all brokers.
+        // The empty resource name changes the default for all brokers.
         const resources = [{ resourceType: 4, resourceName: '', configs }]
         this.#underWay.push(this.#operator.onAny((one) => one.send(incrementalAlterConfigsApi, { resources })))
         return
@@ -228,7 +228,7 @@ export class ClusterFaults {
     }
   }
 
-  /** The leader has more to lose. */
+  /** Picks a broker to fail, preferring a partition leader. */
   async #drawBroker(): Promise<number> {
     const [first] = await this.#operator.partitions()
     const ids = this.#stage.servingBrokerIds
@@ -236,7 +236,7 @@ export class ClusterFaults {
     return isLeader ? first.leaderId : this.#random.pick(ids)
   }
 
-  /** The active controller is the one that brokers depend on. */
+  /** Picks a controller to fail, preferring the active one. */
   #drawController(): number {
     const { plan, cluster } = this.#stage
     const isActive = (id: number) => cluster.node(id).node.metric('kafka_controller_active_controllers') === 1
@@ -273,7 +273,7 @@ export class ClusterFaults {
       rotUnsynced(disk, this.#random)
       this.#withRot.add(this.#nameOf(id))
     }
-    // Most are back while other things happen.
+    // Most nodes restart while other faults are still being injected.
     if (isBackSoon && !this.#stage.outage?.isOutOfService(id)) void machines.start(id, delayMs)
   }
 

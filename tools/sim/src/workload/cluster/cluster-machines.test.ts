@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { drawClusterPlan } from './cluster-plan.ts'
 import { ClusterStage } from './cluster-stage.ts'
 
-test('a run that cannot end says which node it waits for, and why that does not start', async () => {
+test('a stuck run reports which node it is waiting for and why that node fails to start', async () => {
   const world = new World(1)
   const plan = { ...drawClusterPlan(world.random, ['newest']), brokerIds: [1], controllerIds: [2] }
   const cluster = await SimulatedCluster.prepare(world, plan)

@@ -1,18 +1,18 @@
 import type { SimulatedCluster } from '@ottla/broker/testing'
 import type { World } from '@ottla/platform/simulated'
 
-/** Between two attempts to start a node, as a supervisor of processes has it. */
+/** The delay between attempts to start a node, as under a process supervisor. */
 const RESTART_MS = 100
 
-/** Which nodes run, and how they end and come back. */
+/** Tracks which nodes are running, and stops and restarts them. */
 export class ClusterMachines {
   readonly #world: World
   readonly #cluster: SimulatedCluster
   readonly #up: Set<number>
   readonly #starting = new Map<number, Promise<void>>()
-  /** Nodes with a new disk, which an operator formats before the next start. */
+  /** Nodes with a new disk, which must be formatted before the next start. */
   readonly unformatted = new Set<number>()
-  /** Why the last start of a node has failed. */
+  /** Each node's latest startup error. */
   readonly #failures = new Map<number, unknown>()
 
   constructor(world: World, cluster: SimulatedCluster) {
@@ -21,12 +21,12 @@ export class ClusterMachines {
     this.#up = new Set(cluster.nodes.keys())
   }
 
-  /** A process may also have ended by itself. */
+  /** Whether the node was started and has not exited. */
   isUp(id: number): boolean {
     return this.#up.has(id) && this.#cluster.node(id).node.isRunning
   }
 
-  /** The nodes that do not run, each with the reason where it is known. */
+  /** Describes the nodes that are down, with the reason if it is known. */
   get down(): string {
     return this.#idsDown()
       .map((id) => `node ${id} (${this.#failures.get(id) ?? 'it has not come to an end'})`)
@@ -38,7 +38,7 @@ export class ClusterMachines {
     this.#cluster.node(id).kill()
   }
 
-  /** What was not synced is lost. */
+  /** Cuts a node's power, which loses its unflushed data. */
   crash(id: number): void {
     this.#up.delete(id)
     this.#cluster.node(id).crash()
@@ -50,11 +50,11 @@ export class ClusterMachines {
     const restarting = this.#cluster
       .node(id)
       .stop()
-      // It may end by itself, for a full disk.
+      // The node may exit by itself if its disk is full.
       .catch((error: unknown) => this.#failures.set(id, error))
       .then(whileDown)
       .then(() => this.#start(id, 0))
-    // Another start must not cut the stop short.
+    // Register the restart, so that a concurrent start does not interrupt the shutdown.
     this.#starting.set(id, restarting)
     return restarting
   }
@@ -87,7 +87,7 @@ export class ClusterMachines {
         await this.#cluster.node(id).start()
         break
       } catch (error) {
-        // It could not reach the controllers in time, or it will never run: then the run ends with this reason.
+        // The node may have timed out waiting for the controllers. If it never starts, the run fails with this error.
         this.#failures.set(id, error)
         this.#cluster.node(id).kill()
         await this.#world.sleep(RESTART_MS)

@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
 
-/** What befalls the cluster, one after the other. */
+/** A fault that is injected into the cluster. */
 export type ClusterFault =
   | 'kill'
   | 'pause'
@@ -19,8 +19,8 @@ export type ClusterFault =
   | 'move'
 
 /**
- * What takes a copy of records that were acknowledged: a broker without power, with a new disk, with bits that flipped in what it had
- * not synced, or with one of two log directories that fails.
+ * A fault that destroys one replica's acknowledged records: a power loss, a new disk, bit flips in unflushed data, or
+ * the failure of one of two log directories.
  */
 export type ClusterLoss = 'power' | 'new disk' | 'rot' | 'failed directory'
 
@@ -33,12 +33,12 @@ export type OutageKind = 'loss' | 'killed' | 'frozen' | 'isolated' | 'full disk'
 export interface ClusterTurn {
   /** Begins before the other faults and outlasts them. `continued` keeps the outage of the previous turn. */
   readonly outage?: OutageKind | 'continued'
-  /** Comes first, to one broker. Then no other process is killed before all is mended. */
+  /** A data loss on one broker at the start of the turn. No other process is killed until it is repaired. */
   readonly loss: ClusterLoss | undefined
   readonly faults: readonly ClusterFault[]
 }
 
-/** What programs do beside the plain records. */
+/** An application that runs in addition to the plain producers and consumers. */
 export type ClusterWorkName = 'exactly once' | 'group' | 'topics' | 'compaction' | 'share'
 
 export interface ClusterPlan {
@@ -46,20 +46,20 @@ export interface ClusterPlan {
   readonly controllerIds: readonly number[]
   /** The feature levels that the cluster is formatted with. */
   readonly release: '3.9' | 'newest'
-  /** Partitions that clients write all the time. */
+  /** The number of partitions that clients write to continuously. */
   readonly partitionCount: number
   /** Further partitions, which get records only before and after all faults. No failed write reveals a fault there. */
   readonly idlePartitionCount: number
   /** When the run checks that nothing fails on a healthy cluster. */
   readonly healthCheck: 'before faults' | 'after faults' | undefined
   readonly replicationFactor: number
-  /** Of each broker. */
+  /** Whether each broker has two log directories. */
   readonly hasTwoDirectories: boolean
   readonly work: ClusterWorkName | undefined
   readonly settings: Readonly<Record<string, string>>
-  /** How far the wall clock of a node is off, and how fast it goes. */
+  /** The skew and rate of each node's wall clock. */
   readonly clocks: ReadonlyMap<number, { readonly clockSkewMs: number; readonly clockRate: number }>
-  /** Links between brokers that are slow from the beginning, so that followers are behind when their leader dies. */
+  /** Broker links that are slow from the start, so that followers lag when their leader fails. */
   readonly slowLinks: readonly { readonly from: number; readonly to: number; readonly slowestMs: number }[]
   readonly turns: readonly ClusterTurn[]
 }
@@ -82,12 +82,12 @@ const FAULTS: readonly ClusterFault[] = [
   'clock',
   'settings',
 ]
-/** Those that end a process without a clean stop. */
+/** Faults that end a process without a clean shutdown. */
 const KILLING: readonly ClusterFault[] = ['kill', 'full disk']
 
 const RACKS = 3
 
-/** Of a broker, and of a client with that number: some read from a follower that is nearer to them than the leader. */
+/** Returns the rack of a broker or client, so that some clients fetch from a follower in their rack. */
 export function rackOf(id: number): string {
   return `rack-${id % RACKS}`
 }
@@ -100,7 +100,7 @@ export function drawClusterPlan(random: SeededRandom, releases: readonly Cluster
   let plan = drawPlainPlan(random)
   if (layout.chance(0.3)) plan = withCombinedNodes(plan)
   if (layout.chance(0.3)) plan = withTwoDirectories(plan, layout)
-  // Most logs have a single segment otherwise.
+  // Without time-based rolling, most logs would have only one segment.
   if (layout.chance(0.3)) plan = { ...plan, settings: { ...plan.settings, 'log.roll.ms': '500' } }
   plan = { ...plan, release: random.fork('release').pick(releases) }
   return withHealthCheck(withOutages(plan, random.fork('outages')), random.fork('health'))
@@ -143,7 +143,10 @@ function withHealthCheck(plan: ClusterPlan, random: SeededRandom): ClusterPlan {
   return { ...plan, settings, healthCheck: isAfter ? 'after faults' : 'before faults' }
 }
 
-/** The first brokers are the controllers. The end of one is the end of a broker then, and its disk holds votes that must not be lost. */
+/**
+ * Makes the first brokers controllers too. A controller failure is then also a broker failure, and these disks hold
+ * votes that must not be lost.
+ */
 function withCombinedNodes(plan: ClusterPlan): ClusterPlan {
   const clocks = new Map([...plan.clocks].filter(([id]) => plan.brokerIds.includes(id)))
   const turns = plan.turns.map(({ loss, faults }): ClusterTurn => {
@@ -162,7 +165,7 @@ function withTwoDirectories(plan: ClusterPlan, random: SeededRandom): ClusterPla
   return { ...plan, hasTwoDirectories: true, turns }
 }
 
-/** Controllers on machines of their own, and one log directory. */
+/** Generates a plan with dedicated controllers and one log directory per broker. */
 function drawPlainPlan(random: SeededRandom): ClusterPlan {
   const brokerCount = random.pick([1, 2, 3, 3, 3, 3, 4, 5, 7])
   const controllerCount = random.pick([1, 2, 3, 3, 5])

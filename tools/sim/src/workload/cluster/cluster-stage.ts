@@ -11,25 +11,25 @@ export const TOPIC = 't'
 const POLL_MS_MIN = 50
 const POLL_MS_MAX = 800
 
-/** What all parts of a run share. */
+/** The state shared by all parts of a run. */
 export class ClusterStage {
   readonly world: World
   readonly plan: ClusterPlan
   readonly cluster: SimulatedCluster
   readonly machines: ClusterMachines
   readonly history: ReplicatedHistory
-  /** What has been done to the cluster, each with its moment. */
+  /** The injected faults with their times. */
   readonly faults: string[] = []
-  /** By folder of a partition: the highest offset below which a client has asked to delete its records. */
+  /** The highest offset requested in DeleteRecords, by partition directory name. */
   readonly deletedBelow = new Map<string, number>()
-  /** Of `TOPIC`, the idle ones included. */
+  /** The partition indexes of `TOPIC`, including idle partitions. */
   readonly partitionIndexes: readonly number[]
   /** The fault that persists at the moment. */
   outage: Outage | undefined
   /** The first error of a client or checker that runs in the background. */
   violation: unknown
   topicId = ''
-  /** What the programs are at, for a run that does not come to its end. */
+  /** The application's current step, reported if the run gets stuck. */
   doing = ''
   isOver = false
 
@@ -48,9 +48,9 @@ export class ClusterStage {
     return end !== undefined && this.plan.brokerIds.every((id) => this.knowsMetadata(id, end))
   }
 
-  /** Of the longest metadata log; `undefined` while a controller does not tell where its own ends. */
+  /** The highest metadata log end offset, or `undefined` while a controller does not report its own. */
   get metadataEnd(): number | undefined {
-    // Whatever is committed is also on one of the other controllers.
+    // Skip a controller that is out of service: every committed record is also on another one.
     const ids = this.plan.controllerIds.filter((id) => !this.outage?.isOutOfService(id))
     const ends = ids.map((id) => this.#read(id, 'kafka_server_raft_log_end_offset'))
     return Math.min(...ends) > 0 ? Math.max(...ends) : undefined
@@ -60,7 +60,7 @@ export class ClusterStage {
     return this.#read(brokerId, 'kafka_server_metadata_last_applied_record_offset') >= endOffset - 1
   }
 
-  /** -1 where the node does not run, or has nothing to say yet. */
+  /** Reads a node's metric. Returns -1 if the node is down or has no value yet. */
   #read(id: number, metric: string): number {
     return this.cluster.node(id).node.metric(metric) ?? -1
   }
@@ -70,7 +70,7 @@ export class ClusterStage {
     return this.world.sleep(Math.min(POLL_MS_MAX, POLL_MS_MIN * 2 ** attempt))
   }
 
-  /** The brokers that no outage keeps from serving clients. */
+  /** The brokers that are not affected by an outage. */
   get servingBrokerIds(): number[] {
     return this.plan.brokerIds.filter((id) => !this.outage?.isOutOfService(id))
   }
@@ -92,7 +92,7 @@ export class ClusterStage {
     }
   }
 
-  /** Fails the run where something does not come to its end; `what` then says what was waited for. */
+  /** Fails the run if `act` does not complete within `limitMs`. `what` describes the step for the error. */
   async within<Result>(limitMs: number, what: () => string, act: Promise<Result>): Promise<Result> {
     const late = Symbol('late')
     const outcome = await Promise.race([act, this.world.sleep(limitMs).then((): typeof late => late)])

@@ -16,21 +16,23 @@ import {
 import { watchInSyncReplicas } from './isr-watch.ts'
 import { OutageCheck } from './outage-check.ts'
 
-/** Clients of the plain records, and how many where other programs are at work too. */
+/** The numbers of plain producers and consumers. Fewer run alongside an application. */
 const PRODUCERS = 3
 const CONSUMERS = 2
 const FEW = 1
 const SHARE_GROUP_STATE = '__share_group_state'
-/** When all is mended, everything has to come right within this time. */
+/** The time within which the cluster must recover after the faults are repaired. */
 const PEACE_MS = 60_000
-/** From the beginning of an outage until clients are served again. A broker session lasts 3 s. */
+/** The time within which clients must be served again after an outage starts. The broker session timeout is 3 s. */
 const FAILOVER_MS = 20_000
-/** Sessions of members that were killed and transactions that were left open end first. */
+/**
+ * The time for applications to finish, including session timeouts of killed members and timeouts of open transactions.
+ */
 const WORK_MS = 120_000
 
 type Topics = Awaited<ReturnType<ClusterClient['topics']>>
 
-/** Turn after turn, first the faults, then the peace in which all replicas get in sync. */
+/** Runs the turns of a plan. Each turn injects faults, repairs them, and waits for all replicas to be in sync. */
 export class ClusterStory {
   readonly #stage: ClusterStage
   readonly #faults: ClusterFaults
@@ -47,7 +49,7 @@ export class ClusterStory {
     if (plan.hasTwoDirectories) await Promise.all(plan.brokerIds.map((id) => cluster.node(id).format()))
     await this.#stage.within(PEACE_MS, () => 'the cluster starts', cluster.start())
     const work = workOf(this.#stage)
-    // The records of clients bear the time 0, and all are to be there in the end.
+    // Disable retention: the records have timestamp 0 and must all survive until the end.
     this.#stage.topicId = await this.#createTopic(
       { name: TOPIC, configs: { 'retention.ms': '-1' } },
       this.#stage.partitionIndexes.length,
@@ -86,7 +88,7 @@ export class ClusterStory {
     await this.#stage.within(WORK_MS, () => `clients come to their end; ${this.#stage.doing}`, this.#all(clients))
     await this.#checkProgress()
     await this.#readAll()
-    // The last records, which no producer was told of, get to all.
+    // Let the last, unacknowledged records reach all replicas.
     await this.#makePeace()
     await world.sleep(2_000)
     const topics = await this.#agreedTopics()
@@ -126,7 +128,7 @@ export class ClusterStory {
     return this.#stage.within(PEACE_MS, () => `all nodes run, but for ${this.#stage.machines.down}`, this.#faults.end())
   }
 
-  /** What all brokers say of topics and partitions, which is the same when nothing changes any more. */
+  /** Waits until all brokers report the same topic metadata, and returns it. */
   async #agreedTopics(): Promise<Topics> {
     let agreed: Topics = []
     await this.#until('all brokers tell the same of all topics', async () => {
@@ -138,7 +140,7 @@ export class ClusterStory {
     return agreed
   }
 
-  /** By folder of a partition. */
+  /** Returns the offset range that replicas must have, by partition directory name. */
   async #keptRanges(topics: Topics): Promise<Map<string, KeptRange>> {
     const ranges = new Map<string, KeptRange>()
     for (const { name, partitions } of topics) {
@@ -166,7 +168,7 @@ export class ClusterStory {
     return offset!
   }
 
-  /** Errors are for an operator to act on, and none of these faults but a full or failed disk calls for one. */
+  /** Checks that no node logged an error, unless a disk fault explains it. */
   #checkLogs(): void {
     const names = [...this.#stage.cluster.nodes.values()].map(({ node }) => node.name)
     for (const { timeMs, node, message, fields } of this.#stage.world.log.errors()) {
@@ -175,7 +177,7 @@ export class ClusterStory {
     }
   }
 
-  /** The first violation ends the wait. */
+  /** Waits for all clients, or until the first violation. */
   async #all(clients: readonly Promise<void>[]): Promise<void> {
     let isDone = false
     const done = Promise.all(clients).then(() => {
@@ -206,7 +208,7 @@ export class ClusterStory {
     }
   }
 
-  /** Gives its id. */
+  /** Creates a topic and returns its ID. */
   async #createTopic(
     { name, configs = {} }: ClusterWork['topics'][number],
     numPartitions = this.#stage.plan.partitionCount,
@@ -225,7 +227,7 @@ export class ClusterStory {
   async #makePeace(): Promise<void> {
     const { replicationFactor } = this.#stage.plan
     await this.#endFaults()
-    // A broker that was cut off would tell of replicas that were in sync then.
+    // Wait for current metadata first, because a broker that was isolated would report a stale ISR.
     await this.#until('all brokers know the newest metadata', async () => this.#stage.isMetadataKnown)
     await this.#until('all replicas are in sync', async () => {
       const partitions = (await this.#inspector.topics()).flatMap((topic) => topic.partitions)
@@ -247,7 +249,7 @@ export class ClusterStory {
     return this.#until(`partition ${index} takes a record`, () => this.#inspector.write(index))
   }
 
-  /** Everything that was ever acknowledged or read has to be there, at its place. */
+  /** Checks that every record that was acknowledged or read is still at its offset. */
   async #readAll(): Promise<void> {
     const { history, partitionIndexes } = this.#stage
     for (const index of partitionIndexes) {

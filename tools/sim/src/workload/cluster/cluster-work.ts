@@ -3,15 +3,15 @@ import { ConnectionError } from '@ottla/client/connection'
 import { KafkaError } from '@ottla/protocol'
 import type { ClusterStage } from './cluster-stage.ts'
 
-/** What programs do on the cluster beside the plain records of its clients. Its checks are its own. */
+/** An application that runs alongside the plain clients and does its own checks. */
 export interface ClusterWork {
   /** The topics that it needs, with their settings. */
   readonly topics: readonly { readonly name: string; readonly configs?: Readonly<Record<string, string>> }[]
-  /** Goes on until the faults are over, ends what it has begun, and rejects with what was wrong. */
+  /** Runs until the faults end, finishes its pending work, and rejects if a check fails. */
   run(): Promise<void>
 }
 
-/** A client of `@ottla/client` on a machine of its own, which is started anew. */
+/** Restarts a simulated machine and creates an `@ottla/client` client on it. */
 export function clientOn({ world, cluster, plan }: ClusterStage, machine: string): Client {
   const addresses = plan.brokerIds.map((id) => `${cluster.node(id).node.name}:${cluster.node(id).port}`)
   return new Client({
@@ -23,23 +23,23 @@ export function clientOn({ world, cluster, plan }: ClusterStage, machine: string
 }
 
 /**
- * `max.poll.interval.ms` of members of groups. A request to join waits for that long, and nothing tells a client of a coordinator that
- * has lost power meanwhile.
+ * The `max.poll.interval.ms` of group members. It also bounds how long a JoinGroup waits for a coordinator that has
+ * silently lost power.
  */
 export const JOIN_MS = 10_000
 
-/** What a program is told by a cluster that is in trouble, as opposed to what is wrong in the program. */
+/** Whether the error comes from a cluster fault rather than from a bug in the application. */
 export function isOfCluster(error: unknown): boolean {
   return error instanceof ClientError || error instanceof KafkaError || error instanceof ConnectionError
 }
 
-/** All that is in a topic for readers of committed records, by partition, as soon as no transaction is open there. */
+/** Waits until the topic has no open transaction, and returns its committed records by partition. */
 export async function readCommitted(stage: ClusterStage, client: Client, topic: string): Promise<FoundRecord[][]> {
   const found: FoundRecord[][] = []
   for (let partition = 0; partition < stage.plan.partitionCount; partition += 1) {
     const endFor = (isolation: 'read-committed' | 'read-uncommitted') =>
       client.admin.partitions.offsetAt({ topic, partition }, 'latest', isolation)
-    // A producer hears of a commit before the partitions do.
+    // A commit is acknowledged before its markers reach the partitions.
     for (let attempt = 0; (await endFor('read-committed')) < (await endFor('read-uncommitted')); attempt += 1) {
       await stage.backOff(attempt)
     }

@@ -8,7 +8,7 @@ import { TopicsWork } from './topics-work.ts'
 
 export { COMPACTED_TOPIC }
 
-/** What the plan has programs do beside the plain records. */
+/** Creates the application that the plan selects, if any. */
 export function workOf(stage: ClusterStage): ClusterWork | undefined {
   switch (stage.plan.work) {
     case undefined:

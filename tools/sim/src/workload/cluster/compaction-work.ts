@@ -8,18 +8,17 @@ const WRITERS = 2
 const KEYS = 12
 
 /**
- * Writers keep the newest value of some keys in a topic that every broker compacts for itself. A reader gets the newest value
- * that was acknowledged of each key, or one that came later.
+ * Updates keys in a compacted topic. For each key, a consumer must read the latest acknowledged value or a later one.
  */
 export class CompactionWork implements ClusterWork {
   readonly topics: ClusterWork['topics']
   readonly #stage: ClusterStage
-  /** By key: where its newest acknowledged value stands, which no other writer changes. */
+  /** The latest acknowledged record of each key. Each key has only one producer. */
   readonly #acknowledged = new Map<
     string,
     { readonly partition: number; readonly offset: number; readonly value: string | null }
   >()
-  /** By key: whether a later value may be there that its writer was not told of. */
+  /** Keys that may have a later, unacknowledged value. */
   readonly #isDoubtful = new Set<string>()
 
   constructor(stage: ClusterStage) {
@@ -70,7 +69,7 @@ export class CompactionWork implements ClusterWork {
         this.#acknowledged.set(key, { ...place!, value })
         this.#isDoubtful.delete(key)
       } catch (error) {
-        // No broker could take it in time. It may be there all the same.
+        // The send timed out, but the record may still have been written.
         if (recoveryOf(error) !== 'retriable') throw error
       }
     }

@@ -3,18 +3,18 @@ import { batches, CorruptBatchError } from '@ottla/protocol/record'
 import { logDirectoriesOn } from '../../checkers/log-directories.ts'
 import { recoveryPointsOn } from '../../checkers/recovery-points.ts'
 
-/** Where the checksum of a batch stands, which covers all that is behind it. */
+/** The position of the CRC in a batch. It covers all bytes after it. */
 const CRC_AT = 17
 
-/** New, empty disks in place of the old ones, while no process runs. */
+/** Replaces the disks with empty ones. The process must be down. */
 export function loseDisks({ volume }: DiskDevice, directories = logDirectoriesOn(volume)): void {
   for (const directory of directories) volume.remove(directory)
   volume.settle()
 }
 
 /**
- * Flips a bit in a batch of each partition that its broker has not synced, while no process runs. What is older no start looks at:
- * there readers find it out by the checksum.
+ * Flips a bit in an unflushed batch of each partition while the process is down. Flushed batches are left alone,
+ * because recovery does not validate them.
  */
 export function rotUnsynced(disk: DiskDevice, random: SeededRandom): void {
   for (const directory of logDirectoriesOn(disk.volume)) rotUnsyncedIn(disk, directory, random)
@@ -38,7 +38,7 @@ function rotUnsyncedIn(disk: DiskDevice, directory: string, random: SeededRandom
   }
 }
 
-/** Up to where a loss of power has left something else. */
+/** Lists a segment's batches up to the first one that a power loss has damaged. */
 function wholeBatches(log: Uint8Array): { baseOffset: number; position: number; sizeBytes: number }[] {
   const found: { baseOffset: number; position: number; sizeBytes: number }[] = []
   let position = 0

@@ -20,22 +20,23 @@ const RELAYS = 2
 const INPUT = 'input'
 const OUTPUT = 'output'
 
-/** Of producers: brokers that are gone do not answer. */
+/** Short producer timeouts, because dead brokers never respond. */
 const PATIENCE = { requestTimeoutMs: 2_000, retryBackoffMs: 50 }
 
 class WantedAbort extends Error {}
 
 /**
- * Writers fill one topic, with transactions and without. Relays of one group copy what is committed of it into another: each writes
- * some records and the offsets that it has come to in one transaction. Relays are killed, and some transactions aborted. In
- * the end both topics have the same committed records, each once and in order, and no reader has ever got anything else.
+ * Tests exactly-once processing. Plain and transactional producers fill an input topic. A group of relays copies its
+ * committed records to an output topic, committing offsets in the same transactions. Relays are killed and some
+ * transactions abort. Both topics must end with the same committed records, once each and in order, and no consumer may
+ * see any others.
  */
 export class ExactlyOnceWork implements ClusterWork {
   readonly topics = [{ name: INPUT }, { name: OUTPUT }]
   readonly #stage: ClusterStage
   readonly #random: SeededRandom
   readonly #written = new WrittenRecords()
-  /** What a reader of the copies has been given, by partition. */
+  /** The records consumed from the output topic, by partition. */
   readonly #read: FoundRecord[][]
   readonly #copied: Promise<void>
   #onCopied!: () => void
@@ -72,7 +73,7 @@ export class ExactlyOnceWork implements ClusterWork {
     this.#isCopied = true
     this.#onCopied()
     await helpers
-    // Nothing comes behind what is complete.
+    // Read again to check that no records appear after the copy is complete.
     output = await readCommitted(this.#stage, inspector, OUTPUT)
     for (let partition = 0; partition < partitionCount; partition += 1) {
       checkSame(`copies in partition ${partition}`, input[partition]!, output[partition]!)
@@ -117,7 +118,7 @@ export class ExactlyOnceWork implements ClusterWork {
       const isKilled = !this.#stage.isOver && random.chance(0.5)
       const lifeMs = random.integer(8_000)
       const work = this.#copy(client, name, random)
-      // A life ends with the first failure. What it is still at when it is killed never does.
+      // An incarnation ends at its first failure. If it is killed, its pending work never completes.
       const end = work.catch((error: unknown) => {
         if (!(error instanceof WantedAbort) && !isOfCluster(error)) throw error
       })
@@ -127,7 +128,7 @@ export class ExactlyOnceWork implements ClusterWork {
     }
   }
 
-  /** Until something fails: then the next life goes on from the offsets that are committed. */
+  /** Copies records until a failure. The next incarnation resumes from the committed offsets. */
   async #copy(client: Client, name: string, random: SeededRandom): Promise<void> {
     const consumer = client.consumer({
       groupId: 'relays',
@@ -165,7 +166,7 @@ export class ExactlyOnceWork implements ClusterWork {
           read.push(...records)
           if (records.length > 0) emptyCount = -1
         } catch (error) {
-          // The cluster could not be reached for long.
+          // The cluster may have been unreachable for longer than the timeout.
           if (recoveryOf(error) !== 'retriable') throw error
         }
       }

@@ -9,8 +9,8 @@ import { type ClusterWork, clientOn, JOIN_MS, readCommitted } from './cluster-wo
 const TOPIC = 'orders'
 
 /**
- * Members of one group that come and go, while its coordinator moves from broker to broker. Each partition has one reader at a time,
- * no commit is lost or ahead of the work, and in the end every record was handled.
+ * Runs a consumer group whose members come and go while its coordinator moves. Each partition must have one consumer at
+ * a time, no commit may be lost or premature, and every record must be processed.
  */
 export class GroupWork implements ClusterWork {
   readonly topics = [{ name: TOPIC }]
@@ -55,7 +55,7 @@ export class GroupWork implements ClusterWork {
       try {
         await client.produce(TOPIC, [{ key: `${number % 17}`, value: `${number}` }])
       } catch (error) {
-        // No broker could take it in time. It may be there all the same.
+        // The send timed out, but the record may still have been written.
         if (recoveryOf(error) !== 'retriable') throw error
       }
     }

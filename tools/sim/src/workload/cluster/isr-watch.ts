@@ -4,7 +4,7 @@ import { type ClusterStage, TOPIC } from './cluster-stage.ts'
 
 const PAUSE_MS = 300
 
-/** Checks the in-sync replicas against their disks while the faults go on, whenever a broker with the newest metadata names them. */
+/** Checks the disks of in-sync replicas during the faults, using the ISR from a broker with current metadata. */
 export async function watchInSyncReplicas(stage: ClusterStage): Promise<void> {
   const { world, plan, cluster, machines, history } = stage
   const random = world.random.fork('in-sync replicas')
@@ -18,7 +18,7 @@ export async function watchInSyncReplicas(stage: ClusterStage): Promise<void> {
     const topic = (await client.topicsOn(brokerId)).find(({ name }) => name === TOPIC)
     if (topic === undefined || stage.metadataEnd !== metadataEnd) continue
     for (const { partitionIndex, isrNodes } of topic.partitions) {
-      // The controller has not heard yet of what a broker lost that is down.
+      // Skip brokers that are down: the controller does not know yet that they lost data.
       const running = isrNodes.filter((id) => machines.isUp(id)).map((id) => cluster.node(id).node)
       checkInSyncReplicas(`${TOPIC}-${partitionIndex}`, running, ends[partitionIndex]!)
     }

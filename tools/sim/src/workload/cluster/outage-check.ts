@@ -133,7 +133,7 @@ function findLeaderless(topics: Topics): string | undefined {
   return found && `${found.folder} has no leader`
 }
 
-/** Only of `TOPIC`: other topics may be created and deleted all the time. */
+/** Describes the leaders of `TOPIC` only, because other topics may be created and deleted at any time. */
 function describeLeaders(topics: Topics): string {
   return partitionsOf(topics.filter(({ name }) => name === TOPIC))
     .map(({ folder, leaderId }) => `${folder}: ${leaderId}`)

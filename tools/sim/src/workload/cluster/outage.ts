@@ -31,7 +31,7 @@ export class Outage {
   apply({ network }: World): void {
     if (this.kind === 'frozen') this.#node.pause()
     if (this.kind === 'isolated') network.isolate(this.#node.name)
-    // Another program takes whatever the broker frees.
+    // Simulate another process that takes any space that the broker frees.
     if (this.kind === 'full disk') this.#node.disk.volume.setCapacity(0)
   }
 }

@@ -7,14 +7,14 @@ import { type ClusterWork, clientOn, isOfCluster, readFrom } from './cluster-wor
 const TOPIC = 'again'
 
 /**
- * A topic that is deleted and made again under the same name, while brokers that have replicas of it are away. What was acknowledged
- * since its last creation is there, and nothing from before.
+ * Deletes and recreates a topic while some of its replicas are down. The topic must have all records acknowledged since
+ * its last creation, and no older ones.
  */
 export class TopicsWork implements ClusterWork {
   readonly topics = []
   readonly #stage: ClusterStage
   readonly #client: Client
-  /** Values of the present topic by partition and offset. */
+  /** The acknowledged values of the current topic, by partition and offset. */
   #acknowledged = new Map<string, string>()
   #generation = 0
   #writtenCount = 0
@@ -50,7 +50,7 @@ export class TopicsWork implements ClusterWork {
     this.#generation += 1
     this.#acknowledged = new Map()
     const topic = { name: TOPIC, partitions: partitionCount, replicationFactor }
-    // The answer to a creation that was done may have been lost.
+    // An earlier attempt may have succeeded without a response.
     await this.#insist('TOPIC_ALREADY_EXISTS', () => this.#client.admin.topics.create([topic]).then(succeeded))
     while (this.#deleted.has(this.#id)) {
       await this.#stage.world.sleep(20)
@@ -60,32 +60,32 @@ export class TopicsWork implements ClusterWork {
     }
   }
 
-  /** Deletes some of the oldest records. They may come back when a broker is killed, and nothing behind them may go. */
+  /** Deletes some of the oldest records. A kill may undo the deletion, but later records must never be removed. */
   async #trim(partition: number, random: SeededRandom): Promise<void> {
     const places = [...this.#acknowledged.keys()].filter((place) => place.startsWith(`${partition}@`))
     const offset = 1 + Number(random.pick(places)?.split('@')[1] ?? -1)
     for (const place of places) if (Number(place.split('@')[1]) < offset) this.#acknowledged.delete(place)
-    // The request names no topic id, and may come late: it counts for later topics of this name too.
+    // DeleteRecords has no topic ID, so a delayed request may also affect a recreated topic.
     const { deletedBelow } = this.#stage
     const folder = `${TOPIC}-${partition}`
     deletedBelow.set(folder, Math.max(offset, deletedBelow.get(folder) ?? 0))
     try {
       await this.#client.admin.topics.deleteRecords([{ topic: TOPIC, partition, offset }])
     } catch (error) {
-      // What could not be deleted stays.
+      // A failed deletion is acceptable.
       if (!isOfCluster(error)) throw error
     }
   }
 
   async #delete(): Promise<void> {
     this.#deleted.add(this.#id)
-    // By its id: what is asked for again may have been done, and the first request may still come and find the next topic.
+    // Delete by ID, because a delayed duplicate request could otherwise delete the recreated topic.
     await this.#insist('UNKNOWN_TOPIC_ID', async () => {
       succeeded(await this.#client.admin.topics.delete([{ id: this.#id }]))
     })
   }
 
-  /** Until it is done, or the answer says that it was. */
+  /** Retries until the operation succeeds or fails with `doneName`, which means that it already succeeded. */
   async #insist(doneName: string, act: () => Promise<unknown>): Promise<void> {
     for (;;) {
       try {
@@ -93,7 +93,7 @@ export class TopicsWork implements ClusterWork {
         return
       } catch (error) {
         if (error instanceof KafkaError && error.errorName === doneName) return
-        // While brokers are away there may be too few for its replicas.
+        // Too few brokers may be up for the replication factor.
         const isRefused = error instanceof KafkaError && error.errorName === 'INVALID_REPLICATION_FACTOR'
         if (!isRefused && recoveryOf(error) !== 'retriable') throw error
         await this.#stage.world.sleep(50)
@@ -110,7 +110,7 @@ export class TopicsWork implements ClusterWork {
     }
   }
 
-  /** A broker that has not heard of the new topic yet goes on with the old one. */
+  /** Checks the topic's records, retrying because a broker with stale metadata still serves the old topic. */
   async #check(): Promise<void> {
     for (;;) {
       const wrong = await this.#findWrong()
@@ -120,7 +120,7 @@ export class TopicsWork implements ClusterWork {
     }
   }
 
-  /** What is read and was not acknowledged since the last creation, or the other way round. */
+  /** Describes a mismatch between the records read and those acknowledged since the last creation, if there is one. */
   async #findWrong(): Promise<string | undefined> {
     const found = new Map<string, string>()
     for (let partition = 0; partition < this.#stage.plan.partitionCount; partition += 1) {

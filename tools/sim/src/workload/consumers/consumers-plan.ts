@@ -5,21 +5,21 @@ export interface ReaderPlan {
   readonly settings: ConsumerOptions
   readonly way: 'loop' | 'batches' | 'run' | 'run by key'
   readonly concurrency: number
-  /** How long the handling of a record takes. */
+  /** The range of processing times per record. */
   readonly workMs: readonly [number, number]
-  /** How often a handler fails. */
+  /** The probability that a handler throws. */
   readonly failureProbability: number
-  /** Lives of the reader, one after the other; the last one goes on to the end. */
+  /** The consumer's successive incarnations. The last one runs until the end. */
   readonly lives: readonly { readonly lengthMs: number; readonly ending: 'close' | 'kill'; readonly awayMs: number }[]
 }
 
-/** Everything that a seed decides before its run begins. */
+/** The parameters that a seed determines before the run starts. */
 export interface ConsumersPlan {
   readonly partitionCount: number
   readonly recordCount: number
   readonly readers: readonly ReaderPlan[]
   readonly network: 'calm' | 'slow' | 'reset' | 'cut'
-  /** When the broker is killed or stopped, and for how long it is away. */
+  /** When the broker is killed or stopped, and how long it stays down. */
   readonly troubles: readonly { readonly afterMs: number; readonly ending: 'kill' | 'stop'; readonly downMs: number }[]
 }
 

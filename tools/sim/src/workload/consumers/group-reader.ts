@@ -13,14 +13,14 @@ export interface GroupReaderOptions {
   readonly isEnding: () => boolean
 }
 
-/** What a handler throws now and then. */
+/** An injected handler error. */
 class Failure extends Error {}
 
-/** A program that reads as a member of a group, is closed or killed, and comes back. */
+/** An application that consumes as a group member, is closed or killed, and restarts. */
 export class GroupReader {
   readonly #options: GroupReaderOptions
   readonly #random: SeededRandom
-  /** A batch of many records would never be handled if each of them went on failing now and then. */
+  /** Limit injected failures, or a large batch might never be processed. */
   #failuresLeft = 5
 
   constructor(options: GroupReaderOptions) {
@@ -38,7 +38,7 @@ export class GroupReader {
     while (!isEnding()) await this.#live(undefined, 'close')
   }
 
-  /** Reads for so long, or to the end; a handler that fails ends it early. */
+  /** Consumes for `lengthMs`, or until the run ends. A handler failure ends the incarnation early. */
   async #live(lengthMs: number | undefined, ending: 'close' | 'kill'): Promise<void> {
     const { world, name, plan, book, topic, bootstrapServers, isEnding } = this.#options
     const node = world.node(name)
@@ -85,7 +85,7 @@ export class GroupReader {
     else while (!hasEnded && !isEnding()) await world.sleep(100)
     if (ending === 'kill') node.kill()
     else await consumer.close({ timeoutMs: 5_000 })
-    // Whatever it is still at is not its business any more.
+    // Ignore any processing that this incarnation still has in progress.
     isOver = true
     if (ending === 'close') {
       await over

@@ -1,24 +1,24 @@
 import { Violation } from '../../checkers/violation.ts'
 
-/** One life of a reader, as the book knows it. */
+/** One incarnation of a consumer. */
 export interface ReadingLife {
   readonly name: string
-  /** Whether the reader takes the partition for its own at the moment. */
+  /** Whether the consumer currently believes that it owns the partition. */
   owns(partition: number): boolean
 }
 
 interface Partition {
-  /** Everything before it is handled. */
+  /** All records below this offset have been processed. */
   floor: number
   readonly handled: Set<number>
   readonly inHand: Map<ReadingLife, Set<number>>
-  /** Up to where each life has been given records. */
+  /** The position of each consumer incarnation. */
   readonly positions: Map<ReadingLife, number>
 }
 
 /**
- * What readers of one group were given, and what they have handled. No partition has two readers, and none begins behind a record
- * that was not handled: a commit that ran ahead of the work would let it.
+ * Tracks which records a group's consumers received and processed. Checks that no partition has two consumers, and that
+ * no consumer skips an unprocessed record, as a premature commit would cause.
  */
 export class ReadingBook {
   readonly #partitions: Partition[]
@@ -60,7 +60,7 @@ export class ReadingBook {
     while (book.handled.delete(book.floor)) book.floor += 1
   }
 
-  /** The life is over, or has lost everything: what it was given next is a new beginning. */
+  /** Clears the state of a consumer that has ended or lost its partitions. */
   forget(life: ReadingLife): void {
     for (const { inHand, positions } of this.#partitions) {
       inHand.delete(life)

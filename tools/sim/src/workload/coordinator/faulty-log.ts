@@ -4,12 +4,12 @@ import type { SeededRandom, World } from '@ottla/platform/simulated'
 import type { ErrorName } from '@ottla/protocol'
 import { BatchCursor, type BatchView, NO_PRODUCER_ID, RecordBatchBuilder } from '@ottla/protocol/record'
 
-/** How the log of a coordinator is doing. May be changed at any time. */
+/** The latencies and failure rates of a coordinator's log. They may change during a run. */
 export interface LogConditions {
-  /** From the call of `append` until its outcome is known; the batches land somewhere on the way. */
+  /** The latency range of `append`. The batches reach the log at some point within that time. */
   appendMs: readonly [number, number]
   readMs: readonly [number, number]
-  /** How likely it is that an append fails. */
+  /** The probability that an append fails. */
   appendFails: number
   readFails: number
 }
@@ -21,9 +21,9 @@ export const LOG_AT_EASE: Readonly<LogConditions> = {
   readFails: 0,
 }
 
-/** Nothing of the append is in the log. */
+/** Errors after which none of the appended batches are in the log. */
 const REFUSALS: readonly ErrorName[] = ['NOT_LEADER_OR_FOLLOWER', 'KAFKA_STORAGE_ERROR', 'NOT_ENOUGH_REPLICAS']
-/** All of it is, though the caller cannot know. */
+/** Errors after which all appended batches are in the log, although the caller cannot know that. */
 const DOUBTS: readonly ErrorName[] = ['NOT_ENOUGH_REPLICAS_AFTER_APPEND', 'REQUEST_TIMED_OUT']
 const BATCHES_PER_READ = 20
 const BATCH_BYTES_MAX = 1_048_588
@@ -35,17 +35,17 @@ interface Append {
 }
 
 /**
- * The log of one partition of an internal topic, which outlives the coordinators that use it. Appends take time, fail
- * before or after they have landed, and are cut off by a kill; the log is compacted now and then. What a coordinator
- * has read is spoiled when it reads on: the bytes were lent.
+ * A simulated partition of an internal topic that outlives its coordinators. Appends are slow, fail before or after
+ * writing, and are interrupted by kills. The log is compacted occasionally. Each read overwrites the buffer of the
+ * previous read, to expose use after release.
  */
 export class FaultyLog {
   readonly conditions: LogConditions = { ...LOG_AT_EASE }
-  /** Of all that has landed, in order. */
+  /** Called for each batch that reaches the log, in order. */
   onLanded: (batch: BatchView) => void = () => undefined
   readonly #world: World
   readonly #random: SeededRandom
-  /** Each a whole batch. */
+  /** One complete batch per element. */
   #batches: Uint8Array[] = []
   #endOffset = 0
   #leader = 0
@@ -64,7 +64,7 @@ export class FaultyLog {
     return this.#batches
   }
 
-  /** The log to a new coordinator. Appends of the one before it that have not landed yet never will. */
+  /** Hands the log to a new coordinator and discards the previous coordinator's unwritten appends. */
   lead(clock: Clock): CoordinatorLog {
     this.#leader += 1
     const leader = this.#leader
@@ -87,7 +87,7 @@ export class FaultyLog {
     }
   }
 
-  /** The process has ended: of what was under way, a beginning is in the log. */
+  /** Simulates a process crash: only a prefix of each append in flight reaches the log. */
   cutOff(): void {
     for (const append of this.#underWay) {
       const cursor = new BatchCursor(append.bytes)

@@ -2,7 +2,7 @@ import type { SeededRandom, World } from '@ottla/platform/simulated'
 import type { ApiSpec, MessageInput } from '@ottla/protocol'
 import { Reader, Writer } from '@ottla/protocol'
 
-/** The connection is gone, or nothing has come over it for too long; what was asked may have been done or not. */
+/** The connection closed or timed out. The request may or may not have been executed. */
 export class BrokenError extends Error {
   constructor() {
     super('the connection broke')
@@ -10,35 +10,35 @@ export class BrokenError extends Error {
   }
 }
 
-/** A request as it comes in. */
+/** A request as the server receives it. */
 export interface Arrival {
   readonly apiKey: number
   readonly version: number
   readonly clientId: string
-  /** Lent: spoiled once it is answered. */
+  /** The request's buffer, which is overwritten after the response is sent. */
   readonly bytes: Uint8Array
 }
 
-/** How the network is doing. May be changed at any time. */
+/** The latencies and failure rates of the network. They may change during a run. */
 export interface WireConditions {
   transitMs: readonly [number, number]
-  /** How likely it is that a connection breaks when something is sent over it. */
+  /** The probability that a send breaks the connection. */
   breaks: number
-  /** How likely it is that a connection falls silent: nothing comes back any more, and neither side gets an error. */
+  /** The probability that a connection hangs: responses stop, and neither side gets an error. */
   fallsSilent: number
-  /** Requests of a broken connection may come in this much later, after those of the next connection. */
+  /** The extra delay for requests of a broken connection, which may arrive after those of the next connection. */
   lateMs: readonly [number, number]
 }
 
 export const WIRE_AT_EASE: Readonly<WireConditions> = { transitMs: [0.2, 2], breaks: 0, fallsSilent: 0, lateMs: [0, 0] }
 
 /**
- * The network between clients and a coordinator. Requests of one connection arrive in order and are answered one after
- * the other. When it breaks, what was on its way is lost or comes late, and the answers are lost.
+ * The simulated network between clients and a coordinator. A connection's requests arrive in order and are handled one
+ * at a time. If the connection breaks, requests in flight are lost or delayed, and responses are lost.
  */
 export class Wire {
   readonly conditions: WireConditions = { ...WIRE_AT_EASE }
-  /** `undefined` while no server listens: connections are refused. */
+  /** The request handler. While it is `undefined`, connections are refused. */
   server: ((arrival: Arrival) => Promise<Uint8Array>) | undefined
   readonly world: World
   readonly random: SeededRandom
@@ -50,7 +50,7 @@ export class Wire {
     this.random = random
   }
 
-  /** Rejects where the server cannot be reached. */
+  /** Opens a connection. Rejects if the server is unreachable. */
   async connect(clientId: string): Promise<Link> {
     await this.world.sleep(this.random.between(this.conditions.transitMs))
     if (this.server === undefined || this.isCut(clientId)) throw new BrokenError()
@@ -66,13 +66,13 @@ export class Wire {
     return false
   }
 
-  /** Nothing goes to or from the clients on this machine, whose names begin with its own. Neither side gets an error. */
+  /** Silently drops all traffic of the clients whose IDs start with the machine's name. */
   cut(machine: string, durationMs: number): void {
     this.#cutUntilMs.set(`${machine}.`, this.world.nowMs + durationMs)
     for (const link of this.#links) if (link.clientId.startsWith(`${machine}.`)) link.isSilent = true
   }
 
-  /** The server's process has ended. What it has not taken yet is lost. */
+  /** Closes all connections after a server crash. Requests that were not yet received are lost. */
   breakAll(): void {
     for (const link of [...this.#links]) link.close({ isServerGone: true })
   }
@@ -97,7 +97,7 @@ export class Link {
   readonly #wire: Wire
   readonly #sent = new Set<Sent>()
   #lastArrivalMs = 0
-  /** The server takes the next request when it has answered the one before. */
+  /** Serializes requests: the server handles each one after responding to the previous one. */
   #serving: Promise<void> = Promise.resolve()
 
   constructor(wire: Wire, clientId: string) {
@@ -105,7 +105,7 @@ export class Link {
     this.clientId = clientId
   }
 
-  /** Rejects with a `BrokenError` where there is no answer in time; the connection is closed then. */
+  /** Sends a request. On timeout, closes the connection and rejects with a `BrokenError`. */
   async ask<Request, Response>(
     api: ApiSpec<Request, Response>,
     version: number,
@@ -128,7 +128,7 @@ export class Link {
     }
   }
 
-  /** What is on its way to the server may still come in, and later than it would have. */
+  /** Closes the connection. Requests in flight may still reach the server after a delay. */
   close({ isServerGone = false } = {}): void {
     if (!this.isOpen) return
     this.isOpen = false
@@ -164,7 +164,7 @@ export class Link {
 
   async #serve(sent: Sent): Promise<void> {
     const { server, random, world, conditions } = this.#wire
-    // Over a silent connection requests still come in: only the answers never do.
+    // A hung connection still delivers requests and drops only responses.
     if (sent.isLost || server === undefined || this.#wire.isCut(this.clientId)) return
     sent.hasArrived = true
     const bytes = await server(sent.arrival)

@@ -1,19 +1,19 @@
-/** A partition of a topic, as text: `topic:3`. */
+/** A partition name such as `topic:3`. */
 export type PartitionName = string
 
 export interface Subscriber {
   readonly memberId: string
   readonly topics: readonly string[]
-  /** What it says that it has. */
+  /** The partitions that the member claims to own. */
   readonly owned: readonly PartitionName[]
-  /** In which generation it got that; -1 where its version does not tell. */
+  /** The generation in which the member got those partitions, or -1 if its subscription version omits it. */
   readonly generation: number
 }
 
 type Assignment = Map<string, PartitionName[]>
 type PartitionCounts = ReadonlyMap<string, number>
 
-/** Lets the members of a group share the partitions of topics, as the assignor of this name does. */
+/** Assigns partitions to members with the named assignor. */
 export function assign(name: string, members: readonly Subscriber[], counts: PartitionCounts): Assignment {
   switch (name) {
     case 'range':
@@ -60,7 +60,7 @@ function assignRoundRobin(members: readonly Subscriber[], counts: PartitionCount
   return assignment
 }
 
-/** Each member keeps what it has, as far as that is fair; the rest goes to those that have least. */
+/** Keeps existing assignments as far as balance allows, and gives the other partitions to the least loaded members. */
 function assignSticky(members: readonly Subscriber[], counts: PartitionCounts): Assignment {
   const assignment = emptyFor(members)
   const owners = ownersByClaim(members)
@@ -84,7 +84,7 @@ function assignSticky(members: readonly Subscriber[], counts: PartitionCounts): 
   return assignment
 }
 
-/** Who has which partition, as members claim; of two claims the one of the later generation counts. */
+/** Resolves the members' ownership claims. In a conflict, the later generation wins. */
 function ownersByClaim(members: readonly Subscriber[]): Map<PartitionName, string> {
   const claims = new Map<PartitionName, { memberId: string; generation: number }>()
   const disputed = new Set<PartitionName>()
@@ -100,7 +100,7 @@ function ownersByClaim(members: readonly Subscriber[]): Map<PartitionName, strin
   return new Map([...claims].map(([partition, { memberId }]) => [partition, memberId]))
 }
 
-/** What another member still has is not assigned in this round: its owner learns that it has to revoke it. */
+/** Withholds partitions that another member still owns, so that the owner revokes them first. */
 function withoutThoseOnTheMove(assignment: Assignment, members: readonly Subscriber[]): Assignment {
   const claimedBy = new Map<PartitionName, Set<string>>()
   for (const { memberId, owned } of members) {

@@ -19,15 +19,15 @@ import { type Held, Work } from './work.ts'
 
 const NO_GENERATION = -1
 const COOPERATIVE = 'cooperative-sticky'
-/** A round of joining takes as long as its slowest member may: a member that times out before delays it with a retry. */
+/** Long enough for the slowest member's join. A shorter timeout would cause retries that delay the rebalance. */
 const JOIN_TIMEOUT_MS = 30_000
 
 /**
- * One life of a member of a classic group, as consumers are: it joins, assigns where it leads, works, commits, sends
- * heartbeats, and joins again when it is told to.
+ * One incarnation of a classic group member. It joins, assigns partitions if it is the leader, consumes, commits and
+ * sends heartbeats.
  *
- * An eager member gives up all that it has before it joins. A cooperative one joins with what it has, and joins again when
- * it has given up what it was to give up. One that has lost its place has nothing any more.
+ * An eager member revokes all partitions before it joins. A cooperative member keeps them, and rejoins after revoking
+ * the ones that move. A member that was removed from the group drops all partitions.
  */
 export class ClassicMember implements Member {
   readonly groupId: string
@@ -41,13 +41,16 @@ export class ClassicMember implements Member {
   readonly #client: CoordinatorClient
   readonly #work: Work
   readonly #isCooperative: boolean
-  /** Others may speak the consumer protocol: then the coordinator has to understand what a leader gives. */
+  /**
+   * Whether other members may use the consumer protocol, in which case the coordinator must be able to parse
+   * assignments.
+   */
   readonly #isMixed: boolean
   #needsJoin = true
   #isEnded = false
   #lostJoins = 0
   #roundCount = 0
-  /** What it knew of topics when it assigned, while it leads. */
+  /** The partition counts that this member used for its last assignment as leader. */
   #countsKnown: string | undefined
 
   constructor(stage: GroupStage, groupId: string, plan: MemberPlan, life: number) {
@@ -98,7 +101,7 @@ export class ClassicMember implements Member {
     this.#client.disconnect()
   }
 
-  /** A static member goes without a word: it may come back before its session ends. */
+  /** Leaves the group. A static member sends no LeaveGroup, so that it can return within its session timeout. */
   async close(): Promise<void> {
     const { memberId, groupId } = this
     this.#end()
@@ -119,8 +122,6 @@ export class ClassicMember implements Member {
     this.#stage.ownership.leave(this)
   }
 
-  // ---- joining ----
-
   async #rejoin(): Promise<void> {
     if (this.generation === NO_GENERATION || this.memberId === '') this.#work.drop(this.held.keys())
     else await this.#prepare()
@@ -131,7 +132,7 @@ export class ClassicMember implements Member {
     await this.#sync(joined)
   }
 
-  /** What has to be given up before joining is given up, and its offsets are committed. */
+  /** Commits and revokes the partitions that must be released before joining. */
   async #prepare(): Promise<void> {
     const leaving = this.#isCooperative
       ? [...this.held.keys()].filter((partition) => !this.topics.includes(topicOf(partition)))
@@ -181,7 +182,7 @@ export class ClassicMember implements Member {
         this.#fence()
         return undefined
       case 'GROUP_MAX_SIZE_REACHED':
-        // A place may become free. A member that had one has lost it.
+        // The group is full, so retry later as a new member.
         this.#forget()
         this.memberId = ''
         await this.#client.sleep(1_000)
@@ -239,13 +240,13 @@ export class ClassicMember implements Member {
     }))
   }
 
-  /** What is new is taken at once; what is to be given up makes for another round. */
+  /** Applies an assignment. New partitions are taken immediately, and revocations trigger another rebalance. */
   async #takeUp(round: string, partitions: readonly PartitionName[]): Promise<void> {
     const before = this.#isCooperative ? [...this.held.keys()] : []
     const added = partitions.filter((partition) => !before.includes(partition))
     const removed = before.filter((partition) => !partitions.includes(partition))
     this.#needsJoin = removed.length > 0
-    // The one that has the name now.
+    // Use the ID of the topic that currently has this name.
     const idOf = (partition: PartitionName) => this.#stage.topics.byName(topicOf(partition))?.id
     if (this.#isMixed) {
       const partitions = added.map((name) => ({ name, topicId: idOf(name) }))
@@ -263,8 +264,6 @@ export class ClassicMember implements Member {
       this.#work.drop(removed)
     }
   }
-
-  // ---- working ----
 
   async #turn(): Promise<void> {
     await this.#client.sleep(this.#client.random.between(this.plan.heartbeatMs))
@@ -291,13 +290,13 @@ export class ClassicMember implements Member {
 
   async #commit(partitions: Iterable<PartitionName>): Promise<void> {
     const answer = await this.#work.commit(this, partitions)
-    // A group that is not there has no members: the next heartbeat will tell.
+    // If the group no longer exists, the next heartbeat reports that this member is unknown.
     if (this.#isOver || answer === 'NONE' || answer === 'GROUP_ID_NOT_FOUND') return
     demand(MEMBER_ERRORS.has(answer as ErrorName), () => `OffsetCommit of ${this.name} was answered with ${answer}`)
     await this.#told(answer as ErrorName)
   }
 
-  /** What an answer says of this member's place. */
+  /** Updates the membership state for an error in a response. */
   async #told(errorName: ErrorName): Promise<void> {
     switch (errorName) {
       case 'REBALANCE_IN_PROGRESS':
@@ -316,7 +315,7 @@ export class ClassicMember implements Member {
     }
   }
 
-  /** Another member may have its partitions by now. */
+  /** Handles removal from the group. Other members may already own this member's partitions. */
   #lose(errorName: 'UNKNOWN_MEMBER_ID' | 'ILLEGAL_GENERATION'): void {
     demand(!this.#stage.plan.isGentle, () => `${this.name} has lost its place for no reason: ${errorName}`)
     this.#stage.counts.lost += 1
@@ -339,9 +338,7 @@ export class ClassicMember implements Member {
     this.#work.drop(this.held.keys())
   }
 
-  // ---- habits ----
-
-  /** The process stands still, and knows nothing of it. */
+  /** Randomly freezes the member without its knowledge, like a long GC pause. */
   async #maybePause(): Promise<void> {
     const { random } = this.#client
     if (this.#stage.phase !== 'restless' || !random.chance(this.plan.habits.pauses)) return
@@ -371,7 +368,7 @@ export class ClassicMember implements Member {
   }
 }
 
-/** What any answer may say of a member's place. */
+/** Membership errors that any response may contain. */
 const MEMBER_ERRORS: ReadonlySet<ErrorName> = new Set([
   ...COORDINATOR_ERRORS,
   'REBALANCE_IN_PROGRESS',
@@ -386,6 +383,6 @@ const JOIN_ERRORS: ReadonlySet<ErrorName> = new Set([
   'UNKNOWN_MEMBER_ID',
   'FENCED_INSTANCE_ID',
   'GROUP_MAX_SIZE_REACHED',
-  // Of another process, which speaks the consumer protocol.
+  // Another process holds the instance ID through the consumer protocol.
   'UNRELEASED_INSTANCE_ID',
 ])

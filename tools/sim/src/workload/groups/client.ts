@@ -5,7 +5,7 @@ import type { GroupStage } from './group-stage.ts'
 
 const REQUEST_TIMEOUT_MS = 10_000
 
-/** A client of the coordinator with one connection, which it makes anew when it breaks. */
+/** A coordinator client with one connection, which reconnects after failures. */
 export class CoordinatorClient {
   readonly name: string
   readonly random: SeededRandom
@@ -18,7 +18,7 @@ export class CoordinatorClient {
     this.random = stage.world.random.fork(name)
   }
 
-  /** Rejects with a `BrokenError` where it is not known what became of the request. */
+  /** Sends a request. Rejects with a `BrokenError` if the outcome is unknown. */
   async ask<Request, Response>(
     api: ApiSpec<Request, Response>,
     version: number,

@@ -2,7 +2,7 @@ import { Reader, Writer } from '@ottla/protocol'
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '@ottla/protocol/records'
 import { indexOf, type PartitionName, type Subscriber, topicOf } from './assignors.ts'
 
-/** What members of classic groups say of themselves, and what their leader gives them, as bytes. */
+/** Encodes the subscription of a classic group member. */
 
 export function writeSubscription(subscription: Omit<Subscriber, 'memberId'>, version: number): Uint8Array {
   const { topics, owned, generation } = subscription
@@ -23,7 +23,10 @@ export function readSubscription(memberId: string, bytes: Uint8Array): Subscribe
   return { memberId, topics, owned: partitionsIn(ownedPartitions), generation: generationId }
 }
 
-/** An assignment, and for whom in which round it was made; `round` is empty where the coordinator may have to read it. */
+/**
+ * An assignment, tagged with its member and rebalance. `round` is empty if the coordinator may need to parse the
+ * assignment.
+ */
 export interface GivenAssignment {
   readonly round: string
   readonly memberId: string
@@ -39,7 +42,7 @@ export function writeAssignment({ round, memberId, instanceId, partitions }: Giv
   return Uint8Array.from(writer.finish())
 }
 
-/** `undefined` where the bytes are none that a leader has given. */
+/** Decodes an assignment. Returns `undefined` if no group leader wrote these bytes. */
 export function readAssignment(bytes: Uint8Array): GivenAssignment | undefined {
   if (bytes.length === 0) return undefined
   const reader = new Reader(bytes)

@@ -17,22 +17,21 @@ import { type Held, Work } from './work.ts'
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
 const STATIC_LEAVE_EPOCH = -2
-/** From this version on, members make their ids themselves, and may subscribe by regular expressions. */
+/** From this heartbeat version on, members generate their own IDs and may subscribe by regular expression. */
 const OWN_ID_VERSION = 1
 
 type Target = ReadonlyMap<PartitionName, Uuid>
 
 /**
- * One life of a member of a group of the consumer protocol (KIP-848), as consumers are: it sends heartbeats, gives up what is
- * not in its assignment any more, says so, and takes what it is given. What has not changed since the last answer it does
- * not say again; after a failure it says everything.
+ * One incarnation of a consumer-protocol member (KIP-848). It sends heartbeats, revokes and acknowledges removed
+ * partitions, and takes new ones. Heartbeats omit unchanged fields, except after a failure.
  */
 export class ConsumerMember implements Member {
   readonly groupId: string
   readonly plan: MemberPlan
   readonly instanceId: string | null
   memberId: string
-  /** The epoch of the member. */
+  /** The member epoch. */
   generation = JOIN_EPOCH
   isFenced = false
   readonly #stage: GroupStage
@@ -41,12 +40,12 @@ export class ConsumerMember implements Member {
   readonly #regex: string | null
   #names: readonly string[]
   #isEnded = false
-  /** Everything is to be said again. */
+  /** Whether the next heartbeat must include all fields. */
   #mustTellAll = true
   #haveNamesChanged = false
-  /** What the coordinator was told that it has. */
+  /** The owned partitions last reported to the coordinator. */
   #toldOwned = ''
-  /** Given by the coordinator, and not come to yet. */
+  /** The assignment that the member has received but not yet reconciled. */
   #target: Target | undefined
   #lostRequests = 0
   #heartbeatMs = 100
@@ -101,7 +100,7 @@ export class ConsumerMember implements Member {
     this.#client.disconnect()
   }
 
-  /** A static member says that it will be back, or that it will not. */
+  /** Leaves the group. A static member leaves either temporarily or permanently. */
   async close(): Promise<void> {
     const { memberId, groupId, instanceId } = this
     this.#end()
@@ -126,8 +125,6 @@ export class ConsumerMember implements Member {
     this.#work.drop(this.held.keys())
     this.#stage.ownership.leave(this)
   }
-
-  // ---- one heartbeat after the other ----
 
   async #turn(): Promise<void> {
     const isHurried = this.generation === JOIN_EPOCH || this.#ownedText() !== this.#toldOwned
@@ -208,7 +205,7 @@ export class ConsumerMember implements Member {
         return
       case 'UNRELEASED_INSTANCE_ID':
       case 'GROUP_MAX_SIZE_REACHED':
-        // A place may become free. A member that had one has lost it.
+        // The group is full, so retry later as a new member.
         this.#stage.counts.refused += 1
         if (this.generation !== JOIN_EPOCH) this.#forget()
         await this.#client.sleep(1_000)
@@ -219,7 +216,7 @@ export class ConsumerMember implements Member {
     }
   }
 
-  /** Another member may have its partitions by now: it comes back with nothing. */
+  /** Drops all partitions and prepares to rejoin, because other members may already own them. */
   #forget(): void {
     this.#work.drop(this.held.keys())
     this.generation = JOIN_EPOCH
@@ -227,9 +224,7 @@ export class ConsumerMember implements Member {
     this.#mustTellAll = true
   }
 
-  // ---- assignments ----
-
-  /** First what is to be given up, with its offsets; then what is new. */
+  /** Commits and revokes removed partitions, and then takes the new ones. */
   async #reconcile(target: Target): Promise<void> {
     const removed = [...this.held].filter(([partition, { topicId }]) => target.get(partition) !== topicId)
     const leaving = removed.map(([partition]) => partition)
@@ -281,14 +276,12 @@ export class ConsumerMember implements Member {
 
   async #commit(partitions: Iterable<PartitionName>): Promise<void> {
     const answer = (await this.#work.commit(this, partitions)) as ErrorName | 'NONE'
-    // Whatever that says of its place, the next heartbeat will too.
+    // Membership errors need no handling here, because the next heartbeat reports them too.
     demand(
       answer === 'NONE' || COMMIT_ERRORS.has(answer),
       () => `OffsetCommit of ${this.name} was answered with ${answer}`,
     )
   }
-
-  // ---- habits ----
 
   async #maybePause(): Promise<void> {
     const { random } = this.#client
@@ -333,7 +326,7 @@ const COMMIT_ERRORS: ReadonlySet<ErrorName> = new Set([
   'STALE_MEMBER_EPOCH',
   'UNKNOWN_MEMBER_ID',
   'GROUP_ID_NOT_FOUND',
-  // The group may have become a classic one.
+  // The group may have been converted to the classic protocol.
   'ILLEGAL_GENERATION',
   'REBALANCE_IN_PROGRESS',
   'FENCED_INSTANCE_ID',

@@ -27,11 +27,11 @@ import type { Arrival } from '../coordinator/wire.ts'
 import type { Coordinator, GroupStage } from './group-stage.ts'
 
 const BATCH_BYTES_MAX = 64 * 1024 * 1024
-/** A member that waits for others waits for a round of joining at most, which may have to be begun anew by a late write. */
+/** The longest that a request may wait: one rebalance, which a late write may restart. */
 const WAITS_MS = 60_000
 const GROUPS_IN_FETCH_FROM = 8
 
-/** What one API is to this process: the operation, and the answer where that fails. */
+/** The handler of one API, with its error response. */
 interface Served<Request, Response> {
   readonly api: ApiSpec<Request, Response>
   operate(
@@ -40,11 +40,11 @@ interface Served<Request, Response> {
     context: GroupRequestContext & { readonly topics: TopicView },
   ): Outcome<MessageInput<Response>>
   failed(request: Request, errorCode: number): MessageInput<Response>
-  /** Looks at the answer in the moment in which it is given. */
+  /** Checks the response as it is sent. */
   check?(stage: GroupStage, request: Request, response: Response, sinceMs: number): void
 }
 
-/** A broker, as far as members of groups see it: one partition of `__consumer_offsets`, life after life. */
+/** A restartable stand-in for a broker, which runs the coordinator of one `__consumer_offsets` partition. */
 export class CoordinatorProcess implements Coordinator {
   readonly node: SimulatedNode
   readonly #stage: () => GroupStage
@@ -100,7 +100,7 @@ export class CoordinatorProcess implements Coordinator {
   kill(): void {
     const { wire, log } = this.#stage()
     this.node.kill()
-    // A process that was killed answers no client.
+    // A killed process sends no responses, so cancel their deadlines.
     for (const overdue of this.#overdue) overdue.cancel()
     this.#overdue.clear()
     this.#runtime = undefined
@@ -109,7 +109,7 @@ export class CoordinatorProcess implements Coordinator {
     log.cutOff()
   }
 
-  /** What the broker does when topics change. Deleting offsets may fail, and expiry has to see to the rest. */
+  /** Notifies the coordinator of a topic change, as the broker does. If deleting offsets fails, they expire later. */
   async topicChanged(name: string, change: 'created' | 'grown' | 'deleted'): Promise<void> {
     this.#runtime?.peek((shard) => shard.topicsChanged([name], change === 'created'))
     if (change !== 'deleted') return
@@ -190,7 +190,7 @@ const servedByKey = new Map<number, Served<never, never>>([
   }),
   served(heartbeatApi, {
     operate: (shard, request) => shard.heartbeat(request),
-    // Sessions begin anew when the group has been read.
+    // Heartbeats succeed while the coordinator loads, because sessions restart after loading.
     failed: (_request, errorCode) => ({
       errorCode: errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS ? 0 : errorCode,
     }),
@@ -242,7 +242,7 @@ const servedByKey = new Map<number, Served<never, never>>([
   }),
 ])
 
-/** The same outcome, answered in another form. */
+/** Maps the response of an outcome. */
 function answeredAs<Found, Given>(outcome: Outcome<Found>, form: (found: Found) => Given): Outcome<Given> {
   const { response, insteadIfTooLarge, ...rest } = outcome
   return {

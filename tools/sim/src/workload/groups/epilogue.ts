@@ -9,15 +9,15 @@ import type { GroupPlan } from './groups-plan.ts'
 import type { Member } from './member.ts'
 import type { MemberHost } from './member-host.ts'
 
-/** Pauses, late requests, sessions and rounds of joining are over long before. */
+/** Much longer than any pause, request delay, session timeout or rebalance. */
 const SETTLES_MS = 240_000
-/** The last members may have to be waited for in a round, and their ids in a session. */
+/** Long enough for a final rebalance and the session timeouts of the last members. */
 const EMPTIES_MS = 120_000
-/** By then all requests have come in that were held up. */
+/** The time after which all delayed requests have arrived. */
 const LATE_MS = 10_000
 const LOOKS_EVERY_MS = 500
 
-/** What has to come about once nothing is wrong any more. */
+/** Checks that groups converge after the faults have stopped. */
 export class Epilogue {
   readonly #stage: GroupStage
   readonly #hosts: readonly MemberHost[]
@@ -29,7 +29,7 @@ export class Epilogue {
     this.#client = new CoordinatorClient(stage, 'inspector')
   }
 
-  /** Each partition has one owner, and the coordinator knows the members as they know themselves. */
+  /** Waits until each partition has one owner and the coordinator agrees with the members. */
   async untilSettled(): Promise<void> {
     const { plan, world } = this.#stage
     for (const group of plan.groups) {
@@ -45,7 +45,7 @@ export class Epilogue {
     }
   }
 
-  /** No member is left, and nothing of those that were. */
+  /** Waits until all members and their state are gone. */
   async untilEmpty(): Promise<void> {
     await this.#stage.world.sleep(LATE_MS)
     for (const group of this.#stage.plan.groups) {
@@ -56,12 +56,12 @@ export class Epilogue {
     }
     await this.#until(EMPTIES_MS, async () => {
       const { waitingCount, timerCount } = this.#stage.process
-      // One timer looks after offsets.
+      // Only the offset expiration timer should remain.
       return waitingCount === 0 && timerCount === 1 ? undefined : `${waitingCount} wait, and ${timerCount} timers`
     })
   }
 
-  /** A start makes the same of the log; and what may go, goes. */
+  /** Checks that reloading the log restores the same state, and that expired state is removed. */
   async afterReload(): Promise<void> {
     const { process, plan, world, groupLog } = this.#stage
     const before = await Promise.all(plan.groups.map(({ groupId }) => this.#describe(groupId)))
@@ -70,7 +70,7 @@ export class Epilogue {
     for (const [index, { groupId }] of plan.groups.entries()) {
       await this.#until(EMPTIES_MS, async () => {
         const { state } = await this.#describe(groupId)
-        // A group in which no member has finished joining may have been known to memory alone.
+        // A group in which no member finished joining may have existed only in memory.
         const isSame = state === before[index]!.state || (state === 'Dead' && !groupLog.hasOffsets(groupId))
         return isSame ? undefined : `${groupId} was ${before[index]!.state} and is ${state} after a start`
       })
@@ -86,9 +86,8 @@ export class Epilogue {
   }
 
   /**
-   * A static leader that comes back does not learn that it leads, or with what the topics were when it assigned (which
-   * KIP-814 leaves open), nor does the leader of a group that has become a classic one: then no member notices topics that
-   * have changed meanwhile, until one joins again.
+   * Triggers a rebalance if topic changes may have gone unnoticed. A returning static leader does not know the metadata
+   * behind its assignment (KIP-814 leaves this open), nor does the leader of a group converted to the classic protocol.
    */
   #stir({ groupId }: GroupPlan): void {
     const own = this.#hosts.filter((host) => host.groupId === groupId)
@@ -96,7 +95,7 @@ export class Epilogue {
     if (isConcerned) own.find(({ plan }) => plan.stays)?.current?.subscribeAlso('stir')
   }
 
-  /** Why the group is not as it has to be. */
+  /** Returns the reason why the group has not converged, if any. */
   async #unsettled({ groupId, members }: GroupPlan): Promise<string | undefined> {
     const hosts = this.#hosts.filter((host) => host.groupId === groupId && host.plan.stays)
     const present = hosts.flatMap(({ current }) => (current === undefined ? [] : [current]))
@@ -153,7 +152,7 @@ export class Epilogue {
     }
   }
 
-  /** `look` says what is not as it has to be, until it is. */
+  /** Polls until `look` reports no problem, and fails after `limitMs`. */
   async #until(limitMs: number, look: () => Promise<string | undefined>): Promise<void> {
     const { world } = this.#stage
     const endMs = world.nowMs + limitMs

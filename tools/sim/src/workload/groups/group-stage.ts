@@ -7,20 +7,20 @@ import type { Wire } from '../coordinator/wire.ts'
 import type { GroupsPlan } from './groups-plan.ts'
 import type { TopicBoard } from './topic-board.ts'
 
-/** The process of the coordinator, as far as others have a hand in it. */
+/** The coordinator process, as the rest of the workload controls it. */
 export interface Coordinator {
-  /** Requests that wait for others. */
+  /** The number of requests that are waiting for other members. */
   readonly waitingCount: number
   readonly timerCount: number
   start(): void
   kill(): void
-  /** Takes the partition up. */
+  /** Makes the coordinator load its partition. */
   lead(): void
-  /** Gives it up: waiting callers get an error. */
+  /** Makes the coordinator unload its partition. Waiting requests fail. */
   resign(): void
 }
 
-/** What all parts of a run share. */
+/** The state shared by all parts of a run. */
 export interface GroupStage {
   readonly world: World
   readonly plan: GroupsPlan
@@ -33,7 +33,7 @@ export interface GroupStage {
   readonly answers: GroupAnswers
   readonly ownership: Ownership
   readonly counts: Record<GroupCount, number>
-  /** `restless`: anything may happen. `quiet`: members go on with their work. `over`: they go. */
+  /** In `restless`, faults are injected. In `quiet`, members work without faults. In `over`, members leave. */
   phase: 'restless' | 'quiet' | 'over'
   fail(error: unknown): void
 }

@@ -2,8 +2,8 @@ import type { GroupConfig } from '@ottla/coordinator'
 import type { SeededRandom } from '@ottla/platform/simulated'
 
 /**
- * How the members of a group share. `upgrading`: from eager to cooperative, so that members offer both, or the new one alone.
- * `consumer`: the coordinator shares out (KIP-848). `mixed`: members go from one protocol to the other, and back.
+ * A group's assignment strategy. In `upgrading`, members migrate from eager to cooperative. `consumer` uses server-side
+ * assignment (KIP-848). In `mixed`, members switch between the two protocols.
  */
 export type GroupStyle = 'range' | 'round-robin' | 'cooperative' | 'upgrading' | 'consumer' | 'mixed'
 
@@ -17,12 +17,12 @@ export interface GroupPlan {
 export interface MemberPlan {
   readonly name: string
   readonly instanceId: string | null
-  /** `either`: now one, now the other, as it is started. */
+  /** The member's group protocol. With `either`, it is chosen at each start. */
   readonly protocol: 'classic' | 'consumer' | 'either'
-  /** Of the consumer protocol: all topics that match, besides those of the list. */
+  /** A subscription pattern in addition to the topic list, for the consumer protocol only. */
   readonly regex: string | null
   readonly serverAssignor: string | null
-  /** In the order in which the member likes them. */
+  /** Assignor names in order of preference. */
   readonly protocols: readonly string[]
   readonly versions: MemberVersions
   readonly topics: readonly string[]
@@ -30,9 +30,8 @@ export interface MemberPlan {
   readonly rebalanceTimeoutMs: number
   readonly heartbeatMs: readonly [number, number]
   readonly startsAtMs: number
-  /** Whether it is there at the end, when all is quiet. */
+  /** Whether the member is still in the group after the faults stop. */
   readonly stays: boolean
-  /** For each turn. */
   readonly habits: MemberHabits
 }
 
@@ -43,24 +42,24 @@ export interface MemberVersions {
   readonly leave: number
   readonly commit: number
   readonly fetch: number
-  /** Of ConsumerGroupHeartbeat. */
+  /** The ConsumerGroupHeartbeat version. */
   readonly beat: number
-  /** Of what it says of its subscription. */
+  /** The version of the encoded subscription. */
   readonly subscription: number
 }
 
-/** How likely each is, whenever the member has sent a heartbeat. */
+/** The probability of each member action after a heartbeat. */
 export interface MemberHabits {
   readonly leaves: number
   readonly crashes: number
   readonly pauses: number
   readonly changesTopics: number
   readonly commits: number
-  /** A static member is started anew while the old process still runs. */
+  /** The probability that a static member restarts while its old process still runs. */
   readonly overlaps: number
 }
 
-/** What befalls the coordinator, its log and the network, one after the other. */
+/** A fault of the coordinator, its log or the network. */
 export type Trouble =
   | 'kill'
   | 'move'
@@ -76,7 +75,7 @@ export type Trouble =
 
 export interface GroupsPlan {
   readonly config: GroupConfig
-  /** No process pauses or crashes, and nothing fails: then no member may lose its place. */
+  /** Whether the run has no faults, in which case no member may be removed from its group. */
   readonly isGentle: boolean
   readonly topics: readonly { readonly name: string; readonly partitionCount: number }[]
   readonly groups: readonly GroupPlan[]
@@ -191,7 +190,7 @@ interface GroupDraw {
   readonly index: number
   readonly size: number
   readonly isGentle: boolean
-  /** Not all may become members. */
+  /** Whether the maximum group size may exclude some members. */
   readonly isLimited: boolean
   readonly topics: readonly { readonly name: string }[]
   readonly restlessMs: number
@@ -199,12 +198,12 @@ interface GroupDraw {
 
 function drawGroup(random: SeededRandom, draw: GroupDraw): GroupPlan {
   const drawn = random.pick(ALL_STYLES)
-  // A change of the protocol takes a member's place from it, and is refused to a group that is larger than the limit.
+  // A protocol switch costs a member its membership, and is rejected for a group above the size limit.
   const style = (draw.isGentle || draw.isLimited) && drawn === 'mixed' ? 'consumer' : drawn
   const names = draw.topics.map(({ name }) => name)
   const topics = names.filter(() => random.chance(0.7))
   if (topics.length === 0) topics.push(random.pick(names))
-  // A static member that comes back finds a full group: its own old place counts, in Kafka too.
+  // A returning static member would find the group full, because its old entry counts, as in Kafka.
   const staticShare = draw.isLimited ? 0 : random.pick([0, 0, 0.5, 1])
   const restlessness = draw.isGentle ? 0 : random.pick([0, 0.5, 1, 3])
   const groupId = `group-${draw.index}`
@@ -258,7 +257,7 @@ function drawProtocols(random: SeededRandom, style: GroupStyle): readonly string
   }
 }
 
-/** Static members, and cooperative ones, are not as old as others may be. */
+/** Picks request versions. Static and cooperative members need newer minimum versions. */
 function drawVersions(random: SeededRandom, style: GroupStyle): MemberVersions {
   const isNew = random.chance(0.6)
   const isCooperative = style === 'cooperative' || style === 'upgrading' || style === 'mixed'
@@ -272,7 +271,7 @@ function drawVersions(random: SeededRandom, style: GroupStyle): MemberVersions {
     commit: speaksConsumer ? 9 : of(7, 9),
     fetch: speaksConsumer ? 9 : of(5, 9),
     beat: of(0, 1),
-    // Before version 2 a member that was removed cannot be told from one that has just come, and keeps what it has for a while.
+    // Before version 2, a removed member looks like a new one and keeps its partitions for a while.
     subscription: style === 'mixed' ? of(2, 3) : isCooperative ? of(1, 3) : of(0, 3),
   }
 }

@@ -5,7 +5,7 @@ import type { GroupStage } from './group-stage.ts'
 import type { MemberPlan } from './groups-plan.ts'
 import type { Member } from './member.ts'
 
-/** Starts a member, ends it as the seed has it, and starts it again. */
+/** Starts, stops and restarts one member according to the seed. */
 export class MemberHost {
   readonly plan: MemberPlan
   readonly groupId: string
@@ -13,7 +13,7 @@ export class MemberHost {
   readonly #random: SeededRandom
   #life = 0
   #current: Member | undefined
-  /** Processes of earlier lives that still run. */
+  /** Earlier incarnations that are still running. */
   #leftOver: Member[] = []
 
   constructor(stage: GroupStage, groupId: string, plan: MemberPlan) {
@@ -23,7 +23,7 @@ export class MemberHost {
     this.#random = stage.world.random.fork(`${plan.name} host`)
   }
 
-  /** The one that is at work, or is to be. */
+  /** The member's current incarnation. */
   get current(): Member | undefined {
     return this.#current
   }
@@ -43,7 +43,7 @@ export class MemberHost {
     }
   }
 
-  /** A request of an earlier life that was held up may fence the one at work; it is started anew. */
+  /** Keeps the member running, and restarts it if a delayed request from an earlier incarnation fences it. */
   async #stay(): Promise<void> {
     while (this.#stage.phase === 'quiet') {
       if (this.#current?.isFenced) this.#start()

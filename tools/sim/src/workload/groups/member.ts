@@ -3,28 +3,28 @@ import type { Owner } from '../../checkers/ownership.ts'
 import type { PartitionName } from './assignors.ts'
 import type { Held } from './work.ts'
 
-/** One life of a member, of whatever protocol, to those that start and judge it. */
+/** One incarnation of a group member, of either protocol. */
 export interface Member extends Owner {
-  /** What it reads, of the topics that there are. */
+  /** The existing topics that the member subscribes to. */
   readonly topics: readonly string[]
   readonly held: ReadonlyMap<PartitionName, Held>
-  /** Told that it is no member and never will be. */
+  /** Whether the member was permanently fenced. */
   readonly isFenced: boolean
-  /** It has what it was given, and knows of nothing that is to change. */
+  /** Whether the member has applied its assignment and knows of no pending change. */
   readonly isSettled: boolean
-  /** Until it ends, in whatever way. */
+  /** Runs the member until it leaves, crashes or is fenced. */
   run(): Promise<void>
-  /** The process is gone. */
+  /** Stops the member without notifying the coordinator. */
   crash(): void
-  /** Leaves as clients do. */
+  /** Leaves the group gracefully. */
   close(): Promise<void>
-  /** Subscribes to one topic more, whether there is such a topic or not: the group has to share anew. */
+  /** Subscribes to another topic, which need not exist, to force a rebalance. */
   subscribeAlso(topic: string): void
 }
 
 /**
- * Whether the log has it as a member of its group, whichever protocol that speaks; `isWhereItThinks`: at its generation or
- * epoch, too.
+ * Whether the coordinator's log lists the member in its group. With `isWhereItThinks`, the generation or epoch must
+ * match too.
  */
 export function isMemberOf(log: GroupLog, { groupId, memberId, generation }: Owner, isWhereItThinks: boolean): boolean {
   if (isWhereItThinks) return log.isCurrent(groupId, { memberId, generation })

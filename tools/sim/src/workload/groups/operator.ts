@@ -6,7 +6,10 @@ import { BrokenError } from '../coordinator/wire.ts'
 import { CoordinatorClient } from './client.ts'
 import type { GroupStage } from './group-stage.ts'
 
-/** Deletes groups and offsets, sets offsets back, and sends static members away. What he has asked for may come about late. */
+/**
+ * An admin client that deletes groups and offsets, resets offsets and removes static members. Its requests may take
+ * effect late.
+ */
 export class Operator implements Orders {
   readonly #stage: GroupStage
   readonly #client: CoordinatorClient
@@ -55,13 +58,13 @@ export class Operator implements Orders {
     }
   }
 
-  /** An answer settles it. Without one it may still happen at any time. */
+  /** Deletes a group. If no response arrives, the deletion may still happen at any later time. */
   async #deleteGroup(groupId: string): Promise<void> {
     const wasOpen = this.#groupsToDelete.has(groupId)
     this.#groupsToDelete.add(groupId)
     const { results } = await this.#client.ask(deleteGroupsApi, 2, { groupsNames: [groupId] })
     const errorName = expectedError(results[0]!.errorCode, DELETE_ERRORS, `DeleteGroups of ${groupId}`)
-    // A write that failed may have landed all the same.
+    // A failed write may still have reached the log.
     if (!wasOpen && !COORDINATOR_ERRORS.has(errorName)) this.#groupsToDelete.delete(groupId)
   }
 

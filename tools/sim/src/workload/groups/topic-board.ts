@@ -2,14 +2,14 @@ import type { TopicView } from '@ottla/coordinator'
 import type { SeededRandom } from '@ottla/platform/simulated'
 import { type Uuid, uuidFromBytes } from '@ottla/protocol'
 
-/** The topics of the cluster, as members and the coordinator see them at any moment. */
+/** The cluster's topics, as members and the coordinator currently see them. */
 export class TopicBoard implements TopicView {
-  /** The coordinator is told of a topic that is new, has grown or is gone. */
+  /** Notifies the coordinator that a topic was created, expanded or deleted. */
   onChanged: (name: string, change: 'created' | 'grown' | 'deleted') => void = () => undefined
   version = 0
   readonly #topics = new Map<string, { id: Uuid; partitionCount: number }>()
   readonly #deleted = new Set<string>()
-  /** Of all that ever were. */
+  /** Topic names by ID, including deleted topics. */
   readonly #namesById = new Map<Uuid, string>()
   readonly #random: SeededRandom
 
@@ -40,7 +40,7 @@ export class TopicBoard implements TopicView {
     this.onChanged(name, 'deleted')
   }
 
-  /** Its offsets may go at any time since. */
+  /** Whether the topic was ever deleted, after which its offsets may be removed at any time. */
   wasDeleted(name: string): boolean {
     return this.#deleted.has(name)
   }
@@ -54,7 +54,7 @@ export class TopicBoard implements TopicView {
     return undefined
   }
 
-  /** Also of a topic that is gone. */
+  /** Returns the name of a topic, even a deleted one. */
   everNameOf(id: Uuid): string {
     return this.#namesById.get(id)!
   }
@@ -63,7 +63,7 @@ export class TopicBoard implements TopicView {
     return [...this.#topics.keys()]
   }
 
-  /** There are none. */
+  /** Returns an empty rack list per partition, because this workload has no racks. */
   racksOf(name: string): string[][] {
     return Array.from({ length: this.#topics.get(name)?.partitionCount ?? 0 }, () => [])
   }

@@ -4,7 +4,7 @@ import { WIRE_AT_EASE } from '../coordinator/wire.ts'
 import type { GroupStage } from './group-stage.ts'
 import type { Trouble } from './groups-plan.ts'
 
-/** What befalls the coordinator, its log and the network, one thing after the other, until all is to be quiet. */
+/** Injects faults into the coordinator, its log and the network until the quiet phase starts. */
 export class Troubles {
   readonly #stage: GroupStage
   readonly #random: SeededRandom
@@ -90,7 +90,7 @@ export class Troubles {
     }
   }
 
-  /** Other troubles go on meanwhile. */
+  /** Changes the conditions temporarily, without blocking other faults. */
   #forAWhile<Conditions extends object>(conditions: Conditions, atEase: Conditions, change: Partial<Conditions>): void {
     Object.assign(conditions, change)
     this.#stage.world.after(

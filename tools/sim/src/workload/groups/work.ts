@@ -11,7 +11,7 @@ import type { GroupStage } from './group-stage.ts'
 
 type IdOf = (partition: PartitionName) => Uuid | undefined
 
-/** As whom a member commits. */
+/** The member identity sent with an offset commit. */
 export interface Credentials {
   readonly groupId: string
   readonly memberId: string
@@ -20,14 +20,14 @@ export interface Credentials {
 }
 
 export interface Held extends Possession {
-  /** `undefined` until the committed offset has been read. */
+  /** The consumer's position, or `undefined` until the committed offset has been fetched. */
   position: number | undefined
 }
 
-/** A member of the consumer protocol may be at another epoch than it thinks. */
+/** Errors that a consumer-protocol member gets if its epoch is out of date. */
 const NO_MEMBER_ERRORS: ReadonlySet<ErrorName> = new Set(['STALE_MEMBER_EPOCH', 'UNKNOWN_MEMBER_ID'])
 
-/** What a member has in hand: partitions, and how far it has come in each. */
+/** A member's partitions and its position in each. */
 export class Work {
   readonly held = new Map<PartitionName, Held>()
   readonly #stage: GroupStage
@@ -41,7 +41,7 @@ export class Work {
     this.#versions = versions
   }
 
-  /** `idOf`: the ids of topics, where the coordinator tells them. */
+  /** Takes ownership of partitions. `idOf` returns topic IDs if the coordinator provided them. */
   take(partitions: readonly PartitionName[], lostJoinsBefore: number, idOf: IdOf = () => undefined): void {
     const sinceMs = this.#stage.world.nowMs
     for (const partition of partitions) {
@@ -53,14 +53,14 @@ export class Work {
     for (const partition of [...partitions]) this.held.delete(partition)
   }
 
-  /** Reads records, as many as come. */
+  /** Simulates consuming a random number of records. */
   advance(): void {
     for (const held of this.held.values()) {
       if (held.position !== undefined) held.position += this.#client.random.integer(5)
     }
   }
 
-  /** Asks where to go on, in partitions that are new. */
+  /** Fetches the committed offsets of newly assigned partitions. */
   async findPositions(
     groupId: string,
     as?: { readonly memberId: string; readonly memberEpoch: number },
@@ -87,7 +87,7 @@ export class Work {
     }
   }
 
-  /** Commits how far it has come in these. Gives the first error, where there is one. */
+  /** Commits the positions of the partitions and returns the first error, if any. */
   async commit(as: Credentials, partitions: Iterable<PartitionName>): Promise<string> {
     const offsets = [...partitions].filter((partition) => this.held.get(partition)?.position !== undefined)
     if (offsets.length === 0) return 'NONE'
@@ -108,7 +108,7 @@ export class Work {
     const errors = answer.topics.flatMap((topic) => topic.partitions.map(({ errorCode }) => errorNameOf(errorCode)))
     const failed = errors.find((errorName) => errorName !== 'NONE')
     this.#stage.counts[failed === undefined ? 'acknowledged' : 'refused'] += 1
-    // A topic may be gone, which is nothing to a member.
+    // Ignore errors for deleted topics.
     return errors.find((errorName) => errorName !== 'NONE' && errorName !== 'UNKNOWN_TOPIC_OR_PARTITION') ?? 'NONE'
   }
 }

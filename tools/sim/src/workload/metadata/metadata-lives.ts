@@ -27,10 +27,10 @@ interface Run {
 const CONTEXT = { apiVersion: 0, principal: 'User:ANONYMOUS' }
 const CLUSTER_WIDE = { resourceType: 4, resourceName: '' }
 const SETTINGS = ['log.retention.ms', 'log.flush.interval.messages', 'log.roll.ms', 'message.max.bytes']
-/** Longer than a controller waits for its next look at what is too old. */
+/** Longer than the interval between the controller's retention checks. */
 const QUIET_MS = 200_000
 
-/** Starts the controller and puts an end to it, life after life, and sees each time what it makes of its folder. */
+/** Repeatedly starts and ends the controller, and checks what each startup recovers. */
 export class MetadataLives {
   readonly counts = { lives: 0, crashes: 0, acknowledged: 0, snapshotsFound: 0, startsTrimmed: 0 }
   readonly #world: World
@@ -40,7 +40,7 @@ export class MetadataLives {
   readonly #losses: SeededRandom
   readonly #config: ReturnType<typeof testConfig>
   readonly #history = new MetadataHistory()
-  /** Offsets of snapshots with a bit flipped. */
+  /** The offsets of snapshots that were corrupted with a bit flip. */
   readonly #rotted = new Set<number>()
   #hasTrouble = false
   #errorsSeen = 0
@@ -87,8 +87,6 @@ export class MetadataLives {
     this.#hasTrouble = false
   }
 
-  // ---- starting ----
-
   async #start(): Promise<void> {
     const { disk, clock, random, logger } = this.#node.restart()
     if (this.#plan.losesFiles) await loseSomeFiles(disk, this.#node.disk.volume, this.#losses)
@@ -127,7 +125,7 @@ export class MetadataLives {
     }
   }
 
-  /** Whatever a start may begin with gives what the whole history gives. */
+  /** Checks that recovery from the usable snapshots gives the same image as the full history. */
   async #takeStock(log: MetadataLog): Promise<void> {
     this.#history.cut(log.endOffset)
     const wanted = await replayLog(this.#history.whole(log))
@@ -139,7 +137,7 @@ export class MetadataLives {
       demand(this.#rotted.has(id.offset), () => `the snapshot at ${id.offset} is damaged, and no fault was made in it`)
     }
     const usable = snapshots.filter(({ offset }) => offset >= log.startOffset && !this.#rotted.has(offset))
-    // What a flipped bit has changed may be what no checksum covers, and no reader needs.
+    // A bit flip may hit an unused byte that no checksum covers, so a corrupted snapshot may still load.
     const newest = usable.at(-1)?.offset ?? -1
     demand((found.snapshot?.offset ?? -1) >= newest, () => {
       return `a start began with the snapshot at ${found.snapshot?.offset}, and the newest good one is at ${newest}`
@@ -154,7 +152,7 @@ export class MetadataLives {
     demand(isDeepStrictEqual(found.image, wanted.image), () => `the log up to ${log.endOffset} gives another image`)
   }
 
-  /** Not all of many: each costs a replay. */
+  /** Samples the first, the last and one random item, because each costs a replay. */
   #some<T>(items: readonly T[]): ReadonlySet<T> {
     const picks = [0, this.#random.integer(Math.max(1, items.length)), items.length - 1]
     return new Set(picks.flatMap((index) => items[index] ?? []))
@@ -164,8 +162,6 @@ export class MetadataLives {
     const parts = [...this.#node.disk.volume.files()].filter(({ path }) => /\.checkpoint\.(part|deleted)$/.test(path))
     demand(parts.length === 0, () => `${parts[0]!.path} was left`)
   }
-
-  // ---- living ----
 
   async #change(run: Run): Promise<void> {
     const names = SETTINGS.filter(() => this.#random.chance(0.4))
@@ -196,13 +192,13 @@ export class MetadataLives {
     })
   }
 
-  /** The newest one that is still sound, where an older one would do. */
+  /** Flips a bit in the newest valid snapshot, if an older one can replace it. */
   #rot(): void {
     const paths = [...this.#node.disk.volume.files()]
       .map(({ path, file }) => ({ path, sizeBytes: file.sizeBytes, offset: offsetOf(path) }))
       .filter(({ offset }) => offset !== undefined && !this.#rotted.has(offset))
     const [older, newest] = paths.slice(-2)
-    // One that is left behind what was trimmed is of no use.
+    // An older snapshot is useless if the log after it has been trimmed.
     if (newest === undefined || older!.offset! < this.#firstSegmentOffset()) return
     this.#node.disk.rot(newest.path, { position: this.#random.integer(newest.sizeBytes), bit: this.#random.integer(8) })
     this.#rotted.add(newest.offset!)
@@ -225,8 +221,6 @@ export class MetadataLives {
     demand(sizeBytes <= bytesMax, () => `${snapshots.length} snapshots and their log take ${sizeBytes} bytes`)
   }
 
-  // ---- ending ----
-
   async #end(ending: MetadataLife['ending']): Promise<void> {
     switch (ending) {
       case 'kill':
@@ -248,7 +242,7 @@ export class MetadataLives {
     const { controller, manager } = this.#run!
     this.#run!.isOver = true
     await controller.stop()
-    // Neither of this life nor of one that was cut off. What a failing disk has kept goes with the next start.
+    // No partial snapshot may remain. If the disk is failing, the next startup removes them instead.
     if (!this.#hasTrouble) this.#demandNoParts()
     await manager.shutdown({ brokerEpoch: 1 })
   }

@@ -6,15 +6,15 @@ export interface MetadataLife {
   readonly changes: number
   readonly pauseMs: readonly [number, number]
   readonly ending: MetadataEnding
-  /** Calls on snapshots that fail. */
+  /** The fault injected into snapshot I/O. */
   readonly trouble: 'none' | 'full' | 'io'
-  /** A bit of the newest snapshot flips while the process is down, where there is an older one. */
+  /** Whether a bit flips in the newest snapshot while the process is down, if an older snapshot exists. */
   readonly rots: boolean
   readonly interruptedStarts: readonly { readonly afterMs: number; readonly ending: 'kill' | 'crash' }[]
 }
 
 export interface MetadataPlan {
-  /** Small files are damaged or gone before each start, as far as it can make them anew. */
+  /** Whether rebuildable small files are damaged or deleted before each startup. */
   readonly losesFiles: boolean
   readonly settings: Readonly<Record<string, string>>
   readonly lives: readonly MetadataLife[]

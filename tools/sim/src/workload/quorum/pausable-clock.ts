@@ -6,7 +6,7 @@ interface ActiveTimer {
   base: Timer
 }
 
-/** The clock of a process that may stand still, and of a machine that may sleep: then time leaps for it. */
+/** A clock for a process that can be frozen or a machine that can sleep. The process sees time jump when it resumes. */
 export class PausableClock implements Clock {
   readonly #clock: Clock
   readonly #timers = new Set<ActiveTimer>()
@@ -18,7 +18,7 @@ export class PausableClock implements Clock {
     this.#clock = clock
   }
 
-  /** Runs what happens to the process, at once or when it goes on. */
+  /** Runs the callback now, or when the process resumes if it is frozen. */
   whenAwake(run: () => void): void {
     if (this.#clock.monotonicMs() < this.#frozenUntilMs) this.#waiting.push(run)
     else run()
@@ -72,7 +72,7 @@ export class PausableClock implements Clock {
     this.#timers.add(timer)
     timer.base = this.#clock.setTimer(Math.max(0, timer.dueMs - this.monotonicMs()), () => {
       this.whenAwake(() => {
-        // It may have been cancelled while the process stood still.
+        // The timer may have been cancelled while the process was frozen.
         if (this.#timers.delete(timer)) timer.callback()
       })
     })

@@ -4,13 +4,13 @@ import { snapshotFooterRecord, snapshotHeaderRecord } from '@ottla/protocol/reco
 import type { Voter } from '@ottla/raft'
 import { type BatchMark, encodeControlRecords } from '@ottla/raft/testing'
 
-/** What the program above a quorum makes of all batches up to an offset: a number that depends on each of them. */
+/** The state of the test state machine: a checksum of all batches up to an offset. */
 export interface ProgramState {
   readonly offset: number
-  /** Of the last batch. */
+  /** The leader epoch of the last batch. */
   readonly epoch: number
   readonly checksum: number
-  /** `kraft.version` and the voters, where the log has them: a snapshot has to keep them. */
+  /** The `kraft.version` from the log. Snapshots must preserve it and the voter set. */
   readonly kraftVersion: number
   readonly voters: readonly Voter[]
 }
@@ -22,7 +22,7 @@ export function stateAfter(state: ProgramState, { endOffset, epoch, crc }: Batch
   return { ...state, offset: endOffset, epoch, checksum }
 }
 
-/** The state as a snapshot of the metadata log. */
+/** Encodes the state as a metadata snapshot. */
 export function snapshotOf(state: ProgramState): Uint8Array {
   const records = new RecordBatchBuilder({ baseOffset: 3, partitionLeaderEpoch: state.epoch })
   records.append(
@@ -33,7 +33,7 @@ export function snapshotOf(state: ProgramState): Uint8Array {
   return framed(state, records.buildSync())
 }
 
-/** What formatting leaves in the folder of a first voter. */
+/** Returns the bootstrap snapshot that formatting writes for an initial voter. */
 export function formattedSnapshot(voters: readonly Voter[]): Uint8Array {
   return framed({ ...FIRST_STATE, kraftVersion: 1, voters }, new Uint8Array(0))
 }

@@ -1,12 +1,12 @@
 import type { SeededRandom, World } from '@ottla/platform/simulated'
 
-/** Whether a message gets from one node to another, and how long it takes. Each finds its own way, so some overtake others. */
+/** Decides whether each message between nodes is delivered and with what delay. Messages may be reordered. */
 export class QuorumNetwork {
   lossProbability = 0
   readonly #world: World
   readonly #random: SeededRandom
   readonly #transitMs: readonly [number, number]
-  /** Ways that nothing gets through, as `from to`. */
+  /** Blocked one-way links, keyed by `from to`. */
   readonly #cut = new Map<string, number>()
 
   constructor(world: World, random: SeededRandom, transitMs: readonly [number, number]) {

@@ -1,7 +1,7 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
 import { DEFAULT_RAFT_CONFIG, type RaftConfig } from '@ottla/raft'
 
-/** What befalls the nodes and the network, one after the other. */
+/** A fault of the nodes or the network. */
 export type QuorumTrouble =
   | 'kill'
   | 'power'
@@ -18,17 +18,17 @@ export type QuorumTrouble =
 
 export interface QuorumPlan {
   readonly voterCount: number
-  /** The voters stand in the log, and change. */
+  /** Whether the voter set is stored in the log and can change (KIP-853). */
   readonly isDynamic: boolean
   readonly observerCount: number
   readonly config: RaftConfig
   readonly transitMs: readonly [number, number]
   readonly diskMs: readonly [number, number]
-  /** These are as Kafka 3.9. */
+  /** Nodes that behave like Kafka 3.9. */
   readonly oldNodeIds: readonly number[]
   readonly clockRates: readonly number[]
   readonly appendEveryMs: readonly [number, number]
-  /** Of the operator who adds and removes voters. */
+  /** The range of intervals between voter changes. */
   readonly changeEveryMs: readonly [number, number]
   readonly snapshotEveryMs: readonly [number, number]
   readonly restlessMs: number

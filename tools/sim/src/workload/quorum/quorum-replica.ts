@@ -14,7 +14,7 @@ import { type QuorumPeer, SimulatedTransport } from './quorum-transport.ts'
 
 export const LISTENER = 'CONTROLLER'
 
-/** What a node has around it. */
+/** The environment of a quorum node. */
 export interface ReplicaAround {
   readonly world: World
   readonly plan: QuorumPlan
@@ -22,13 +22,13 @@ export interface ReplicaAround {
   readonly network: QuorumNetwork
   readonly history: QuorumHistory
   readonly firstVoters: readonly Voter[]
-  /** The troubles are over. */
+  /** Whether fault injection has ended. */
   readonly isQuiet: boolean
   readonly replicas: readonly QuorumReplica[]
   replica(id: number): QuorumReplica
 }
 
-/** One node of the quorum, life after life, with a program on top that appends whenever it may. */
+/** A restartable quorum node, with a state machine that appends whenever the node is the leader. */
 export class QuorumReplica implements QuorumPeer {
   readonly id: number
   readonly isOld: boolean
@@ -37,7 +37,7 @@ export class QuorumReplica implements QuorumPeer {
   readonly #around: ReplicaAround
   readonly #random: SeededRandom
   readonly #machine: SimulatedNode
-  /** Rises when the process ends: what it still says in that moment does not count. */
+  /** The incarnation number. It increases when the process ends, so that late callbacks are ignored. */
   #life = 0
   #clock: PausableClock | undefined
   #driver: QuorumDriver | undefined
@@ -60,7 +60,7 @@ export class QuorumReplica implements QuorumPeer {
     return this.#driver !== undefined
   }
 
-  /** The program has heard of all that is committed below. */
+  /** The offset up to which the state machine has applied committed batches. */
   get heardOffset(): number {
     return this.#state.offset
   }
@@ -69,7 +69,7 @@ export class QuorumReplica implements QuorumPeer {
     return this.#leadingEpoch !== undefined
   }
 
-  /** Who votes, as this node knows. */
+  /** The voter set as this node knows it. */
   get voters(): readonly Voter[] {
     return this.#driver?.voters ?? []
   }
@@ -79,17 +79,17 @@ export class QuorumReplica implements QuorumPeer {
     return { id: this.id, directoryId: this.#directoryId, endpoints, kraftVersions: { min: 0, max: 1 } }
   }
 
-  /** Another one with each new disk. */
+  /** The directory ID, which changes with each new disk. */
   get #directoryId(): string {
     return `${String(this.id).padStart(10, 'A')}${String(this.#diskCount).padStart(11, 'A')}A`
   }
 
-  /** As a folder is formatted for a first voter. */
+  /** Formats the node's disk as an initial voter. */
   format(voters: readonly Voter[]): void {
     this.disk.snapshots.set('0 0', { offset: 0, epoch: 0, bytes: formattedSnapshot(voters) })
   }
 
-  /** The disk is replaced by an empty one. */
+  /** Replaces the node's disk with an empty one. */
   replaceDisk(): void {
     this.kill()
     this.disk = new MemoryDisk()
@@ -158,7 +158,7 @@ export class QuorumReplica implements QuorumPeer {
     })
   }
 
-  /** kill -9. */
+  /** Kills the process. Unflushed data survives. */
   kill(): void {
     this.#life += 1
     this.#machine.kill()
@@ -166,7 +166,7 @@ export class QuorumReplica implements QuorumPeer {
     this.#leadingEpoch = undefined
   }
 
-  /** The machine loses power. */
+  /** Cuts the machine's power. Unflushed data may be lost. */
   crash(): void {
     this.kill()
     this.disk.log.crash((count) => this.#random.integer(count))
@@ -218,10 +218,10 @@ export class QuorumReplica implements QuorumPeer {
     this.loadedCount += 1
   }
 
-  /** Writes snapshots now and then, and removes what lies before them. */
+  /** Periodically writes a snapshot and deletes the log before it. */
   #keepSnapshots(driver: QuorumDriver): void {
     this.#clock!.setTimer(this.#random.between(this.#around.plan.snapshotEveryMs), () => {
-      // A disk that is full now will have room later.
+      // Ignore I/O errors, because a full disk has space again later.
       const failed = (error: unknown) => {
         if (error instanceof AssertionError) throw error
       }
@@ -237,7 +237,7 @@ export class QuorumReplica implements QuorumPeer {
     if (state.offset === 0) return
     const snapshot = { offset: state.offset, epoch: state.epoch }
     await driver.writeSnapshot(snapshot, () => files.writeSnapshot(snapshot, snapshotOf(state)))
-    // With slow disks and many snapshots a follower would never get all of one before it is gone.
+    // Keep some old snapshots, or a slow follower could never finish fetching one before it is deleted.
     const isKept = this.#around.isQuiet || this.#random.chance(0.5)
     if (!isKept) await driver.trimLog(snapshot, () => files.deleteBefore(snapshot))
   }
@@ -280,7 +280,7 @@ export class QuorumReplica implements QuorumPeer {
     for (const mark of marks) tell[end.kind](mark)
   }
 
-  /** One batch of some records. */
+  /** Builds a batch with a few records. */
   #batches(baseOffset: number, partitionLeaderEpoch: number): Uint8Array {
     const builder = new RecordBatchBuilder({ baseOffset, partitionLeaderEpoch })
     const count = 1 + this.#random.integer(3)
@@ -289,11 +289,11 @@ export class QuorumReplica implements QuorumPeer {
   }
 
   /**
-   * What is committed is on the disks of so many voters that no node can win an election without one of them. Half of an even
-   * number is enough: the leader may have counted with a change of the voters that its full disk then refused.
+   * Checks that a committed offset is on enough voters' disks that every majority includes one of them. Half of an even
+   * number is enough, because the leader may have counted a voter change that its full disk then rejected.
    */
   #checkCopies(offset: number): void {
-    // It has just taken over a snapshot.
+    // The node has just installed a snapshot, so its log is empty.
     if (this.#files!.startOffset === offset) return
     const last = this.disk.log.items.findLast(({ endOffset }) => endOffset === offset)
     demand(last !== undefined, () => `node ${this.id} commits up to ${offset}, where no batch of it ends`)
@@ -311,8 +311,8 @@ export class QuorumReplica implements QuorumPeer {
   }
 
   /**
-   * Who votes, as the disk has it. A leader has to count these when it does what it has decided: it may have decided on others
-   * since.
+   * Returns the voter set stored on disk. The leader's in-memory set may already be newer than the one that applies to
+   * the action being checked.
    */
   votersOnDisk(): readonly Voter[] {
     const { items } = this.disk.log

@@ -5,7 +5,7 @@ import { QuorumNetwork } from './quorum-network.ts'
 import type { QuorumPlan } from './quorum-plan.ts'
 import { QuorumReplica, type ReplicaAround } from './quorum-replica.ts'
 
-/** What all in a run share. */
+/** The state shared by all parts of a run. */
 export class QuorumStage implements ReplicaAround {
   readonly world: World
   readonly plan: QuorumPlan
@@ -30,7 +30,7 @@ export class QuorumStage implements ReplicaAround {
     return this.replicas[id - 1]!
   }
 
-  /** Some node that believes to lead. */
+  /** A node that believes that it is the leader, if any. */
   get leader(): QuorumReplica | undefined {
     return this.replicas.find(({ isLeader }) => isLeader)
   }

@@ -5,10 +5,10 @@ import type { QuorumTrouble } from './quorum-plan.ts'
 import type { QuorumReplica } from './quorum-replica.ts'
 import type { QuorumStage } from './quorum-stage.ts'
 
-/** When nothing fails any more, this is the longest that no node may get any further, until all have the same records. */
+/** After the faults end, the longest time without progress before all nodes have the same records. */
 const PEACE_MS = 20_000
 
-/** First the troubles, then the peace in which everything has to come right. */
+/** Injects the planned faults and then waits for the quorum to converge. */
 export class QuorumStory {
   readonly #stage: QuorumStage
   readonly #random: SeededRandom
@@ -88,7 +88,7 @@ export class QuorumStory {
         victim.resign()
         return
       case 'new-disk': {
-        // A quorum can stand the loss of some voters, but not of most of them, one after the other.
+        // Protect voters' disks: a quorum cannot survive a majority losing their data, even one at a time.
         const isVoter = replicas.some((replica) => replica.votersOnDisk().some(({ id }) => id === victim.id))
         if (isVoter || !this.#stage.plan.isDynamic) return
         victim.replaceDisk()
@@ -101,7 +101,7 @@ export class QuorumStory {
     }
   }
 
-  /** An operator who adds and removes voters, at the node that leads as far as can be seen. */
+  /** Simulates an operator who adds and removes voters through the apparent leader. */
   #operate(): void {
     const { world, plan, leader, replicas } = this.#stage
     if (this.#stage.isQuiet || !plan.isDynamic) return
@@ -148,7 +148,7 @@ export class QuorumStory {
       replica.disk.failureProbability = 0
       if (!replica.isRunning) replica.start()
     }
-    // Something new has to be committed, and every node has to hear of it.
+    // Require a new record to be committed and to reach every node.
     const targetOffset = history.committedOffset + 1
     let endMs = world.nowMs + PEACE_MS
     let progress = 0

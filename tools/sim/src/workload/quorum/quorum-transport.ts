@@ -3,19 +3,19 @@ import { type ApiSpec, type MessageInput, Reader, Writer } from '@ottla/protocol
 import type { Peer, QuorumTransport } from '@ottla/raft'
 import type { QuorumNetwork } from './quorum-network.ts'
 
-/** What can be asked over the network. */
+/** A node that can receive quorum requests. */
 export interface QuorumPeer {
   readonly id: number
   readonly isRunning: boolean
-  /** As Kafka 3.9: it knows no votes on trial. */
+  /** Whether the node behaves like Kafka 3.9, which has no pre-vote. */
   readonly isOld: boolean
-  /** `undefined` where the process ends before it has answered. */
+  /** Handles a request. The process may end before it responds. */
   answer<Request, Response>(api: ApiSpec<Request, Response>, request: Request): Promise<MessageInput<Response>>
 }
 
 const VOTE = 52
 
-/** Requests as bytes, on their way between two nodes. */
+/** Carries encoded requests between quorum nodes. */
 export class SimulatedTransport implements QuorumTransport {
   readonly #self: QuorumPeer
   readonly #network: QuorumNetwork
@@ -62,7 +62,7 @@ export class SimulatedTransport implements QuorumTransport {
   }
 }
 
-/** What arrives of a message: nothing but its bytes. */
+/** Encodes and decodes a message, so that the receiver sees only what is on the wire. */
 function copied<Message>(codec: ApiSpec<Message, unknown>['request'], message: MessageInput<Message>, version: number) {
   const writer = new Writer()
   codec.write(writer, message, version)

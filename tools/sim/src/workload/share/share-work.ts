@@ -5,7 +5,7 @@ import { type ClusterWork, clientOn, isOfCluster, readCommitted } from '../clust
 import { GROUP, LOCK_MS, QUEUE, ShareWorker } from './share-worker.ts'
 
 const DEAD = 'dead'
-/** The clock of a broker may run fast. */
+/** The time for which a lock is certain to be held, allowing for a fast broker clock. */
 const SURE_LOCK_MS = LOCK_MS * 0.95
 
 /** Workers of one share group, with or without dead letters, delays and priorities. */
@@ -35,7 +35,7 @@ export class ShareWork implements ClusterWork {
       async () =>
         succeeded(await client.admin.configs.alter([{ resource: { type: 'group', name: GROUP }, changes }])).length > 0,
     )
-    // A broker that does not know the settings yet would begin at the end of the log.
+    // A broker without the group's settings would start the group at the end of the log.
     while (!this.#stage.isMetadataKnown) await world.sleep(50)
     const ledgers = Array.from(
       { length: plan.partitionCount },
@@ -78,13 +78,13 @@ export class ShareWork implements ClusterWork {
         headers: [{ key: 'ottla.delay.ms', value: String(random.pick([0, 0, 500, 3_000])) }],
       }))
       await client.produce(QUEUE, records).catch((error: unknown) => {
-        // No broker could take them in time. They may be there all the same.
+        // The send timed out, but the records may still have been written.
         if (recoveryOf(error) !== 'retriable') throw error
       })
     }
   }
 
-  /** No record is stuck: the stored start offsets have reached the ends. */
+  /** Whether the group's stored start offsets have reached the log end offsets. */
   async #isThrough(client: Client, ends: readonly number[]): Promise<boolean> {
     const [group] = succeeded(await client.admin.groups.share.offsets([{ groupId: GROUP }]))
     const starts = group!.offsets.map((each) => (each.error === undefined ? each.startOffset : undefined))
@@ -100,7 +100,9 @@ export class ShareWork implements ClusterWork {
   }
 }
 
-/** The dead letter topic has as many partitions as the queue, so a letter is in the partition of its record. */
+/**
+ * Returns the original offsets of a partition's dead letters, which are in the same partition of the dead letter topic.
+ */
 async function lettersOf(client: Client, partition: number): Promise<Set<number>> {
   const offsets = new Set<number>()
   for await (const { headers } of client.read({ topic: DEAD, partition, from: 0, until: 'end' })) {

@@ -30,7 +30,10 @@ interface Session {
   epoch: number
 }
 
-/** A member that speaks the protocol itself, so that it knows when it asked what. It fails records, freezes and dies. */
+/**
+ * A share group member that sends raw requests, so that it knows their exact timing. It fails records, freezes and
+ * crashes.
+ */
 export class ShareWorker {
   readonly #stage: ClusterStage
   readonly #name: string
@@ -76,7 +79,7 @@ export class ShareWorker {
     )
   }
 
-  /** Some rounds of one partition. Closing the connection is the worker's death. */
+  /** Runs one share session on one partition. Closing the connection simulates a crash. */
   async #stay(): Promise<void> {
     if (this.#assigned.length === 0) return
     const { topicId, partition } = this.#random.pick(this.#assigned)
@@ -127,7 +130,7 @@ export class ShareWorker {
     const { connection, topicId, partition, stay } = session
     const ledger = this.#ledgers[partition]!
     const acknowledgementBatches = Array.from(held, ([offset, delivery]) => {
-      // Some records fail each time.
+      // Some records fail on every delivery.
       const type =
         offset % 23 === 0 ? RELEASE : this.#random.pick([ACCEPT, ACCEPT, ACCEPT, ACCEPT, ACCEPT, RELEASE, REJECT])
       ledger.verdictSent(offset, delivery, type === ACCEPT)
@@ -180,13 +183,13 @@ async function leaderOf(connection: Connection, partition: number) {
   return found
 }
 
-/** The epoch in which the broker of the session leads the partition, as it knows it. */
+/** Returns the leader epoch if the session's broker believes that it leads the partition. */
 async function ownEpochOf({ connection, brokerId, partition }: Session): Promise<number | undefined> {
   const { leaderId, leaderEpoch } = await leaderOf(connection, partition)
   return leaderId === brokerId ? leaderEpoch : undefined
 }
 
-/** The answer for the one partition. Throws its error. */
+/** Returns the only partition of a response, or throws its error. */
 function checked<Partition extends { readonly errorCode: number }>(
   answer: { readonly errorCode: number; readonly responses: readonly { readonly partitions: readonly Partition[] }[] },
   stay: Stay,

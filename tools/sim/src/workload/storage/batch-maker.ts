@@ -7,18 +7,18 @@ import { type ProducerView, producerIn, takenBy } from '../../checkers/producer-
 export interface MadeBatch {
   readonly batch: ModelBatch
   readonly bytes: Uint8Array
-  /** A record without a key, which no compacted log takes. */
+  /** Whether the batch has a record without a key, which a compacted log rejects. */
   readonly lacksKey: boolean
 }
 
 const CODECS = ['none', 'none', 'none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
-/** The even ones write idempotently, the odd ones in transactions. */
+/** Even IDs are idempotent producers, and odd IDs are transactional. */
 export const PRODUCER_IDS = [1000, 1001, 1002, 1003]
 const LEGACY_CHANCE = 0.05
 
 const encoder = new TextEncoder()
 
-/** Draws what is appended: new records, by a producer that may send the right thing or the wrong one. */
+/** Generates random batches to append, both valid and invalid. */
 export class BatchMaker {
   readonly #random: SeededRandom
   readonly #nowMs: () => number
@@ -31,7 +31,7 @@ export class BatchMaker {
     this.#idempotentChance = options.isCompacting ? 0.8 : 0.6
   }
 
-  /** A batch of a client, of a plain producer or one that is known by its id. */
+  /** Generates a client batch, with or without a producer ID. */
   draw(model: LogModel): MadeBatch {
     const random = this.#random
     if (random.chance(LEGACY_CHANCE)) return this.#legacy(model)
@@ -54,7 +54,7 @@ export class BatchMaker {
     return { batch, bytes: this.build(batch), lacksKey: records.some(({ key }) => key === null) }
   }
 
-  /** What a leader has written and another replica copies. */
+  /** Generates a batch for a follower append. */
   drawCopy(model: LogModel, baseOffset: number): MadeBatch {
     const number = model.takeNumber()
     const producerId = this.#random.chance(0.5) ? -1 : this.#random.pick(PRODUCER_IDS)
@@ -70,7 +70,7 @@ export class BatchMaker {
     return { batch, bytes: this.build(batch), lacksKey: false }
   }
 
-  /** The end of a transaction, `undefined` where none is open. */
+  /** Generates a marker for an open transaction, or returns `undefined` if there is none. */
   drawMarker(model: LogModel): MadeBatch | undefined {
     const open = PRODUCER_IDS.filter((id) => producerIn(takenBy(model), id)?.openSince !== undefined)
     if (open.length === 0) return undefined
@@ -105,7 +105,7 @@ export class BatchMaker {
     return { batch, bytes, lacksKey: false }
   }
 
-  /** Rises now and then, as leaders come and go. */
+  /** Returns the current leader epoch, occasionally increasing it to simulate an election. */
   leaderEpoch(model: LogModel): number {
     if (this.#random.chance(0.1)) model.leaderEpoch += 1 + this.#random.integer(2)
     return model.leaderEpoch
@@ -184,7 +184,7 @@ export class BatchMaker {
       case 'stale':
         return next.producerEpoch === 0 ? next : { ...next, producerEpoch: next.producerEpoch - 1 }
       case 'fresh':
-        // In the middle of a transaction its coordinator ends it first.
+        // Keep the epoch during a transaction: a coordinator would end the transaction before changing it.
         if (known.openSince !== undefined) return next
         return { ...next, producerEpoch: next.producerEpoch + 1, baseSequence: 0 }
     }

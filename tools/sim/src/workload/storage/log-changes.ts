@@ -5,7 +5,7 @@ import { overdueFile } from '../../checkers/retention-checker.ts'
 import { demand } from '../../checkers/violation.ts'
 import { hasExcuse, type Stage, type StorageRun, tell } from './stage.ts'
 
-/** What changes a log without writing records: flushes, watermarks, epochs, and all that takes records away. */
+/** Log operations other than appends: flushes, watermark and epoch updates, and the removal of records. */
 export class LogChanges {
   readonly #stage: Stage
   readonly #random: SeededRandom
@@ -63,7 +63,7 @@ export class LogChanges {
     }
   }
 
-  /** As a follower does that has other batches than its leader, or older ones than all that the leader has. */
+  /** Truncates the log like a follower that has diverged or fallen below the leader's log start offset. */
   async truncate(run: StorageRun, model: LogModel, log: PartitionLog): Promise<void> {
     if (model.pending.length > 0 || log.failure !== undefined || run.isStopping) return
     const random = this.#random
@@ -71,11 +71,11 @@ export class LogChanges {
     const drawn = isWhole
       ? model.end + random.integer(5)
       : log.logStartOffset + random.integer(model.end - log.logStartOffset + 2)
-    // Leaders tell where an epoch ends, and that is where a batch begins.
+    // A leader reports the end offset of an epoch, which is always a batch boundary.
     const offset = isWhole ? drawn : (model.at(drawn)?.baseOffset ?? model.end)
     if (offset < log.logStartOffset) return
     tell(this.#stage, isWhole ? 'begin anew' : 'truncate', model, { offset })
-    // What is behind the cut may have been compacted up to the moment of it.
+    // Records after the truncation point may have been compacted until the moment of truncation.
     model.noteCleanable({ lastStableOffset: log.lastStableOffset, recoveryPoint: log.logEndOffset })
     model.truncatedTo = isWhole ? 0 : offset
     if (isWhole) model.logStartMax = Math.max(model.logStartMax, offset)
@@ -123,7 +123,7 @@ export class LogChanges {
     model.leaderEpoch += 1
     tell(this.#stage, 'begin epoch', model, { leaderEpoch: model.leaderEpoch })
     log.beginLeaderEpoch(model.leaderEpoch)
-    // Where appends wait for a move or a truncation, it waits behind them.
+    // The epoch change may be queued behind a move or truncation, so the log's epoch may still be lower.
     demand(
       log.leaderEpoch <= model.leaderEpoch,
       () => `${model.name}: leader epoch ${log.leaderEpoch} after ${model.leaderEpoch} began`,

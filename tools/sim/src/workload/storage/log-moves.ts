@@ -6,7 +6,7 @@ import { hasExcuse, logOf, type Stage, type StorageRun, tell } from './stage.ts'
 
 const SHORT_EXPIRATION_MS = 86_400_000
 
-/** AlterReplicaLogDirs: logs that go to another directory while they serve. */
+/** Moves live logs between log directories, as AlterReplicaLogDirs does. */
 export class LogMoves {
   readonly #stage: Stage
   readonly #random: SeededRandom
@@ -16,7 +16,7 @@ export class LogMoves {
     this.#random = stage.world.random.fork('moves')
   }
 
-  /** Begins a move, or takes one back, and waits for its end. What a log knows is the same behind it. */
+  /** Starts or cancels a move, waits for it, and checks that the log's state is unchanged. */
   async move(run: StorageRun, model: LogModel, log: PartitionLog): Promise<void> {
     const { world, plan, counts } = this.#stage
     if (plan.directories.length < 2 || log.failure !== undefined) return
@@ -36,13 +36,13 @@ export class LogMoves {
     if (logOf(run, model) !== log) return
     tell(this.#stage, 'moved', model, { directory: log.directory })
     demand(log.directory === path, () => `${model.name} stands in ${log.directory}, and not in ${path}`)
-    // Retention and expiry come by themselves.
+    // Skip the comparison if retention or producer expiration could change the state during the move.
     if (config.isDeleted || plan.config.producerIdExpirationMs < SHORT_EXPIRATION_MS) return
     const after = whatMoves(log)
     demand(after === before, () => `${model.name} is not the same after a move: ${before} before, ${after} now`)
   }
 
-  /** A caller has said where a log is to be created. */
+  /** Occasionally sets a preferred log directory for a log that is about to be created. */
   async prefer(run: StorageRun, model: LogModel): Promise<void> {
     if (!this.#random.chance(0.1)) return
     const path = this.#random.pick(this.#stage.plan.directories)

@@ -8,7 +8,7 @@ import { hasExcuse, type Stage, type StorageRun } from './stage.ts'
 
 const READ_LIMITS: readonly ReadLimit[] = ['high-watermark', 'log-end', 'last-stable']
 
-/** Reads from anywhere, by offset and by time; each answer is checked. */
+/** Reads logs at random offsets and timestamps, and checks each result. */
 export class LogReads {
   readonly #stage: Stage
   readonly #random: SeededRandom
@@ -68,7 +68,7 @@ export class LogReads {
     if (random.chance(0.3)) {
       await this.#stage.world.sleep(random.between([0, 20]))
       if (run.isOver) return
-      // No other owner may have written over what is still held.
+      // Check that the buffers that this read still holds were not reused.
       for (const view of found)
         demand(view.isCrcValid(), () => `${model.name}: bytes of a read changed while they were held`)
     }
@@ -123,7 +123,7 @@ function limitOf(log: PartitionLog, upTo: ReadLimit): number {
   return upTo === 'high-watermark' ? log.highWatermark : log.lastStableOffset
 }
 
-/** Compares one answer by time with what is known: others may append meanwhile. */
+/** Checks one timestamp lookup against the model, allowing for concurrent appends. */
 async function lookUpOnce(model: LogModel, log: PartitionLog, timestampMs: number): Promise<void> {
   const wanted = [...model.present()].flatMap((batch) =>
     batch.records

@@ -6,7 +6,7 @@ import { demand, Violation } from '../../checkers/violation.ts'
 import { BatchMaker, type MadeBatch } from './batch-maker.ts'
 import { hasExcuse, type Stage, type StorageRun, tell } from './stage.ts'
 
-/** Appends of clients, markers of coordinators, and what a follower copies; each answer is checked. */
+/** Performs client, marker and follower appends, and checks each result. */
 export class LogWrites {
   readonly #stage: Stage
   readonly #random: SeededRandom
@@ -64,7 +64,7 @@ export class LogWrites {
     switch (errorName) {
       case 'MESSAGE_TOO_LARGE':
       case 'RECORD_LIST_TOO_LARGE':
-        // A codec may make more of it.
+        // Recompression may make the batch larger.
         demand(
           length > room || config.compressionType !== 'producer' || length < 2000,
           () => `${model.name}: ${length} bytes are too large`,
@@ -85,7 +85,7 @@ export class LogWrites {
     }
   }
 
-  /** The codec of the topic may make more of a batch, or less. */
+  /** Whether the batch may exceed the size limit after recompression with the topic's codec. */
   #mayBeTooLarge({ config }: LogModel, { batch, bytes, lacksKey }: MadeBatch): boolean {
     let plainBytes = 100
     for (const { key, value } of batch.records) plainBytes += 40 + (key?.length ?? 0) + (value?.length ?? 0)
@@ -99,24 +99,24 @@ export class LogWrites {
       () => `${model.name}: batch ${batch.number} is no duplicate, but ${[...verdicts]}`,
     )
     const original = model.at(result.baseOffset)
-    // Of one that was deleted, or cut off meanwhile, nothing can be told.
+    // The original batch cannot be checked if it was deleted or truncated.
     if (original === undefined) return
     demand(original.baseOffset === result.baseOffset && original.baseSequence === batch.baseSequence, () => {
       return `${model.name}: batch ${batch.number} is no duplicate of that at ${result.baseOffset}`
     })
   }
 
-  /** What the log has to say, as far as that can be told. */
+  /** Returns the acceptable outcomes of an append. */
   #verdicts(run: StorageRun, model: LogModel, log: PartitionLog, { batch }: MadeBatch): ReadonlySet<Verdict> {
     if (batch.producerId < 0) return new Set(['accepted'])
     const known = producerIn(takenBy(model), batch.producerId)
     const isBehindStart =
       known !== undefined && 'lastOffset' in known.last && (known.last as KnownBatch).lastOffset < log.logStartOffset
-    // Or only the marker that came after what was deleted.
+    // If the producer's data was deleted, the log may remember only its later marker.
     const lastData = known?.batches.at(-1)
     const isDataGone =
       lastData !== undefined && 'lastOffset' in lastData && Number(lastData.lastOffset) < log.logStartOffset
-    // It may be remembered though all that it wrote was deleted.
+    // The log may remember a producer whose batches were all deleted.
     const isGone = known === undefined && log.logStartOffset > 0
     const isDoubtful = model.pending.some(({ producerId, isExpected }) => {
       return producerId === batch.producerId && isExpected === undefined
@@ -149,7 +149,7 @@ export class LogWrites {
       }
       const next = this.#maker.drawCopy(model, offset)
       const { producerId } = next.batch
-      // The log takes a copy whatever it knows, and then knows the producer by this batch alone.
+      // A follower append skips validation, so an expired producer is then known only by this batch.
       if (this.#mayHaveExpired(producerIn(takenBy(model), producerId))) model.forgetful.add(producerId)
       next.batch.isExpected = true
       made.push(next)
@@ -178,7 +178,7 @@ export class LogWrites {
     if (made === undefined) return
     const { batch } = made
     tell(this.#stage, 'mark', model, batch)
-    // The producer may be forgotten, or its last batches may not stand.
+    // The log may have forgotten the producer or lost its last batches.
     batch.isExpected = true
     model.submit(batch)
     const { flushMessages } = model.config
@@ -208,7 +208,7 @@ export class LogWrites {
     if (flushesEach && model.config.flushMessages === 1) model.synced(lastOffset + 1)
   }
 
-  /** True for an answer that the disk is to blame for. */
+  /** Whether a disk fault explains the append's error. */
   #isDiskError(
     run: StorageRun,
     model: LogModel,

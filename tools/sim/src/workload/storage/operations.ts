@@ -15,7 +15,7 @@ type Operation = (run: StorageRun, model: LogModel, log: PartitionLog) => Promis
 
 const LOGS_MAX = 6
 
-/** Everything that a broker may do to logs, drawn one after the other. */
+/** Picks and runs random log operations. */
 export class Operations {
   readonly #stage: Stage
   readonly #random: SeededRandom
@@ -53,7 +53,7 @@ export class Operations {
     this.#weightSum = this.#weighted.reduce((sum, { weight }) => sum + weight, 0)
   }
 
-  /** Begins one; resolves when it has come to its end, or never where its process does first. */
+  /** Runs one operation. The promise never settles if the process ends first. */
   perform(run: StorageRun): Promise<void> {
     const { models, counts } = this.#stage
     counts.operations += 1
@@ -92,8 +92,6 @@ export class Operations {
     return tracked
   }
 
-  // ---- topics ----
-
   create(run: StorageRun): Promise<void> {
     return this.#tracked(run, this.#create(run))
   }
@@ -102,7 +100,7 @@ export class Operations {
     const { models } = this.#stage
     const random = this.#random
     let model = models.find(({ state }) => state === 'creating')
-    // After a failure its folder may stand in a directory that is offline, and a second one beside it.
+    // After a disk failure, the log may exist in an offline directory, and recreating it would make a second copy.
     if (model !== undefined && run.troubles.size > 0) return
     if (model === undefined) {
       if (models.length >= LOGS_MAX) return
@@ -117,7 +115,7 @@ export class Operations {
     try {
       const options = { topic, topicId, partition, config }
       await run.manager.createLog(directoryId === undefined ? options : { ...options, directoryId })
-      // Deleted again before this answer came.
+      // The log may have been deleted before its creation completed.
       if (model.state === 'creating') model.state = 'there'
     } catch (error) {
       if (!(error instanceof StorageError) || !hasExcuse(run, model)) throw error
@@ -147,7 +145,7 @@ export class Operations {
     try {
       await run.manager.deleteLog(model.topicId, model.partition)
       this.#stage.gone.add(model.topicId)
-      // A move may have left a folder in a directory that has failed.
+      // A move may have left a copy in a failed log directory.
       if (run.manager.directories.some(({ failure }) => failure !== undefined)) this.#stage.stray.add(model.topicId)
       this.#stage.models.splice(this.#stage.models.indexOf(model), 1)
     } catch (error) {
@@ -156,9 +154,9 @@ export class Operations {
   }
 
   #configure(_run: StorageRun, model: LogModel, log: PartitionLog): void {
-    // What waits for a move or a truncation is taken as the settings of then have it.
+    // Keep the settings while appends are queued, because they would be validated against the new ones.
     if (model.pending.length > 0) return
-    // A log that was compacted once may lack offsets for ever, and recovery asks the settings about that.
+    // Keep compaction enabled: the log may have offset gaps, which recovery accepts only in compacted logs.
     const config = {
       ...drawLogConfig(this.#random, this.#stage.plan),
       ...(model.wasCompacted ? { isCompacted: true } : {}),

@@ -7,19 +7,19 @@ import {
   type StorageConfig,
 } from '@ottla/storage'
 
-/** How a life of the process ends. `stop, then kill`: in the middle of its stop. */
+/** How an incarnation of the process ends. */
 export type StorageEnding = 'kill' | 'crash' | 'stop' | 'stop, then crash' | 'interrupted stop'
 
-/** What befalls the disk in a life. */
+/** The disk fault injected during an incarnation. */
 export type DiskTrouble = 'none' | 'full' | 'io' | 'sync'
 
 export interface StorageLife {
   readonly operations: number
   readonly ending: StorageEnding
   readonly trouble: DiskTrouble
-  /** Of bits in what was not synced, while the process is down. */
+  /** Whether bits flip in unflushed data while the process is down. */
   readonly rots: boolean
-  /** Starts that do not come to their end. */
+  /** Startups that are interrupted before they complete. */
   readonly interruptedStarts: readonly { readonly afterMs: number; readonly ending: 'kill' | 'crash' }[]
 }
 
@@ -28,13 +28,13 @@ export interface StoragePlan {
   readonly config: StorageConfig
   readonly logCount: number
   readonly lives: readonly StorageLife[]
-  /** All logs are compacted, most appends are transactions, and much is flushed. */
+  /** Whether all logs are compacted, with mostly transactional appends and frequent flushes. */
   readonly isCompacting: boolean
-  /** Small files are damaged or gone before each start, as far as it can make them anew. */
+  /** Whether rebuildable small files are damaged or deleted before each startup. */
   readonly losesFiles: boolean
-  /** Compaction is done on threads. */
+  /** Whether compaction runs on worker threads. */
   readonly hasWorkers: boolean
-  /** How likely it is that an operation is waited for before the next one begins. */
+  /** The probability of waiting for an operation before starting the next one. */
   readonly patience: number
 }
 
@@ -105,7 +105,7 @@ function drawStorageConfig(random: SeededRandom, isCompacting: boolean): Storage
   }
 }
 
-/** Small, so that a log takes several rounds and a batch may be larger than the buffers. */
+/** Picks small cleaner buffers, so that cleaning takes several passes and a batch may exceed a buffer. */
 function drawCleanerConfig(random: SeededRandom, isCompacting: boolean): LogCleanerConfig {
   return {
     threads: 1 + random.integer(2),

@@ -3,12 +3,12 @@ import { recoveryPointIn, segmentFilesOf } from '../../checkers/log-files.ts'
 import type { LogModel } from '../../checkers/log-model.ts'
 import type { Stage } from './stage.ts'
 
-/** Where the checksum of a batch stands, which covers all that is behind it. */
+/** The position of the CRC in a batch. It covers all bytes after it. */
 const CRC_AT = 17
 
 /**
- * Flips a bit of a batch that was not synced, while no process runs. The bytes before the checksum stay as they are,
- * because it does not cover them. Gives from which offset on the log may be lost.
+ * Flips a CRC-covered bit in an unflushed batch while the process is down. Returns, per log, the offset from which
+ * records may be lost.
  */
 export function rotSomething(stage: Stage, random: SeededRandom): Map<LogModel, number> {
   const { node, models, plan } = stage
@@ -18,7 +18,7 @@ export function rotSomething(stage: Stage, random: SeededRandom): Map<LogModel, 
     const found = segmentFilesOf(node.disk.volume, plan.directories, model).flatMap(({ path, placed }) =>
       placed.map((batch) => ({ path, ...batch })),
     )
-    // What a truncation that failed was about to make low again is still written down.
+    // After a failed truncation, the checkpoint may still have the old, higher recovery point.
     const written = plan.directories.map((directory) => recoveryPointIn(node.disk.volume, directory, model))
     const unsynced = found.filter(({ view }) => view.baseOffset >= Math.max(model.durableEnd, ...written))
     if (unsynced.length === 0) continue

@@ -4,31 +4,31 @@ import type { LogModel } from '../../checkers/log-model.ts'
 import type { StoragePlan } from './plan.ts'
 import type { WatchedPool } from './watched-pool.ts'
 
-/** One life of the process. */
+/** One incarnation of the process. */
 export interface StorageRun {
   readonly manager: LogManager
   readonly pool: WatchedPool
-  /** What the disk has done to it so far. */
+  /** The disk faults injected so far in this incarnation. */
   readonly troubles: Set<'full' | 'io' | 'sync'>
-  /** An append may have failed after its records were written, and then their memory comes back later. */
+  /** Whether buffer accounting is unreliable, because an append that fails after writing releases its memory later. */
   isMemoryUnknown: boolean
-  /** Logs are being closed. */
+  /** Whether the logs are being closed. */
   isStopping: boolean
   isOver: boolean
-  /** Operations under way. */
+  /** Operations in flight. */
   readonly running: Set<Promise<void>>
 }
 
-/** What all parts of a run share. */
+/** The state shared by all parts of a run. */
 export interface Stage {
   readonly world: World
   readonly node: SimulatedNode
   readonly plan: StoragePlan
   readonly models: LogModel[]
   readonly counts: Record<'operations' | 'acknowledged' | 'refused' | 'read' | 'lives' | 'crashes', number>
-  /** Ids of topics that are gone for good. */
+  /** IDs of permanently deleted topics. */
   readonly gone: Set<string>
-  /** Those of which a failed directory may still hold a folder. */
+  /** IDs of deleted topics that may still have a copy in a failed log directory. */
   readonly stray: Set<string>
   run: StorageRun | undefined
   fail(error: unknown): void
@@ -38,12 +38,12 @@ export function logOf(run: StorageRun, model: LogModel): PartitionLog | undefine
   return run.manager.get(model.topicId, model.partition)
 }
 
-/** Why a log may answer with an error of the disk. */
+/** Whether a storage error from this log is acceptable now. */
 export function hasExcuse(run: StorageRun, model: LogModel): boolean {
   return run.troubles.size > 0 || run.isStopping || run.isOver || model.state === 'deleting'
 }
 
-/** For a person who repeats a seed with `--log debug`. */
+/** Logs a message for replays with `--log debug`. */
 export function tell(stage: Stage, message: string, model: LogModel | undefined, fields: object = {}): void {
   const { log } = stage.world
   if (!log.isEnabled('debug')) return

@@ -13,16 +13,16 @@ import { logOf, type Stage, type StorageRun, tell } from './stage.ts'
 import { makeTrouble } from './trouble.ts'
 import { WatchedPool } from './watched-pool.ts'
 
-/** What a log has to tell when there was no room. */
+/** Errors that may be logged when the disk is full. */
 const FULL_DISK_ERRORS = new Set(['log was not closed cleanly', 'log move failed'])
 
-/** Starts the process and puts an end to it, life after life, and sees each time what is left. */
+/** Repeatedly starts and ends the process, and checks which data survives. */
 export class StorageLives {
   readonly #stage: Stage
   readonly #operations: Operations
   readonly #random: SeededRandom
   readonly #losses: SeededRandom
-  /** Since something was last appended, the machine has lost power. */
+  /** Whether the machine has lost power since the last append. */
   #hasCrashed = false
   #rotted = new Map<LogModel, number>()
   #errorsSeen = 0
@@ -58,7 +58,7 @@ export class StorageLives {
     }
     const ending = run.troubles.has('sync') ? 'crash' : life.ending
     await this.#end(run, ending)
-    // Pages that a failed fsync has dropped look written until the machine restarts: only that brings the truth to light.
+    // Pages dropped by a failed fsync look written until the machine restarts, so force a power loss.
     if (run.troubles.has('sync') && !this.#hasCrashed) this.#crash()
     calm()
     this.#demandNoErrors(run)
@@ -71,18 +71,18 @@ export class StorageLives {
     await this.start()
   }
 
-  /** Opens everything and compares it with what is known. */
+  /** Opens all logs and compares them with their models. */
   async start(): Promise<void> {
     const { models, node, plan } = this.#stage
     const run = await this.#open()
     for (const model of models) {
       model.beginRecovery()
-      // At once: a move that goes on from here is between two folders for a while.
+      // Check immediately, because a resumed move briefly has the log in two directories.
       if (logOf(run, model) !== undefined) demandOneFolder(node.disk.volume, plan.directories, model)
     }
     for (const model of [...models]) await this.#takeStock(run, model)
     for (const { topicId, topic, partition } of [...run.manager.logs()]) {
-      // As a broker does whose metadata does not know it.
+      // Set the log aside, as a broker does with a partition that is not in its metadata.
       if (this.#stage.stray.has(topicId)) await run.manager.setAside(topicId, partition)
       else
         demand(
@@ -96,7 +96,7 @@ export class StorageLives {
     this.#rotted.clear()
   }
 
-  /** Stops, looks at the files, and starts again. */
+  /** Shuts down cleanly, checks the files, and restarts. */
   async restartCleanly(): Promise<void> {
     const run = this.#stage.run!
     await this.#settle(run)
@@ -108,7 +108,7 @@ export class StorageLives {
   async #open(): Promise<StorageRun> {
     const { node, plan, world, models } = this.#stage
     const { workers, ...platform } = node.restart()
-    // A lost one may not be rebuilt before a read needs it.
+    // A lost index may not be rebuilt until a read needs it.
     if (plan.losesFiles) {
       const lost = await loseSomeFiles(platform.disk, node.disk.volume, this.#losses)
       tell(this.#stage, 'lose', undefined, Object.fromEntries(lost))
@@ -147,13 +147,11 @@ export class StorageLives {
     }
   }
 
-  // ---- after a start ----
-
   async #takeStock(run: StorageRun, model: LogModel): Promise<void> {
     const { models } = this.#stage
     const log = logOf(run, model)
     if (log === undefined) {
-      // The folder of a log is synced by its first write. A broker makes an empty one again from its metadata.
+      // A log's directory is synced only by its first write, so an empty log may vanish. A broker would recreate it.
       demand(model.state !== 'there' || model.end === 0, () => `${model.name} is gone`)
       models.splice(models.indexOf(model), 1)
       return
@@ -176,7 +174,7 @@ export class StorageLives {
       return `${model.name}: start ${logStartOffset}, high watermark ${highWatermark}, end ${logEndOffset}`
     })
     const lostFrom = this.#rotted.get(model) ?? Number.POSITIVE_INFINITY
-    // Known ones that are gone stand in the way of what is there now.
+    // Drop lost batches from the model first, or they would conflict with the log's current contents.
     model.demandEnd(logEndOffset, { mayLose: this.#hasCrashed, lostFrom })
     await readLog(model, log, { random: this.#random, isQuiet: true })
     model.endRecovery(logEndOffset, this.#hasCrashed)
@@ -189,8 +187,6 @@ export class StorageLives {
     const expiredMs = nowMs - plan.config.producerIdExpirationMs
     await compareLog(model, log, { random: this.#random, isQuiet: true, expiredMs, nowMs })
   }
-
-  // ---- ends ----
 
   async #end(run: StorageRun, ending: StorageEnding): Promise<void> {
     const { world } = this.#stage
@@ -233,7 +229,7 @@ export class StorageLives {
     this.#hasCrashed = true
   }
 
-  /** A recovery point is a promise: below it a loss of power takes nothing. */
+  /** Records each recovery point as flushed: records below it must survive a power loss. */
   #noteClaims(): void {
     const { run, models, node } = this.#stage
     if (run === undefined) return
@@ -241,10 +237,10 @@ export class StorageLives {
       const log = logOf(run, model)
       if (log === undefined) continue
       model.noteCleanable(log)
-      // No check has seen yet what the last loss of power took, and where offsets may be missing the log does not know.
+      // Skip a compacted log after an unchecked power loss, because its gaps hide which records were lost.
       if (this.#hasCrashed && model.wasCompacted) continue
       model.synced(log.recoveryPoint)
-      // So is the mark of a clean stop, of which the process may not have lived to hear.
+      // A clean shutdown marker also guarantees a flush, even if the process died right after writing it.
       if (node.disk.volume.find(`${log.directory}/.kafka_cleanshutdown`) === undefined) continue
       model.synced(log.logEndOffset)
       model.durableStart = log.logStartOffset
@@ -293,10 +289,10 @@ export class StorageLives {
     this.#kill()
   }
 
-  /** An operator must act on an error in the log: without a broken disk there is nothing to act on. */
+  /** Checks that no error was logged without a disk fault. */
   #demandNoErrors(run: StorageRun): void {
     const errors = this.#stage.world.log.errors()
-    // A loss of power takes pages in any order, and what came after them was never said to be safe.
+    // A power loss drops unflushed pages in any order, so recovery may have to truncate after a damaged batch.
     const isLost = this.#hasCrashed || this.#rotted.size > 0
     const fresh = errors
       .slice(this.#errorsSeen)
@@ -311,7 +307,7 @@ export class StorageLives {
     })
   }
 
-  /** When all that was deleted has had its time, and moves that were begun once more have come to their end. */
+  /** Checks that no files are left over once delayed deletions and resumed moves have finished. */
   async demandNothingLeft(): Promise<void> {
     const { node, plan, world } = this.#stage
     const { manager } = this.#stage.run!

@@ -2,7 +2,7 @@ import type { SeededRandom } from '@ottla/platform/simulated'
 import type { StorageLife } from './plan.ts'
 import type { Stage, StorageRun } from './stage.ts'
 
-/** Lets the disk fail at some moment of a life; gives what makes it well again. */
+/** Schedules a disk fault during an incarnation. Returns a function that clears it. */
 export function makeTrouble(stage: Stage, run: StorageRun, life: StorageLife, random: SeededRandom): () => void {
   const { world, node } = stage
   const { trouble } = life

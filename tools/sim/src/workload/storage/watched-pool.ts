@@ -1,7 +1,7 @@
 import { SharedMemory } from '@ottla/platform'
 import { SpoilingPool } from '@ottla/platform/testing'
 
-/** Counts what is taken and given back, and spoils what is given back: so a later read of it shows. */
+/** A buffer pool that counts outstanding buffers and overwrites released ones, to expose use after release. */
 export class WatchedPool extends SpoilingPool {
   outstanding = 0
 
@@ -15,13 +15,13 @@ export class WatchedPool extends SpoilingPool {
     super.give(memory)
   }
 
-  /** Memory as the records of a request lie in, with one holder. */
+  /** Copies bytes into shared memory with one reference, like the records of a request. */
   lend(bytes: Uint8Array): SharedMemory {
     this.outstanding += 1
     return new SharedMemory(this, bytes, 1)
   }
 
-  /** What was lent was refused, and belongs to the collector of garbage. */
+  /** Stops counting the memory of a rejected append, which is left to the garbage collector. */
   forget(memory: SharedMemory | undefined): void {
     if (memory !== undefined) this.outstanding -= 1
   }

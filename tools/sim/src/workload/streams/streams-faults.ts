@@ -9,10 +9,10 @@ interface Target {
   readonly instance: StreamsInstance
 }
 
-/** Begins a fault, and returns what ends it. */
+/** Starts a fault and returns a function that ends it. */
 type Injection = (target: Target) => Promise<(() => unknown) | undefined>
 
-/** Ends the process in some way, and starts it again afterwards. */
+/** Creates a fault that ends the process with `end` and restarts it afterwards. */
 function restarting(end: (instance: StreamsInstance) => unknown): Injection {
   return async ({ instance }) => {
     await end(instance)
@@ -62,7 +62,7 @@ const injections: Readonly<Record<FaultKind, Injection>> = {
   },
 }
 
-/** Faults of different machines overlap, and those of one machine follow each other. */
+/** Injects the faults, concurrently across machines and sequentially on each machine. */
 export async function injectAll(
   faults: readonly Fault[],
   { instances, ...shared }: Omit<Target, 'instance'> & { readonly instances: readonly StreamsInstance[] },

@@ -10,7 +10,7 @@ export interface InputRecord {
 }
 
 export interface StreamsInput {
-  /** In the order of their timestamps. The last event of each key closes the windows of all others. */
+  /** Events in timestamp order. The last event of each key closes all earlier windows. */
   readonly events: readonly InputRecord[]
   readonly replies: readonly InputRecord[]
   readonly owners: readonly InputRecord[]

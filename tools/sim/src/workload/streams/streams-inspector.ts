@@ -71,7 +71,7 @@ export class StreamsInspector {
   }
 }
 
-/** Undefined if the instance does not have the partition. */
+/** Returns a store partition's contents, or `undefined` if the instance does not host it. */
 function contentOf(app: KafkaStreams, store: string, partition: number): Map<string, string> | undefined {
   const local = app.metadataForLocalThreads().flatMap(({ tasks }) => tasks.flatMap(({ stores }) => stores))
   if (!local.some((one) => one.store === store && one.partition === partition)) return undefined

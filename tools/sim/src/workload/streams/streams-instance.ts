@@ -7,22 +7,22 @@ import { APPLICATION_ID, streamsProgram } from './streams-program.ts'
 
 const STATE_DIR = '/state'
 
-/** What the program throws when the plan says so. */
+/** An injected application error. */
 class PlannedFailure extends Error {}
 
 export interface InstanceParts {
   readonly world: World
   readonly plan: StreamsPlan
   readonly bootstrapServers: string
-  /** Ends the run. */
+  /** Fails the run. */
   onViolation(error: unknown): void
 }
 
-/** A machine with one instance of the application, life after life. */
+/** A simulated machine with one restartable instance of the application. */
 export class StreamsInstance {
   readonly node: SimulatedNode
   app!: KafkaStreams
-  /** The next event throws. */
+  /** When set, processing the next event throws. */
   mustThrow = false
   readonly #parts: InstanceParts
   readonly #random: SeededRandom
@@ -75,7 +75,7 @@ export class StreamsInstance {
     this.node.disk.volume.remove(STATE_DIR)
   }
 
-  /** Flips one bit in one file of the state. */
+  /** Flips one bit in a state store file. */
   rot(): void {
     const { volume } = this.node.disk
     const filesIn = (path: string): string[] => {

@@ -3,7 +3,7 @@ import type { KafkaStreamsOptions } from '@ottla/streams'
 
 const instanceFaults = ['close', 'kill', 'crash', 'lose disk', 'rot', 'throw', 'add thread', 'remove thread'] as const
 const quietFaults = ['pause processing', 'reset connections', 'kill broker', 'stop broker'] as const
-/** After these, an instance may write although the group has given its tasks away. */
+/** Faults after which an instance may keep writing although its tasks were reassigned. */
 const zombieFaults = ['freeze', 'cut'] as const
 
 export type FaultKind = (typeof instanceFaults | typeof quietFaults | typeof zombieFaults)[number]
@@ -15,7 +15,7 @@ export interface Fault {
   readonly lengthMs: number
 }
 
-/** Everything that a seed decides before its run begins. */
+/** The parameters that a seed determines before the run starts. */
 export interface StreamsPlan {
   readonly partitionCount: number
   readonly instanceCount: number
@@ -25,7 +25,7 @@ export interface StreamsPlan {
   readonly isOptimized: boolean
   readonly isStatic: boolean
   readonly isSlowNetwork: boolean
-  /** How long the program's asynchronous function takes at most; 0 makes it synchronous. */
+  /** The maximum duration of the application's async function. 0 makes the function synchronous. */
   readonly workMs: number
   readonly settings: Omit<KafkaStreamsOptions, 'applicationId'>
   readonly faults: readonly Fault[]

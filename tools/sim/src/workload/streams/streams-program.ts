@@ -21,8 +21,8 @@ const text = { key: string(), value: string() }
 const increment = (count: string) => String(Number(count) + 1)
 
 /**
- * One of each kind of state. An event's value is its unique number, so each result names the input that it came from.
- * `onEvent` runs for each event, and may take time or throw.
+ * Builds a topology with one store of each kind. An event's value is a unique number, so each result identifies its
+ * input. `onEvent` runs for each event, and may be slow or throw.
  */
 export function streamsProgram(plan: StreamsPlan, onEvent: () => Promise<void> | undefined): Topology {
   const { isInMemory, isOptimized } = plan

@@ -2,8 +2,8 @@ import type { TransactionAdmission } from '@ottla/broker/testing'
 import type { SimulatedNode } from '@ottla/platform/simulated'
 
 /**
- * A coordinator as a partition on another broker sees it: question and answer take their time, and the transaction may
- * have ended, its markers written, when the answer is there.
+ * Adds network delay to transaction verification, as if the coordinator were on another broker. The transaction may end
+ * and its markers be written before the response arrives.
  */
 export function askedFromAfar(
   local: TransactionAdmission,

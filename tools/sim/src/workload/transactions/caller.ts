@@ -5,23 +5,23 @@ import type { ApiSpec, MessageInput } from '@ottla/protocol'
 import { LATE_MS_MAX } from './transactions-plan.ts'
 import type { TransactionsStage } from './transactions-stage.ts'
 
-/** `undefined`: the outcome of the request is unknown, and it may still arrive. */
+/** A response, or `undefined` if the outcome is unknown and the request may still arrive. */
 export type Answer<Response> = Response | undefined
 
 export interface CallOptions {
   readonly version: number
-  /** It leaves at once, and nothing else goes on before it is answered or its connection is gone. */
+  /** Sends the request without delay and waits until it gets a response or the connection closes. */
   readonly isOrderly?: boolean
   readonly patienceMs?: number
-  /** So many times as likely to leave late as others. */
+  /** A multiplier for the probability that the request is delayed. */
   readonly lateness?: number
 }
 
 const CONNECTIONS = 2
-/** Longer than any request takes that is answered at all. */
+/** Longer than any request that gets a response. */
 const CONNECTION_TIMEOUT_MS = 20_000
 
-/** A machine with a client on it that asks on several connections, so that what leaves first may arrive last. */
+/** A client machine that uses several connections, so that its requests can be reordered. */
 export class Caller {
   readonly name: string
   readonly stage: TransactionsStage
@@ -46,7 +46,7 @@ export class Caller {
     return this.#platform.clock.now()
   }
 
-  /** One request, once. */
+  /** Sends one request without retries. */
   async call<Request, Response>(
     api: ApiSpec<Request, Response>,
     request: MessageInput<Request>,

@@ -24,7 +24,7 @@ export interface CommittedRead {
   readonly highWatermark: number
 }
 
-/** One partition from an offset on, as a consumer reads it that wants what is committed. */
+/** Fetches a partition from an offset as a `read_committed` consumer does. */
 export async function readCommitted(
   caller: Caller,
   { topic, partition }: PartitionOfRun,
@@ -64,7 +64,10 @@ export async function readCommitted(
   return { records, nextOffset, lastStableOffset, highWatermark }
 }
 
-/** The rule by which a consumer leaves out what was aborted: the broker lists transactions, the batches end them. */
+/**
+ * Filters aborted records as a consumer does: the fetch response lists aborted transactions, and their markers end
+ * them.
+ */
 class AbortedTransactions {
   readonly #waiting: { readonly producerId: number; readonly firstOffset: number }[]
   readonly #open = new Set<number>()
@@ -73,7 +76,7 @@ class AbortedTransactions {
     this.#waiting = [...listed].sort((a, b) => a.firstOffset - b.firstOffset)
   }
 
-  /** Whether the batch is part of one of them. To be asked for each batch of an answer, in order. */
+  /** Whether the batch belongs to an aborted transaction. Call it for every batch of a response, in order. */
   hold(batch: BatchView): boolean {
     while (this.#waiting[0] !== undefined && this.#waiting[0].firstOffset <= batch.lastOffset) {
       this.#open.add(this.#waiting.shift()!.producerId)
@@ -86,7 +89,10 @@ class AbortedTransactions {
   }
 }
 
-/** The offsets of a transactional id; `undefined` where a transaction is about to change them, or no broker answers. */
+/**
+ * Fetches a transactional ID's committed offset. Returns `undefined` if a commit is pending or the broker does not
+ * respond.
+ */
 export async function readOffset(caller: Caller, transactionalId: string): Promise<GroupOffset | undefined> {
   const topics = [{ name: INPUT_TOPIC, partitionIndexes: [inputPartitionOf(transactionalId)] }]
   const request = { requireStable: true, groups: [{ groupId: GROUP_ID, topics }] }
@@ -96,7 +102,7 @@ export async function readOffset(caller: Caller, transactionalId: string): Promi
   return { transactionalId, number: found.committedOffset }
 }
 
-/** What is not over yet: `undefined` once everything is. */
+/** Describes any unfinished transaction state, or returns `undefined` if there is none. */
 export async function unrest(caller: Caller, transactionalIds: readonly string[]): Promise<string | undefined> {
   const states = await caller.call(listTransactionsApi, {}, { version: 1, isOrderly: true })
   if (states === undefined) return 'ListTransactions is not answered'
@@ -122,7 +128,7 @@ export async function unrest(caller: Caller, transactionalIds: readonly string[]
   return undefined
 }
 
-/** Everything that is committed. */
+/** Reads all committed records. */
 export async function readAll(caller: Caller, stage: TransactionsStage): Promise<CommittedView[]> {
   const views: CommittedView[] = []
   for (const place of PARTITIONS) {

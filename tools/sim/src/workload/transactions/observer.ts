@@ -4,7 +4,7 @@ import { Caller } from './caller.ts'
 import { readCommitted, readOffset } from './committed-reader.ts'
 import { PARTITIONS, type TransactionsStage } from './transactions-stage.ts'
 
-/** Reads what is committed while work goes on, and remembers it. */
+/** A `read_committed` consumer that runs during the workload and remembers what it read. */
 export class Observer {
   readonly #stage: TransactionsStage
   readonly #caller: Caller
@@ -42,7 +42,7 @@ export class Observer {
     }
   }
 
-  /** What was read once is what is there in the end: nothing came in between, and nothing went. */
+  /** Checks that the final log matches what was read earlier, with no records inserted or removed. */
   compare(views: readonly CommittedView[]): void {
     for (const [place, { nextOffset, records }] of this.#seen.entries()) {
       const text = (view: CommittedView) => view.map((record) => `${record.offset}:${record.text}`).join(' ')

@@ -26,10 +26,10 @@ interface Producer {
   readonly producerEpoch: number
 }
 
-/** What became of one step of a transaction. */
+/** The outcome of one step of a transaction. */
 type StepResult = 'done' | 'abort' | 'lost'
 
-/** It passes by itself. */
+/** Transient errors. */
 const RETRIABLE: ReadonlySet<ErrorName> = new Set([
   'CONCURRENT_TRANSACTIONS',
   'COORDINATOR_LOAD_IN_PROGRESS',
@@ -41,13 +41,13 @@ const RETRIABLE: ReadonlySet<ErrorName> = new Set([
   'UNKNOWN_TOPIC_OR_PARTITION',
   'REQUEST_TIMED_OUT',
 ])
-/** Another producer has the transactional id now, or the transaction timed out. */
+/** Errors that mean that another producer took over the transactional ID, or that the transaction timed out. */
 const FENCING: ReadonlySet<ErrorName> = new Set([
   'PRODUCER_FENCED',
   'INVALID_PRODUCER_EPOCH',
   'INVALID_PRODUCER_ID_MAPPING',
 ])
-/** This transaction cannot be committed. */
+/** Errors after which the transaction must be aborted. */
 const ABORTING: ReadonlySet<ErrorName> = new Set([
   'TRANSACTION_ABORTABLE',
   'INVALID_TXN_STATE',
@@ -56,14 +56,14 @@ const ABORTING: ReadonlySet<ErrorName> = new Set([
 const TRIES_MAX = 5
 const RETRY_MS = [3, 40] as const
 
-/** One process that writes in transactions, as the clients of its style do, and takes its id back when it has lost it. */
+/** A transactional producer that uses the old or new protocol, and reclaims its transactional ID after being fenced. */
 export class TransactionalClient {
   readonly #caller: Caller
   readonly #stage: TransactionsStage
   readonly #plan: TransactionalClientPlan
   #producer: Producer | undefined
   readonly #sequences = new Map<PartitionOfRun, number>()
-  /** Something of this epoch may still come to a log: only a new epoch keeps it out. */
+  /** Whether a request of the current epoch may still be in flight. Only an epoch bump fences it. */
   #needsEpoch = false
 
   constructor(stage: TransactionsStage, name: string, plan: TransactionalClientPlan) {
@@ -85,9 +85,7 @@ export class TransactionalClient {
     }
   }
 
-  // ---- the producer ----
-
-  /** An id and an epoch: a new one, or the next one of its own. */
+  /** Gets a producer ID and epoch, either new or by bumping the current epoch. */
   async #begin(): Promise<boolean> {
     const { transactionalId, timeoutMs: transactionTimeoutMs } = this.#plan
     const expected = this.#producer ?? { producerId: -1, producerEpoch: -1 }
@@ -121,14 +119,12 @@ export class TransactionalClient {
     this.#needsEpoch = false
   }
 
-  // ---- one transaction ----
-
   async #transaction(producer: Producer): Promise<void> {
     const { ledger } = this.#stage
     const { random } = this.#caller
     const { transactionalId, stepsMax, thinksMs, aborts, dozes, timeoutMs } = this.#plan
     const entry = ledger.begin(transactionalId)
-    // By its first record a transaction can be told from one that never was.
+    // Always write first, so that the checker can tell whether the transaction committed.
     const steps = [
       'write',
       ...Array.from({ length: random.integer(stepsMax) }, () => random.pick(['write', 'write', 'offsets'])),
@@ -143,7 +139,7 @@ export class TransactionalClient {
     }
     if (result === 'lost') {
       entry.outcome = 'aborted'
-      // Some try to go on where they stood, which is allowed to whom time alone has taken the epoch from (KIP-360).
+      // Sometimes keep the producer ID and bump the epoch, which is allowed after a transaction timeout (KIP-360).
       if (random.chance(0.5)) this.#needsEpoch = true
       else this.#lose()
       return
@@ -213,7 +209,8 @@ export class TransactionalClient {
     const partitions = [{ partitionIndex: inputPartitionOf(transactionalId), committedOffset: entry.number }]
     const topics = [{ name: INPUT_TOPIC, partitions: partitions.map((one) => ({ ...one, committedMetadata: '' })) }]
     const request = { transactionalId, ...producer, groupId: GROUP_ID, topics }
-    // Offsets bear no sequence: of clients that keep their epoch, a late one would be taken for one of the next transaction.
+    // Offset commits have no sequence number, so old clients must not retry: a late duplicate would join the next
+    // transaction.
     const result = await this.#step(isOld, async () => {
       const answer = await this.#caller.call(txnOffsetCommitApi, request, { version: isOld ? 4 : 5 })
       return answer && answer.topics[0]!.partitions[0]!.errorCode
@@ -222,7 +219,7 @@ export class TransactionalClient {
     return result
   }
 
-  /** Asks until there is an answer that counts. With `onlyOnce`, an answer that is lost is the end of the transaction. */
+  /** Retries a request until it gets a final response. With `onlyOnce`, a lost response ends the transaction. */
   async #step(onlyOnce: boolean, ask: () => Promise<number | undefined>): Promise<StepResult> {
     for (let tries = 0; tries < TRIES_MAX; tries += 1) {
       const errorCode = await ask()
@@ -241,12 +238,12 @@ export class TransactionalClient {
       }
       await this.#pause()
     }
-    // Who gives up does not know either: a broker that stops may have kept what it has answered with an error that passes.
+    // The outcome is still unknown: a stopping broker may have applied a request that it failed with a retriable error.
     this.#noteLate()
     return 'abort'
   }
 
-  /** Who keeps his epoch over the end of a transaction has to change it now. */
+  /** Records that a request may still be in flight. An old client must then bump its epoch explicitly. */
   #noteLate(): void {
     if (this.#plan.style === 'old') this.#needsEpoch = true
   }
@@ -268,7 +265,7 @@ export class TransactionalClient {
       }
       if (errorName === undefined) {
         isUnsure = true
-        // An end of before that comes late would be taken for that of the next transaction.
+        // Wait out delayed requests: an old client's late EndTxn would end the next transaction.
         if (isOld) await this.#caller.sleep(LATE_MS_MAX)
       } else if (!RETRIABLE.has(errorName)) {
         if (!FENCING.has(errorName) && errorName !== 'INVALID_TXN_STATE') {
@@ -278,7 +275,7 @@ export class TransactionalClient {
         this.#lose()
         return
       } else if (errorName !== 'CONCURRENT_TRANSACTIONS') {
-        // A coordinator that goes away does not know whether what it has decided stays.
+        // A coordinator that is shutting down cannot know whether its decision was persisted.
         isUnsure = true
       }
       await this.#pause()

@@ -1,33 +1,33 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
 
-/** How a life of the broker ends. `stop, then kill`: in the middle of its stop. */
+/** How a broker incarnation ends. `stop, then kill` kills it during shutdown. */
 export type TransactionsEnding = 'kill' | 'stop' | 'stop, then kill'
 
-/** Of clients of before: they add partitions themselves, and keep their epoch from one transaction to the next. */
+/** The producer's protocol. `old` producers add partitions explicitly and keep their epoch across transactions. */
 export type ClientStyle = 'old' | 'new'
 
 export interface TransactionalClientPlan {
   readonly transactionalId: string
   readonly style: ClientStyle
   readonly timeoutMs: number
-  /** Between two transactions. */
+  /** The range of pauses between transactions. */
   readonly pauseMs: readonly [number, number]
-  /** Most steps of one transaction. */
+  /** The maximum number of steps per transaction. */
   readonly stepsMax: number
-  /** How likely it aborts what it could commit. */
+  /** The probability of aborting a transaction that could commit. */
   readonly aborts: number
-  /** Between two steps of a transaction. */
+  /** The range of pauses between the steps of a transaction. */
   readonly thinksMs: readonly [number, number]
-  /** How likely it stands still within a transaction, for longer than that may take. */
+  /** The probability of freezing for longer than the transaction timeout. */
   readonly dozes: number
-  /** How likely a request of it leaves late, when its sender has long given it up. */
+  /** The probability that a request is sent only after the client has abandoned it. */
   readonly lateness: number
-  /** When it begins, and how long a fenced one stays away before it takes the id back. */
+  /** The producer's start time. A fenced producer also waits before it reclaims its ID. */
   readonly startMs: number
   readonly returnMs: readonly [number, number]
 }
 
-/** Everything that a seed decides before its run begins. */
+/** The parameters that a seed determines before the run starts. */
 export interface TransactionsPlan {
   readonly transactionVersion: 0 | 1 | 2
   readonly settings: Readonly<Record<string, string>>
@@ -35,19 +35,19 @@ export interface TransactionsPlan {
   readonly lives: readonly {
     readonly lengthMs: number
     readonly ending: TransactionsEnding
-    /** After the end: starts that do not come to theirs. */
+    /** The times after which the following startups are interrupted. */
     readonly interruptedStartsMs: readonly number[]
   }[]
   readonly lastLifeMs: number
   readonly network: 'calm' | 'slow' | 'reset'
   readonly disk: 'sound' | 'slow'
-  /** How long a client waits for an answer. */
+  /** The client's request timeout. */
   readonly patienceMs: number
-  /** One way between the partitions and the coordinator that they ask; absent where both are on one broker. */
+  /** The one-way latency between partitions and the coordinator, or `undefined` if they are on the same broker. */
   readonly coordinatorMs: readonly [number, number] | undefined
 }
 
-/** The longest that a request leaves late: what is later than this has gone with its sender. */
+/** The maximum delay before a request is sent. */
 export const LATE_MS_MAX = 600
 
 export function drawTransactionsPlan(random: SeededRandom): TransactionsPlan {

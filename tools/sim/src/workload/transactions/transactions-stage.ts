@@ -4,22 +4,22 @@ import type { Uuid } from '@ottla/protocol'
 import type { TransactionLedger } from '../../checkers/transaction-ledger.ts'
 import type { TransactionsPlan } from './transactions-plan.ts'
 
-/** What all parts of a run share. */
+/** The state shared by all parts of a run. */
 export interface TransactionsStage {
   readonly world: World
   readonly plan: TransactionsPlan
   readonly broker: SimulatedBroker
   readonly ledger: TransactionLedger
-  /** By name; filled in when they are made. */
+  /** Topic IDs by name, added as the topics are created. */
   readonly topicIds: Map<string, Uuid>
-  /** Clients finish what they have begun, and begin nothing more. */
+  /** When set, clients finish their pending work and start nothing new. */
   isEnding: boolean
   readonly counts: TransactionsCounts
-  /** Ends the run. For errors in work that no caller awaits. */
+  /** Fails the run with an error from background work. */
   readonly fail: (error: unknown) => void
 }
 
-/** For the closing line: a run in which nothing happened proves nothing. */
+/** Activity counters for the run's summary, which show that the run exercised something. */
 export interface TransactionsCounts {
   acknowledged: number
   committed: number
@@ -41,7 +41,7 @@ export const PARTITIONS: readonly PartitionOfRun[] = [
   { topic: 'orders', partition: 1 },
   { topic: 'payments', partition: 0 },
 ]
-/** Where the offsets of transactions belong: a partition of it for each transactional id. */
+/** The topic for which transactions commit offsets. It has one partition per transactional ID. */
 export const INPUT_TOPIC = 'input'
 export const INPUT_PARTITIONS = 2
 export const GROUP_ID = 'readers'
