@@ -57,7 +57,7 @@ async function csv() {
   }
 }
 
-/** The store discards what it gets. */
+/** Uploads to a fake S3 server that discards the data. */
 async function s3() {
   const store = createServer((request, response) => request.resume().on('end', () => response.end()))
   await once(store.listen(0, '127.0.0.1'), 'listening')

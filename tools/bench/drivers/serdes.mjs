@@ -73,7 +73,7 @@ const protoFile = {
   ],
 }
 
-/** Each gives what writes the value, and what reads the bytes of that. */
+/** Each library returns a serializer and a deserializer for the test value. */
 const libraries = {
   async ottla() {
     const { avro, jsonSchema, protobuf, RegistryClient } = await load(own, '@ottla/serdes')
@@ -145,7 +145,7 @@ const bytes = Buffer.from(await write())
 await read(bytes)
 const run = work === 'written' ? write : () => read(bytes)
 
-/** By the CPU that it takes, as others use the machine too. */
+/** Measures by CPU time, because the machine may be shared. */
 async function measure(ms) {
   const before = process.cpuUsage()
   for (let count = 0; ; ) {

@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 const [name, path, keysText, peersFolder] = process.argv.slice(2)
 const keyCount = Number(keysText)
 const require = createRequire(`${peersFolder}/`)
-/** A task gives the event loop a turn after this many records. */
+/** A Streams task yields to the event loop after this many records. */
 const SLICE = 4096
 
 /** Each engine has `get` and `put` without a promise, `endSlice`, and a `save` that makes all writes durable. */

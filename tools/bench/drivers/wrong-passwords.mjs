@@ -1,4 +1,5 @@
-// Fails to log in to the bench's own broker at a steady rate: PORT RATE SECONDS HEX-OF-THE-LOGIN. Prints how many were refused.
+// Sends failing logins to the benchmark's own broker at a steady rate, and prints how many were rejected. Arguments:
+// PORT RATE SECONDS HEX-OF-THE-LOGIN.
 import { connect } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { compared } from './client.ts'
 
-it('holds our client against the best of the others in each measure, and against a bare socket', () => {
+it('compares our client with the best peer for each measure, and with a plain socket', () => {
   const rounds = compared(
     new Map([
       ['ottla', { recordsPerSecond: 600, cpuPerMillion: 1 }],

@@ -23,14 +23,14 @@ export const clientColumns: readonly Column[] = [
   { measure: 'ofSocket', title: 'of a bare socket', digits: 2, better: 'more' },
 ]
 
-/** No client, but what Node and the broker leave to any. */
+/** The plain socket baseline, an upper limit for any client. */
 const SOCKET = 'socket'
 
-/** Clients by the name of their driver, and the package that brings them. */
+/** The npm package of each peer client, by driver name. */
 const peers: Readonly<Record<string, string>> = {
   kafkajs: 'kafkajs@2.2.4',
   platformatic: '@platformatic/kafka',
-  // librdkafka, in a package that has it built.
+  // A package with a prebuilt librdkafka.
   'kafka-crab-js': 'kafka-crab-js',
 }
 
@@ -50,7 +50,7 @@ const rows: readonly Row[] = [
   { name: 'in and out at once', work: 'both', recordBytes: 100, perSend: 1_000 },
 ]
 
-/** Clients for Node side by side, each in a process of its own, against each broker. */
+/** Compares Node clients against each broker. Each client runs in its own process. */
 export async function benchClient(options: ClientOptions, onRound: (round: Round) => void): Promise<void> {
   const { folder, names } = await bringPeers()
   process.stderr.write(
@@ -61,7 +61,7 @@ export async function benchClient(options: ClientOptions, onRound: (round: Round
       for (const row of rows) {
         if (options.only !== undefined && !options.only.some((part) => row.name.includes(part))) continue
         const topic = await makeTopic(contestant, 3)
-        // A socket without a client keeps nothing that could grow.
+        // Skip the plain socket in the memory test, because it has no state that could grow.
         const clients = ['ottla', ...names, ...(row.work === 'both' ? [] : [SOCKET])]
         if (row.work === 'consume') await fill(contestant, topic, row, options.records)
         for (let round = 0; round < options.rounds; round += 1) {
@@ -79,7 +79,7 @@ export async function benchClient(options: ClientOptions, onRound: (round: Round
   })
 }
 
-/** Our measures with how they stand to those of the others in the same round, which had the same load of the machine. */
+/** Adds ratios between our client and the peers of the same round, which ran under the same machine load. */
 export function compared(all: ReadonlyMap<string, Round['measures']>): [string, Round['measures']][] {
   const others = [...all].filter(([client]) => client !== 'ottla' && client !== SOCKET).map(([, measures]) => measures)
   return [...all].map(([client, measures]) => {
@@ -96,8 +96,8 @@ export function compared(all: ReadonlyMap<string, Round['measures']>): [string, 
 }
 
 /**
- * Installs the clients of others into a folder beside the project, one for each Node because some have a native part. One that
- * does not install or load is left out, and named.
+ * Installs the peer clients in the cache, once per Node version because some have native code. A client that fails to
+ * install or load is reported and skipped.
  */
 async function bringPeers(): Promise<{ folder: string; names: readonly string[] }> {
   const folder = cacheFolder('clients', process.version)
@@ -121,7 +121,7 @@ async function bringPeers(): Promise<{ folder: string; names: readonly string[] 
   return { folder, names }
 }
 
-/** Node prints where an error was thrown before and after what it says. */
+/** Extracts the error message from stderr, without the source line and stack trace. */
 function reasonIn(stderr: string): string {
   return /^\w*Error.*$/m.exec(stderr)?.[0] ?? lastLines(stderr, 1)
 }

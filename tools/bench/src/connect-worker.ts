@@ -37,7 +37,7 @@ interface Stage {
 const LINE = `${'x'.repeat(99)}\n`
 const parts = { files: moveLines, start: restartWorker, cluster: growCluster }
 
-/** Distributed workers of each make, in turn, on a new Ottla broker each time. */
+/** Benchmarks Ottla's and Kafka's distributed workers in turn, each against a new Ottla broker. */
 export async function benchConnect(options: ConnectOptions, onRound: (round: Round) => void): Promise<void> {
   if (options.bootstrap !== undefined || (options.peer ?? 'kafka') !== 'kafka')
     throw new ToolError('connect starts its own broker, and its only peer is kafka')
@@ -78,7 +78,7 @@ async function runPart(
   }
 }
 
-/** Lines of 100 bytes, timed from the first that arrives. */
+/** Measures the throughput of 100-byte lines, starting when the first one arrives. */
 async function moveLines({ client, folder, lines, addWorker, report }: Stage): Promise<void> {
   const [input, output] = [join(folder, 'in.txt'), join(folder, 'out.txt')]
   writeFileSync(input, Buffer.alloc(lines * LINE.length, LINE))
@@ -109,7 +109,7 @@ async function restartWorker(stage: Stage): Promise<void> {
   await stage.report('start with 50 connectors', worker, { readyMs: performance.now() - sinceMs })
 }
 
-/** From the exec of the third worker until each runs a third of the tasks. */
+/** Measures the time from starting a third worker until each worker runs a third of the tasks. */
 async function growCluster(stage: Stage): Promise<void> {
   const first = await stage.addWorker()
   await createPairs(stage, first, { pairs: 100, sinkTasks: 4 })

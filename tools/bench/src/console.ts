@@ -5,7 +5,7 @@ import type { CommonOptions } from './options.ts'
 import type { Column, Measures, Round } from './report.ts'
 
 export interface ConsoleOptions extends CommonOptions {
-  /** Topics, and as many groups. */
+  /** The number of topics, and also of groups. */
   readonly count: number
 }
 
@@ -20,7 +20,7 @@ export const consoleColumns: readonly Column[] = [
 const AT_ONCE = 500
 const pages = { overview: '/', topics: '/topics', groups: '/groups', 'topics, searched': '/topics?q=77&sort=-lag' }
 
-/** Runs in the page: the browser's own time at which the text of the first row, or of a bare page, was on the screen. */
+/** A script that records when the browser painted the first row's text, or the text of a bare page. */
 const NOTE_PAINT = `window.painted = new Promise((resolve) => {
   new PerformanceObserver((list) => resolve(list.getEntries()[0].renderTime)).observe({ type: 'element' })
   const observer = new MutationObserver(() => {
@@ -34,7 +34,7 @@ const NOTE_PAINT = `window.painted = new Promise((resolve) => {
 
 const TRANSFERRED = `performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0)`
 
-/** From the start of a navigation with an empty cache until the first rows are on the screen, in Chromium. */
+/** Measures the time from a cold navigation in Chromium until the first rows are painted. */
 export async function benchConsole(options: ConsoleOptions, onRound: (round: Round) => void): Promise<void> {
   await withContestants(options, async (contestants) => {
     for (const contestant of contestants) {
@@ -78,7 +78,7 @@ async function measurePage(browser: Browser, served: ConsoleProcess, path: strin
       await page.goto(served.url + address)
       return page.evaluate<number>('painted')
     }
-    // The first navigation starts a process of the browser. None of these loads a file of the page.
+    // Warm up the browser's renderer process with URLs that load none of the page's assets.
     await paint('/api/session?first')
     const blankMs = await paint('/api/session')
     const before = await cpuSecondsOf(served.pid)

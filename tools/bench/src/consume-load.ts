@@ -12,16 +12,16 @@ export interface ConsumeLoad {
   readonly topic: string
   readonly partitions: number
   readonly connections: number
-  /** Where each partition ends. */
+  /** The end offset of each partition. */
   readonly endOffsets: readonly number[]
   readonly recordBytes: number
-  /** Asked of each partition in one request. */
+  /** The fetch size limit per partition. */
   readonly partitionBytesMax: number
   /** How often each partition is read; once by default. A single pass over compressed records ends within milliseconds. */
   readonly passes?: number
 }
 
-/** Reads every partition from its beginning to its end, each connection some of them, a request at a time. */
+/** Reads all partitions from start to end. Each connection reads a subset, with one request in flight. */
 export async function runConsumeLoad(target: BrokerTarget, load: ConsumeLoad): Promise<LoadResult> {
   const { passes = 1 } = load
   const latencies = new Latencies()
@@ -74,7 +74,7 @@ export async function runConsumeLoad(target: BrokerTarget, load: ConsumeLoad): P
   }
 }
 
-/** Partitions 0 to `partitions` dealt out to `count` lanes. */
+/** Distributes the partitions among `count` connections. */
 function shares(partitions: number, count: number): number[][] {
   const all = Array.from({ length: partitions }, (_, partition) => partition)
   return Array.from({ length: Math.min(count, partitions) }, (_, lane) => all.filter((p) => p % count === lane))
@@ -103,7 +103,7 @@ function fetchRequest(load: ConsumeLoad, partitions: readonly number[], position
   )
 }
 
-/** Looks at the heads of the batches alone: what a consumer does with the records is not the broker's cost. */
+/** Advances the positions using only batch headers, because decoding records is not a broker cost. */
 function advance(positions: Map<number, number>, frame: Uint8Array): void {
   const response = decodeResponse(fetchApi, fetchVersion, frame)
   for (const { partitionIndex, errorCode, records } of response.responses[0]?.partitions ?? []) {

@@ -9,16 +9,16 @@ import { BrokerProcess, type BrokerTarget, cpuSecondsOf, memoryOf } from '@ottla
 import { brokersOf, type CommonOptions, parentFolderOf, programsOf, settingsOf } from './options.ts'
 import { launchSecured } from './secured-launch.ts'
 
-/** One broker in a contest, with a client for what is not measured. */
+/** A benchmarked broker, with a client for unmeasured setup. */
 export interface Contestant {
   readonly name: string
   readonly target: BrokerTarget
-  /** Undefined for a broker elsewhere: its processor time and memory stay unknown. */
+  /** The broker's process ID. Undefined for an external broker, whose CPU and memory use are unknown. */
   readonly pid: number | undefined
   readonly client: Client
 }
 
-/** Starts every program on a folder of its own, runs `contest` with all of them up, and ends them. */
+/** Starts each broker in its own directory, runs `contest`, and stops the brokers. */
 export async function withContestants(
   options: CommonOptions,
   contest: (contestants: readonly Contestant[]) => Promise<void>,
@@ -46,7 +46,7 @@ export async function withContestants(
 export async function makeTopic({ client }: Contestant, partitions: number): Promise<string> {
   const name = `bench-${randomUUID()}`
   succeeded(await client.admin.topics.create([{ name, partitions, configs: { 'file.delete.delay.ms': '0' } }]))
-  // A partition is made before it is led. The client asks again while it is not; the generator would not.
+  // Wait for the partitions' leaders, because the load generator does not retry.
   await Promise.all(
     Array.from({ length: partitions }, (_, partition) => client.admin.partitions.bounds({ topic: name, partition })),
   )
@@ -58,7 +58,7 @@ export interface Use {
   readonly residentMb: number | undefined
 }
 
-/** Runs a piece of work and tells what it cost the broker. */
+/** Runs `work` and measures the broker's resource use. */
 export async function measured<T>({ pid }: Contestant, work: () => Promise<T>): Promise<{ result: T; use: Use }> {
   if (pid === undefined) return { result: await work(), use: { cpuSeconds: undefined, residentMb: undefined } }
   const before = await cpuSecondsOf(pid)
@@ -81,14 +81,14 @@ const IDLE_LOOK_MS = 200
 const IDLE_LOOKS_MAX = 25
 
 /**
- * Uses and frees as much memory as the page cache is about to take. A virtual machine gives free pages back to its host, and
- * fetching them again costs more than all that a broker does, at random.
+ * Touches and frees as much memory as the page cache will need. A virtual machine returns free pages to its host, and
+ * faulting them back in adds large, random delays.
  */
 export function warmMemory(sizeBytes: number): void {
   letGo(new Uint8Array(Math.min(sizeBytes, freemem() / 2, 2 ** 31)).fill(1).buffer)
 }
 
-/** Waits until nothing is left to write back, so that one round does not pay for the one before it. */
+/** Flushes dirty pages, so that one round does not pay for the previous round's writes. */
 export async function settleDisk(): Promise<void> {
   await once(spawn('sync', { stdio: 'ignore' }), 'exit')
 }

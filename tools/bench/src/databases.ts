@@ -25,7 +25,7 @@ interface Stage {
 
 type Mode = 'insert' | 'upsert'
 
-/** What a consumer gives a sink at once by default. */
+/** The default number of records that a sink receives per call. */
 const BATCH_ROWS = 500
 const TABLE = '(id bigint PRIMARY KEY, customer text, quantity int, price double precision, placed timestamp)'
 const UPSERT = `ON CONFLICT (id) DO UPDATE SET ${['customer', 'quantity', 'price', 'placed'].map((name) => `${name} = EXCLUDED.${name}`)}`
@@ -45,7 +45,7 @@ function orderOf(id: number) {
   return { id, customer: `customer ${id % 9973} of the shop`, quantity: id % 17, price: id / 8, placed: 1.7e12 + id }
 }
 
-/** A real worker between a topic of JSON with schemas and PostgreSQL. The sink's peer is the bare driver. */
+/** Benchmarks a Connect worker between a JSON topic and PostgreSQL. The sink is compared with the plain driver. */
 export async function benchDatabases(options: DatabasesOptions, onRound: (round: Round) => void): Promise<void> {
   if (options.bootstrap !== undefined || options.peer !== undefined)
     throw new ToolError('databases starts its own broker, and its peer is always the driver')
@@ -169,7 +169,7 @@ async function throughSource(stage: Stage, round: number): Promise<Measures> {
   return measure(stage, `source-${round}`, config, await recordCount(stage, `polled-${round}-orders`))
 }
 
-/** The changes wait in the slot before the connector starts. */
+/** Measures change data capture, with the changes already in the replication slot when the connector starts. */
 async function throughLog(stage: Stage, round: number): Promise<Measures> {
   const { driver, server } = stage
   const name = `log_${round}`
@@ -196,7 +196,7 @@ async function throughLog(stage: Stage, round: number): Promise<Measures> {
   return measure(stage, name, config, await recordCount(stage, `${name}.public.orders`))
 }
 
-/** Timed from the first row that arrives. */
+/** Measures a connector's throughput, starting when the first row arrives. */
 async function measure(
   { worker, rows }: Stage,
   name: string,

@@ -24,14 +24,14 @@ const DELIVER_AT = 'ottla.deliver.at.ms'
 const SEND_RECORDS = 5_000
 const MB = 1024 * 1024
 
-/** From the place of a record in the log to its place in time, both from 0 to 1. */
+/** Functions that map a record's relative position in the log to its relative due time, both from 0 to 1. */
 const ORDERS: Readonly<Record<string, (place: number, index: number) => number>> = {
   'due in the order of the log': (place) => place,
   // Steps of the golden ratio put neighbours far apart.
   'due in scattered order': (_place, index) => (index * 0.618_033_988_75) % 1,
 }
 
-/** Records of 100 bytes wait in one partition, and become due over some time. One worker takes them. A new broker for each row. */
+/** Measures delayed delivery of 100-byte records from one partition to one worker. Each row uses a new broker. */
 export async function benchDelays(options: DelaysOptions, onRound: (round: Round) => void): Promise<void> {
   for (let round = 0; round < options.rounds; round++) {
     for (const [row, order] of Object.entries(ORDERS)) {

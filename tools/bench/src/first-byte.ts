@@ -12,7 +12,7 @@ export const firstByteColumns: readonly Column[] = [
   { measure: 'timesNode', title: 'times node -e 0', digits: 2, better: 'less' },
 ]
 
-/** Milliseconds from exec to the first byte that a command prints. Each run follows one of `node -e 0`. */
+/** Measures the milliseconds from exec to a command's first byte of output, with `node -e 0` as the baseline. */
 export async function benchFirstByte(options: CommonOptions, onRound: (round: Round) => void): Promise<void> {
   const broker = await BrokerProcess.launch(ottla(), { settings: settingsOf(options), ...parentFolderOf(options) })
   const commands = ['--help', 'consume --help', 'topics list', 'groups list', 'cluster describe']
@@ -35,7 +35,7 @@ export async function benchFirstByte(options: CommonOptions, onRound: (round: Ro
   }
 }
 
-/** For a program that prints nothing, the time until it ends. */
+/** Returns the time until the first byte of output, or until exit if there is no output. */
 export function firstByteOf(args: readonly string[]): Promise<number> {
   const startMs = performance.now()
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })

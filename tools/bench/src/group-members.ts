@@ -10,7 +10,7 @@ const heartbeatVersion = 4
 const consumerVersion = 0
 const sessionMs = 30_000
 
-/** Members ask this often: a real client waits for seconds, which would measure the client's patience. */
+/** A short heartbeat interval, so that the benchmark measures the coordinator and not the client's timer. */
 export const beatEveryMs = 50
 
 export interface MemberPlan {
@@ -19,15 +19,15 @@ export interface MemberPlan {
   readonly partitionsPerTopic: number
 }
 
-/** A member of a group that does what clients do with the group, and reads nothing. */
+/** A group member that follows the group protocol but consumes no records. */
 export interface BenchMember {
-  /** How many partitions are its own, by what it was told last; undefined while it is between two assignments. */
+  /** The number of assigned partitions, or undefined during a rebalance. */
   readonly owned: number | undefined
-  /** Goes on until `isOver`. */
+  /** Runs the member until `isOver` returns true. */
   live(isOver: () => boolean): Promise<void>
 }
 
-/** Joins, is a leader where it has to be, and joins again whenever a heartbeat tells it to. */
+/** A classic-protocol member that joins, acts as leader if elected, and rejoins on each rebalance. */
 export class ClassicMember implements BenchMember {
   owned: number | undefined
   readonly #lane: Lane
@@ -79,7 +79,7 @@ export class ClassicMember implements BenchMember {
     }
   }
 
-  /** Not a real assignment but its size: the broker looks at neither, and a real one of this size is as many bytes. */
+  /** Returns a dummy assignment of realistic size. The broker does not parse it. */
   #share(index: number, members: number): Uint8Array {
     const partitions = this.#plan.topics.length * this.#plan.partitionsPerTopic
     const owned = Math.floor(partitions / members) + (index < partitions % members ? 1 : 0)
@@ -93,7 +93,7 @@ export class ClassicMember implements BenchMember {
   }
 }
 
-/** Says what it has and takes what it is given, at once. */
+/** A consumer-protocol member that accepts and acknowledges assignments immediately. */
 export class ConsumerMember implements BenchMember {
   owned: number | undefined
   readonly #lane: Lane

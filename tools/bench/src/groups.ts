@@ -37,20 +37,20 @@ const inFlight = 10
 
 const allSettings = {
   'group.initial.rebalance.delay.ms': '0',
-  // Kafka 3.9 speaks the consumer protocol where it is told to; elsewhere this is what is spoken anyway.
+  // Kafka 3.9 needs this setting for the consumer protocol. Other brokers enable it by default.
   'group.coordinator.rebalance.protocols': 'classic,consumer',
-  // Members ask more often here than any real one.
+  // Allow the benchmark's unusually frequent heartbeats.
   'group.consumer.min.heartbeat.interval.ms': '10',
 }
 
 interface Row {
   readonly name: string
-  /** Ends the process and starts another, so that what one process used says nothing. */
+  /** Set if the row restarts the broker, which makes per-process resource figures meaningless. */
   readonly restarts?: true
   run(contestant: Contestant, options: GroupsOptions): Promise<Round['measures']>
 }
 
-/** What a group coordinator does all day: members that settle, offsets committed, and what a start and a list cost. */
+/** Benchmarks the group coordinator: rebalances, offset commits, loading and listing groups. */
 export async function benchGroups(options: GroupsOptions, onRound: (round: Round) => void): Promise<void> {
   const contest = async (contestants: readonly Contestant[]) => {
     for (const { target } of contestants) {
@@ -102,7 +102,7 @@ function warmUp(options: GroupsOptions): GroupsOptions {
 
 type MemberKind = new (lane: Lane, plan: ConstructorParameters<typeof ClassicMember>[1]) => BenchMember
 
-/** From the moment the last member comes until every partition has its owner, with all members at rest. */
+/** Measures the time from the last member's arrival until the group is stable and all partitions are assigned. */
 async function settle(
   contestant: Contestant,
   { members: count }: GroupsOptions,
@@ -162,7 +162,7 @@ async function topicsOf(contestant: Contestant): Promise<string[]> {
   return names
 }
 
-/** Groups without members that commit one offset at a time, each its next one when the last is acknowledged. */
+/** Measures offset commits by groups without members, each with one commit in flight. */
 async function commits(contestant: Contestant, { commits: wanted }: GroupsOptions) {
   const [topic] = await topicsOf(contestant)
   const latencies = new Latencies()
@@ -213,7 +213,7 @@ function commitOf(groupId: string, topic: string, offsets: number) {
 
 const filled = new Set<Contestant>()
 
-/** Makes the groups that the rows after the commits look at. */
+/** Creates the groups that the later rows need. */
 async function fillGroups(contestant: Contestant, groups: number): Promise<void> {
   if (filled.has(contestant)) return
   filled.add(contestant)
@@ -248,7 +248,7 @@ async function list(contestant: Contestant, { groups }: GroupsOptions) {
   }
 }
 
-/** From the first answer of a broker that was killed until every group has its offsets. */
+/** Measures the time from a restarted broker's first response until all groups' offsets are loaded. */
 async function load(contestant: Contestant, { groups }: GroupsOptions) {
   await fillGroups(contestant, groups)
   const { target } = contestant
@@ -258,7 +258,7 @@ async function load(contestant: Contestant, { groups }: GroupsOptions) {
   const startedAt = performance.now()
   const lane = await Lane.open(target)
   try {
-    // One group at a time: while its partition is being loaded, the broker says so.
+    // Query one group at a time. The broker returns an error while the group's partition is loading.
     for (let group = 0; group < groups; group += 97) {
       const asked = { groups: [{ groupId: `filled-${group}`, topics: null }] }
       const answer = await untilServed(

@@ -5,7 +5,7 @@ export interface HttpLoad {
   readonly port: number
   readonly connections: number
   readonly seconds: number
-  /** The request with this number, whole. */
+  /** Returns the complete HTTP request with this sequence number. */
   readonly request: (count: number) => string | Buffer
 }
 
@@ -17,7 +17,7 @@ export interface HttpLoadResult {
 
 const CHECKED_STATUS = 'HTTP/1.1 200'
 
-/** One request after the other on each connection, with as little work on this side as Node allows. */
+/** Generates HTTP load with one request in flight per connection and minimal client overhead. */
 export async function runHttpLoad({ port, connections, seconds, request }: HttpLoad): Promise<HttpLoadResult> {
   const latencies = new Latencies()
   let count = 0

@@ -27,7 +27,7 @@ const VALUE = JSON.stringify({ id: 1234567, customer: 'a customer of the shop', 
 const [WRITTEN, READ] = ['written', 'read']
 const RECORDS_AT_ONCE = 500
 
-/** The REST proxy in a process of its own, against a program that does the same work with the client. */
+/** Compares the REST proxy with an application that does the same work through the client. */
 export async function benchHttp(options: HttpOptions, onRound: (round: Round) => void): Promise<void> {
   const [program] = programsOf(await brokersOf(options))
   const broker = await BrokerProcess.launch(program!, { settings: settingsOf(options), ...parentFolderOf(options) })
@@ -74,7 +74,7 @@ async function measure(work: Work, pid: number): Promise<Round['measures']> {
   const [cpuBefore, startMs] = [await cpuSecondsOf(pid), performance.now()]
   const count = await work()
   const seconds = (performance.now() - startMs) / 1000
-  // The system counts processor time in steps of 10 ms.
+  // The OS reports CPU time in steps of 10 ms.
   const cpuSeconds = Math.max((await cpuSecondsOf(pid)) - cpuBefore, 0.01)
   const residentMb = (await memoryOf(pid)).residentBytes / 1024 / 1024
   return { perSecond: count / seconds, perCpuSecond: count / cpuSeconds, residentMb }

@@ -4,7 +4,7 @@ import { ReplayConnection } from './replay-connection.ts'
 
 const client = { correlationId: 1, clientId: 'bench' }
 
-/** A connection whose answers, which come in the order of the requests, each go to the caller that asked. */
+/** A pipelined connection that passes each response to the caller of its request. */
 export class Lane {
   readonly #connection: ReplayConnection
   readonly #waiting: ((frame: Uint8Array) => void)[] = []
@@ -24,7 +24,7 @@ export class Lane {
     return this.#connection.failed
   }
 
-  /** Sends bytes that were made beforehand; the frame of the answer is good only while `onAnswer` runs. */
+  /** Sends a prebuilt request. The response frame is valid only during `onAnswer`. */
   send(chunks: readonly Uint8Array[], onAnswer: (frame: Uint8Array) => void): void {
     this.#waiting.push(onAnswer)
     this.#connection.send(chunks)
@@ -34,7 +34,7 @@ export class Lane {
     const answer = new Promise<Res>((resolve, reject) => {
       this.send(encodeRequest(api, version, client, request), (frame) => {
         try {
-          // What it holds may lie in a buffer that is used again: none of the answers asked for here holds bytes for long.
+          // Copy the frame, because the receive buffer is reused.
           resolve(decodeResponse(api, version, frame.slice()))
         } catch (error) {
           reject(error)
@@ -49,7 +49,7 @@ export class Lane {
   }
 }
 
-/** Bytes of a request, to be sent again and again. */
+/** Encodes a request once, for repeated sending. */
 export function framed<Req, Res>(api: ApiSpec<Req, Res>, version: number, request: MessageInput<Req>): Uint8Array[] {
   return encodeRequest(api, version, client, request)
 }
@@ -59,7 +59,7 @@ export function throwIfFailed(errorCode: number, what: string): void {
   if (error !== undefined) throw error
 }
 
-/** Asks until the answer is no longer one that passes: coordinators load, topics are being made. */
+/** Retries while the response has a transient error, such as a loading coordinator or a topic being created. */
 export async function untilServed<T>(ask: () => Promise<T>, errorCode: (answer: T) => number): Promise<T> {
   for (;;) {
     const answer = await ask()

@@ -30,7 +30,7 @@ export const latencyColumns: readonly Column[] = [
   { measure: 'residentMb', title: 'RSS MB', digits: 0, better: 'less' },
 ]
 
-/** One record a request at a steady rate, timed from its write to its arrival at a consumer that waits for it. */
+/** Measures end-to-end latency to a waiting consumer, with one record per request at a steady rate. */
 export async function benchLatency(options: LatencyOptions, onRound: (round: Round) => void): Promise<void> {
   await withContestants(options, async (contestants) => {
     const topics = new Map<string, string>()
@@ -118,7 +118,7 @@ async function runLatency(target: BrokerTarget, options: LatencyOptions, topic: 
   }
 }
 
-/** Sends on time whatever the answers do; each record is timed from when it was really handed to the socket. */
+/** Sends on schedule regardless of responses. Each record's latency starts when it is written to the socket. */
 async function sendAtRate(
   producer: ReplayConnection,
   frame: readonly Uint8Array[],
@@ -142,7 +142,7 @@ function fetchFrom(topic: string, fetchOffset: number): Uint8Array[] {
   return encodeRequest(fetchApi, fetchVersion, client, request)
 }
 
-/** Asked of the partition itself: a fetch beyond what is there tells the high watermark. */
+/** Gets the partition's high watermark from a fetch response. */
 async function endOffset(target: BrokerTarget, topic: string): Promise<number> {
   let answer: (offset: number) => void = () => {}
   const offset = new Promise<number>((resolve) => {
@@ -162,7 +162,7 @@ async function endOffset(target: BrokerTarget, topic: string): Promise<number> {
 
 const writtenBackMb = 1_500
 
-/** Keeps another process writing to the same disk, with everything forced out, for as long as the work takes. */
+/** Runs `work` while another process continuously writes and syncs on the same disk. */
 async function whileWritingBack<T>(work: () => Promise<T>): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-bench-'))
   let isOver = false

@@ -8,8 +8,8 @@ import type { Round } from './report.ts'
 import type { Workload } from './workload.ts'
 
 /**
- * The same rows with a real client. Python hands records over one by one, so the client and not the broker is the
- * limit; what it shows is what the broker costs under a load of that kind.
+ * Runs the throughput rows with librdkafka. Python passes records one at a time, so the client is the bottleneck. The
+ * useful result is the broker's cost under that load.
  */
 export async function benchLibrdkafka(
   direction: 'in' | 'out',
@@ -18,7 +18,7 @@ export async function benchLibrdkafka(
   workload: Workload,
   onRound: (round: Round) => void,
 ): Promise<void> {
-  // A tenth: at some hundred thousand records a second this is a matter of seconds already.
+  // Use a tenth of the data, because this client is much slower.
   const records = Math.ceil(options.bytes / 10 / workload.recordBytes)
   const topics = new Map<Contestant, string>()
   for (const contestant of contestants) {
@@ -38,7 +38,7 @@ export async function benchLibrdkafka(
   for (const [{ client }, topic] of topics) succeeded(await client.admin.topics.delete([topic]))
 }
 
-/** Seconds, or why there is no librdkafka. */
+/** Returns the duration in seconds, or the reason why librdkafka is unavailable. */
 async function run(
   direction: 'in' | 'out',
   { target }: Contestant,
@@ -49,7 +49,7 @@ async function run(
 ): Promise<number | string> {
   const script = join(workspaceFolder(), 'tools/bench/drivers/librdkafka.py')
   const place = [target.bootstrap, topic, partitions, recordBytes, compression, records].map(String)
-  // Debian's packages belong to Debian's own Python; another one in the path does not see them.
+  // Prefer Debian's Python, because other installations do not see Debian's packages.
   const python = existsSync('/usr/bin/python3') ? '/usr/bin/python3' : 'python3'
   const result = await runProgram(python, [script, direction, ...place], { timeoutMs: 300_000 }).catch(() => undefined)
   if (result === undefined) return 'Python 3 is not installed'

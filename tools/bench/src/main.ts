@@ -228,7 +228,7 @@ function loadOptions(parent: Command, bytes = 1e9): Command {
     .option('--no-librdkafka', 'leave the rows with librdkafka out')
 }
 
-/** Runs a contest and prints what came of it: each round on standard error as it ends, the medians on standard output. */
+/** Runs a benchmark. Prints each round to stderr as it finishes, and the medians to stdout. */
 async function report(
   options: CommonOptions,
   columns: readonly Column[],

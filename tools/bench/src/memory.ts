@@ -11,9 +11,9 @@ export const memoryColumns: readonly Column[] = [{ measure: 'residentMb', title:
 
 const idleMs = 3_000
 
-/** What a broker holds when nothing happens, at the most under load, and after it. A new process each round. */
+/** Measures a broker's memory when idle, at peak load and after the load. Each round uses a new process. */
 export async function benchMemory(options: ThroughputOptions, onRound: (round: Round) => void): Promise<void> {
-  // Refuses a broker that runs already: its memory is not this run's.
+  // Reject an external broker, whose memory use would include earlier work.
   programsOf(await brokersOf(options))
   const [workload] = workloads
   const batches = await buildBatches(workload!, options.batchBytes, 8)

@@ -50,7 +50,7 @@ export async function benchMirror(options: MirrorOptions, onRound: (round: Round
   })
 }
 
-/** Timed from the first record that arrives. */
+/** Measures replication throughput, starting when the first record arrives. */
 function copy(program: ConnectProgram, source: BrokerProcess, count: number): Promise<Measures> {
   return withBroker(async (target, { admin }) => {
     succeeded(await admin.topics.create([{ name: 'a.backlog', partitions: PARTITIONS }]))

@@ -12,7 +12,7 @@ export const nativeColumns: readonly Column[] = [
 const BYTES_PER_ROUND = 500e6
 const FRAME_HEADER_BYTES = 7
 
-/** What the broker does with a batch, against the least that native code of our own could take for it. */
+/** Compares the broker's batch processing with the best time that custom native code could achieve. */
 export async function benchNative({ rounds }: CommonOptions, onRound: (round: Round) => void): Promise<void> {
   const [batch] = await buildBatches({ name: '', recordBytes: 1_000, compression: 'lz4' }, 1_000_000, 1)
   const view = new BatchView(batch!.bytes)
@@ -33,7 +33,7 @@ export async function benchNative({ rounds }: CommonOptions, onRound: (round: Ro
       const before = process.cpuUsage()
       for (let bytes = 0; bytes < BYTES_PER_ROUND; bytes += plain.length) {
         work()
-        // Native buffers are freed between turns.
+        // Yield, because native buffers are freed only between event loop turns.
         await new Promise(setImmediate)
       }
       const { user, system } = process.cpuUsage(before)
@@ -42,7 +42,7 @@ export async function benchNative({ rounds }: CommonOptions, onRound: (round: Ro
   }
 }
 
-/** The C library of the system, which decompresses the blocks of a frame into memory that it is given. */
+/** Loads the system's liblz4, which decompresses a frame's blocks into a caller's buffer. */
 function systemLz4(): (frame: Uint8Array, room: Uint8Array) => void {
   const library = createRequire(import.meta.url)('koffi').load('liblz4.so.1')
   const decompress = library.func('int LZ4_decompress_safe(uint8_t *, uint8_t *, int, int)')

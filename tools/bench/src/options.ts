@@ -9,7 +9,7 @@ import {
   ToolError,
 } from '@ottla/rig'
 
-/** What every command of the bench takes. */
+/** Options shared by all benchmark commands. */
 export interface CommonOptions {
   readonly bootstrap?: string
   /** `kafka`, or the path of another build of Ottla. */
@@ -17,11 +17,11 @@ export interface CommonOptions {
   readonly kafkaVersion: string
   readonly rounds: number
   readonly json?: true
-  /** The load goes over TLS. */
+  /** Whether to send the load over TLS. */
   readonly tls?: true
   /** More settings for every broker that is started: `name=value`. */
   readonly override: readonly string[]
-  /** Where the brokers that are started keep their data. */
+  /** The parent directory for the started brokers' data. */
   readonly folder?: string
 }
 
@@ -32,13 +32,13 @@ export interface ThroughputOptions extends CommonOptions {
   readonly inFlight: number
   readonly partitions: number
   readonly acks: number
-  /** How often a round of reading goes through its topic. */
+  /** How many times a consume round reads its topic. */
   readonly passes: number
   readonly only?: readonly string[]
   readonly librdkafka: boolean
 }
 
-/** Ours first, the peer last: ratios are against the last one. */
+/** Lists the brokers to benchmark: Ottla first and the peer last. Ratios are relative to the last one. */
 export async function brokersOf(options: CommonOptions): Promise<(BrokerProgram | BrokerTarget)[]> {
   const own = options.bootstrap === undefined ? ottla() : externalBroker(options.bootstrap)
   if (options.peer === undefined) return [own]
@@ -65,7 +65,7 @@ export function parentFolderOf({ folder }: CommonOptions): { parentFolder?: stri
   return folder === undefined ? {} : { parentFolder: resolve(folder) }
 }
 
-/** `1500`, `64KB`, `1GB`: decimal, as disks and networks are sold. */
+/** Parses a size such as `1500`, `64KB` or `1GB`. Units are decimal. */
 export function parseBytes(text: string): number {
   const match = /^(\d+(?:\.\d+)?)\s*(K|M|G)?B?$/i.exec(text)
   if (match === null) throw new ToolError(`not a number of bytes: ${text} (1500, 64KB, 1GB)`)
@@ -74,7 +74,7 @@ export function parseBytes(text: string): number {
   return Number(match[1]) * (unit === undefined ? 1 : factors[unit])
 }
 
-/** Every other round the other way round, so that no broker always runs on the disk that the other one left. */
+/** Reverses the order on odd rounds, so that no broker always inherits the other's disk state. */
 export function inTurn<T>(items: readonly T[], round: number): T[] {
   return round % 2 === 0 ? [...items] : [...items].reverse()
 }

@@ -7,7 +7,7 @@ import { SequencedBatch } from './sequenced-batch.ts'
 import { Latencies } from './statistics.ts'
 import type { BuiltBatch } from './workload.ts'
 
-/** The first version that carries zstd; both brokers serve it, and its head has no varints. */
+/** The first Produce version with zstd. Both brokers support it, and its header has no varints. */
 const produceVersion = 7
 
 export interface ProduceLoad {
@@ -15,12 +15,12 @@ export interface ProduceLoad {
   readonly partitions: number
   readonly batches: readonly BuiltBatch[]
   readonly connections: number
-  /** Requests on their way on one connection. */
+  /** Requests in flight per connection. */
   readonly inFlight: number
   readonly acks: number
-  /** Values to send, before compression. */
+  /** The total size of the values, before compression. */
   readonly bytes: number
-  /** Each connection is a producer with an id. */
+  /** Whether each connection is an idempotent producer. */
   readonly isIdempotent: boolean
 }
 
@@ -31,7 +31,7 @@ export interface LoadResult {
   readonly latencies: Latencies
 }
 
-/** Sends until `bytes` have been acknowledged: each connection keeps `inFlight` requests on their way. */
+/** Produces until `bytes` are acknowledged, with `inFlight` requests in flight per connection. */
 export async function runProduceLoad(target: BrokerTarget, load: ProduceLoad): Promise<LoadResult> {
   const latencies = new Latencies()
   let left = load.bytes
@@ -88,7 +88,7 @@ interface Frame {
   readonly sequenced: SequencedBatch
 }
 
-/** Each batch for each partition, in an order that visits the partitions in turn. Only the heads are made anew. */
+/** Builds a request for each batch and partition, cycling through the partitions. Only the headers are rebuilt. */
 function framesOf({ topic, partitions, batches, acks }: ProduceLoad): Frame[] {
   return batches.flatMap((batch) => {
     const sequenced = new SequencedBatch(batch.bytes)
@@ -104,7 +104,7 @@ function framesOf({ topic, partitions, batches, acks }: ProduceLoad): Frame[] {
   })
 }
 
-/** The same request with the producer's next batch in it. `sequences` are those of its partitions. */
+/** Returns the request with the producer's next sequence number. `sequences` is indexed by partition. */
 function sequencedChunks({ chunks, batch, partition, sequenced }: Frame, producerId: number, sequences: Int32Array) {
   const baseSequence = sequences[partition]!
   sequences[partition] = baseSequence + sequenced.recordCount

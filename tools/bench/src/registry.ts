@@ -26,7 +26,7 @@ export const registryColumns: readonly Column[] = [
 const TOPIC = '_schemas'
 const RECORDS_AT_ONCE = 5_000
 
-/** A schema registry in a process of its own under real HTTP load, and its start with many schemas. */
+/** Measures a schema registry process under HTTP load, and its startup time with many schemas. */
 export async function benchRegistry(options: RegistryOptions, onRound: (round: Round) => void): Promise<void> {
   const [program] = programsOf(await brokersOf(options))
   for (let round = 0; round < options.rounds; round++) {
@@ -83,7 +83,7 @@ function schemaOf(name: string): string {
   return JSON.stringify({ type: 'record', name: 'Order', namespace: 'shop', fields })
 }
 
-/** As registries write them. */
+/** Writes schemas directly to the schemas topic, in the registry's record format. */
 async function fill(bootstrapServers: string, count: number): Promise<void> {
   const client = await connect({ bootstrapServers })
   try {

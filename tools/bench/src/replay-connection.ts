@@ -11,9 +11,8 @@ export interface ReplayTarget extends BrokerTarget {
 const receiveBytes = 1024 * 1024
 
 /**
- * A connection that costs as little as Node allows, so that the broker and not the generator is the limit: requests
- * are bytes that were made beforehand, answers land in one buffer that is used again, and `onFrame` sees each answer
- * (without its length) only while it is called.
+ * A minimal-overhead connection, so that the broker is the bottleneck. Requests are prebuilt and responses share one
+ * buffer. `onFrame` gets each response without its length prefix, valid only during the call.
  */
 export class ReplayConnection {
   readonly socket: Socket
@@ -21,7 +20,7 @@ export class ReplayConnection {
   readonly #onFrame: (frame: Uint8Array) => void
   #fail: (error: Error) => void = () => {}
   #memory = Buffer.allocUnsafe(receiveBytes)
-  /** Bytes at the start of the memory: an answer that is not whole yet. */
+  /** The size of the incomplete response at the start of the buffer. */
   #heldBytes = 0
 
   static async open(target: ReplayTarget, onFrame: (frame: Uint8Array) => void): Promise<ReplayConnection> {
@@ -35,7 +34,7 @@ export class ReplayConnection {
     this.failed = new Promise((_, reject) => {
       this.#fail = reject
     })
-    // Callers that wait for something on this connection race it against this; there may be none just now.
+    // Avoid an unhandled rejection when no caller is waiting on this connection.
     this.failed.catch(() => undefined)
     const options = {
       host,

@@ -17,7 +17,7 @@ it('compares a broker with its peer round by round, so that a machine that slows
   expect(peer?.ratio).toBeUndefined()
 })
 
-it('has no line for what took no part in a row', () => {
+it('omits a broker that did not run a row', () => {
   const rounds = [
     { row: 'in', broker: 'client', measures: { rate: 1 } },
     { row: 'in', broker: 'socket', measures: { rate: 2 } },

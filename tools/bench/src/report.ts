@@ -1,7 +1,7 @@
 import Table from 'cli-table3'
 import { median } from './statistics.ts'
 
-/** What one round of one row gave one broker; what could not be measured is left out. */
+/** One broker's measurements for one round of one row. Unavailable measurements are omitted. */
 export type Measures = Readonly<Record<string, number | undefined>>
 
 export interface Round {
@@ -14,7 +14,7 @@ export interface Column {
   readonly measure: string
   readonly title: string
   readonly digits: number
-  /** Which way is good: the ratio to the peer is turned so that more than 1 is ahead. */
+  /** Whether higher or lower is better. Ratios are oriented so that above 1 beats the peer. */
   readonly better: 'more' | 'less'
 }
 
@@ -23,11 +23,11 @@ export interface Summary {
   readonly broker: string
   readonly rounds: number
   readonly median: Record<string, number>
-  /** This broker against the last one of the row, per measure: above 1 is ahead. The median of the ratios of the rounds. */
+  /** The median per-round ratio to the row's last broker, by measure. Above 1 is better. */
   readonly ratio?: Record<string, number>
 }
 
-/** `hasPeer`: whether the last broker is what the others are held against. */
+/** Summarizes the rounds. If `hasPeer` is set, the other brokers are compared with the last one. */
 export function summarize(rounds: readonly Round[], columns: readonly Column[], hasPeer = true): Summary[] {
   const rows = [...new Set(rounds.map(({ row }) => row))]
   const brokers = [...new Set(rounds.map(({ broker }) => broker))]
@@ -66,7 +66,7 @@ function summarizeOne(rounds: readonly Round[], columns: readonly Column[], row:
   return { row, broker, rounds: own.length, median: Object.fromEntries(entries) }
 }
 
-/** Rounds of one number ran next to each other, under the same load of the machine; medians of all rounds did not. */
+/** Computes ratios per round, because only runs of the same round shared the same machine load. */
 function ratiosOf(own: readonly Round[], peer: readonly Round[], columns: readonly Column[]): Record<string, number> {
   const entries = columns.flatMap(({ measure, better }) => {
     const ratios = own.flatMap(({ measures }, index) => {

@@ -4,7 +4,7 @@ import { BrokerProcess, type BrokerProgram, freePorts, type LaunchOptions } from
 import type { ReplayTarget } from './replay-connection.ts'
 
 export interface SecuredBroker {
-  /** Its own port is PLAINTEXT. */
+  /** The broker, whose main port is PLAINTEXT. */
   readonly broker: BrokerProcess
   readonly tls: ReplayTarget
   /** SASL_PLAINTEXT with PLAIN, for the user `ann`. */

@@ -41,7 +41,7 @@ const RULE_COUNT = 10_000
 const ATTEMPTS_PER_SECOND = 1_000
 const OPENED_AT_ONCE = 100
 const anyone = { resourceType: 'topic', host: '*', operation: 'all', permission: 'allow' } as const
-/** Half literal and half prefixed, and one that covers the topics of the bench. */
+/** The ACLs: half literal and half prefixed, plus one that covers the benchmark's topics. */
 const rules = [
   ...Array.from({ length: RULE_COUNT - 1 }, (_, index) => ({
     ...anyone,
@@ -53,11 +53,11 @@ const rules = [
 ]
 const WITH_AUTHORIZER = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-  // Kafka's own requests come as the same user as those of the bench.
+  // Kafka's internal requests use the same principal as the benchmark.
   'allow.everyone.if.no.acl.found': 'true',
 }
 
-/** What a decision, the authorizer, idle TLS connections and failing logins cost. */
+/** Measures the cost of authorization, idle TLS connections and failing logins. */
 export async function benchSecurity(options: SecurityOptions, onRound: (round: Round) => void): Promise<void> {
   const isWanted = (part: (typeof securityParts)[number]) => options.only?.includes(part) ?? true
   for (const [index, program] of programsOf(await brokersOf(options)).entries()) {
@@ -112,7 +112,7 @@ function decide(tell: Tell): void {
   tell(`a decision among ${RULE_COUNT} ACLs`, { nanoseconds: ((user + system) * 1000) / count })
 }
 
-/** Small batches are the worst case: a decision is made for each request. */
+/** Measures authorizer overhead with small batches, the worst case because each request is authorized. */
 async function authorize(open: Contestant, guarded: Contestant, options: SecurityOptions, tell: Tell): Promise<void> {
   for (let from = 0; from < rules.length; from += 1_000)
     succeeded(await guarded.client.admin.acls.create(rules.slice(from, from + 1_000)))
@@ -165,8 +165,8 @@ async function holdIdle({ broker, tls }: Stage, { connections: count }: Security
 }
 
 /**
- * The failing logins come from another process, so that they do not delay the producer in this one. The same logins at another
- * broker show how much of the delay is the machine's: on few cores the three processes wait for each other.
+ * Measures produce latency during failing logins, which come from a separate process. As a control, the same logins are
+ * sent to another broker, to show the delay caused by CPU contention alone.
  */
 async function failLogins(
   { contestant, saslPort }: Stage,

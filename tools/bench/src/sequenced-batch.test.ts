@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { SequencedBatch } from './sequenced-batch.ts'
 
 describe('SequencedBatch', () => {
-  it('is the same batch from a producer, with a checksum that fits', () => {
+  it('adds a producer ID and sequence to the batch, with a valid checksum', () => {
     for (const size of [1, 100, 12_345]) {
       const builder = new RecordBatchBuilder()
       for (let index = 0; index < 3; index++) builder.append(1_000, null, Buffer.alloc(size, index + 1))

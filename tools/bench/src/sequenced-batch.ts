@@ -2,7 +2,7 @@ import { crc32c } from '@ottla/protocol'
 import { BATCH_HEADER_BYTES } from '@ottla/protocol/record'
 
 const CRC_AT = 17
-/** What the checksum covers begins here. */
+/** The position at which CRC coverage starts. */
 const ATTRIBUTES_AT = 21
 const PRODUCER_ID_AT = 43
 const PRODUCER_EPOCH_AT = 51
@@ -10,9 +10,8 @@ const BASE_SEQUENCE_AT = 53
 const RECORD_COUNT_AT = 57
 
 /**
- * A batch that an idempotent producer sends again and again, each time with the next sequence. Only its head is made
- * anew: the checksum of the records behind it is taken once and joined with that of each head, or the generator
- * would take longer over a batch than the broker.
+ * A batch that an idempotent producer sends repeatedly with increasing sequence numbers. The records' CRC is computed
+ * once and combined with each new header's CRC. Otherwise the load generator would be slower than the broker.
  */
 export class SequencedBatch {
   readonly recordCount: number
@@ -29,7 +28,7 @@ export class SequencedBatch {
     this.recordCount = viewOf(batch).getInt32(RECORD_COUNT_AT)
   }
 
-  /** The batch in two pieces. */
+  /** Returns the batch as a header and a body. */
   chunks(producerId: number, baseSequence: number): [Uint8Array, Uint8Array] {
     const head = this.#head.slice()
     const view = viewOf(head)
@@ -46,9 +45,9 @@ function viewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 }
 
-// ---- checksums as vectors of 32 bits, and what moves them as matrices over them ----
+// CRC combination treats checksums as 32-bit vectors and appended bytes as matrices over GF(2).
 
-/** What so many bytes behind some others make of the checksum of those. */
+/** Returns the matrix that advances a CRC over `sizeBytes` appended bytes. */
 function shiftBy(sizeBytes: number): Uint32Array {
   const oneBit = Uint32Array.from({ length: 32 }, (_, bit) => (bit === 0 ? 0x82f63b78 : 1 << (bit - 1)))
   let power = squared(squared(squared(oneBit)))

@@ -7,7 +7,7 @@ const CONFLUENT = '@confluentinc/schemaregistry@1.10.1'
 const formats = ['Avro', 'Protobuf', 'JSON'] as const
 const works = ['written', 'read'] as const
 
-/** Our serdes beside the libraries that they stand on, and beside Confluent's, each in a process of its own. */
+/** Compares Ottla's serdes with their underlying libraries and with Confluent's, in separate processes. */
 export async function benchSerdes(url: string, seconds: number, onRound: (round: Round) => void): Promise<void> {
   const folder = await bringConfluent()
   for (const format of formats) {

@@ -25,7 +25,7 @@ interface Row {
   readonly partitions: number
   /** How many records a worker acquires at a time. */
   readonly perFetch: number
-  /** The part of `--records` that it moves. */
+  /** The fraction of `--records` that this row uses. */
   readonly part: number
   /** Every tenth record is released once, so that the broker has to keep state by offset. */
   readonly isReleasing?: true
@@ -42,12 +42,12 @@ const DELAYED_ROW = 'delayed messages'
 const HOUR_MS = 3_600_000
 const PROBE_COUNT = 100
 const VALUE = Buffer.alloc(100, 'x')
-/** With its values, about the 16 KB of a producer's default batch. */
+/** Records per batch, which gives about the default batch size of 16 KB. */
 const BATCH_RECORDS = 125
 const STALL_MS = 60_000
 const SETTINGS = { 'offsets.topic.num.partitions': '4', 'share.coordinator.state.topic.num.partitions': '4' }
 
-/** Workers of one share group work off a backlog of 100-byte records. The same client runs against each broker. */
+/** Measures share group workers that drain a backlog of 100-byte records, with the same client for each broker. */
 export async function benchShare(options: ShareOptions, onRound: (round: Round) => void): Promise<void> {
   const isWanted = (name: string) => options.only?.some((part) => name.includes(part)) ?? true
   const contest = async (contestants: readonly Contestant[]) => {
@@ -69,7 +69,7 @@ export async function benchShare(options: ShareOptions, onRound: (round: Round) 
     await withContestants(options, contest, { ...SETTINGS, ...settingsOf(options) })
   if (!isWanted(DELAYED_ROW)) return
   const { peer: _, ...alone } = options
-  // Kafka has no delays. Each round has a new broker, so that its memory is that of this load.
+  // Kafka has no delayed delivery, so only Ottla runs. Use a new broker per round to isolate its memory use.
   for (let round = 0; round < options.rounds; round += 1) {
     await withContestants(alone, async ([one]) =>
       onRound({ row: DELAYED_ROW, broker: one!.name, measures: await holdDelayed(one!, options.delayed) }),
@@ -105,7 +105,7 @@ async function newGroup({ admin }: Client, settings: Readonly<Record<string, str
   return name
 }
 
-/** Timed from when all workers have their assignment until the broker has confirmed the last acceptance. */
+/** Measures the time from when all workers are assigned until the broker confirms the last acknowledgement. */
 async function workOff(contestant: Contestant, topic: string, load: Row & { count: number; workers: number }) {
   const groupId = await newGroup(contestant.client)
   await using client = await connect({ bootstrapServers: contestant.target.bootstrap })
@@ -119,7 +119,7 @@ async function workOff(contestant: Contestant, topic: string, load: Row & { coun
     client.shareConsumer({
       groupId,
       topics: [topic],
-      // The answer to the last acceptance comes with a fetch that finds nothing.
+      // Keep this short: the last acknowledgement is confirmed by an empty fetch.
       fetchMaxWaitMs: 100,
       maxPollRecords: load.perFetch,
       shareAcquireMode: load.perFetch < BATCH_RECORDS ? 'record_limit' : 'batch_optimized',
@@ -155,7 +155,10 @@ async function workOff(contestant: Contestant, topic: string, load: Row & { coun
   }
 }
 
-/** The worst case: neighbours are due at different times. While they wait, a few others show how punctual the broker is. */
+/**
+ * Measures the worst case for delayed records, in which neighbours are due at different times. A few extra records
+ * measure delivery lateness.
+ */
 async function holdDelayed(contestant: Contestant, count: number): Promise<Measures> {
   const { client } = contestant
   const topic = await makeTopic(contestant, 1)
@@ -175,7 +178,7 @@ async function holdDelayed(contestant: Contestant, count: number): Promise<Measu
       Array.from({ length }, (_, index) => ({ value: VALUE, headers: { 'ottla.delay.ms': delayOf(index) } })),
     )
   }
-  // The leader has looked at all of them when it delivers the record behind them.
+  // When this final record is delivered, the leader has scanned all the delayed ones.
   await producer.send(topic, { value: VALUE })
   if ((await next())[0]!.offset !== count) throw new ToolError('a delayed record came an hour early')
   const { result: lateMs, use } = await measured(contestant, async () => {

@@ -11,7 +11,10 @@ export interface StartupOptions extends CommonOptions {
 
 export const startupColumns: readonly Column[] = [{ measure: 'readyMs', title: 'ready ms', digits: 0, better: 'less' }]
 
-/** Milliseconds from exec to the first answered ApiVersions: on a new folder, again, and after a kill with topics. */
+/**
+ * Measures the milliseconds from exec to the first ApiVersions response: on an empty directory, on a restart, and after
+ * a kill with topics.
+ */
 export async function benchStartup(options: StartupOptions, onRound: (round: Round) => void): Promise<void> {
   const programs = programsOf(await brokersOf(options))
   for (let round = 0; round < options.rounds; round++) {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Latencies, median, percentile } from './statistics.ts'
 
-test('a percentile is one of the values', () => {
+test('a percentile is one of the measured values', () => {
   const values = Array.from({ length: 1000 }, (_, index) => index)
   expect(percentile(values, 0.5)).toBe(500)
   expect(percentile(values, 0.99)).toBe(990)
@@ -11,7 +11,7 @@ test('a percentile is one of the values', () => {
   expect(median([4, 1, 2, 3])).toBe(2.5)
 })
 
-test('latencies keep more values than they began with room for', () => {
+test('latencies grow beyond their initial capacity', () => {
   const latencies = new Latencies()
   for (let value = 10_000; value > 0; value--) latencies.add(value)
   expect(latencies.summary()).toEqual({ p50Ms: 5001, p99Ms: 9901, p999Ms: 9991 })

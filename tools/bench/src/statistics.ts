@@ -1,4 +1,4 @@
-/** The value below which `share` of the values lie (0.5, 0.99, ...): the nearest one that was measured. */
+/** Returns the measured value nearest to the quantile `share`, such as 0.5 or 0.99. */
 export function percentile(sorted: Float64Array | readonly number[], share: number): number {
   if (sorted.length === 0) return Number.NaN
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))]!
@@ -10,7 +10,7 @@ export function median(values: readonly number[]): number {
   return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2
 }
 
-/** Many measured times, kept whole: the tail is what one looks for. */
+/** Stores every latency sample, so that tail percentiles are exact. */
 export class Latencies {
   #values = new Float64Array(4096)
   #count = 0

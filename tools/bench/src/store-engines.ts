@@ -11,7 +11,7 @@ export interface StoreEnginesOptions extends CommonOptions {
 
 const peers = { lmdb: '3.5.9', 'classic-level': '3.0.0' }
 
-/** The disk engine of Streams beside the embedded engines that install without a compiler. */
+/** Compares the Streams disk engine with embedded engines that install without a compiler. */
 export async function benchStoreEngines(options: StoreEnginesOptions, onRound: (round: Round) => void): Promise<void> {
   await compile('packages/streams')
   const peersFolder = await bringPeers()

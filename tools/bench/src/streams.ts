@@ -34,7 +34,7 @@ interface Library {
 
 interface Row {
   readonly name: string
-  /** The program in the drivers. */
+  /** The topology that the driver runs. */
   readonly work: 'map' | 'count' | 'window' | 'join' | 'table'
   readonly isExactlyOnce?: boolean
 }
@@ -64,7 +64,7 @@ const RECORDS_PER_SEND = 5000
 const RECORDS_PER_MS = 10
 const ROW_MS_MAX = 600_000
 
-/** The same programs on our library and on Kafka's, in turn, with one Ottla broker. */
+/** Runs the same topologies on Ottla Streams and Kafka Streams, against one Ottla broker. */
 export async function benchStreams(options: StreamsOptions, onRound: (round: Round) => void): Promise<void> {
   const chosen = rows.filter(({ name }) => options.only?.some((part) => name.includes(part)) ?? true)
   if (chosen.length === 0) throw new ToolError(`--only: the rows are ${rows.map(({ name }) => name).join('; ')}`)

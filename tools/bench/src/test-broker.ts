@@ -57,7 +57,7 @@ test('orders', async () => {
 }, 120_000)
 `
 
-/** The peer is a broker in a process of its own, which is what a test would start otherwise. */
+/** Benchmarks the test broker against a broker process, which tests would otherwise start. */
 export async function benchTestBroker(options: TestBrokerOptions, onRound: (round: Round) => void): Promise<void> {
   const peers = programsOf(await brokersOf(options)).slice(1)
   const project = await installedProject(options.files)
@@ -66,7 +66,7 @@ export async function benchTestBroker(options: TestBrokerOptions, onRound: (roun
     for (let round = 0; round < options.rounds; round++) {
       const rows = await run(project, process.execPath, ['--expose-gc', 'probe.mjs', String(options.brokers)])
       for (const [row, measures] of Object.entries<Measures>(JSON.parse(rows))) report(row, measures)
-      // The files without a broker show what vitest takes by itself.
+      // The files without a broker measure vitest's own overhead.
       for (const flags of [['orders'], ['orders', '--no-isolate'], ['empty']]) {
         const startMs = performance.now()
         await run(project, process.execPath, ['node_modules/vitest/vitest.mjs', 'run', '--maxWorkers=2', ...flags])

@@ -27,7 +27,7 @@ export const throughputColumns: readonly Column[] = [
   { measure: 'residentMb', title: 'RSS MB', digits: 0, better: 'less' },
 ]
 
-/** What a change may have made worse. */
+/** The columns that reveal a regression. */
 export const duelColumns: readonly Column[] = throughputColumns.filter(({ measure }) =>
   ['mbPerSecond', 'p99Ms', 'cpuSecondsPerGb', 'residentMb'].includes(measure),
 )
@@ -36,7 +36,7 @@ type OnRound = (round: Round) => void
 
 const distinctBatches = 8
 
-/** Prebuilt batches in, as fast as the broker takes them. */
+/** Measures maximum produce throughput with prebuilt batches. */
 export async function benchProduce(options: ThroughputOptions, onRound: OnRound): Promise<void> {
   await withContestants(options, async (contestants) => {
     for (const workload of chosen(options)) {
@@ -46,7 +46,7 @@ export async function benchProduce(options: ThroughputOptions, onRound: OnRound)
   })
 }
 
-/** What was written before, read out of the page cache as fast as the broker sends it. */
+/** Measures maximum fetch throughput from the page cache. */
 export async function benchConsume(options: ThroughputOptions, onRound: OnRound): Promise<void> {
   await withContestants(options, async (contestants) => {
     for (const workload of chosen(options).filter(isForReaders)) {
@@ -56,7 +56,7 @@ export async function benchConsume(options: ThroughputOptions, onRound: OnRound)
   })
 }
 
-/** In and out on the same brokers: what a change costs, or how far another broker is. */
+/** Compares produce and fetch throughput with a peer: another Ottla build or Apache Kafka. */
 export async function benchDuel(options: ThroughputOptions, onRound: OnRound): Promise<void> {
   if (options.peer === undefined) throw new ToolError('a duel takes two: --peer kafka, or --peer PATH of another build')
   await withContestants(options, async (contestants) => {
@@ -110,12 +110,12 @@ async function consumeRounds(
   for (const [contestant, topic] of topics) await removeTopic(contestant, topic)
 }
 
-/** Who has written records makes no difference on the way out. */
+/** Whether to run a consume row for this workload. Idempotence does not affect reads. */
 function isForReaders({ isIdempotent }: Workload): boolean {
   return isIdempotent === undefined
 }
 
-/** Produces into a topic of its own and deletes it. */
+/** Produces to a temporary topic and then deletes it. */
 async function fill(
   contestant: Contestant,
   options: ThroughputOptions,
@@ -163,14 +163,14 @@ export function produceLoadOf(
   return { topic, partitions, batches, connections, inFlight, acks, bytes, isIdempotent: isIdempotent === true }
 }
 
-/** A name that is given whole means that row alone, though others contain it. */
+/** Selects workloads by name. An exact match takes precedence over substring matches. */
 function chosen({ only }: ThroughputOptions): readonly Workload[] {
   if (only === undefined) return workloads
   const isWhole = (part: string) => workloads.some(({ name }) => name === part)
   return workloads.filter(({ name }) => only.some((part) => (isWhole(part) ? name === part : name.includes(part))))
 }
 
-/** The plain rows: a codec costs the client and hardly the broker. */
+/** Whether to run the workload with librdkafka. Compressed rows are skipped, because codecs mostly cost the client. */
 function isForLibrdkafka(
   { librdkafka, tls }: ThroughputOptions,
   { compression, batchBytes, isIdempotent }: Workload,
@@ -178,7 +178,7 @@ function isForLibrdkafka(
   return librdkafka && !tls && compression === 'none' && batchBytes === undefined && isIdempotent === undefined
 }
 
-/** Enough for a just-in-time compiler to have seen the path often; a short measurement needs less. */
+/** Returns a warm-up size that is enough for JIT compilation, but no larger than the measurement. */
 function warmUpBytes({ bytes }: ThroughputOptions): number {
   return Math.min(bytes, 500e6)
 }

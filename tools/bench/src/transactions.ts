@@ -35,7 +35,7 @@ export const transactionsColumns: readonly Column[] = [
   { measure: 'residentMb', title: 'RSS MB', digits: 0, better: 'less' },
 ]
 
-/** What a producer of before transaction.version 2 sends: both brokers serve it. */
+/** The API versions of a producer before `transaction.version` 2, which both brokers support. */
 const versions = { init: 4, add: 3, produce: 7, end: 3 } as const
 const partitions = 8
 const transactionMs = 100
@@ -66,7 +66,7 @@ export async function benchTransactions(options: TransactionsOptions, onRound: (
     const batches = await buildBatches({ name: '1 KB', recordBytes: 1_000, compression: 'none' }, options.batchBytes, 8)
     for (let round = -1; round < options.rounds; round++) {
       for (const contestant of inTurn(contestants, round + 2)) {
-        // Plain and transactional take turns in going first, and the disk is quiet before each.
+        // Alternate between plain and transactional going first, and flush the disk before each.
         const found = new Map<boolean, { mbPerSecond: number; cpuSeconds: number | undefined }>()
         for (const isTransactional of inTurn([false, true], round + 2)) {
           await settleDisk()
@@ -85,7 +85,7 @@ export async function benchTransactions(options: TransactionsOptions, onRound: (
   })
 }
 
-/** Each producer: adds a partition, writes one record, commits, and begins again when the commit is answered. */
+/** Measures one-record transactions. Each producer adds a partition, writes, commits and repeats. */
 async function smallTransactions(contestant: Contestant, { producers, transactions }: TransactionsOptions) {
   const topic = await makeTopic(contestant, partitions)
   const opened = await Promise.all(Array.from({ length: producers }, () => Lane.open(contestant.target)))
@@ -114,7 +114,7 @@ async function smallTransactions(contestant: Contestant, { producers, transactio
       const onAdded = (frame: Uint8Array) => {
         const { resultsByTopicV3AndBelow: found } = decodeResponse(addPartitionsToTxnApi, versions.add, frame)
         const code = found[0]!.resultsByPartition[0]!.partitionErrorCode
-        // The markers of the last transaction may still be on their way: a client asks again then, as this does.
+        // Retry, as a client would, while the previous transaction's markers are in flight.
         if (code === CONCURRENT_TRANSACTIONS && again++ < 1_000) {
           setTimeout(() => lane.send(add, onAdded), 1)
           return
@@ -148,7 +148,7 @@ async function smallTransactions(contestant: Contestant, { producers, transactio
 
 const CONCURRENT_TRANSACTIONS = 51
 
-/** MB/s of values that a few producers get in, plain or in transactions of a tenth of a second. */
+/** Measures the throughput of a few producers in MB/s, either plain or with 100 ms transactions. */
 async function stream(
   contestant: Contestant,
   { seconds }: TransactionsOptions,
@@ -268,7 +268,7 @@ function asTransactional({ bytes }: BuiltBatch): Uint8Array {
   return batch
 }
 
-/** Produce requests of one transactional producer to one partition: the same records with the next sequence each. */
+/** Builds a transactional producer's requests for one partition: the same records with increasing sequence numbers. */
 class TransactionalBatch {
   readonly #before: Uint8Array[]
   readonly #after: Uint8Array[]

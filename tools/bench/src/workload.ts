@@ -1,15 +1,15 @@
 import { type CompressionType, loadSyncCodecs } from '@ottla/protocol/compression'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 
-/** What is sent: one row of a table. */
+/** The load for one row of the results table. */
 export interface Workload {
   readonly name: string
   readonly recordBytes: number
   readonly compression: CompressionType
-  /** Where it differs from what the command line says. */
+  /** Overrides the batch size from the command line. */
   readonly batchBytes?: number
   readonly partitions?: number
-  /** From producers with an id, each connection one, and sequences that the broker has to check. */
+  /** Whether each connection is an idempotent producer, whose sequence numbers the broker must check. */
   readonly isIdempotent?: true
 }
 
@@ -17,7 +17,7 @@ export const workloads: readonly Workload[] = [
   { name: '1 KB', recordBytes: 1_000, compression: 'none' },
   { name: '1 KB idempotent', recordBytes: 1_000, compression: 'none', isIdempotent: true },
   { name: '100 B', recordBytes: 100, compression: 'none' },
-  // What a producer sends that does not wait to fill a batch: here the cost of a request shows.
+  // Small batches, as from a producer without linger, expose the per-request cost.
   { name: '1 KB in batches of 16 KB', recordBytes: 1_000, compression: 'none', batchBytes: 16_384 },
   { name: '1 KB over 16 partitions', recordBytes: 1_000, compression: 'none', batchBytes: 262_144, partitions: 16 },
   { name: '1 KB gzip', recordBytes: 1_000, compression: 'gzip' },
@@ -28,13 +28,13 @@ export const workloads: readonly Workload[] = [
 export interface BuiltBatch {
   readonly bytes: Uint8Array
   readonly recordCount: number
-  /** Of the values, before any compression. */
+  /** The total size of the values, before compression. */
   readonly valueBytes: number
 }
 
 /**
- * Batches to send again and again. They differ from one another, so that neither a codec nor a cache sees the same
- * bytes all the time, and their text compresses about as well as JSON from an application does.
+ * Builds batches for repeated sending. They differ from each other to defeat caches, and compress about as well as
+ * typical JSON.
  */
 export async function buildBatches(workload: Workload, bytes: number, count: number): Promise<BuiltBatch[]> {
   const batchBytes = workload.batchBytes ?? bytes
@@ -46,7 +46,7 @@ export async function buildBatches(workload: Workload, bytes: number, count: num
 function buildBatch({ recordBytes, compression }: Workload, batchBytes: number, random: () => number): BuiltBatch {
   const builder = new RecordBatchBuilder({ compression, initialBytes: batchBytes + 4096 })
   const timestamp = Date.now()
-  // The bound is on the bytes before compression, as producers count.
+  // The batch size limit applies before compression, as in producers.
   const recordCount = Math.max(1, Math.floor((batchBytes - 100) / (recordBytes + 10)))
   for (let index = 0; index < recordCount; index++) builder.append(timestamp, null, recordValue(recordBytes, random))
   return { bytes: builder.buildSync(), recordCount, valueBytes: recordCount * recordBytes }

@@ -1,5 +1,5 @@
-// One piece of work by one client, in a process of its own: load.mjs CLIENT '{"work": ...}' prints what it took as JSON.
-// The clients of others are looked for in the current folder.
+// Runs one client workload in its own process and prints the measurements as JSON: load.mjs CLIENT '{"work": ...}'.
+// Third-party clients are resolved from the current directory.
 import { performance } from 'node:perf_hooks'
 
 const [name, text] = process.argv.slice(2)
@@ -8,12 +8,12 @@ const { open } = await import(`./${name}.mjs`)
 const client = await open({ bootstrap, topic })
 
 const value = Buffer.alloc(recordBytes, 'v')
-/** Calls of `send` on their way at once: enough to keep a connection busy, as a service with many requests does. */
+/** Concurrent `send` calls: enough to keep a connection busy, as in a loaded service. */
 const OPEN_MAX = 16
-/** So much of its processor a client uses before it is looked at. Time alone would not do where others use the processor. */
+/** The warm-up length, in CPU time because wall time is unreliable on a shared machine. */
 const WARM_UP_CPU_SECONDS = 1
 
-/** Sends while `isGoingOn`, and gives how many records that were. */
+/** Produces while `isGoingOn` returns true, and returns the number of records. */
 async function produce(isGoingOn, openMax = OPEN_MAX) {
   const messages = Array.from({ length: perSend }, () => ({ value }))
   let count = 0
@@ -39,7 +39,7 @@ const cpuSeconds = () => {
 }
 const elapsedSeconds = () => (performance.now() - startedAt) / 1_000
 
-/** Once without looking, so that connections are open and code is compiled. */
+/** Runs an unmeasured pass to open connections and warm up the JIT. */
 async function warmUp() {
   begin()
   return produce(() => cpuSeconds() < WARM_UP_CPU_SECONDS && elapsedSeconds() < 2 * seconds)
@@ -51,7 +51,7 @@ async function send(openMax) {
   return { warmUpCount, count: await produce(() => elapsedSeconds() < seconds, openMax) }
 }
 
-/** How long a group takes to settle is another question, so reading counts from some records on. */
+/** Measures consumption after the first records, to exclude the initial rebalance. */
 async function consume() {
   let warmUpCount = 0
   let count = 0
@@ -66,7 +66,7 @@ async function consume() {
   return { warmUpCount, count: count - warmUpCount }
 }
 
-/** Reads what it writes, and tells how much more memory it has at the end than after a third of the time. */
+/** Produces and consumes, and reports the memory growth over the last two thirds of the run. */
 async function both() {
   const warmUpCount = await warmUp()
   const samples = []
@@ -74,7 +74,7 @@ async function both() {
   let writing
   let count = 0
   await client.consume((readCount) => {
-    // Some clients come back with nothing while their group settles.
+    // Some clients return no records during the initial rebalance.
     if (readCount === 0 && writing === undefined) return false
     if (writing === undefined) {
       begin()

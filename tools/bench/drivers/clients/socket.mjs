@@ -1,11 +1,11 @@
-// No client at all: requests that were made beforehand on a bare socket, and of the answers only the heads of batches are
-// looked at. It shows what Node and the broker leave to any client.
+// A baseline without a client: sends prebuilt requests on a plain socket and parses only batch headers. It shows the
+// upper limit that Node and the broker set for any client.
 import { connect } from 'node:net'
 import { decodeResponse, encodeRequest, KafkaError } from '@ottla/protocol'
 import { fetchApi, metadataApi, produceApi } from '@ottla/protocol/messages'
 import { BatchCursor, RecordBatchBuilder } from '@ottla/protocol/record'
 
-// Before topics had ids, so that their names are enough.
+// Use API versions that identify topics by name.
 const versions = new Map([
   [produceApi, 7],
   [fetchApi, 11],
@@ -49,8 +49,7 @@ export async function open({ bootstrap, topic }) {
 }
 
 /**
- * Gives a function that sends a request and resolves to what `read` makes of its answer. The next answers are written over the
- * bytes of this one.
+ * Returns a function that sends a request and parses the response with `read`. Later responses overwrite the buffer.
  */
 function connection(bootstrap) {
   const [, host, port] = /^(.+):(\d+)$/.exec(bootstrap)

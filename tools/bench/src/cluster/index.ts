@@ -16,9 +16,9 @@ import { type BuiltBatch, buildBatches } from '../workload.ts'
 export interface ClusterOptions extends CommonOptions {
   readonly bytes: number
   readonly batchBytes: number
-  /** That change their leader at once. */
+  /** The number of partitions that change leader at once. */
   readonly partitions: number
-  /** That a broker follows, which is restarted, or idle. */
+  /** The number of partitions that the restarted or idle broker follows. */
   readonly followed: number
   readonly only?: readonly string[]
 }
@@ -31,13 +31,13 @@ export const clusterColumns: readonly Column[] = [
   { measure: 'corePercent', title: '% of a core', digits: 1, better: 'less' },
 ]
 
-/** What a row works on: a cluster of three brokers, and a client for what is not measured. */
+/** A three-broker cluster, and a client for unmeasured setup. */
 interface Stage {
   readonly cluster: BenchCluster
   readonly client: Client
   readonly options: ClusterOptions
   readonly batches: readonly BuiltBatch[]
-  /** Leaves its topics to the next round, where making them takes long. */
+  /** Topics that later rounds reuse, because creating them is slow. */
   readonly topics: Map<string, string>
 }
 
@@ -51,7 +51,7 @@ const TOGETHER = 100
 const LOAD_PARTITIONS = 9
 const IDLE_MS = 10_000
 
-/** Three brokers and a controller on this machine: what replicas cost, and how soon others take over. */
+/** Measures replication cost and failover time with three brokers and a controller on this machine. */
 export async function benchCluster(options: ClusterOptions, onRound: (round: Round) => void): Promise<void> {
   const isWanted = ({ name }: Row) => options.only?.some((part) => name.includes(part)) ?? true
   const wanted = rowsOf(options).filter(isWanted)
@@ -94,7 +94,10 @@ function rowsOf({ partitions, followed }: ClusterOptions): Row[] {
   ]
 }
 
-/** The same bytes to one broker with acks=1, and then to all three, each of which leads a third and copies the rest. */
+/**
+ * Produces the same data to one broker with `acks=1`, and then to three brokers that each lead a third and replicate
+ * the rest.
+ */
 async function produce(stage: Stage): Promise<Measures> {
   const { options } = stage
   const one = await fill(stage, [{ ids: [FIRST], partitions: LOAD_PARTITIONS, bytes: options.bytes }], 1)
@@ -113,7 +116,7 @@ async function produce(stage: Stage): Promise<Measures> {
 }
 
 interface Part {
-  /** Who has the partitions; the first leads them. */
+  /** The replicas of the partitions. The first is the leader. */
   readonly ids: readonly number[]
   readonly partitions: number
   readonly bytes: number
@@ -131,7 +134,7 @@ async function fill({ cluster, client, batches }: Stage, parts: readonly Part[],
   succeeded(await client.admin.topics.create(topics))
   for (const { name, assignment } of topics) {
     await untilKnown(cluster, name, assignment.length)
-    // A partition is made before it is led. The client asks again while it is not; the generator would not.
+    // Wait for the partitions' leaders, because the load generator does not retry.
     await Promise.all(assignment.map((_, partition) => client.admin.partitions.bounds({ topic: name, partition })))
   }
   await settleDisk()
@@ -151,7 +154,7 @@ async function fill({ cluster, client, batches }: Stage, parts: readonly Part[],
   return { mbPerSecond: bytes / 1e6 / seconds, p99Ms: latencies.summary().p99Ms }
 }
 
-/** From the signal to the last broker until another one says that all partitions have new leaders. */
+/** Measures the time from signalling the last broker until another broker reports new leaders for all partitions. */
 async function stopLeader(stage: Stage, count: number): Promise<Measures> {
   const { cluster } = stage
   const topic = await topicOn(stage, count, [THIRD, FIRST])
@@ -165,12 +168,12 @@ async function stopLeader(stage: Stage, count: number): Promise<Measures> {
   await stopping.start()
   await untilAll(lane, topic, ({ isrNodes }) => isrNodes.length === 2)
   lane.close()
-  // The next round begins with the same leader.
+  // Restore the preferred leaders for the next round.
   await stage.client.admin.partitions.electLeaders('preferred')
   return { tookMs }
 }
 
-/** From the start of the process until the leader has it in sync everywhere. */
+/** Measures the time from a follower's process start until it is in every ISR. */
 async function restartFollower(stage: Stage): Promise<Measures> {
   const { cluster, options } = stage
   const topic = await topicOn(stage, options.followed, [FIRST, THIRD])
@@ -189,7 +192,7 @@ async function restartFollower(stage: Stage): Promise<Measures> {
 async function idleFollower(stage: Stage): Promise<Measures> {
   await topicOn(stage, stage.options.followed, [FIRST, THIRD])
   const { pid } = brokerOf(stage.cluster, THIRD)
-  // What a start or a new topic leaves to do has to be done.
+  // Let background work from startup and topic creation finish.
   await delay(IDLE_MS / 2)
   const [before, startedAt] = [await cpuSecondsOf(pid), performance.now()]
   await delay(IDLE_MS)
@@ -199,7 +202,7 @@ async function idleFollower(stage: Stage): Promise<Measures> {
 
 const PARTITIONS_PER_REQUEST = 1_000
 
-/** A topic whose partitions all have the same replicas; made by the first round that needs it. */
+/** Returns a topic whose partitions all have the same replicas, creating it on first use. */
 async function topicOn({ client, cluster, topics }: Stage, count: number, ids: readonly number[]): Promise<string> {
   const key = `${count} ${ids.join()}`
   const known = topics.get(key)
@@ -232,7 +235,7 @@ const METADATA_VERSION = 9
 
 type Partition = { readonly leaderId: number; readonly isrNodes: readonly number[] }
 
-/** Asks one broker again and again: what it knows, clients know. */
+/** Polls one broker's metadata until all partitions satisfy `holds`. */
 async function untilAll(lane: Lane, topic: string, holds: (partition: Partition) => boolean, count = 1): Promise<void> {
   for (;;) {
     const request = { topics: [{ name: topic }], allowAutoTopicCreation: false }
@@ -243,7 +246,7 @@ async function untilAll(lane: Lane, topic: string, holds: (partition: Partition)
   }
 }
 
-/** Any broker may be asked next. */
+/** Waits until every broker knows the topic. */
 async function untilKnown({ brokers }: BenchCluster, topic: string, count: number): Promise<void> {
   const ask = async (broker: BrokerProcess) => {
     const lane = await Lane.open(broker)

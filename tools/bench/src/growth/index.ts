@@ -25,7 +25,10 @@ const subjects: readonly Subject[] = [
 
 const READY_WITHIN_MS = 600_000
 
-/** What a broker costs as one thing grows, each size on a new broker: nothing should grow faster than its cause. */
+/**
+ * Measures how a broker's costs scale with one dimension, using a new broker for each size. No cost should grow faster
+ * than linearly.
+ */
 export async function benchGrowth(options: GrowthOptions, onRound: (round: Round) => void): Promise<void> {
   const programs = programsOf(await brokersOf(options))
   const wanted = subjects.filter(({ name }) => options.only?.some((part) => ` ${name}`.includes(` ${part}`)) ?? true)

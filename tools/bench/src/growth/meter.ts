@@ -10,7 +10,7 @@ export const growthColumns: readonly Column[] = [
 
 const IDLE_MS = 10_000
 
-/** Reports what each step costs one broker: time, processor time, and the memory that it holds afterwards. */
+/** Reports each step's elapsed time, CPU time and resulting memory use for one broker. */
 export class Meter {
   readonly broker: BrokerProcess
   readonly #subject: string
@@ -26,16 +26,16 @@ export class Meter {
     await this.#report(name, work, await cpuSecondsOf(this.broker.pid))
   }
 
-  /** The processor time of ten seconds without a request. */
+  /** Measures the CPU time of ten idle seconds. */
   async idle(): Promise<void> {
-    // What the step before has left to do is not idling.
+    // Let the previous step's background work finish first.
     await delay(IDLE_MS / 2)
     const before = await cpuSecondsOf(this.broker.pid)
     await delay(IDLE_MS)
     await this.#tell('idle for 10 s', undefined, before)
   }
 
-  /** From the signal until `untilServed` resolves. The processor time is that of the new process. */
+  /** Measures a restart, from the signal until `untilServed` resolves. CPU time covers only the new process. */
   async restart(ending: 'stop' | 'kill', untilServed: () => Promise<unknown>): Promise<void> {
     const restart = async () => {
       await this.broker[ending]()

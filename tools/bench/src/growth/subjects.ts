@@ -60,7 +60,7 @@ export async function manyConnections(meter: Meter, count: number): Promise<void
   }
 }
 
-/** Groups with one committed offset each and no members. */
+/** Measures groups that have one committed offset each and no members. */
 export async function manyGroups(meter: Meter, count: number): Promise<void> {
   const { broker } = meter
   await createTopics(broker, ['read'], 1)
@@ -82,7 +82,7 @@ export async function manyGroups(meter: Meter, count: number): Promise<void> {
   await meter.restart('stop', () => withLane(broker, listAll))
 }
 
-/** The same amount of bytes in records of each size. */
+/** Measures a fixed amount of data in records of the given size. */
 export async function messagesOf(meter: Meter, recordBytes: number): Promise<void> {
   const { broker } = meter
   const place = { topic: 'messages', partitions: 1, connections: 1 }
@@ -108,7 +108,7 @@ async function createTopics(broker: BrokerProcess, topics: readonly string[], pa
   await untilLed(broker, topics, partitions)
 }
 
-/** Apache Kafka answers CreateTopics before it has made the logs. */
+/** Waits until all partitions have leaders. Apache Kafka responds to CreateTopics before it has created the logs. */
 function untilLed(broker: BrokerProcess, topics: readonly string[], partitionCount: number): Promise<void> {
   const partitions = numbers(partitionCount).map((partitionIndex) => ({ partitionIndex, timestamp: LATEST }))
   const isLed = async (lane: Lane, name: string) => {
@@ -140,7 +140,7 @@ async function withLane(broker: BrokerProcess, work: (lane: Lane) => Promise<voi
   }
 }
 
-/** A hundred at a time. */
+/** Runs `work` for each number, a hundred at a time. */
 async function inGroups(count: number, work: (number: number) => Promise<unknown>): Promise<void> {
   for (let first = 0; first < count; first += TOGETHER) {
     await Promise.all(numbers(Math.min(TOGETHER, count - first)).map((index) => work(first + index)))

@@ -3,7 +3,7 @@ import { BrokerProcess, type ClusterNodeOptions, freePorts, kafkaNode, ottlaNode
 import { Lane } from '../lane.ts'
 
 export interface BenchClusterOptions {
-  /** Undefined for Ottla. */
+  /** The Apache Kafka version, or undefined for Ottla. */
   readonly kafkaVersion: string | undefined
   readonly controllerCount: number
   readonly brokerCount: number
@@ -12,12 +12,12 @@ export interface BenchClusterOptions {
 
 export const CLUSTER_ID = 'YmVuY2gtb2YtYS1xdW9ydW'
 export const FIRST_BROKER_ID = 101
-/** Several start at once, on a machine that may have other work. */
+/** The timeout is generous because several nodes start at once on a possibly busy machine. */
 const READY_WITHIN_MS = 300_000
-/** What an answer of DescribeCluster is about: controllers and not brokers (KIP-919). */
+/** The DescribeCluster endpoint type for controllers (KIP-919). */
 const CONTROLLERS = 2
 
-/** Controllers and brokers of one make, each a process of its own. */
+/** A cluster of Ottla or Kafka controllers and brokers, each in its own process. */
 export class BenchCluster {
   readonly name: string
   readonly controllers = new Map<number, BrokerProcess>()
@@ -41,7 +41,7 @@ export class BenchCluster {
     try {
       const launchController = async (id: number) => cluster.controllers.set(id, await launch(id, 'controller'))
       await Promise.all([...controllerPorts.keys()].map(launchController))
-      // By their ids, whichever is ready first.
+      // Store brokers in ID order, regardless of which starts first.
       const launchBroker = async (_: unknown, index: number) => {
         cluster.brokers[index] = await launch(FIRST_BROKER_ID + index, 'broker')
       }
@@ -57,7 +57,7 @@ export class BenchCluster {
     this.name = name
   }
 
-  /** Waits until some controller, but for `except`, knows of a leader that is not `except`. */
+  /** Waits until a controller other than `except` reports a leader other than `except`. */
   async leader(except = -1): Promise<number> {
     const asked = [...this.controllers].filter(([id]) => id !== except).map(([, node]) => node)
     const lanes = await Promise.all(asked.map((node) => Lane.open(node)))

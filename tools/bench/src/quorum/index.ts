@@ -29,7 +29,7 @@ interface Row {
   run(cluster: BenchCluster, options: QuorumOptions): Promise<Measures>
 }
 
-/** Three controllers and two brokers: how long a cluster is without a leader, and what a change of metadata costs. */
+/** Measures controller failover and metadata changes with three controllers and two brokers. */
 export async function benchQuorum(options: QuorumOptions, onRound: (round: Round) => void): Promise<void> {
   const makes = makesOf(options)
   const isWanted = ({ name }: { readonly name: string }) => options.only?.some((part) => name.includes(part)) ?? true
@@ -61,7 +61,7 @@ export async function benchQuorum(options: QuorumOptions, onRound: (round: Round
   }
 }
 
-/** Undefined for Ottla, the version of Apache Kafka where that is the peer. */
+/** Lists the implementations to benchmark: undefined for Ottla, and a version for Apache Kafka. */
 export function makesOf({ bootstrap, peer, kafkaVersion }: CommonOptions): (string | undefined)[] {
   if (bootstrap !== undefined) throw new ToolError('this command starts its clusters itself and takes no --bootstrap')
   if (peer !== undefined && peer !== 'kafka') throw new ToolError('the only peer of this command is kafka')
@@ -79,7 +79,7 @@ function rows({ topics }: QuorumOptions): Row[] {
   ]
 }
 
-/** From the signal until one of the others says that another one leads. */
+/** Measures the time from signalling the leader until another controller reports a new leader. */
 async function change(cluster: BenchCluster, ending: 'kill' | 'stop'): Promise<Measures> {
   const leader = await cluster.leader()
   const node = cluster.controllers.get(leader)!
@@ -89,7 +89,7 @@ async function change(cluster: BenchCluster, ending: 'kill' | 'stop'): Promise<M
   const tookMs = performance.now() - startedAt
   await ended
   await node.start()
-  // The next round must not begin while this one is behind.
+  // Wait for the quorum to recover before the next round.
   await cluster.leader()
   return { tookMs }
 }
@@ -128,7 +128,7 @@ const ALTER_LANES = 100
 const TOPIC = 2
 const SET = 0
 
-/** Many connections, each with one change on its way. */
+/** Measures metadata changes over many connections, each with one change in flight. */
 async function alter(cluster: BenchCluster, { changes }: QuorumOptions): Promise<Measures> {
   return withClient(cluster, async (client) => {
     const name = randomUUID()
@@ -160,7 +160,7 @@ async function alter(cluster: BenchCluster, { changes }: QuorumOptions): Promise
 const METADATA_VERSION = 9
 const LEARN_COUNT = 100
 
-/** From the answer to a client of one broker until the other one knows the topic. */
+/** Measures the time from one broker's CreateTopics response until the other broker knows the topic. */
 async function learn(cluster: BenchCluster): Promise<Measures> {
   const [first, second] = cluster.brokers
   const client = await connect({ bootstrapServers: first!.bootstrap })
@@ -185,13 +185,13 @@ async function learn(cluster: BenchCluster): Promise<Measures> {
   }
 }
 
-/** One controller alone, whose partitions are on a broker that exists in the metadata only. */
+/** Measures the startup of one controller with many partitions, whose broker exists only in the metadata. */
 async function startWithPartitions(
   kafkaVersion: string | undefined,
   { partitions, ...options }: QuorumOptions,
 ): Promise<{ broker: string; measures: Measures }> {
   const settings = {
-    // All of it stands in a snapshot when the controller starts again.
+    // Snapshot often, so that the restarted controller loads all metadata from a snapshot.
     'metadata.log.max.snapshot.interval.ms': '5000',
     'broker.session.timeout.ms': '3600000',
     ...settingsOf(options),

@@ -10,17 +10,17 @@ const BROKER_ID = 101
 const DIRECTORY = 'bWV0YWRhdGEtb25seS1kMQ'
 const INCARNATION = 'bWV0YWRhdGEtb25seS1icg'
 const CREATE_VERSION = 7
-/** With the records of the topics themselves: a controller takes 10,000 records from one request. */
+/** Keeps each request, including its topic records, within the controller's limit of 10,000 records. */
 const PARTITIONS_PER_TOPIC = 100
 const TOPICS_PER_REQUEST = 95
 
-/** A broker as far as a controller can tell. It has no logs, so that metadata is all that many partitions cost. */
+/** A fake broker that only registers with the controller. It has no logs, so partitions cost only metadata. */
 export class MetadataOnlyBroker {
   readonly #lane: Lane
 
   static async register(controller: BrokerTarget, clusterId: string): Promise<MetadataOnlyBroker> {
     const lane = await Lane.open(controller)
-    // It supports whatever the cluster is at.
+    // Claim support for the cluster's current feature levels.
     const { finalizedFeatures } = await untilServed(
       () => lane.ask(apiVersionsApi, 3, { clientSoftwareName: 'bench', clientSoftwareVersion: '1' }),
       ({ errorCode, finalizedFeatures }) =>
@@ -59,7 +59,7 @@ export class MetadataOnlyBroker {
     return new MetadataOnlyBroker(lane)
   }
 
-  /** Until the controller has read its metadata, and acts. */
+  /** Waits until the controller has loaded its metadata and is active. */
   static async untilKnown(controller: BrokerTarget, topic: string): Promise<void> {
     const lane = await Lane.open(controller)
     const topics = [{ name: topic, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }]
@@ -74,7 +74,7 @@ export class MetadataOnlyBroker {
     this.#lane = lane
   }
 
-  /** Gives the name of one of the topics. */
+  /** Creates topics with `count` partitions in total, and returns the name of one of them. */
   async createPartitions(count: number): Promise<string> {
     const topicCount = Math.ceil(count / PARTITIONS_PER_TOPIC)
     for (let first = 0; first < topicCount; first += TOPICS_PER_REQUEST) {

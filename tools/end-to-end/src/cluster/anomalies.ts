@@ -11,18 +11,18 @@ export const ANOMALY_KINDS = [
   'two leaders',
 ] as const
 
-/** By kind, a line for each case. */
+/** Descriptions of the anomalies found, by kind. */
 export type Anomalies = Record<(typeof ANOMALY_KINDS)[number], string[]>
 
-/** The log at the end of a run, with what the checks look up in it. */
+/** The final log, indexed for the checks. */
 interface Log {
-  /** Each partition's in the order of their offsets. */
+  /** The records, in offset order within each partition. */
   readonly records: readonly Stored[]
   readonly byId: ReadonlyMap<string, Stored>
   readonly byPlace: ReadonlyMap<string, Stored>
 }
 
-/** Holds what clients were told against the log at the end of the run. */
+/** Compares the clients' history with the final log. */
 export function anomaliesOf(history: History, records: readonly Stored[]): Anomalies {
   const { writes, readings, ends } = history
   const byId = new Map(records.map((record) => [record.id, record]))
@@ -49,8 +49,8 @@ function lostWrite(write: Write, { byId, byPlace }: Log): string[] {
 }
 
 /**
- * A leader must count every record that was acknowledged before it was asked. Records of later epochs are exempt: as in Kafka,
- * a leader that is cut off answers until it learns that it was replaced.
+ * Finds end offsets that omit a record acknowledged before the request. Records of later epochs are exempt: as in
+ * Kafka, an isolated leader keeps responding until it learns that it was replaced.
  */
 function staleReads(ends: readonly EndAnswer[], writes: readonly Write[], { byId }: Log): string[] {
   const acknowledged = writes
@@ -132,7 +132,7 @@ function misread({ reader, records }: Reading, { byPlace }: Log): string[] {
     })
 }
 
-/** A member may read records again after a rebalance. It must come to each one, and to none before those below it. */
+/** Finds records that a consumer skipped. Rereading after a rebalance is allowed, but gaps are not. */
 function skipped({ reader, isolation, records }: Reading, log: Log): string[] {
   const read = new Set(records.map(placeOf))
   const lines = log.records

@@ -54,7 +54,7 @@ async function runCluster({ only, rounds, seed, hold, loopback, verbose }: Clust
   else if (sandboxed.length > 0) {
     const obstacle = loopback ? '--loopback was given' : await sandboxObstacle()
     if (obstacle === undefined) {
-      // The sandbox has no network, so the program is built before.
+      // Build first, because the sandbox has no network access.
       await ottla().prepare({ folder: tmpdir(), ports: [], settings: {} })
       return runInSandbox([...process.argv.slice(2), '--seed', `${seed}`])
     }

@@ -5,7 +5,7 @@ import { until } from './topic.ts'
 import type { Workload } from './workload.ts'
 
 export const DISK_BYTES = 4 * 1024 ** 3
-/** The load fills this in a second or two. */
+/** The free space left on a disk, which the load fills in a second or two. */
 const LAST_FREE_BYTES = 1024 ** 2
 const LOSS_PERCENT = 20
 
@@ -16,7 +16,7 @@ export interface Scene {
   readonly victim: number
   /** Resolves when the fault has lasted long enough. */
   hold(): Promise<void>
-  /** Both are there in the sandbox only. */
+  /** The network and disk controls are available only in the sandbox. */
   readonly network: Network | undefined
   readonly disks: ReadonlyMap<number, SmallDisk>
 }
@@ -25,7 +25,7 @@ export interface Fault {
   readonly name: string
   readonly needsSandbox?: true
   readonly hitsAll?: true
-  /** Causes the fault, and ends it again. */
+  /** Injects the fault and then repairs it. */
   run(scene: Scene): Promise<void>
 }
 
@@ -59,7 +59,7 @@ export const faults: readonly Fault[] = [
   // Clients still reach the node, which believes for a while that it leads.
   dropping('cut', ({ victim }) => between(victim, peersOf(victim))),
   dropping('cut-link', ({ victim }) => between(victim, peersOf(victim).slice(0, 1))),
-  // The node's connections to the others work and theirs to it do not, or the other way round.
+  // Block connections in only one direction between the node and its peers.
   dropping('cut-inbound', ({ victim, nodes }) =>
     peersOf(victim).map((from) => ({ from, to: victim, ports: nodes.portsOf(victim) })),
   ),

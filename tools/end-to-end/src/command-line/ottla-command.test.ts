@@ -61,7 +61,7 @@ it('says that a topic was made, which may be a misspelt one', async () => {
   writer.type('\xef\xbb\xbf{"value":{"price":10.00,"id":9007199254740993}}\n\n')
   writer.endInput()
   expect(await writer.exitCode()).toBe(0)
-  expect(writer.errors).toContain('there was no topic mispelt: it has been made')
+  expect(writer.errors).toContain('there was no topic mispelt: it was created')
   const reader = run('consume', 'mispelt', '--from', '-1', '--exit-at-end')
   expect(await reader.exitCode()).toBe(0)
   expect(reader.output).toBe('{"price":10.00,"id":9007199254740993}\n')

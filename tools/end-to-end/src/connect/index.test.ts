@@ -46,7 +46,7 @@ afterAll(async () => {
   await broker.dispose()
 })
 
-test('the commands manage the worker beside a broker, which keeps its connectors over a restart', async () => {
+test('the CLI manages an embedded worker, whose connectors survive a restart', async () => {
   const healthy = () =>
     vi.waitFor(async () => expect((await fetch(`http://${besideAddress}/health`)).status).toBe(200), 120_000)
   const run = async (...args: string[]) => {
@@ -70,7 +70,7 @@ test('the commands manage the worker beside a broker, which keeps its connectors
   expect(await run('offsets', 'own', '--reset')).toContain('must be in the STOPPED state')
 })
 
-test('tasks that spin, fill their heap or throw aside harm neither the worker nor other tasks', async () => {
+test('tasks that spin, exhaust their heap or throw asynchronously do not affect the worker or other tasks', async () => {
   const { bootstrap, folder } = broker
   const plugins = join(folder, 'plugins')
   mkdirSync(plugins)

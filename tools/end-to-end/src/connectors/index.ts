@@ -5,7 +5,7 @@ import { parquetReadObjects } from 'hyparquet'
 import { startApi, startRedis, startStore } from './targets.ts'
 
 export interface ConnectorsOptions {
-  /** How often the worker is killed. */
+  /** The number of times that the worker is killed. */
   readonly rounds: number
   /** The rows of each file; a multiple of 100. */
   readonly rows: number
@@ -36,7 +36,7 @@ export async function killConnectors({ rounds, rows, say }: ConnectorsOptions): 
   const [store, api, redis] = await Promise.all([startStore(join(folder, 's3')), startApi(), startRedis(folder)])
   if (redis === undefined)
     say('redis-server is not installed (Debian: redis-server): the Redis sink does not take part')
-  // A worker that was killed stays in its groups for this long.
+  // A killed worker stays in its groups until the session timeout.
   const sessionMs = rounds > 0 ? '6000' : '60000'
   const settings = {
     'value.converter': 'JsonConverter',
@@ -156,7 +156,7 @@ function pipeline(
   }
 }
 
-/** As a German Excel saves it. */
+/** Writes a CSV file in the format of German Excel. */
 function dropFile(folder: string, firstId: number, count: number): void {
   const lines = Array.from({ length: count }, (_, index) => `${firstId + index};"Köln; ${firstId + index}"\r\n`)
   const path = join(folder, 'in', String(firstId).padStart(9, '0'))

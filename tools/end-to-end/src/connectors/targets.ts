@@ -55,7 +55,7 @@ export async function startApi() {
   }
 }
 
-/** Undefined where Redis is not installed. */
+/** Starts Redis. Returns undefined if it is not installed. */
 export async function startRedis(folder: string) {
   if (spawnSync('redis-server', ['--version']).status !== 0) return undefined
   const port = String(await freePort())

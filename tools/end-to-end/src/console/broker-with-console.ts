@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { BrokerProcess, freePorts, ottla } from '@ottla/rig'
 
-/** A broker with the console, and with other programs beside it. */
+/** Launches a broker with the console and other companion services. */
 export async function launchWithConsole(others: readonly string[] = [], settings: Record<string, string> = {}) {
   const names = [...others, 'console']
   const ports = await freePorts(names.length)

@@ -24,7 +24,7 @@ import { startIdentityProvider } from './identity-provider.ts'
 
 const WITHIN = { timeout: 120_000, interval: 100 }
 const HOUR_MS = 3600_000
-/** With a version here, the operator's tests run against that Apache Kafka. */
+/** If set, the operator tests run against this Apache Kafka version. */
 const kafkaVersion = process.env.OTTLA_CONSOLE_TEST_KAFKA
 
 const hasBrowser = chromiumPath() !== undefined
@@ -33,7 +33,7 @@ if (!hasBrowser) console.warn('skipped: the tests of the console need Chromium')
 let browser: Browser
 let page: Page
 let folder: string
-/** Uncaught errors, alerts, and what the content policy refused. */
+/** Uncaught errors, alerts and Content Security Policy violations. */
 let faults: string[]
 
 const sees = (text: string | RegExp) => page.getByText(text).first().waitFor()
@@ -141,7 +141,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await page.keyboard.press('Control+k')
       await dialog().waitFor()
       await dialog().getByRole('textbox').fill('orde')
-      // The topic is in the next sample at the latest.
+      // The topic appears with the console's next metadata sample at the latest.
       await dialog().getByText('orders').waitFor()
       await page.keyboard.press('Enter')
       await sees('customer-899')
@@ -157,7 +157,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await expectRows('customer-417')
     })
 
-    test('pages back, is told of a wrong filter, and follows new messages live', async () => {
+    test('pages back, sees an error for an invalid filter, and follows new messages live', async () => {
       await open('/topic?name=orders')
       await press('Show more')
       await sees('customer-800')
@@ -261,7 +261,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
         .not.toContain('drafts')
     })
 
-    test('writes and reads by schemas, and sees what a version has changed', async () => {
+    test('writes and reads with schemas, and sees the diff between versions', async () => {
       const fields = [{ name: 'id', type: 'int' }]
       const avro = (more: object[]) => ({
         schema: JSON.stringify({ type: 'record', name: 'A', fields: [...fields, ...more] }),
@@ -396,7 +396,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       },
     )
 
-    test('sees the rows of a list with no other answer than the page', async () => {
+    test("sees a list's rows without any request beyond the page itself", async () => {
       await open('/topic?name=orders')
       await sees('customer-899')
       await page.route('**/{api,assets}/**', (route) => route.abort())

@@ -4,7 +4,9 @@ import { createServer, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 
-/** An OpenID provider for tests. Its page has one link, which signs in as `user`. It is another site than 127.0.0.1. */
+/**
+ * Starts a test OpenID provider on a different site from 127.0.0.1. Its page has one link, which signs in as `user`.
+ */
 export async function startIdentityProvider(user: string) {
   const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
   const encoded = (part: object) => Buffer.from(JSON.stringify(part)).toString('base64url')

@@ -11,13 +11,13 @@ const pictures = [
   { name: 'group', path: '/group?id=billing', colorScheme: 'dark' },
 ] as const
 
-/** Lets a shop work on a broker, and photographs its console. */
+/** Runs a demo shop against a broker and takes screenshots of the console. */
 export async function takePictures({ seconds, into }: { seconds: number; into: string }, say: (line: string) => void) {
   const browser = await launchBrowser()
   const { broker, urlOf } = await launchWithConsole()
   const stop = new AbortController()
   const photograph = async () => {
-    // An open page has the console sample more often.
+    // The console samples more often while a page is open.
     const page = await browser.newPage({ viewport: { width: 1280, height: 720 } })
     await page.goto(`${urlOf('console')}/audit`)
     say(`the shop works for ${seconds} s; its console is on ${urlOf('console')}, its broker on ${broker.bootstrap}`)

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Client } from '@ottla/client'
 
-/** Records a second of each topic. */
+/** Records per second for each topic. */
 const rates = { clicks: 420, orders: 90, payments: 70, 'stock-levels': 35, shipments: 20, emails: 8, refunds: 2 }
 const readers = {
   analytics: 'clicks',
@@ -13,7 +13,7 @@ const readers = {
 const PARTITIONS = 6
 const STEP_MS = 500
 
-/** A shop at work, until `stop`. The consumer of `billing` hangs on one partition, and `analytics` falls behind for a while. */
+/** Simulates a shop until `stop`. The `billing` consumer hangs on one partition, and `analytics` lags for a while. */
 export async function runShop(client: Client, seconds: number, stop: AbortSignal): Promise<void> {
   const settings = { 'retention.ms': '259200000', 'max.message.bytes': '4000000' }
   await client.admin.topics.create(

@@ -14,7 +14,7 @@ import { Pod, type PodEnvironment } from './pod.ts'
 import type { Run, RunContext } from './run.ts'
 
 const DOMAIN = 'kafka.svc.cluster.local'
-/** With the characters that JAAS and properties files treat specially, and with the line end that `echo` leaves. */
+/** A password with characters that are special in JAAS and properties files, and the newline that `echo` adds. */
 const PASSWORD = 'pa"ss\\w;o=r d,%{pod}'
 const USERS = Object.fromEntries(
   ['node', 'admin', 'shop', 'schema-registry', 'connect'].map((user) => [user, `${user}-${PASSWORD}\n`]),
@@ -113,7 +113,7 @@ async function withPods(
     await startPods(pods)
     say(`ready: ${pods.map(({ name }) => name).join(', ')}`)
     await use(pods)
-    // Companions first and controllers last, so that none waits for a server that has gone.
+    // Stop companions first and controllers last, so that no pod waits for a stopped server.
     const nodes = [...selectPods(pods, 'broker'), ...selectPods(pods, 'controller')]
     await Promise.all(pods.filter((pod) => !nodes.includes(pod)).map((pod) => pod.stop()))
     await Promise.all(selectPods(pods, 'broker').map((pod) => pod.stop()))
@@ -181,7 +181,7 @@ async function describeBrokers(host: string, port: number): Promise<string[]> {
   return brokers.map(({ nodeId, host, port, rack }) => `${nodeId} at ${host}:${port} in ${rack}`).sort()
 }
 
-/** With the names that the manual asks for. */
+/** Issues a certificate with the names that the manual requires. */
 function issueNodeCertificate() {
   const names = [`*.ottla-broker.${DOMAIN}`, `ottla-bootstrap.${DOMAIN}`, '*.example.com']
   return issueCertificate(names.map((name) => `DNS:${name}`))

@@ -36,7 +36,7 @@ describe.skipIf(!isInstalled('helm'))('the chart (needs helm)', () => {
     expect(changed).not.toEqual(before)
   })
 
-  test('gives a companion only the authority and its own password', async () => {
+  test('gives a companion only the CA certificate and its own password', async () => {
     const { volumes } = findManifest(await renderChart('secured'), 'Deployment', 'ottla-connect').spec.template.spec
     expect(volumes.flatMap(({ secret }) => (secret ? [secret.items?.map(({ key }) => key)] : []))).toEqual([
       ['ca.crt'],

@@ -55,7 +55,7 @@ export function valuesFlag(example: (typeof EXAMPLES)[number]): string {
   return `--values=${CHART}/ci/${example}-values.yaml`
 }
 
-/** `overrides` are as for `helm --set`. */
+/** Renders the Helm chart. `overrides` use the syntax of `helm --set`. */
 export async function renderChart(example: (typeof EXAMPLES)[number], ...overrides: string[]): Promise<Manifest[]> {
   const flags = [valuesFlag(example), ...overrides.map((override) => `--set=${override}`)]
   const yaml = await runTool('helm', ['template', 'ottla', CHART, '--namespace=kafka', ...flags])

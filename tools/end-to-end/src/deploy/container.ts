@@ -10,7 +10,7 @@ import type { Image, Mount } from './image.ts'
 export interface ContainerSpec {
   readonly image: Image
   readonly network: Network
-  /** Its network namespace. */
+  /** The index of the container's network namespace. */
   readonly place: number
   readonly hostname: string
   /** Replaces the image's command, not its entry point. */

@@ -23,7 +23,7 @@ export class Hosts {
     this.network = network
   }
 
-  /** Returns the place of a new host. Its address has not been used before. */
+  /** Adds a host with a previously unused address and returns its namespace index. */
   async add(names: readonly string[]): Promise<number> {
     this.#lastPlace += this.#lastPlace + 1 === CLIENTS ? 2 : 1
     const place = this.#lastPlace

@@ -6,7 +6,7 @@ import { runTool } from './run-tool.ts'
 
 export const TARGETS = ['broker', 'connect', 'schema-registry', 'rest-proxy', 'console', 'platform']
 
-/** The folder in apps/ of each command. */
+/** The folder under apps/ for each command. */
 const APPS = {
   ottla: 'cli',
   'ottla-broker': 'broker',
@@ -35,7 +35,7 @@ export interface Image {
   readonly healthCheck: readonly string[]
 }
 
-/** By target of the Dockerfile. */
+/** Images by Dockerfile target. */
 export type Images = Readonly<Record<string, Image>>
 
 /** Finds an image by a reference such as `ottla/broker:0.1.0`. */

@@ -8,7 +8,7 @@ const record = (offset: number, origin: string, transaction: string, count: numb
 const kindsOf = (findings: readonly { kind: string }[]) => findings.map(({ kind }) => kind)
 
 describe('output of processors', () => {
-  it('is right where each record of the input is there once, in whole transactions', () => {
+  it('is valid if each input record appears once, in complete transactions', () => {
     const output = [
       [record(0, '0:0', 'a.1', 3), record(1, '0:1', 'a.1', 3), record(5, '0:2', 'a.2', 1)],
       [record(0, '1:0', 'a.1', 3)],
@@ -26,7 +26,7 @@ describe('output of processors', () => {
     expect(kindsOf(judgeOutput([2], [records]))).toEqual([kind])
   })
 
-  it('is of processors alone', () => {
+  it('contains only records from processors', () => {
     expect(() => judgeOutput([1], [[{ offset: 0, value: 'nonsense' }]])).toThrow('nonsense')
   })
 })
@@ -34,7 +34,7 @@ describe('output of processors', () => {
 describe('polls', () => {
   const final = [0, 1, 3].map((offset) => ({ offset, value: `v${offset}` }))
 
-  it('are right where they are a beginning of what is there', () => {
+  it('are valid if they are a prefix of the final log', () => {
     expect(judgePolls('output-0', final.slice(0, 2), final)).toEqual([])
   })
 

@@ -1,4 +1,4 @@
-/** What went wrong, in the words in which such failures are known. */
+/** The kind of anomaly, by its conventional name. */
 export type FindingKind =
   | 'lost write'
   | 'duplicate'
@@ -27,13 +27,12 @@ interface Parsed {
   readonly fate: string
 }
 
-/** Findings of one kind are alike: a few of them tell it. */
+/** A few examples per kind are enough for the report. */
 const FINDINGS_PER_KIND = 5
 
 /**
- * Whether what processors have written is what they had to write: each record of the input once and in its order, whole
- * transactions, none that was aborted. `inputCounts` are the records of the input by partition, `output` is what a reader
- * of committed data sees of each, from its beginning to its end.
+ * Checks that the output has each input record once and in order, in complete transactions, and none from aborted ones.
+ * `inputCounts` has the number of input records per partition. `output` has each partition's committed records.
  */
 export function judgeOutput(
   inputCounts: readonly number[],
@@ -69,7 +68,7 @@ export function judgeOutput(
   return findings.all
 }
 
-/** Polls of one reader of a partition, held against what is there in the end. */
+/** Compares one consumer's polls of a partition with the final log. */
 export function judgePolls(
   name: string,
   polled: readonly ProcessedRecord[],

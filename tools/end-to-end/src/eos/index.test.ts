@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { transformExactlyOnce } from './index.ts'
 import { processorsAbsent } from './processor.ts'
 
-test('records that are consumed, transformed and produced in transactions are there once, whichever process is killed', {
+test('a transactional consume-transform-produce pipeline writes each record once, whichever process is killed', {
   timeout: 180_000,
 }, async ({ skip }) => {
   const absent = await processorsAbsent()

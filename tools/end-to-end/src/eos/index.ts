@@ -9,16 +9,16 @@ import { endsOf, OutputReader, readCommitted } from './output-reader.ts'
 import { Processor, processorsAbsent } from './processor.ts'
 
 export interface ExactlyOnceOptions {
-  /** How often a process is killed or paused. */
+  /** The number of times that a process is killed or paused. */
   readonly rounds: number
-  /** Decides who, and when. */
+  /** The seed that selects the victims and the timing. */
   readonly seed: number
   readonly recordsPerPartition: number
-  /** Processes of each of the two stages. */
+  /** The number of processes in each of the two stages. */
   readonly processorsPerStage: number
-  /** How long after that the next trouble comes, at most. */
+  /** The maximum pause between faults. */
   readonly pauseMsMax?: number
-  /** How long a broker that was killed stays away, at most. */
+  /** The maximum downtime of a killed broker. */
   readonly downMsMax?: number
   readonly program?: BrokerProgram
   readonly say?: (line: string) => void
@@ -32,7 +32,7 @@ export interface ExactlyOnceReport {
 
 type Trouble = 'broker' | 'processor' | 'frozen'
 
-/** A short run has each of them too. */
+/** Start with one fault of each kind, so that short runs cover them all. */
 const FIRST_TROUBLES: readonly Trouble[] = ['broker', 'processor', 'frozen']
 
 const TOPICS = ['eos-input', 'eos-middle', 'eos-output'] as const
@@ -41,18 +41,17 @@ const PARTITIONS = 2
 const SESSION_MS = 3_000
 const TRANSACTION_MS = 5_000
 const BATCH = 40
-/** All that was written has to have come through by then, once no process is killed any more. */
+/** The time within which all records must pass through after the last fault. */
 const END_MS = 120_000
 const LOOK_MS = 100
-/** Transactions between one trouble and the next. */
+/** The number of transactions to wait for between faults. */
 const PROGRESS = 2
 const PROGRESS_MS_MAX = 6_000
 
 /**
- * Records go from the first topic over the second to the third, by processes that consume, transform and produce in
- * transactions, while these processes and the broker are killed, and processes that were taken for dead come back. What
- * readers of committed data see of the third is the first, each record once. Resolves to why it cannot be tried where it
- * cannot; throws at what is wrong.
+ * Runs a two-stage transactional pipeline while processors and the broker are killed and zombie processors return. The
+ * last topic's committed records must equal the first topic's records, once each. Returns a reason if the test cannot
+ * run here, and throws on a violation.
  */
 export async function transformExactlyOnce(options: ExactlyOnceOptions): Promise<ExactlyOnceReport | string> {
   const absent = await processorsAbsent()
@@ -153,7 +152,7 @@ class ExactlyOnceRun {
     await Promise.all(this.#readers.map((reader) => reader.stop()))
   }
 
-  /** No process is killed again before a transaction was committed, or had the time to be. */
+  /** Waits for transactions to commit, or for a timeout, before the next fault. */
   async #progress(): Promise<void> {
     const before = this.#committed()
     const endMs = performance.now() + PROGRESS_MS_MAX
@@ -207,7 +206,7 @@ class ExactlyOnceRun {
     throw new Error(findings.map(({ kind, text }) => `${kind}: ${text}`).join('\n'))
   }
 
-  /** Transactions of killed processes time out, and then hold no reader back. */
+  /** Waits until the transactions of killed processes have timed out and no longer block consumers. */
   async #whenNothingIsOpen(client: Client): Promise<void> {
     const endMs = performance.now() + 4 * TRANSACTION_MS
     for (const topic of TOPICS) {

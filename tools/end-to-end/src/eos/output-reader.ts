@@ -9,7 +9,7 @@ import type { ProcessedRecord } from './exactly-once.ts'
 const LATEST = -1
 const PAUSE_MS = 20
 
-/** All of a partition that is committed, from an offset on. */
+/** Reads a partition's committed records from an offset. */
 export async function readCommitted(
   client: Client,
   topic: string,
@@ -29,7 +29,7 @@ export async function readCommitted(
   return records
 }
 
-/** How far readers get: of all that is written, and of what is committed. */
+/** Returns a partition's high watermark and last stable offset. */
 export async function endsOf(client: Client, topic: string, partition: number): Promise<[all: number, stable: number]> {
   const ask = (isolationLevel: number) =>
     client.retrying(async () => {
@@ -45,7 +45,7 @@ export async function endsOf(client: Client, topic: string, partition: number): 
   return [await ask(0), await ask(1)]
 }
 
-/** Reads what is committed of one partition while everything else goes on, and remembers each poll. */
+/** Consumes one partition's committed records in the background and remembers each poll. */
 export class OutputReader {
   readonly polled: ProcessedRecord[] = []
   readonly #bootstrap: string
@@ -62,7 +62,7 @@ export class OutputReader {
 
   start(): void {
     this.#running = this.#run()
-    // The caller that stops the reader gets its error; until then no caller waits for it.
+    // Avoid an unhandled rejection. The error is thrown when the reader is stopped.
     this.#running.catch(() => undefined)
   }
 

@@ -10,7 +10,7 @@ export interface ProcessorOptions {
   readonly transactionalId: string
   readonly from: string
   readonly to: string
-  /** It reads the topic whose records are named by where they stand. */
+  /** Whether this is the first stage, which identifies its input records by position. */
   readonly isFirst: boolean
   readonly batch: number
   readonly sessionMs: number
@@ -21,7 +21,7 @@ const PYTHON = existsSync('/usr/bin/python3') ? '/usr/bin/python3' : 'python3'
 const DRIVER = join(workspaceFolder(), 'tools', 'end-to-end', 'drivers', 'eos-processor.py')
 const RESTART_MS = 100
 
-/** Why there can be no processors on this machine; `undefined` where there can. */
+/** Returns the reason why processors cannot run on this machine, or `undefined` if they can. */
 export async function processorsAbsent(): Promise<string | undefined> {
   try {
     const { code } = await runProgram(PYTHON, ['-c', 'import confluent_kafka'])
@@ -31,23 +31,23 @@ export async function processorsAbsent(): Promise<string | undefined> {
   }
 }
 
-/** One place in an application that is always manned: a process that dies is followed by another with the same id. */
+/** A supervised processor. If its process dies, another one starts with the same ID. */
 export class Processor {
   readonly #options: ProcessorOptions
   #child: ChildProcess | undefined
   readonly #zombies = new Set<ChildProcess>()
   #isStopping = false
   #said = ''
-  /** Transactions that were committed, as far as their processes have lived to tell it. */
+  /** The number of commits that the processes reported before dying. */
   committed = 0
-  /** Processes that gave up by themselves. */
+  /** The number of processes that exited by themselves. */
   gaveUp = 0
 
   constructor(options: ProcessorOptions) {
     this.#options = options
   }
 
-  /** The last that its processes had to say. */
+  /** The processes' last lines of output. */
   get lastWords(): string {
     return lastLines(this.#said, 5)
   }
@@ -76,7 +76,7 @@ export class Processor {
     this.#child?.kill('SIGKILL')
   }
 
-  /** Its process stands still while another takes its place, and then goes on as if nothing had been. */
+  /** Freezes the process and starts a replacement. Returns a function that resumes the old process as a zombie. */
   freeze(): () => void {
     const zombie = this.#child
     if (zombie === undefined) return () => undefined
@@ -86,7 +86,7 @@ export class Processor {
     return () => void zombie.kill('SIGCONT')
   }
 
-  /** In good order; those who do not go are made to. */
+  /** Stops the processes gracefully, and kills those that exceed `withinMs`. */
   async stop(withinMs: number): Promise<void> {
     this.#isStopping = true
     for (const child of [...this.#zombies, this.#child]) {

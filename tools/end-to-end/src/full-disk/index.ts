@@ -17,9 +17,9 @@ const MIB = 1024 * 1024
 const WITHIN_MS = 30_000
 
 /**
- * A broker with two directories, one of which runs full under load. Writes to it must fail with an error that tells
- * so, writes to the other must go on, and once there is room both go on, with everything that was acknowledged.
- * The same once more with a kill -9 while it is full. Gives the reason where no small disk can be had.
+ * Fills one of a broker's two log directories under load. Writes to it must fail with a storage error while writes to
+ * the other continue. Once space is freed, both must work with no acknowledged record lost. Then repeats this with a
+ * kill -9 while the disk is full. Returns a reason if no small disk can be mounted.
  */
 export async function fillTheDisk(say: (line: string) => void): Promise<string | undefined> {
   const small = await SmallDisk.mount(128 * MIB)
@@ -135,7 +135,7 @@ function assertOnlyStorageErrors(
   }
 }
 
-/** Waits until each of these has been acknowledged some more. */
+/** Waits until each producer has received more acknowledgements. */
 async function allHearMore(broker: BrokerProcess, producers: readonly LoadProducer[], when: string): Promise<void> {
   const before = producers.map(({ acknowledged }) => acknowledged.length)
   await until(broker, `writes go on ${when}`, () =>

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runProgram } from '@ottla/rig'
 
-/** A folder whose disk is small: a file system in memory, where this machine lets us mount one. */
+/** A small in-memory file system. It needs permission to mount. */
 export class SmallDisk {
   readonly folder: string
 
-  /** The reason where it may not be mounted. */
+  /** Mounts the disk, or returns the reason why that is not possible. */
   static async mount(sizeBytes: number): Promise<SmallDisk | string> {
     const folder = mkdtempSync(join(tmpdir(), 'ottla-small-disk-'))
     const args = ['-t', 'tmpfs', '-o', `size=${sizeBytes}`, 'tmpfs', folder]
@@ -21,7 +21,7 @@ export class SmallDisk {
     this.folder = folder
   }
 
-  /** A folder on it for a broker. */
+  /** A directory on this disk for a broker's data. */
   get data(): string {
     const data = join(this.folder, 'data')
     mkdirSync(data, { recursive: true })
@@ -38,7 +38,7 @@ export class SmallDisk {
     return (blocks - bfree) * bsize
   }
 
-  /** Takes room away until this much is left. */
+  /** Fills the disk until only `freeBytes` remain. */
   fill(freeBytes: number): void {
     writeFileSync(join(this.folder, 'ballast'), new Uint8Array(Math.max(0, this.freeBytes - freeBytes)))
   }

@@ -9,9 +9,9 @@ import { withClient } from '../load/with-client.ts'
 
 export interface KillOptions {
   readonly rounds: number
-  /** Decides when death comes. */
+  /** The seed that determines when the broker is killed. */
   readonly seed: number
-  /** How long a round of load may last at most. */
+  /** The maximum duration of one round of load. */
   readonly loadMsMax?: number
   readonly program?: BrokerProgram
   readonly say?: (line: string) => void
@@ -26,7 +26,10 @@ export interface KillReport {
 
 const TOPIC = 'killed'
 
-/** What writes where: plain and idempotent producers in company with one another, and partitions for themselves. */
+/**
+ * The producers and their partitions. Plain and idempotent producers share some partitions and have others to
+ * themselves.
+ */
 const lanes = [
   { name: 'plain-leader', partition: 0, isIdempotent: false, acks: 1 },
   { name: 'plain-all', partition: 0, isIdempotent: false, acks: -1 },
@@ -39,13 +42,13 @@ const KCAT_PARTITION = 3
 const PARTITIONS = 4
 
 /**
- * Kills a broker under load again and again, and checks after each start that every acknowledgement which a producer
- * saw is kept. Every fourth time it dies once more on its way up. Throws at the first thing that is wrong.
+ * Repeatedly kills a broker under load, and checks after each restart that all acknowledged records exist. Every fourth
+ * round also kills it during startup. Throws on the first violation.
  */
 export async function killUnderLoad(options: KillOptions): Promise<KillReport> {
   const random = randomOf(options.seed)
   const broker = await BrokerProcess.launch(options.program ?? ottla(), {
-    // Nothing is deleted, and files are small enough that death also comes while one is closed and the next begins.
+    // Disable retention, and use small segments so that some kills happen during a segment roll.
     settings: { 'log.retention.ms': '-1', 'log.segment.bytes': '1048576', 'log.index.interval.bytes': '512' },
   })
   const { bootstrap } = broker
@@ -107,7 +110,7 @@ async function checkAll(
   return count
 }
 
-/** kcat ends well when everything was delivered: all of it must be there then. */
+/** Checks that all of kcat's records are in the log, because it exits successfully only after delivering them all. */
 function assertDelivered(ledger: PartitionLedger, kcat: KcatProducer | undefined): void {
   if (kcat === undefined || ledger.countOf(kcat.name) === kcat.sentCount) return
   throw new Error(`kcat delivered ${kcat.sentCount} records, ${ledger.countOf(kcat.name)} are there`)

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { runProgram } from '@ottla/rig'
 import { loadValue } from './load-record.ts'
 
-/** kcat, and so librdkafka, as an idempotent producer that outlives the broker's deaths. */
+/** An idempotent kcat (librdkafka) producer that keeps running across broker restarts. */
 export class KcatProducer {
   readonly name: string
   sentCount = 0
@@ -13,7 +13,7 @@ export class KcatProducer {
   #isFeeding = false
   #fed: Promise<void> = Promise.resolve()
 
-  /** `undefined` where kcat is not installed. */
+  /** Starts kcat. Returns `undefined` if it is not installed. */
   static async start(
     name: string,
     { bootstrap, topic, partition }: { bootstrap: string; topic: string; partition: number },
@@ -29,7 +29,7 @@ export class KcatProducer {
       'linger.ms=2',
       'reconnect.backoff.max.ms=100',
     ]
-    // Without -E it gives up when the only broker is down.
+    // Without -E, kcat exits when the only broker is down.
     const args = ['-P', '-E', '-b', bootstrap, '-t', topic, '-p', String(partition)]
     return new KcatProducer(name, spawn('kcat', [...args, ...settings.flatMap((setting) => ['-X', setting])]))
   }
@@ -40,7 +40,7 @@ export class KcatProducer {
     child.stderr.on('data', (chunk: Buffer) => {
       this.#said = (this.#said + chunk.toString()).slice(-4_096)
     })
-    // Its exit code tells the story, not the broken pipe.
+    // Ignore a broken pipe. kcat's exit code reports the failure.
     child.stdin.on('error', () => {
       this.#isFeeding = false
     })
@@ -56,7 +56,7 @@ export class KcatProducer {
     await this.#fed
   }
 
-  /** Ends the input and waits until everything is delivered. Throws if kcat says that something is not. */
+  /** Closes kcat's input and waits for delivery. Throws if kcat reports a failure. */
   async end(): Promise<void> {
     await this.pause()
     const exited = this.#child.exitCode === null ? once(this.#child, 'exit') : Promise.resolve([this.#child.exitCode])
@@ -73,7 +73,7 @@ export class KcatProducer {
     while (this.#isFeeding) {
       const lines = Array.from({ length: 20 }, (_, index) => `${loadValue(this.name, this.sentCount + index)}\n`)
       this.sentCount += lines.length
-      // What its queue and the pipe hold is enough: it must not be fed for as long as no broker takes anything.
+      // Respect backpressure, so that input does not pile up while the broker is down.
       const isTaken = this.#child.stdin.write(lines.join(''))
       await delay(isTaken ? 2 : 20)
       while (this.#isFeeding && this.#child.stdin.writableNeedDrain) await delay(20)

@@ -6,21 +6,21 @@ import { type ReadRecord, readPartition } from './read-partition.ts'
 interface Lane {
   readonly name: string
   readonly isIdempotent: boolean
-  /** The number of the record that comes next, or may come next where some are lost without an acknowledgement. */
+  /** The next expected record number. Unacknowledged records may be skipped. */
   next: number
-  /** How many of the producer's acknowledgements have been looked up. */
+  /** The number of the producer's acknowledgements checked so far. */
   checkedCount: number
 }
 
 /**
- * What stands in one partition, held against what its producers were told: every byte is one that a producer wrote,
- * each record is there at most once and in order, those of an idempotent producer without a gap, and what was
- * acknowledged stands where the acknowledgement said.
+ * Checks one partition against its producers' acknowledgements. Every record must come from a producer, at most once
+ * and in order. An idempotent producer's records must have no gaps, and acknowledged records must be at their
+ * acknowledged offsets.
  */
 export class PartitionLedger {
   readonly topic: string
   readonly partition: number
-  /** Who wrote what, by offset. */
+  /** The producer and number of each record, by offset. */
   readonly #places: string[] = []
   readonly #lanes = new Map<string, Lane>()
 
@@ -40,7 +40,10 @@ export class PartitionLedger {
     return this.#lanes.get(name)?.next ?? 0
   }
 
-  /** Reads what is new. Throws at the first thing that is wrong. Gives how many acknowledged records were looked up. */
+  /**
+   * Reads and checks new records, and returns the number of acknowledged records verified. Throws on the first
+   * violation.
+   */
   async check(client: Client, producers: readonly LoadProducer[]): Promise<number> {
     const own = producers.filter(({ options }) => options.topic === this.topic && options.partition === this.partition)
     for (const { name, options } of own) {
@@ -58,7 +61,7 @@ export class PartitionLedger {
     return count
   }
 
-  /** Reads all of it once more. */
+  /** Rereads and checks the whole partition. */
   async checkAgain(client: Client): Promise<void> {
     const { records } = await readPartition(client, this.topic, this.partition, 0)
     for (const { offset, value } of records) {

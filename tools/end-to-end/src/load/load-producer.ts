@@ -12,13 +12,13 @@ export interface LaneOptions {
   readonly partition: number
   readonly isIdempotent: boolean
   readonly acks: 1 | -1
-  /** Between one handful of batches and the next. */
+  /** The pause between bursts of batches. */
   readonly pauseMs?: number
-  /** Ends by itself after so many records. */
+  /** The number of records after which the producer stops. */
   readonly recordsMax?: number
 }
 
-/** What a producer was told of one batch: the numbers of its records and where they stand. */
+/** The acknowledgement of one batch: its record numbers and offset. */
 export interface Acknowledgement {
   readonly firstNumber: number
   readonly count: number
@@ -32,21 +32,21 @@ interface Batch {
 }
 
 const RECORDS_PER_BATCH = 25
-/** Batches on their way at a time: what an idempotent producer may have. */
+/** The number of batches in flight, within the limit for an idempotent producer. */
 const WINDOW = 4
 
 /**
- * Writes numbered records to one partition without end, and keeps what it was told. An idempotent one sends a batch
- * again until it is acknowledged; a plain one never does, and leaves it open whether a batch is there of which it has
- * heard nothing.
+ * Continuously produces numbered records to one partition and keeps the acknowledgements. An idempotent producer
+ * retries until a batch is acknowledged. A plain producer never retries, so its unacknowledged batches may or may not
+ * be in the log.
  */
 export class LoadProducer {
   readonly name: string
   readonly options: LaneOptions
   readonly acknowledged: Acknowledgement[] = []
-  /** Errors that the broker answered with, and how often. */
+  /** Counts of the broker's error responses. */
   readonly errors = new Map<ErrorName, number>()
-  /** How many numbers were given away. */
+  /** The number of record numbers used so far. */
   sentCount = 0
   #client: Promise<Client> | undefined
   #producer: { producerId: number; producerEpoch: number } | undefined
@@ -61,17 +61,17 @@ export class LoadProducer {
   start(): void {
     this.#isStopped = false
     this.#running = this.#run()
-    // The caller that stops the producer gets its error; until then no caller waits for it.
+    // Avoid an unhandled rejection. The error is thrown when the producer is stopped.
     this.#running.catch(() => undefined)
   }
 
-  /** Waits until all records that it may write are written. */
+  /** Waits until the producer has written `recordsMax` records. */
   async finished(): Promise<void> {
     await this.#running
     await this.#disconnect()
   }
 
-  /** Lets the batches that are on their way come to their end. Rejects with what went wrong since the start. */
+  /** Stops the producer after its batches in flight complete. Rejects with any error since the start. */
   async stop(): Promise<void> {
     this.#isStopped = true
     await this.finished()
@@ -128,7 +128,7 @@ export class LoadProducer {
   }
 
   #refused(error: KafkaError, isFirst: boolean): 'refused' {
-    // Where the batch before it was not taken, one out of order is no news.
+    // A sequence error is expected if the previous batch was rejected.
     if (error.errorName === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && !isFirst) return 'refused'
     this.errors.set(error.errorName, (this.errors.get(error.errorName) ?? 0) + 1)
     if (!error.retriable) throw new Error(`${this.name} was refused`, { cause: error })
@@ -152,7 +152,7 @@ export class LoadProducer {
     return this.#producer
   }
 
-  /** The one client of this producer: batches that share a connection arrive in order. */
+  /** Returns the producer's only client. Batches on one connection arrive in order. */
   #connected(): Promise<Client> {
     this.#client ??= connect({ logger: false, bootstrapServers: this.options.bootstrap, retryTimeoutMs: 1_000 })
     return this.#client
@@ -166,7 +166,7 @@ export class LoadProducer {
   }
 }
 
-/** Whether it may go well another time: the broker is dead or not ready. */
+/** Whether the error is transient, because the broker is down or not ready. */
 function isPassing(error: unknown): boolean {
   return error instanceof ConnectionError || (error instanceof KafkaError && error.retriable)
 }

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
 
 /**
- * A record whose every byte follows from who wrote it and its number, so that a reader needs nothing else to tell
- * whether it is right: `producer number filler`, with a filler of a length and content of its own.
+ * Builds a self-verifying value, `producer number filler`, in which the filler's length and content derive from the
+ * other two fields.
  */
 export function loadValue(producer: string, number: number): string {
   const digest = createHash('sha1').update(`${producer} ${number}`).digest('hex')
@@ -10,7 +10,7 @@ export function loadValue(producer: string, number: number): string {
   return `${producer} ${number} ${digest.repeat(Math.ceil(length / digest.length)).slice(0, length)}`
 }
 
-/** The producer of a value, and its number; throws for a value that no producer wrote. */
+/** Parses a value into its producer and number. Throws if the value is corrupt. */
 export function readLoadValue(value: string): { producer: string; number: number } {
   const [producer = '', digits = ''] = value.split(' ', 2)
   const number = Number(digits)

@@ -1,4 +1,4 @@
-/** Numbers in [0, 1) that a seed repeats. */
+/** Returns a seeded generator of numbers in [0, 1). */
 export function randomOf(seed: number): () => number {
   let state = seed
   return () => {

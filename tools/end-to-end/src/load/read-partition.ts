@@ -8,7 +8,7 @@ export interface ReadRecord {
   readonly value: string
 }
 
-/** A batch whose checksum tells that its bytes are not those that were written: no client takes such a batch. */
+/** A fetched batch failed its CRC check, so any client would reject it. */
 export class DamagedBatchError extends Error {
   override readonly name = 'DamagedBatchError'
   readonly baseOffset: number
@@ -22,7 +22,7 @@ export class DamagedBatchError extends Error {
 const FETCH_BYTES = 4 * 1024 * 1024
 const BATCH_BYTES_MAX = 64 * 1024 * 1024
 
-/** All records from an offset up to the end, each offset once; throws for a hole and for a wrong checksum. */
+/** Reads a partition from an offset to its end. Throws on a gap or a CRC mismatch. */
 export async function readPartition(
   client: Client,
   topic: string,
@@ -49,7 +49,7 @@ export async function readPartition(
   return { records, end }
 }
 
-/** The records of one batch alone: that which holds an offset. Throws where the broker gives another one first. */
+/** Reads the batch that contains an offset. Throws if the broker returns another batch first. */
 export async function readBatchAt(
   client: Client,
   topic: string,

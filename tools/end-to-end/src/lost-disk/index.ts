@@ -13,9 +13,9 @@ const PARTITIONS = 4
 const WITHIN_MS = 30_000
 
 /**
- * A broker with two folders, one of which is taken away while it runs. The partitions in it must be without a leader soon,
- * the others be led on; with the folder back, and after a start, all are led again. Without the folder of the metadata log
- * the process must end by itself, with exit code 1 and a last line that says why.
+ * Removes one of a running broker's two log directories. Its partitions must go offline soon while the others stay
+ * online, and all must recover after it is restored and the broker restarts. If the metadata log's directory is
+ * removed, the broker must exit with code 1 and print the reason last.
  */
 export async function loseDisks(say: (line: string) => void): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-lost-disk-'))

@@ -11,12 +11,12 @@ const SETTINGS = {
   // Hundreds of logs are closed at each stop, and opened at each start.
   'num.recovery.threads.per.data.dir': '16',
 }
-/** Within this time a node has to know what was answered. */
+/** The time within which every node must learn of an acknowledged change. */
 const KNOWN_WITHIN_MS = 60_000
 
-/** Controllers 1 to 3 and brokers 4 to 6, each a process. */
+/** A cluster of processes: controllers 1 to 3 and brokers 4 to 6. */
 export class Cluster {
-  /** Those that could be launched, where others could not. */
+  /** The nodes launched so far, even if others failed to launch. */
   readonly nodes = new Map<number, BrokerProcess>()
   readonly #settings: Readonly<Record<string, string>>
   #controllerPorts: ReadonlyMap<number, number> = new Map()
@@ -33,13 +33,13 @@ export class Cluster {
     return this.brokers.map(({ bootstrap }) => bootstrap).join()
   }
 
-  /** The last that each node printed, for a message about what went wrong. */
+  /** Each node's last lines of output, for error messages. */
   get lastWords(): string {
     const words = [...this.nodes.values()].map(({ name, output }) => `${name}: ${output}`)
     return `the last words of all:\n${words.join('\n')}`
   }
 
-  /** `folders`: of nodes whose data are on a disk of their own. */
+  /** Launches all nodes. `folders` gives the data directories of nodes that have their own disk. */
   async launch(folders: ReadonlyMap<number, string> = new Map()): Promise<void> {
     const ports = await freePorts(CONTROLLER_IDS.length)
     this.#controllerPorts = new Map(CONTROLLER_IDS.map((id, index) => [id, ports[index]!]))
@@ -54,7 +54,7 @@ export class Cluster {
     await Promise.all(BROKER_IDS.map(launch))
   }
 
-  /** Another machine takes the place of a node that is gone: the same id and address, and nothing on its disk. */
+  /** Replaces a node with one that has the same ID and address but an empty disk. */
   async replace(id: number): Promise<void> {
     const gone = this.nodes.get(id)!
     await gone.dispose()

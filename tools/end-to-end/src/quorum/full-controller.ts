@@ -7,8 +7,8 @@ const DISK_BYTES = 32 * 1024 * 1024
 const WITHIN_MS = 60_000
 
 /**
- * The leading controller's disk runs full. It cannot keep its promises any more, and another one has to take over; with room again it
- * catches up. Where no small disk can be mounted it says so.
+ * Fills the active controller's disk. Another controller must take over, and the first must catch up once it has space.
+ * Reports a skip if no small disk can be mounted.
  */
 export async function fillController(say: (line: string) => void): Promise<void> {
   const disks = new Map<number, SmallDisk>()

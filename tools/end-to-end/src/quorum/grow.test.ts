@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { growFromOne } from './grow.ts'
 
-test('a node that is alone grows into a cluster, and hands its controller over', async () => {
+test('a single node grows into a cluster and hands over its controller role', async () => {
   expect(await growFromOne()).toEqual({ topics: 5 })
 })

@@ -12,8 +12,8 @@ const SETTINGS = {
 }
 
 /**
- * One node on the loopback address, which knows of no other, becomes a cluster: a broker joins it, then a controller, which takes
- * over, and the first node is a broker and no more. Topics are made all the while, and every one of them is there at the end.
+ * Grows a standalone node into a cluster. A broker joins, then a controller joins and takes over, and the first node
+ * becomes a plain broker. Topics are created throughout, and all must exist at the end.
  */
 export async function growFromOne(say: (line: string) => void = () => {}): Promise<{ readonly topics: number }> {
   const nodes: BrokerProcess[] = []
@@ -38,7 +38,7 @@ export async function growFromOne(say: (line: string) => void = () => {}): Promi
     topics.push(name)
   }
   try {
-    // Without a word about a quorum, as `ottla broker start` makes it.
+    // Start without quorum settings, as `ottla broker start` does by default.
     const one = await launch({ id: 1, roles: ['broker', 'controller'], quorum: {} }, [first, firstController])
     await withClient(one.bootstrap, async (client) => {
       await create(client, 'alone')

@@ -5,9 +5,9 @@ import { type BrokerProgram, ottla, ottlaFile, runProgram } from '@ottla/rig'
 export interface GrowingNodeOptions {
   readonly id: number
   readonly roles: readonly ('broker' | 'controller')[]
-  /** Without one the first start formats the folder, for a cluster of this node alone. */
+  /** The cluster ID. Without one, the first start formats the directory as a single-node cluster. */
   readonly clusterId: string | undefined
-  /** What says where its quorum is. */
+  /** The settings that locate the controller quorum. */
   readonly quorum: Readonly<Record<string, string>>
   /** Further flags of `ottla storage format`. */
   readonly formatFlags?: readonly string[]
@@ -15,7 +15,7 @@ export interface GrowingNodeOptions {
 
 const LISTENERS = { broker: 'PLAINTEXT', controller: 'CONTROLLER' } as const
 
-/** A node that is not told of its quorum, or has to find it, as a program. Each role has a port of its own. */
+/** Describes a node that is standalone or discovers its quorum. Each role has its own port. */
 export function growingNode({ id, roles, clusterId, quorum, formatFlags = [] }: GrowingNodeOptions): BrokerProgram {
   const base = ottla()
   const fileIn = (folder: string) => join(folder, 'server.properties')

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { troubleNodes } from './index.ts'
 
-test('a topic whose creation was answered outlives a kill -9 of any node of the cluster', async () => {
+test('an acknowledged topic creation survives a kill -9 of any node', async () => {
   const { controllerMishaps, brokerMishaps, answered } = await troubleNodes({ rounds: 2, seed: 3, only: ['killed'] })
   expect(controllerMishaps + brokerMishaps).toBe(2)
   expect(answered).toBeGreaterThan(0)

@@ -4,14 +4,16 @@ import { BROKER_IDS, Cluster, CONTROLLER_IDS } from './cluster.ts'
 import { TopicCreator } from './topic-creator.ts'
 
 const mishaps = ['killed', 'frozen', 'replaced'] as const
-/** `killed`: kill -9 and a start; `frozen`: SIGSTOP and SIGCONT; `replaced`: gone for good, another one starts with an empty disk. */
+/**
+ * A node fault. `killed`: kill -9 and restart. `frozen`: SIGSTOP and SIGCONT. `replaced`: restart with an empty disk.
+ */
 export type Mishap = (typeof mishaps)[number]
 
 export interface QuorumOptions {
   readonly rounds: number
-  /** Decides which node it hits, what, and when. */
+  /** The seed that selects the nodes, faults and timing. */
   readonly seed: number
-  /** What may happen to nodes; all of it by default. */
+  /** The faults to inject. Defaults to all. */
   readonly only?: readonly Mishap[]
   /** Whether each node is stopped and started in turn at the end, as in an upgrade. */
   readonly withRollingRestart?: boolean
@@ -21,20 +23,20 @@ export interface QuorumOptions {
 export interface QuorumReport {
   readonly controllerMishaps: number
   readonly brokerMishaps: number
-  /** Topics whose creation was answered. */
+  /** The number of acknowledged topic creations. */
   readonly answered: number
-  /** Creations that ended with an error: the topic may be there. */
+  /** The number of failed creations, whose topics may still exist. */
   readonly unknown: number
 }
 
 const CREATORS = 4
-/** Above the time after which the others take a node for gone. */
+/** Longer than the timeout after which other nodes consider a node dead. */
 const FROZEN_MS_MAX = 12_000
 const DOWN_MS_MAX = 4_000
 
 /**
- * Three controllers and three brokers as processes, one of which is killed, frozen or replaced again and again while topics are
- * created. Every topic whose creation was answered has to be there, on every broker. Throws at the first thing that is wrong.
+ * Repeatedly kills, freezes or replaces one of three controllers and three brokers while creating topics. Every
+ * acknowledged topic must exist on every broker. Throws on the first violation.
  */
 export async function troubleNodes(options: QuorumOptions): Promise<QuorumReport> {
   const { rounds, seed, only = mishaps, withRollingRestart = false, say } = options
@@ -56,7 +58,7 @@ export async function troubleNodes(options: QuorumOptions): Promise<QuorumReport
       const mishap = pick(only)
       await befall(cluster, id, mishap, random())
       counts[role] += 1
-      // Two nodes in trouble at once may lose what only they have: the next one waits until this one has caught up.
+      // Wait for the node to catch up before the next fault, because two simultaneous faults may lose data.
       const known = answered()
       await cluster.untilAllKnow(known)
       say?.(`${role} ${id} was ${mishap}: all ${known.length} topics that were answered are there`)
@@ -82,7 +84,7 @@ export async function troubleNodes(options: QuorumOptions): Promise<QuorumReport
   }
 }
 
-/** `share`: of the longest time that it may take. */
+/** Injects a fault. `share` is its duration as a fraction of the maximum. */
 async function befall(cluster: Cluster, id: number, mishap: Mishap, share: number): Promise<void> {
   const node = cluster.nodes.get(id)!
   if (mishap === 'frozen') {

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Client, connect, succeeded } from '@ottla/client'
 
-/** Thousands of topics would prove no more than hundreds. */
+/** Pause between creations, because hundreds of topics are enough. */
 const PAUSE_MS = 200
 
-/** Creates one topic after the other, and keeps what it was told. */
+/** Creates topics one at a time and records which were acknowledged. */
 export class TopicCreator {
   readonly answered = new Set<string>()
   unknownCount = 0
@@ -41,7 +41,7 @@ export class TopicCreator {
         succeeded(await this.#client.admin.topics.create([{ name, partitions: 1 }]))
         this.answered.add(name)
       } catch {
-        // Whether it is there is not known: the next one has another name.
+        // The topic may or may not exist, so continue with a new name.
         this.unknownCount += 1
       }
       await delay(PAUSE_MS)

@@ -3,9 +3,9 @@ import { BrokerProcess, type BrokerProgram, freePorts, ottla, RegistryProcess } 
 import { type Registered, RegisteringClient } from './registering-client.ts'
 
 export interface RegistryOptions {
-  /** How often the leader is killed or paused, in turn. */
+  /** The number of times that the leader is alternately killed or paused. */
   readonly rounds: number
-  /** What keeps the topic; Ottla where it is left out. */
+  /** The broker that stores the schemas topic. Defaults to Ottla. */
   readonly program?: BrokerProgram
   /** The `bin/ottla.js` of another release, which runs the second registry. */
   readonly otherBuild?: string
@@ -19,13 +19,13 @@ export interface RegistryReport {
 }
 
 const CLIENTS = 8
-/** So many registrations have to be answered between two deaths. */
+/** The number of registrations that must succeed between faults. */
 const BETWEEN = 40
 const WITHIN_MS = 90_000
 
 /**
- * Eight clients register schemas at two registries of one topic, while the one that leads is killed, or paused until the other has
- * taken over. No id may be given twice, and whatever was answered has to be there at the end, at both.
+ * Runs eight clients against two registries that share a topic, while the leader is killed or paused until the other
+ * takes over. No ID may be assigned twice, and both registries must end with every acknowledged schema.
  */
 export async function killRegistries(options: RegistryOptions): Promise<RegistryReport> {
   const { rounds, program = ottla(), say = () => {} } = options
@@ -78,7 +78,7 @@ export async function killRegistries(options: RegistryOptions): Promise<Registry
   }
 }
 
-/** One schema for each id, and one id for each schema. */
+/** Checks that IDs and schemas map one to one. */
 function check(registered: readonly Registered[]): void {
   const schemas = new Map<number, string>()
   for (const { id, schema } of registered) {
@@ -89,7 +89,7 @@ function check(registered: readonly Registered[]): void {
   if (schemas.size !== new Set(schemas.values()).size) throw new Error('a schema has got two ids')
 }
 
-/** A node that was away may still be reading. */
+/** Checks the registrations on one node, allowing time for a restarted node to catch up. */
 async function checkAt(url: string, registered: readonly Registered[]): Promise<void> {
   for (const { id, subject, version, schema } of registered) {
     await until(`${url} has version ${version} of ${subject} with id ${id}`, async () => {
@@ -100,7 +100,7 @@ async function checkAt(url: string, registered: readonly Registered[]): Promise<
   }
 }
 
-/** The one that the log of a node named last. */
+/** Returns the leader that a node logged most recently. */
 async function leaderOf(nodes: readonly RegistryProcess[]): Promise<RegistryProcess> {
   let leader: RegistryProcess | undefined
   await until('the registries have a leader', async () => {

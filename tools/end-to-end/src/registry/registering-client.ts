@@ -7,7 +7,7 @@ export interface Registered {
 
 const REQUEST_WITHIN_MS = 15_000
 
-/** Registers one schema after the other, at one node until that fails it, and keeps what it was told. */
+/** Registers schemas one at a time, switching nodes after a failure, and records the results. */
 export class RegisteringClient {
   readonly registered: Registered[] = []
   readonly #number: number
@@ -19,7 +19,7 @@ export class RegisteringClient {
     this.#urls = urls
   }
 
-  /** Until `stop`. A schema that could not be registered is tried again at the next node, as clients do. */
+  /** Registers schemas until `stop`, retrying failures on the next node. */
   async run(): Promise<void> {
     let attempt = this.#number
     for (let count = 0; !this.#stopping.signal.aborted; count += 1) {
@@ -42,7 +42,7 @@ export class RegisteringClient {
     this.#stopping.abort()
   }
 
-  /** Undefined where the node did not answer, or not as it should in good times. */
+  /** Registers one schema. Returns undefined if the node did not respond or returned an error. */
   async #register(url: string, subject: string, schema: string): Promise<{ id: number; version: number } | undefined> {
     // Node 20 collects an `AbortSignal.timeout` that only `AbortSignal.any` holds, and the request would wait for a paused node for ever.
     const late = new AbortController()

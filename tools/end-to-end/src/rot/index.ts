@@ -19,17 +19,17 @@ import { flipBits, type RotTarget, rotTargets } from './target.ts'
 export interface RotFinding {
   readonly target: string
   readonly how: LeftFolder['how']
-  /** What became of the broker and of the data. */
+  /** A description of the effect on the broker and its data. */
   readonly outcome: string
-  /** Who noticed: the broker or the reader; nobody where the damage did nothing. */
+  /** Who detected the corruption. `nobody` means that it had no effect. */
   readonly noticedBy: 'broker' | 'reader' | 'nobody'
   readonly isFailure: boolean
 }
 
 /**
- * Flips bits in one file after the other of a folder that a broker left after a stop and after a kill -9, and starts a
- * broker on it. It must name the file, and then refuse to start or serve what is right; what it does not look at when
- * it starts, a reader must notice by the checksum. No reader may get a record that no producer wrote.
+ * Flips bits in each file of a data directory, after both a clean shutdown and a kill -9, and starts a broker on it.
+ * The broker must name the file and then either fail to start or serve correct data. Consumers must detect by CRC any
+ * corruption that startup does not check, and must never get a wrong record.
  */
 export async function letFilesRot(onFinding: (finding: RotFinding) => void, only = ''): Promise<readonly RotFinding[]> {
   const findings: RotFinding[] = []
@@ -62,10 +62,10 @@ async function letRot(left: LeftFolder, target: RotTarget): Promise<RotFinding> 
   }
 }
 
-/** Less than a batch holds. */
+/** An offset step that is smaller than a batch. */
 const BATCH_STEP = 20
 
-/** With what a broker says that a partition is not served for now. */
+/** Errors that mean that a partition is temporarily unavailable. */
 const refusals: readonly string[] = ['KAFKA_STORAGE_ERROR', 'LEADER_NOT_AVAILABLE', 'NOT_LEADER_OR_FOLLOWER']
 
 type Verdict = Pick<RotFinding, 'outcome' | 'noticedBy' | 'isFailure'>
@@ -84,7 +84,7 @@ async function judge(copy: string, file: string, left: LeftFolder, target: RotTa
     const noticedBy = isNamed(broker.output, file) ? 'broker' : outcome === 'damage detected' ? 'reader' : 'nobody'
     return { outcome, noticedBy, isFailure: !isRight(outcome, noticedBy, left, target) }
   } catch (error) {
-    // A partition that is not served is safe as long as the operator can find out why. One that is forgotten is lost.
+    // An offline partition is acceptable if the log says why. A forgotten partition is data loss.
     const isRefused = error instanceof KafkaError && refusals.includes(error.errorName)
     const noticedBy = isNamed(broker.output, file) ? 'broker' : 'nobody'
     const outcome = error instanceof KafkaError ? `reads fail with ${error.errorName}` : String(error)
@@ -100,7 +100,7 @@ function isRight(outcome: string, noticedBy: Verdict['noticedBy'], left: LeftFol
   return outcome === 'whole' && (noticedBy === 'broker' || isUnused || target.isHarmless === true)
 }
 
-/** A line of warning or worse, or the last words of a program that ends, with the file or its partition's folder. */
+/** Whether a warning, an error or the exit message names the file or its partition directory. */
 function isNamed(said: string, file: string): boolean {
   const names = [basename(file), basename(dirname(file))].filter((name) => name !== '.')
   // The name of a snapshot is the offset and the epoch at which it was taken.
@@ -116,7 +116,9 @@ function isNamed(said: string, file: string): boolean {
     )
 }
 
-/** Reads all of it, each batch by itself, and by time, so that every entry of an index is used. Throws for what is wrong. */
+/**
+ * Reads the partition in full, batch by batch and by timestamp, to exercise every index entry. Throws on wrong data.
+ */
 async function readAll(client: Client, { values, times }: PartitionContent): Promise<string> {
   const { latest: end } = await client.retrying(() =>
     client.admin.partitions.bounds({ topic: ROTTEN_TOPIC, partition: 0 }),
@@ -133,7 +135,7 @@ async function readAll(client: Client, { values, times }: PartitionContent): Pro
     }
     for (const { timestamp, offset } of times) {
       const found = await offsetForTime(client, timestamp)
-      // Where the end is cut off, the time is later than all that is left.
+      // If the log was truncated, the timestamp may be later than all remaining records.
       if (found !== offset && offset < end) throw new Error(`WRONG OFFSET for a time: ${found}, should be ${offset}`)
     }
   } catch (error) {

@@ -14,7 +14,7 @@ import { withClient } from '../load/with-client.ts'
 export const ROTTEN_TOPIC = 'rotten'
 export const PARTITION_FOLDER = `${ROTTEN_TOPIC}-0`
 
-/** A folder as a broker left it, and what stands in its partition. */
+/** A data directory left by a broker, with the contents of its partition. */
 export interface LeftFolder {
   readonly how: 'stopped' | 'killed'
   readonly folder: string
@@ -22,9 +22,9 @@ export interface LeftFolder {
 }
 
 export interface PartitionContent {
-  /** By offset. */
+  /** Record values by offset. */
   readonly values: ReadonlyMap<number, string>
-  /** What lookups by time answered. */
+  /** The results of timestamp lookups before the corruption. */
   readonly times: readonly TimeAnswer[]
 }
 
@@ -37,7 +37,7 @@ const settings = {
   'log.segment.bytes': String(1024 * 1024),
   'log.index.interval.bytes': '1024',
   'log.retention.ms': '-1',
-  // A snapshot of the metadata as soon as there is anything to put into one.
+  // Write a metadata snapshot as early as possible.
   'metadata.log.max.record.bytes.between.snapshots': '200',
 }
 const TRANSACTIONAL_PRODUCER_ID = 900_001
@@ -46,7 +46,9 @@ const YOUNGEST = -3
 const RECORDS_MIN = 4_000
 const TIME_SAMPLES = 100
 
-/** Runs a broker and gives its folder as a stop left it and as a later kill -9 left it. `remove` takes both away. */
+/**
+ * Runs a broker and returns copies of its directory after a clean shutdown and after a kill -9. `remove` deletes both.
+ */
 export async function leaveFolders(): Promise<{ folders: LeftFolder[]; remove: () => void }> {
   const root = mkdtempSync(join(tmpdir(), 'ottla-rot-'))
   const folder = join(root, 'broker')
@@ -65,7 +67,7 @@ export async function leaveFolders(): Promise<{ folders: LeftFolder[]; remove: (
     const end = (await look(broker, [])).values.size
     await broker.stop()
     appendAbortedTransaction(join(folder, 'data', PARTITION_FOLDER), end)
-    // Recovery writes the indexes of what the broker did not write itself.
+    // Force recovery, so that the broker indexes the batches appended by this test.
     rmSync(join(folder, 'data', '.kafka_cleanshutdown'))
     await broker.start()
     await write(broker, 'second')
@@ -114,7 +116,7 @@ function look({ bootstrap }: BrokerProcess, timestamps: readonly number[]): Prom
   })
 }
 
-/** The first offset with a record of this time or later. */
+/** Returns the first offset whose timestamp is at least `timestamp`. */
 export async function offsetForTime(client: Client, timestamp: number): Promise<number> {
   const connection = await client.leaderOf(ROTTEN_TOPIC, 0)
   const topics = [{ name: ROTTEN_TOPIC, partitions: [{ partitionIndex: 0, timestamp }] }]
@@ -125,7 +127,7 @@ export async function offsetForTime(client: Client, timestamp: number): Promise<
   return offset
 }
 
-/** A transaction that was aborted, as a leader would have written it: this broker has no coordinator to ask for one. */
+/** Appends an aborted transaction directly to the segment file, without a coordinator. */
 function appendAbortedTransaction(partition: string, baseOffset: number): void {
   const log = readdirSync(partition)
     .filter((name) => name.endsWith('.log'))

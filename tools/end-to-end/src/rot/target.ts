@@ -2,20 +2,20 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PARTITION_FOLDER } from './rotten-folder.ts'
 
-/** A file of a data folder, and where in it the bits are flipped. */
+/** A file in a data directory, and the position at which to corrupt it. */
 export interface RotTarget {
   readonly name: string
-  /** Relative to the data folder; `undefined` where this folder has none. */
+  /** Returns the file's path relative to the data directory, or `undefined` if there is no such file. */
   file(data: string): string | undefined
-  /** Where the damage begins. */
+  /** Returns the position of the first corrupted byte. */
   at(sizeBytes: number, bytes: Buffer): number
-  /** How many bytes are damaged; eight where it does not matter. */
+  /** The number of bytes to corrupt. Defaults to eight. */
   readonly lengthBytes?: number
-  /** Damage that a broker does not look for when it opens a folder: a reader must notice it. */
+  /** Set if startup does not check these bytes, so a consumer must detect the corruption. */
   readonly isReadersBusiness?: boolean
-  /** Damage that may pass unseen because it costs time and nothing else, or because another file says the same. */
+  /** Set if the corruption may go undetected, because it affects only speed or redundant data. */
   readonly isHarmless?: boolean
-  /** After an unclean stop the broker does not read this file: it rebuilds what it held from the log. */
+  /** Set if the broker rebuilds this file from the log after an unclean shutdown instead of reading it. */
   readonly isUnusedAfterKill?: boolean
 }
 
@@ -70,7 +70,7 @@ export const rotTargets: readonly RotTarget[] = [
   { name: 'quorum state', file: named(METADATA, 'quorum-state'), at: () => 0 },
 ]
 
-/** Flips three bits of each of some bytes. */
+/** Flips three bits in each targeted byte. */
 export function flipBits(file: string, target: RotTarget): void {
   const bytes = readFileSync(file)
   const length = target.lengthBytes ?? 8
@@ -91,7 +91,7 @@ function named(folder: string, name: string): RotTarget['file'] {
   return (data) => filesIn(data, folder, name)[0]
 }
 
-/** Files that hold something: there is nothing to flip in an empty one. */
+/** Lists the non-empty files with a suffix. */
 function filesIn(data: string, folder: string, suffix: string): string[] {
   return readdirSync(join(data, folder))
     .filter((name) => name.endsWith(suffix) && readFileSync(join(data, folder, name)).length > 0)

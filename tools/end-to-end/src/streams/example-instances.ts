@@ -16,7 +16,7 @@ export class ExampleInstances {
     this.#processes = Array.from({ length: count }, (_, index) => this.#start(index))
   }
 
-  /** The example gives up if it cannot reach a broker at its start. */
+  /** Waits until all instances have connected, because the example exits if no broker is reachable at startup. */
   async connected(): Promise<void> {
     await Promise.all(this.#processes.map((one) => one.printed(/ is rebalancing/, START_MS_MAX)))
   }

@@ -15,7 +15,7 @@ export interface ExampleLoad {
   next(timeMs: number): LoadRecord[]
   /** A record without a result that advances the time of a partition, so that its windows close. */
   tick?(timeMs: number, partition: number): LoadRecord
-  /** As `TOPIC KEY VALUE`. */
+  /** Returns the expected results as `TOPIC KEY VALUE` lines. */
   expected(): string[]
 }
 
@@ -50,7 +50,7 @@ function clicksPerWindow(draw: Draw): ExampleLoad {
     example: 'clicks-per-window',
     outputs: ['clicks-per-minute'],
     next(nowMs) {
-      // Late, but within the grace.
+      // A late record, but within the grace period.
       const timeMs = nowMs - draw(9000)
       const [page, minute] = [`/page/${draw(10)}`, at(timeMs - (timeMs % MINUTE_MS))]
       minutes.set(page + minute, { page, minute, clicks: (minutes.get(page + minute)?.clicks ?? 0) + 1 })

@@ -70,7 +70,7 @@ async function runExample(load: ExampleLoad, stage: Stage): Promise<void> {
       await write(stage.producer, ticks.flat())
       await delay(500)
     }
-    // A duplicate could still follow, so the check that counts comes after the stop.
+    // Do the final check after stopping, because a duplicate could still arrive.
     await instances.running()
     await instances.stop()
     const difference = await differenceOf(load, stage.client)
@@ -92,7 +92,7 @@ async function killRounds(instances: ExampleInstances, { rounds, broker, random 
       await broker.start()
     } else {
       await instances.killAndRestart(Math.floor(random() * INSTANCE_COUNT), { losesDisk: round % 3 === 2 })
-      // Half of the kills hit the rebalance that the one before has caused.
+      // Half of the kills happen during the rebalance caused by the previous kill.
       await (random() < 0.5 ? instances.connected() : instances.running())
     }
   }

@@ -20,7 +20,7 @@ afterEach(async () => {
 const said = (message: string) =>
   vi.waitUntil(() => broker!.output.includes(message), { timeout: 30_000, interval: 20 })
 
-test('a broker whose program was taken away serves every API and compacts', { timeout: 120_000 }, async () => {
+test('a broker whose installation was deleted still serves every API and compacts', { timeout: 120_000 }, async () => {
   const built = join(workspaceFolder(), 'apps/cli')
   await ottla().prepare({ folder: program, ports: [], settings: {} })
   for (const name of ['package.json', 'bin', 'dist'])
@@ -36,11 +36,11 @@ test('a broker whose program was taken away serves every API and compacts', { ti
   const { apiKeys } = await client.send(apiVersionsApi, { clientSoftwareName: 'ottla', clientSoftwareVersion: '1' })
   expect(apiKeys.length).toBeGreaterThan(40)
   for (const { apiKey } of apiKeys) {
-    // An empty request is often a wrong one. What counts is that its handler answers, or closes the connection.
+    // An empty request is often invalid. It is enough that the handler responds or closes the connection.
     const answer = client.send((await loadApi(apiKey))!, {}, { timeoutMs: 2_000 })
     await answer.catch((error: unknown) => expect(error).toBeInstanceOf(ConnectionError))
   }
-  // Worker threads start now.
+  // Compaction starts the worker threads.
   const configs = { 'cleanup.policy': 'compact', 'segment.ms': '1', 'min.cleanable.dirty.ratio': '0' }
   await client.admin.createTopic({ name: 'greetings', partitions: 1, configs })
   for (let record = 0; record < 5; record++)

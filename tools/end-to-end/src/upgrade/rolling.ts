@@ -24,8 +24,8 @@ export const oldReleases: readonly OldRelease[] = [
 const DOWN_MS = 6_000
 
 /**
- * Three nodes of an old build become this build one by one under load. Where the old build has replicas, they also go back and
- * forth once more. Otherwise the partitions get their replicas after the upgrade. At last each node is killed in turn.
+ * Upgrades three nodes from an old build one at a time under load. If the old build supports replication, they are also
+ * downgraded and upgraded again. Otherwise replicas are added after the upgrade. Finally each node is killed in turn.
  */
 export function upgradeUnderLoad(
   oldFile: string,

@@ -263,7 +263,7 @@ export class MetadataLives {
     const fresh = errors.slice(this.#errorsSeen)
     this.#errorsSeen = errors.length
     for (const { message, fields } of fresh) {
-      if (this.#hasTrouble && message.startsWith('snapshots of the metadata are behind')) continue
+      if (this.#hasTrouble && message.startsWith('writing or deleting metadata snapshots failed')) continue
       if (this.#rotted.size > 0 && message.startsWith('a snapshot of the metadata is damaged')) continue
       throw new Violation(`an error was logged: ${message} ${JSON.stringify(fields)}`, { cause: fields.error })
     }
