@@ -1,6 +1,4 @@
-/**
- * Loaded before a program: shifts the wall clock that it sees by OTTLA_CLOCK_AHEAD_MS. Monotonic time and timers stay.
- */
+/** A preload script that shifts the wall clock by OTTLA_CLOCK_AHEAD_MS. Monotonic time and timers are unaffected. */
 const aheadMs = Number(process.env.OTTLA_CLOCK_AHEAD_MS)
 const RealDate = Date
 

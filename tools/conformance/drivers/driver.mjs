@@ -1,10 +1,10 @@
 /**
- * What the Node drivers share: one JSON request a line on standard input, one JSON answer a line on standard output.
- * The words are described in ../README.md. Bytes travel as base64; null stays null.
+ * Shared code of the Node drivers. A driver reads one JSON request per line from stdin and writes one JSON response per
+ * line to stdout, as described in ../README.md. Bytes are base64-encoded.
  */
 import { createInterface } from 'node:readline'
 
-/** The broker, or the client in its name, said no: `code` is Kafka's error code where there is one. */
+/** An error from the broker or the client. `code` is Kafka's error code, if there is one. */
 export class Refused extends Error {
   constructor(code, message) {
     super(message)
@@ -26,7 +26,7 @@ export function decodeRecord({ partition, key, value, headers, timestamp }) {
   }
 }
 
-/** Whether a transaction is to be committed; the scenarios have just these two words. */
+/** Returns true for `commit` and false for `abort`. */
 export function commits(end) {
   if (end !== 'commit' && end !== 'abort') throw new Error(`a transaction ends by commit or abort, not by ${end}`)
   return end === 'commit'
@@ -38,7 +38,7 @@ export function commits(end) {
  * @param {(error: any) => unknown} refuse turns the client's own error into a Refused where it holds Kafka's code
  */
 export async function serve(hello, verbs, refuse) {
-  // An error of a client outside of any request must not end the driver: the request that suffers from it reports it.
+  // Keep running after a background client error. The affected request reports it.
   process.on('unhandledRejection', (error) => console.error('unhandled rejection', error))
   process.on('uncaughtException', (error) => console.error('uncaught exception', error))
   print(hello)

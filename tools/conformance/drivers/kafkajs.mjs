@@ -1,4 +1,4 @@
-/** Driver for KafkaJS 2, the client that most Node programs out there use; or for the package that takes its place. */
+/** Driver for KafkaJS 2 or its Ottla replacement. */
 import { randomUUID } from 'node:crypto'
 import { createRequire } from 'node:module'
 import { commits, decodeRecord, encode, Refused, serve } from './driver.mjs'
@@ -22,10 +22,10 @@ const codecTypes = {
   zstd: CompressionTypes.ZSTD,
 }
 
-/** Its assignor does what others call `roundrobin`. Under that name too, it can share a group with them. */
+/** KafkaJS's assigner under the standard name `roundrobin`, so that it can share a group with other clients. */
 const underCommonName = (options) => ({ ...PartitionAssigners.roundRobin(options), name: 'roundrobin' })
 
-/** KafkaJS's own five seconds are too few on a busy machine. */
+/** KafkaJS's default of five seconds is too short on a busy machine. */
 const ADMIN_TIMEOUT_MS = 90_000
 
 let kafka
@@ -102,7 +102,7 @@ const verbs = {
   },
 
   async delete_records({ topic, partition, offset }) {
-    // It finds the leader only in metadata that it has already, so make it ask for this topic's.
+    // KafkaJS finds leaders only in cached metadata, so load this topic's metadata first.
     await verbs.offsets({ topic, partition })
     await (await connectedAdmin()).deleteTopicRecords({ topic, partitions: [{ partition, offset: String(offset) }] })
   },
@@ -116,7 +116,7 @@ const verbs = {
       compression: codecTypes[codec],
       messages: messages.map(asMessage),
     })
-    // One answer per partition, with the offset of its first message: the others follow in order.
+    // The response has only the first offset of each partition. Later messages follow consecutively.
     const next = new Map(answers.map(({ partition, baseOffset }) => [partition, Number(baseOffset)]))
     const offsets = messages.map(({ partition }) => {
       const offset = next.get(partition)
@@ -126,7 +126,7 @@ const verbs = {
     return { offsets }
   },
 
-  /** It cannot read without a group: one of its own, of which nothing is committed. */
+  /** KafkaJS cannot consume without a group, so use a temporary group and commit nothing. */
   async fetch({ topic, partition, offset, count, timeout_ms: timeoutMs, isolation }) {
     const consumer = kafka.consumer({
       groupId: `reader-${randomUUID()}`,
@@ -173,7 +173,7 @@ const verbs = {
     await consumer.connect()
     await consumer.subscribe({ topics, fromBeginning: reset === 'earliest' })
     consumer.on(consumer.events.CRASH, ({ payload }) => {
-      // What may pass it calls a crash too, and begins again by itself.
+      // KafkaJS also reports retriable errors as crashes, and then restarts by itself.
       if (!payload.restart) membership.fail(payload.error)
     })
     consumer.on(consumer.events.REBALANCING, () => membership.assign([]))
@@ -184,7 +184,7 @@ const verbs = {
         ),
       )
     })
-    // It waits for its first round, and the scenario lets no other member go on meanwhile.
+    // Do not await: `run` waits for the first rebalance, which needs the scenario to poll the other members.
     const running = consumer.run({
       autoCommit: false,
       eachMessage: async ({ topic, partition, message }) => {
@@ -281,7 +281,7 @@ await serve(
 
 async function connectedAdmin() {
   if (admin === undefined) {
-    // It counts an unknown topic among what may pass, and asks again: not for long.
+    // KafkaJS retries on an unknown topic, so keep the retries short.
     admin = kafka.admin({ retry: { initialRetryTime: 50, retries: 3 } })
     await admin.connect()
   }

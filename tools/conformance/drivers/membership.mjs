@@ -1,6 +1,6 @@
 /**
- * What a member of a group has been given by a client that pushes: a driver answers polls, and this keeps what comes
- * between two of them. What no poll has given out counts as unread.
+ * Buffers the records of a push-based consumer, so that a driver can serve them through polls. Records count as
+ * consumed only once they are polled.
  */
 export class Membership {
   #assignment = []
@@ -21,7 +21,7 @@ export class Membership {
     this.#error = error
   }
 
-  /** What has come since the last poll. Throws what ended the member. */
+  /** Returns the records received since the last poll. Throws if the member has failed. */
   poll() {
     if (this.#error !== undefined) throw this.#error
     const given = this.#waiting.splice(0)
@@ -29,7 +29,7 @@ export class Membership {
     return { assignment: this.#assignment, records: given.map(({ record }) => record) }
   }
 
-  /** The next offset of each partition that is the member's and of which it has read. */
+  /** Returns the next offset of each owned partition that the member has read from. */
   positions() {
     return this.#owned().map(({ record: { topic, partition, offset } }) => ({ topic, partition, offset: offset + 1 }))
   }

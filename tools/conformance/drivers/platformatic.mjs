@@ -1,9 +1,9 @@
 /**
- * Driver for @platformatic/kafka. It needs a newer Node than this workspace does, so it is started with one from a
- * folder of its own, named by OTTLA_PLATFORMATIC.
+ * Driver for @platformatic/kafka. It needs a newer Node than the workspace, so it runs from the folder named by
+ * OTTLA_PLATFORMATIC.
  *
- * It has no way to read a partition by itself but its `fetch`, one bare request: that is what reads here, fetch
- * sessions and topic ids included. Its message stream, which needs a group, is what a member of one reads with.
+ * Reads without a group use the client's low-level `fetch`, with fetch sessions and topic IDs. Group members use its
+ * message stream.
  */
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -100,7 +100,7 @@ const verbs = {
     })
     // Without acknowledgement the producer does not know the offsets.
     if (answer.offsets === undefined) return { offsets: null }
-    // One answer per partition, with the offset of its first message: the others follow in order.
+    // The response has only the first offset of each partition. Later messages follow consecutively.
     const next = new Map(answer.offsets.map(({ partition, offset }) => [partition, Number(offset)]))
     const offsets = messages.map(({ partition }) => {
       const offset = next.get(partition)
@@ -134,7 +134,7 @@ const verbs = {
       })
       for (const batch of answer.responses.flatMap((answered) => answered.partitions.flatMap((p) => p.records ?? []))) {
         const decoded = batch.records.map((record) => recordOf(batch, record, partition))
-        // Its answer shows the markers of transactions like any other batch.
+        // The low-level fetch also returns control batches.
         if ((batch.attributes & controlBatch) === 0)
           records.push(...decoded.filter((record) => record.offset >= offset))
         next = Number(batch.firstOffset) + batch.lastOffsetDelta + 1
@@ -155,7 +155,7 @@ const verbs = {
     })
     const membership = new Membership()
     members.set(member, { consumer, membership })
-    // It resolves once the group has taken the member in, for which the others may have to be polled first.
+    // Do not await: `consume` resolves after joining the group, which may need the other members to be polled.
     consumer.consume({ topics, mode: 'committed', fallbackMode: reset, maxWaitTime: 200 }).then(
       (stream) => listen(stream, membership),
       (error) => membership.fail(error),
@@ -297,11 +297,11 @@ function recordOf(batch, record, partition) {
   }
 }
 
-/** The client wraps what the broker said in errors about tries and responses; Kafka's code is in one of the leaves. */
+/** Finds Kafka's error code inside the client's nested retry and response errors. */
 function firstProtocolCode(error) {
   if (error === undefined || error === null) return undefined
   if (typeof error.apiCode === 'number') return error.apiCode
-  // What the client concludes from metadata has no code.
+  // Errors that the client derives from metadata have no code.
   if (/^Unknown topic /.test(error.message)) return 3
   for (const inner of [...(error.errors ?? []), error.cause]) {
     const code = firstProtocolCode(inner)

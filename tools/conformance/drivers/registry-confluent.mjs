@@ -54,7 +54,7 @@ const deserializers = {
   PROTOBUF: () => new registry.ProtobufDeserializer(client, SerdeType.VALUE, {}),
 }
 
-/** What encrypts by the rules of schemas has to be there before the first serde. */
+/** Rule executors for encryption must be set up before the first serde is created. */
 const ruled = { ruleConfig: { secret: 'hush' } }
 registry.FieldEncryptionExecutor.register()
 registry.EncryptionExecutor.register()

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline'
 import { checkGoldenBatch, type GoldenBatchLine } from '@ottla/protocol/testing'
 import type { GoldenReport } from './golden.ts'
 
-/** Checks a file of record batches and message sets, one a line: bytes that Kafka wrote, with the records in them. */
+/** Checks a recording of Kafka's record batches and message sets. Each line has the bytes and their records. */
 export async function runBatches(file: string): Promise<GoldenReport> {
   let lines = 0
   let decoded = 0

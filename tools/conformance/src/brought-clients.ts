@@ -12,7 +12,7 @@ export function bringWithNpm(packages: readonly string[], tell: Tell): Promise<s
   })
 }
 
-/** The same for Python; resolves to the interpreter that has them. */
+/** Installs Python packages into the cache and returns the interpreter that has them. */
 export async function bringWithPip(packages: readonly string[], tell: Tell): Promise<string> {
   const environment = await bring('pip', packages, tell, async (folder) => {
     await run('python3', ['-m', 'venv', folder], folder)

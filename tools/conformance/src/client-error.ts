@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { errorCodes } from '@ottla/protocol'
 
-/** A request that was answered with no: by the broker, whose error code it bears, or by the client before it got there. */
+/** A request that was rejected, by the broker with an error code or by the client itself. */
 export class ClientError extends Error {
   readonly code: number | null
 
@@ -18,7 +18,7 @@ const COORDINATOR_MOVES: readonly number[] = [
   errorCodes.NOT_COORDINATOR,
 ]
 
-/** librdkafka and KafkaJS's admin leave it to the program to ask again while a coordinator takes over. */
+/** Retries during a coordinator move, which librdkafka and the KafkaJS admin client leave to the application. */
 export async function whileCoordinatorMoves<T>(ask: () => Promise<T>): Promise<T> {
   for (let attempt = 1; ; attempt += 1) {
     try {

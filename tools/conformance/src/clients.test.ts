@@ -6,8 +6,8 @@ import { isRetriedUnderLoad } from './overload.ts'
 import { scenarios as allScenarios } from './scenarios/index.ts'
 
 /**
- * The judgement of `pnpm conformance` as tests, without the Java clients. It runs in the background, two clients side
- * by side, and each test waits for its own cell.
+ * Runs `pnpm conformance` as tests, without the Java clients. The run proceeds in the background, two clients at a
+ * time, and each test waits for its own result.
  */
 const columns = clientColumns.filter(({ isJava }) => !isJava)
 const scenarios = allScenarios.filter(({ needs }) => !needs.includes('console tools'))
@@ -28,7 +28,7 @@ let run: Promise<unknown>
 
 beforeAll(() => {
   run = conformance.run()
-  // Without a broker no cell will ever be told: let every test know at once, and afterAll why.
+  // If the broker fails to start, all tests fail immediately and `afterAll` reports the cause.
   run.catch((error: unknown) => process.stderr.write(`no conformance run: ${error}\n`))
 })
 

@@ -7,12 +7,12 @@ import { type ForeignClient, NotHere } from './foreign-client.ts'
 import { KcatClient } from './kcat-client.ts'
 import { OwnClient } from './own-client.ts'
 
-/** One column of the table. */
+/** A client under test: one column of the results table. */
 export interface ClientColumn {
   readonly name: string
-  /** Needs Java, which takes too long and is too seldom installed for the normal test run. */
+  /** Whether the client needs Java, which excludes it from the normal test run. */
   readonly isJava: boolean
-  /** Starts one more of this client. Throws NotHere, with what to install, when it is not on this machine. */
+  /** Starts an instance of the client. Throws `NotHere` with installation advice if it is missing. */
   start(): Promise<ForeignClient>
 }
 
@@ -33,7 +33,7 @@ function driver(file: string): string {
 }
 
 async function startPython(name: string): Promise<ForeignClient> {
-  // Debian's packages belong to Debian's own Python; another one in the path does not see them.
+  // Prefer Debian's Python, because other installations do not see Debian's packages.
   const python = existsSync('/usr/bin/python3') ? '/usr/bin/python3' : 'python3'
   await runProgram(python, ['--version']).catch((cause) => {
     throw new NotHere('Python 3 is not installed', { cause })
@@ -60,10 +60,7 @@ async function startPlatformatic(): Promise<ForeignClient> {
   })
 }
 
-/**
- * This client wants a newer Node than the workspace promises to run on, and an install with strict engines refuses it.
- * So npm brings both into a cache folder of their own, once.
- */
+/** Installs @platformatic/kafka and the newer Node that it requires into a cache folder, once. */
 async function bringPlatformatic(): Promise<string> {
   const folder = cacheFolder('clients', platformaticPackages.join('+').replaceAll(/[@/]+/g, '-'))
   if (existsSync(join(folder, 'node_modules/.bin/node')) && existsSync(join(folder, 'done'))) return folder

@@ -9,7 +9,7 @@ import { type Company, isAble, Stage } from './stage.ts'
 
 export interface Verdict {
   readonly verdict: 'pass' | 'fail' | 'not here'
-  /** Why it failed, or why it was not tried. */
+  /** The reason why the scenario failed or was skipped. */
   readonly reason: string
 }
 
@@ -22,21 +22,24 @@ export interface Cell extends Verdict {
 export interface ConformanceOptions {
   readonly columns: readonly ClientColumn[]
   readonly scenarios: readonly Scenario[]
-  /** A broker that is there already, or the program to start brokers with. Only the latter can be stopped and killed. */
+  /** An existing broker, or a program that starts one. Only brokers started here can be stopped and killed. */
   readonly broker: BrokerTarget | BrokerProgram
-  /** How many clients are judged side by side. */
+  /** The number of clients tested in parallel. */
   readonly parallel: number
-  /** Clients that stand beside the one that is judged, best first; by default as many as are needed to read everything. */
+  /**
+   * Other clients that verify the tested client's results, in order of preference. Defaults to as many as are needed to
+   * read all data.
+   */
   readonly witnesses?: readonly string[]
   /** Whether a failed scenario runs again; asked with the number of attempts so far. */
   readonly isRetried?: (failed: Omit<Cell, 'ms'>, attempts: number) => boolean
   readonly onCell?: (cell: Cell) => void
 }
 
-/** Like the timeouts of the clients, it only ends what hangs, so it has room for a machine that is many times slower. */
+/** This timeout only catches hangs, so it allows for a very slow machine. */
 const scenarioWithinMs = 600_000
 
-/** Runs every scenario with every client and tells what came of each, as it comes. */
+/** Runs every scenario with every client and reports each result as it arrives. */
 export class Conformance {
   readonly #options: ConformanceOptions
   readonly #cells: Cell[] = []
@@ -46,14 +49,14 @@ export class Conformance {
     this.#options = options
   }
 
-  /** The outcome of one cell, once `run` has come to it. */
+  /** Waits for the result of one scenario with one client. */
   cell(scenario: string, client: string): Promise<Cell> {
     const known = this.#cells.find((cell) => cell.scenario === scenario && cell.client === client)
     if (known !== undefined) return Promise.resolve(known)
     return new Promise((resolve) => this.#expected.set(`${scenario} by ${client}`, resolve))
   }
 
-  /** Rejects only when there is no broker to judge: what clients and brokers do wrong stands in the cells. */
+  /** Runs all scenarios. Rejects only if no broker is available; test failures are reported in the results. */
   async run(): Promise<Cell[]> {
     const { columns, broker, parallel } = this.#options
     const shared = 'bootstrap' in broker ? broker : await BrokerProcess.launch(broker, { settings: stageSettings })
@@ -120,7 +123,7 @@ export class Conformance {
   }
 }
 
-/** The client to judge and its helpers, each in processes of their own. */
+/** Starts the client under test and its witnesses, each in its own process. */
 async function gather(column: ClientColumn, named?: readonly string[]): Promise<Company> {
   const start = (name: string) => clientColumns.find((candidate) => candidate.name === name)!.start()
   const client = await column.start()
@@ -128,7 +131,7 @@ async function gather(column: ClientColumn, named?: readonly string[]): Promise<
   const witnesses: ForeignClient[] = []
   const names = named ?? ['confluent-kafka', 'kafka-python', 'kcat']
   for (const name of names.filter((candidate) => candidate !== column.name)) {
-    // The next one is wanted only for what those before it cannot read.
+    // Add another witness only if the earlier ones cannot read everything.
     if (
       named === undefined &&
       readingAbilities.every((ability) => witnesses.some((witness) => isAble(witness, [ability])))
@@ -168,7 +171,7 @@ async function inTime(run: Promise<void>): Promise<void> {
 function verdictOf(error: unknown): Verdict {
   if (!(error instanceof Error)) return { verdict: 'fail', reason: String(error) }
   if (error instanceof NotHere) return { verdict: 'not here', reason: error.message }
-  // Where in the scenario it happened says more than the message of some client.
+  // Include the line in the scenario, which is more useful than the client's message.
   const place = /scenarios\/[\w-]+\.ts:\d+/.exec(error.stack ?? '')?.[0]
   const code = error instanceof ClientError && error.code !== null ? [errorNameOf(error.code)] : []
   const details = [...code, ...(place === undefined ? [] : [place])]

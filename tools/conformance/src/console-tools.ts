@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { lastLines, runProgram } from '@ottla/rig'
 import { ClientError } from './client-error.ts'
 
-/** Where each tool's program is, in 4.x and, where that differs, before. */
+/** Each tool's main class in Kafka 4, followed by the older class if it differs. */
 const programs = {
   topics: ['org.apache.kafka.tools.TopicCommand'],
   configs: ['kafka.admin.ConfigCommand'],
@@ -18,7 +18,7 @@ const programs = {
   dumpLog: ['org.apache.kafka.tools.DumpLogSegments', 'kafka.tools.DumpLogSegments'],
 } as const
 
-/** Kafka's own command-line tools, each a new Java process: a second or two. */
+/** Runs Kafka's command-line tools. Each call starts a JVM and takes a second or two. */
 export class ConsoleTools {
   readonly #java: string
   readonly #jars: string
@@ -30,7 +30,7 @@ export class ConsoleTools {
     this.#isBeforeFour = Number(version.split('.')[0]) < 4
   }
 
-  /** Runs a tool and answers with what it printed. */
+  /** Runs a tool and returns its output. */
   async run(tool: keyof typeof programs, args: readonly string[], input = ''): Promise<string> {
     const places = programs[tool]
     const program = this.#isBeforeFour ? places.at(-1)! : places[0]

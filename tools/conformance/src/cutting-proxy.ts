@@ -5,9 +5,8 @@ import { type BrokerTarget, FrameSplitter } from '@ottla/rig'
 const produceKey = 0
 
 /**
- * Stands between clients and a broker and loses answers: for the Produce requests that `loses` picks by their number,
- * the broker gets the request and does its work, and the client, instead of an answer, sees its connection cut. All
- * that it had in flight behind that request has reached the broker, too, and goes unanswered.
+ * A proxy that drops responses. For each Produce request that `loses` selects, the broker handles the request but the
+ * client's connection is cut. Later requests in flight also reach the broker and get no response.
  */
 export class CuttingProxy {
   cutCount = 0
@@ -37,7 +36,7 @@ export class CuttingProxy {
     return `127.0.0.1:${this.port}`
   }
 
-  /** The broker learns the proxy's port before it starts, so the proxy learns the broker's only after. */
+  /** Sets the target broker, which starts after the proxy because it must advertise the proxy's port. */
   forwardTo(target: BrokerTarget): void {
     this.#target = target
   }
@@ -62,7 +61,7 @@ export class CuttingProxy {
         end()
       })
     }
-    // Answers come in the order of requests, so a queue tells which answer belongs to which.
+    // Responses arrive in request order, so a queue matches them.
     const isLost: boolean[] = []
     const [requests, answers] = [new FrameSplitter(), new FrameSplitter()]
     client.on('data', (chunk: Buffer) => {

@@ -34,8 +34,8 @@ interface Hello {
 }
 
 /**
- * A client that lives in a program of its own (see ../drivers), one request at a time. A driver that does not answer
- * in time is killed and a new one takes its place at the next `open`, so one scenario cannot spoil those after it.
+ * A client that runs in a driver process (see ../drivers), one request at a time. A driver that times out is killed and
+ * replaced at the next `open`, so that it cannot affect later scenarios.
  */
 export class DriverClient implements ForeignClient {
   readonly name: string
@@ -224,7 +224,7 @@ interface Answer {
 
 const ANSWER_WITHIN_MS = 180_000
 
-/** The program behind a client, which answers one request after the other. */
+/** A driver process, which handles requests sequentially. */
 export class Driver {
   readonly hello: Promise<Hello>
   readonly name: string

@@ -21,17 +21,17 @@ const SETTINGS = {
 }
 const WITHIN_MS = 120_000
 
-/** Three nodes with three replicas of everything, of which scenarios kill one at a time. */
+/** A three-node cluster with replication factor 3, in which scenarios kill one node at a time. */
 export class FailoverCluster implements BrokerTarget {
   readonly name: string
-  /** Of the first node. */
+  /** The host of the first node. */
   readonly host: string
   readonly port: number
   readonly bootstrap: string
   readonly nodes: ThreeNodes
   readonly #client: Client
 
-  /** Of Ottla, or of this version of Apache Kafka. */
+  /** Launches Ottla, or the given Apache Kafka version. */
   static async launch(kafkaVersion?: string, more: Readonly<Record<string, string>> = {}): Promise<FailoverCluster> {
     const programOf = (node: ClusterNodeOptions) =>
       kafkaVersion === undefined ? ottlaNode(node) : kafkaNode(kafkaVersion, node)
@@ -56,7 +56,7 @@ export class FailoverCluster implements BrokerTarget {
     this.#client = client
   }
 
-  /** Without warnings, of which each failover causes many. */
+  /** The nodes' logged errors. Warnings are omitted, because failovers cause many. */
   get errorLines(): string[] {
     return this.nodes.output.split('\n').filter((line) => /"level":"(error|fatal)"| (ERROR|FATAL) /.test(line))
   }
@@ -79,7 +79,7 @@ export class FailoverCluster implements BrokerTarget {
     await this.#untilWhole()
   }
 
-  /** A client may ask any broker, and each hears of a new topic in its own time. */
+  /** Waits until every broker knows the topics. */
   untilAllKnow(names: readonly string[]): Promise<void> {
     const request = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false }
     return this.#untilEach(`it knows ${names[0]}`, async (id) => {
@@ -93,7 +93,10 @@ export class FailoverCluster implements BrokerTarget {
     await this.nodes.dispose()
   }
 
-  /** Resolves when the other nodes have taken over. An earlier victim comes back first, because two are too many. */
+  /**
+   * Kills a node and waits for failover. Restarts any earlier victim first, because the cluster tolerates only one
+   * failure.
+   */
   async #kill(findVictim: () => Promise<number>): Promise<void> {
     await this.heal()
     const victim = await this.#client.retrying(findVictim)
@@ -119,7 +122,7 @@ export class FailoverCluster implements BrokerTarget {
     return (await this.#client.cluster.connection(id, 'control')).send(metadataApi, request)
   }
 
-  /** Waits until it holds at every node that runs. */
+  /** Waits until the condition holds on every running node. */
   async #untilEach(what: string, holds: (id: number) => Promise<boolean>): Promise<void> {
     const deadlineMs = performance.now() + WITHIN_MS
     const notYet = (error: unknown) => (recoveryOf(error) === 'retriable' ? false : Promise.reject(error))

@@ -1,22 +1,20 @@
 import type { ConsoleTools } from './console-tools.ts'
 
 /**
- * What a scenario may ask of a client, whichever language it is written in.
- *
- * A client that cannot do something says so, with the reason, before a scenario asks for it: the table shows that
- * reason instead of a failure.
+ * The operations that a scenario can ask of a client in any language. A client declares what it does not support, and
+ * the results table shows that reason instead of a failure.
  */
 export interface ForeignClient {
   readonly name: string
   readonly version: string
-  /** Why this client cannot do it; undefined when it can. */
+  /** Returns the reason why the client lacks an ability, or undefined if it has it. */
   lacks(ability: Ability): string | undefined
   /** The command-line tools that come with the client. */
   readonly console?: ConsoleTools | undefined
 
   /**
-   * All that follows goes to the cluster behind `bootstrap`; connections to an earlier one are closed. With `patienceMs` what
-   * is asked goes on for so long while brokers are gone; kcat has times of its own.
+   * Connects to a cluster and closes earlier connections. `patienceMs` is how long operations retry while brokers are
+   * down; kcat uses its own timeouts.
    */
   open(bootstrap: string, patienceMs?: number): Promise<void>
   /** Ends the client, whatever it is doing. */
@@ -30,7 +28,7 @@ export interface ForeignClient {
   alterConfigs(topic: string, configs: Record<string, string>): Promise<void>
   deleteRecords(place: Place, offset: number): Promise<void>
 
-  /** Resolves once all are acknowledged, to the offset of each where the client tells. */
+  /** Produces records and returns their offsets, if the client reports them. */
   produce(topic: string, records: readonly OutgoingRecord[], options?: ProduceOptions): Promise<number[] | undefined>
   /** Reads without a group from `offset` on, until `count` records are there or the time is over. */
   fetch(
@@ -44,15 +42,15 @@ export interface ForeignClient {
   /** The first offset whose timestamp is not before `timestamp`; null when there is none. */
   offsetForTime(place: Place, timestamp: number): Promise<number | null>
 
-  /** One more consumer that is a member of a group, by a name that the scenario gives it; `poll` makes it go on. */
+  /** Adds a named consumer to a group. It makes progress when it is polled. */
   join(member: string, options: JoinOptions): Promise<void>
-  /** What the member owns, and what it has read since it was last asked. Rejects when it has been thrown out for good. */
+  /** Returns the member's assignment and new records. Rejects if the member was permanently removed. */
   poll(member: string): Promise<Polled>
-  /** Commits what polls have given out, of the partitions that the member owns. */
+  /** Commits the polled positions of the member's partitions. */
   commit(member: string): Promise<void>
   /** Closes the member without a commit. */
   leave(member: string): Promise<void>
-  /** One transaction from begin to end, by the producer of that name; it is made when it is first named. */
+  /** Runs one transaction with the named producer, which is created on first use. */
   transact(producer: string, transaction: Transaction): Promise<void>
   /** What a group has committed of a topic: partition to offset. */
   committed(group: string, topic: string): Promise<Record<string, number>>
@@ -117,7 +115,7 @@ export type Ability =
 export interface NewTopic {
   name: string
   partitions: number
-  /** One by default. */
+  /** The replication factor. Defaults to 1. */
   replicas?: number
   configs: Record<string, string>
 }
@@ -129,7 +127,7 @@ export interface Place {
 
 export interface ClusterView {
   brokers: string[]
-  /** Name to number of partitions. */
+  /** Partition counts by topic name. */
   topics: Record<string, number>
 }
 
@@ -150,9 +148,9 @@ export interface ProduceOptions {
   codec?: Codec
   idempotent?: boolean
   acks?: 'all' | 1 | 0
-  /** The largest request that the client itself lets through. */
+  /** The client's maximum request size. */
   requestBytesMax?: number
 }
 
-/** A scenario that makes no sense for this client or this broker: not a failure, but said with its reason. */
+/** Thrown to skip a scenario that does not apply to this client or broker. */
 export class NotHere extends Error {}

@@ -9,11 +9,11 @@ export interface GoldenReport {
   readonly decoded: number
   /** Lines that encode back to their bytes. */
   readonly encoded: number
-  /** One sentence for each line that does not do both. */
+  /** A description of each line that failed. */
   readonly failures: readonly string[]
 }
 
-/** Checks the `messages.jsonl` of a folder: bytes that Kafka wrote, with the values that they stand for. */
+/** Checks a folder's `messages.jsonl`, which has messages encoded by Kafka and their decoded values. */
 export async function runGolden(dir: string): Promise<GoldenReport> {
   let lines = 0
   let decoded = 0

@@ -8,18 +8,18 @@ import { type Stage, until } from './stage.ts'
 interface Member {
   readonly client: ForeignClient
   owned: Place[]
-  /** How often the whole of what it owns has been taken away or been given anew. */
+  /** The number of times that the member's whole assignment was revoked or assigned. */
   moves: number
 }
 
 /**
- * A group and its members on a topic: polls them in turn, as many of them go on in a poll alone, and keeps what they
- * own and what they have read.
+ * Drives a consumer group in a scenario. It polls the members in turn, because many clients progress only while polled,
+ * and tracks their assignments and records.
  */
 export class GroupOnStage {
   readonly name = `group-${randomUUID()}`
   readonly topic: string
-  /** In the order in which the members gave them out, each once where a client is known to read some again. */
+  /** The consumed records in delivery order, deduplicated for clients that are known to reread. */
   readonly read: IncomingRecord[] = []
   readonly #places = new Set<string>()
   readonly #stage: Stage
@@ -48,7 +48,7 @@ export class GroupOnStage {
     this.#members.set(member, { client, owned: [], moves: 0 })
   }
 
-  /** One poll of every member, but for those of a client that is busy. */
+  /** Polls every member once, except those of the `busy` client. */
   async poll(busy?: ForeignClient): Promise<void> {
     for (const [name, member] of this.#members) {
       if (member.client === busy) continue
@@ -68,7 +68,7 @@ export class GroupOnStage {
     this.read.push(record)
   }
 
-  /** Until every partition has one owner, and every member that can own one does. */
+  /** Waits until every partition has one owner and as many members as possible own a partition. */
   async settle(): Promise<void> {
     const busy = Math.min(this.#members.size, this.#partitions)
     await until(`every partition of ${this.topic} has one owner among ${[...this.#members.keys()]}`, async () => {
@@ -79,7 +79,7 @@ export class GroupOnStage {
     })
   }
 
-  /** Until the members have read `count` records between them, and then a little longer, to see that no more come. */
+  /** Polls until `count` records were consumed, and a little longer to check that no more arrive. */
   async readUntil(count: number): Promise<void> {
     await until(`${count} records were read`, async () => {
       await this.poll()
@@ -100,7 +100,7 @@ export class GroupOnStage {
     this.#members.delete(member)
     const left = client.leave(member).then(() => true)
     const hasLeftWithin = (ms: number) => Promise.race([left, delay(ms, false, { ref: false })])
-    // KafkaJS finishes a rebalance before it leaves, and members of other makes take part in that only while they are polled.
+    // KafkaJS completes a rebalance before leaving, and other clients take part only while they are polled.
     for (let waitMs = 1_000; !(await hasLeftWithin(waitMs)); waitMs = 10) await this.poll(client)
   }
 
@@ -112,12 +112,12 @@ export class GroupOnStage {
     return namesOf(this.#members.get(member)!.owned).sort()
   }
 
-  /** How often something that the member owned has been taken from it. */
+  /** Returns how often the member has lost partitions. */
   moves(member: string): number {
     return this.#members.get(member)!.moves
   }
 
-  /** What the group has committed, in the eyes of a client of another make. */
+  /** Checks the group's committed offsets through a different client library. */
   async assertCommitted(expected: Record<string, number>): Promise<void> {
     const found = await whileCoordinatorMoves(() => this.#stage.company.administrator.committed(this.name, this.topic))
     assert.deepEqual(found, expected, `committed by ${this.name}`)

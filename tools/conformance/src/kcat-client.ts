@@ -32,7 +32,7 @@ const cannot: Partial<Record<Ability, string>> = {
   transactions: noTransactions,
 }
 
-/** Between key and value, and between messages, in what kcat reads: bytes that no test record holds. */
+/** Key and message delimiters for kcat's input. No test record contains these bytes. */
 const keyDelimiter = '\x1f'
 const messageDelimiter = '\x1e'
 
@@ -86,7 +86,7 @@ export class KcatClient implements ForeignClient {
     records: readonly OutgoingRecord[],
     options: ProduceOptions = {},
   ): Promise<number[] | undefined> {
-    // Partition and headers hold for a whole run of kcat.
+    // kcat applies one partition and one set of headers per invocation.
     for (const alike of groupAlike(records)) {
       const [first] = alike
       const settings = [
@@ -193,7 +193,7 @@ export class KcatClient implements ForeignClient {
   async #query({ topic, partition }: Place, timestamp: number): Promise<number | null> {
     const { stdout } = await this.#run(['-Q', '-t', `${topic}:${partition}:${timestamp}`])
     const offset = Number(/offset (-?\d+)/.exec(stdout.toString())?.[1])
-    // At the end of the partition librdkafka has nothing to point at.
+    // librdkafka returns a negative offset if no record is at or after the timestamp.
     return offset < 0 ? null : offset
   }
 
@@ -215,7 +215,7 @@ function groupAlike(records: readonly OutgoingRecord[]): OutgoingRecord[][] {
   return [...groups.values()]
 }
 
-/** With -Z what is empty becomes null. */
+/** Formats a record as kcat input. With -Z, empty keys and values become null. */
 function asLine({ key, value }: OutgoingRecord): string {
   return `${key?.toString() ?? ''}${keyDelimiter}${value?.toString() ?? ''}`
 }
@@ -223,7 +223,7 @@ function asLine({ key, value }: OutgoingRecord): string {
 /** A line with the sizes, then key and value. */
 const format = '%t %p %o %T %K %S %h\n%k%s'
 
-/** The whole messages at the front of `output`, which may end within one. */
+/** Parses the complete messages at the start of `output`, which may end with a partial one. */
 function parseMessages(output: Buffer): { messages: (IncomingRecord & { topic: string })[]; sizeBytes: number } {
   const messages: (IncomingRecord & { topic: string })[] = []
   let sizeBytes = 0
@@ -263,7 +263,7 @@ function parseHeaders(text: string): [string, Buffer | null][] {
   })
 }
 
-/** librdkafka's sentences for the codes that scenarios ask about. */
+/** Maps librdkafka's error messages to the codes that scenarios check. */
 const sentences: [RegExp, number][] = [
   [/Broker: Message size too large/, 10],
   [/Broker: Unknown topic or partition|Local: Unknown topic|Local: Unknown partition/, 3],

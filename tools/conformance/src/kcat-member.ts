@@ -2,10 +2,10 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { lastLines } from '@ottla/rig'
 import type { IncomingRecord, JoinOptions, Place, Polled } from './foreign-client.ts'
 
-/** Takes whole messages off the front of what kcat has printed so far. */
+/** Parses the complete messages at the start of kcat's output. */
 export type ParseMessages = (output: Buffer) => { messages: (IncomingRecord & { topic: string })[]; sizeBytes: number }
 
-/** kcat as a member of a group: a process that prints what it reads until it is told to stop, and then commits it. */
+/** A kcat group member. It prints the records that it consumes, and commits when it is stopped. */
 export class KcatMember {
   readonly #child: ChildProcess
   readonly #parse: ParseMessages
@@ -40,7 +40,7 @@ export class KcatMember {
   }
 
   async poll(): Promise<Polled> {
-    // What it prints comes by itself: one turn of the loop lets it in.
+    // Yield one event loop turn to receive kcat's pending output.
     await new Promise((resolve) => setImmediate(resolve))
     if (this.#ended !== undefined) throw this.#ended
     const { messages, sizeBytes } = this.#parse(this.#output)

@@ -313,7 +313,7 @@ export async function main(argv: readonly string[]): Promise<number> {
 
 type OnStep = (group: string, step: string, problems: readonly string[]) => void
 
-/** Prints steps as they come. Without Java nothing is judged, which is no failure. */
+/** Prints steps as they finish. Without Java, the checks are skipped rather than failed. */
 async function judgeSteps(judge: (onStep: OnStep) => Promise<unknown>): Promise<number> {
   let last = ''
   let count = 0
@@ -342,7 +342,7 @@ function printGolden({ lines, decoded, encoded, failures }: GoldenReport): numbe
   return lines > 0 && failures.length === 0 && decoded === lines && encoded === lines ? 0 : 1
 }
 
-/** pnpm runs scripts in the workspace's folder; a path is meant from where the person is. */
+/** Resolves a path against the user's directory, because pnpm runs scripts in the workspace root. */
 function fromHere(path: string): string {
   return resolve(process.env.INIT_CWD ?? '.', path)
 }
@@ -363,7 +363,7 @@ const ownClientOnly = {
   parallel: 1,
 }
 
-/** Each client first lives through the failovers, and then runs all else on the cluster that has been through them. */
+/** Runs each client through the failover scenarios, and then through the others on the same cluster. */
 async function judgeThroughFailover(options: ClientsOptions): Promise<number> {
   const cluster = await FailoverCluster.launch(options.broker === 'ottla' ? undefined : options.kafkaVersion)
   try {

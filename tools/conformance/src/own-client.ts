@@ -29,7 +29,7 @@ import type {
 
 const cannot: Partial<Record<Ability, string>> = { 'console tools': 'has no tools of its own' }
 
-/** Not foreign at all: @ottla/client, which must live up to the same scenarios, with Apache Kafka as well. */
+/** Adapts `@ottla/client` to the scenarios, which it must pass against both Ottla and Apache Kafka. */
 export class OwnClient implements ForeignClient {
   readonly name = 'ottla client'
   readonly version = 'of this workspace'
@@ -37,7 +37,7 @@ export class OwnClient implements ForeignClient {
   #patience = patience
   #sessionTimeoutMs = 10_000
   readonly #members = new Map<string, Consumer>()
-  /** By the name that a scenario gave to a transactional one, or else by what it was made for. */
+  /** Producers by scenario name if they are transactional, otherwise by their options. */
   readonly #producers = new Map<string, Producer>()
 
   lacks(ability: Ability): string | undefined {

@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict'
 import type { ForeignClient, IncomingRecord, OutgoingRecord } from './foreign-client.ts'
 
-/** 14 November 2023, and a second for each record: far from now, so that a time that a client or broker made up shows. */
+/**
+ * The first record's timestamp, 14 November 2023. It is far from now, so that a client- or broker-generated time stands
+ * out.
+ */
 export const firstTimestamp = 1_700_000_000_000
 
-/** For brokers that are to keep records which are that old, and whose topics have their everyday settings. */
+/** Delays retention, so that topics with default settings keep these old records. */
 export const keepingOldRecords = { 'log.initial.task.delay.ms': '86400000' } as const
 
-/** The same, and groups are quick: no group waits for members that might yet join, and heartbeats come twice a second. */
+/** Also speeds up groups, with no initial rebalance delay and two heartbeats per second. */
 export const stageSettings = {
   ...keepingOldRecords,
   'group.initial.rebalance.delay.ms': '0',
@@ -16,8 +19,8 @@ export const stageSettings = {
 } as const
 
 /**
- * Records that differ from one another and from run to run only by `seed`: keys and values of many lengths, in more
- * than ASCII, compressible but not trivially so. What the client cannot write is left out of them.
+ * Generates compressible records of varied length with non-ASCII text, determined by `seed`. Omits features that the
+ * client cannot write.
  */
 export function someRecords(
   client: ForeignClient,
@@ -38,7 +41,7 @@ export function someRecords(
   })
 }
 
-/** The order and every byte; timestamps where one was given. */
+/** Asserts equal order and bytes, and equal timestamps if they were specified. */
 export function assertSameRecords(
   found: readonly IncomingRecord[],
   expected: readonly OutgoingRecord[],

@@ -3,8 +3,8 @@ import { type ErrorName, errorCodes, KafkaError } from '@ottla/protocol'
 import { ClientError } from './client-error.ts'
 
 /**
- * The request must fail, with this error of Kafka's, or one of these. Some clients ask on until their patience is over and then tell of
- * a timeout without a code; `orTimeout` lets that pass where it is all that they say.
+ * Asserts that the request fails with one of the expected Kafka errors. `orTimeout` also accepts a timeout, for clients
+ * that retry and never report the code.
  */
 export async function assertRefused(
   expected: ErrorName | readonly ErrorName[],

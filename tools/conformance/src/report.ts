@@ -3,7 +3,7 @@ import type { Cell } from './conformance.ts'
 
 const marks = { pass: 'pass', fail: 'FAIL', 'not here': '-' } as const
 
-/** Scenarios down, clients across; below it the reasons, each once, for what is not a pass. */
+/** Renders a table of scenarios and clients, followed by the distinct reasons for failures and skips. */
 export function renderTable(cells: readonly Cell[], clients: readonly string[], scenarios: readonly string[]): string {
   const reasons = new Map<string, number>()
   const mark = (cell: Cell | undefined) => {

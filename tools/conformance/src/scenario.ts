@@ -1,12 +1,12 @@
 import type { Ability } from './foreign-client.ts'
 import type { Stage } from './stage.ts'
 
-/** One row of the table: something that a client does with a broker, and what must come of it. */
+/** A conformance test that runs with each client: one row of the results table. */
 export interface Scenario {
   readonly name: string
-  /** One sentence that a reader of a failure is grateful for. */
+  /** A sentence that states the expected behaviour, shown on failure. */
   readonly promise: string
-  /** What the client must be able to do; a client that lacks one of these is not tried. */
+  /** The required client abilities. Clients that lack one are skipped. */
   readonly needs: readonly Ability[]
   run(stage: Stage): Promise<void>
 }

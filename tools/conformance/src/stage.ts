@@ -12,16 +12,19 @@ import {
 } from './foreign-client.ts'
 import { assertSameRecords, stageSettings } from './records.ts'
 
-/** The clients of one column: the one that is judged, and those of another kind that help where it cannot. */
+/** The client under test and the other clients that assist it. */
 export interface Company {
   readonly client: ForeignClient
-  /** Makes topics for clients that do not administer. */
+  /** Creates topics for clients without an admin API. */
   readonly administrator: ForeignClient
-  /** Read what the client wrote, so that a client's writer and reader cannot agree on a mistake. The best comes first. */
+  /**
+   * Other clients that read back what the tested client wrote, so that its producer and consumer cannot share a bug. In
+   * order of preference.
+   */
   readonly witnesses: readonly ForeignClient[]
 }
 
-/** Where one scenario meets one client: a broker to use, topics of its own, and help with the usual steps. */
+/** The fixture for one scenario and one client: a broker, private topics and common steps. */
 export class Stage {
   readonly client: ForeignClient
   readonly company: Company
@@ -40,13 +43,13 @@ export class Stage {
     return this.#target
   }
 
-  /** The process that serves us, for scenarios that look at it. */
+  /** The broker process, for scenarios that inspect it. */
   get process(): BrokerProcess {
     if (this.#target instanceof BrokerProcess) return this.#target
     throw new NotHere('needs a broker that this program started')
   }
 
-  /** The three nodes that serve us, for scenarios that kill one. */
+  /** The three-node cluster, for scenarios that kill a node. */
   get cluster(): FailoverCluster {
     if (this.#target instanceof FailoverCluster) return this.#target
     throw new NotHere('needs three nodes that this program started')
@@ -57,7 +60,7 @@ export class Stage {
     await Promise.all([client, administrator, ...witnesses].map((one) => one.open(bootstrap, patienceMs)))
   }
 
-  /** From here on the scenario has a broker for itself, which it may stop and kill. */
+  /** Switches to a dedicated broker, which the scenario may stop and kill. */
   async useOwnBroker(
     options: LaunchOptions = {},
     bootstrapOf = (broker: BrokerTarget) => broker.bootstrap,
@@ -75,7 +78,7 @@ export class Stage {
     return broker
   }
 
-  /** The last lines, but for the everyday ones, that brokers of this scenario printed. */
+  /** The last non-routine log lines of this scenario's brokers. */
   get brokersSaid(): string {
     if (this.#target instanceof FailoverCluster) return this.#target.errorLines.join('\n')
     const lines = this.#own.flatMap((broker) => broker.output.split('\n'))
@@ -106,14 +109,14 @@ export class Stage {
       return this.#target.untilAllKnow(topics.map(({ name }) => name))
     }
     await maker.createTopics(topics)
-    // A topic is created before every broker has heard of it: wait until this one tells of it.
+    // Wait for the new topics to reach this broker's metadata.
     await until(`the topics that were created are in the metadata`, async () => {
       const view = await this.company.administrator.cluster()
       return topics.every(({ name, partitions }) => view.topics[name] === partitions)
     })
   }
 
-  /** Reads `expected` back, in the client's own words and in the witness's. */
+  /** Reads the partition with both the client and a witness, and compares it with `expected`. */
   async assertHolds(
     place: Place,
     expected: readonly OutgoingRecord[],
@@ -126,14 +129,14 @@ export class Stage {
     }
   }
 
-  /** All that a partition holds. */
+  /** Reads all records of a partition. */
   async readAll(place: Place): Promise<IncomingRecord[]> {
     const [reader] = this.readers()
     const { earliest, latest } = await reader!.offsets(place)
     return latest === earliest ? [] : reader!.fetch(place, earliest, latest - earliest)
   }
 
-  /** The client and one of another make, as far as they can read what needs these abilities: at least one. */
+  /** Returns the tested client and a witness, if they have the required abilities. Returns at least one. */
   readers(needs: readonly Ability[] = []): ForeignClient[] {
     const readers = isAble(this.client, ['fetch', ...needs]) ? [this.client] : []
     const witness = this.witness(needs)
@@ -143,7 +146,7 @@ export class Stage {
     throw new NotHere(`no client that can ${what} is installed: confluent-kafka, kcat or kafka-python with its codecs`)
   }
 
-  /** A client of another make that has these abilities, where one is installed. */
+  /** Returns another installed client that has these abilities, if any. */
   witness(needs: readonly Ability[] = []): ForeignClient | undefined {
     return this.company.witnesses.find((witness) => isAble(witness, needs))
   }
@@ -153,7 +156,7 @@ export function isAble(client: ForeignClient, needs: readonly Ability[]): boolea
   return needs.every((need) => client.lacks(need) === undefined)
 }
 
-/** Asks again until it is so; what asks goes over the network, so this does not spin. */
+/** Polls until a condition holds. The check makes a network call, so the loop does not spin. */
 export async function until(what: string, isSo: () => Promise<boolean>, withinMs = 120_000): Promise<void> {
   const deadline = performance.now() + withinMs
   while (!(await isSo())) {

@@ -5,23 +5,23 @@ import type { Admin, Client, Outcome } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { KafkaError } from '@ottla/protocol'
 
-/** Something that our admin client must get out of any broker: `run` throws where it does not. */
+/** A check of Ottla's admin client that must pass against any broker. `run` throws on failure. */
 export interface AdminCheck {
   readonly name: string
   run(admin: Admin, client: Client): Promise<void>
 }
 
-/** A name that nothing else on the cluster has. */
+/** Returns a unique resource name. */
 export function freshName(kind: string): string {
   return `${kind}-${randomUUID()}`
 }
 
-/** The error of each outcome, `ok` where there is none. */
+/** Returns each outcome's error name, or `ok`. */
 export function errorsOf(outcomes: readonly Outcome<object>[]): string[] {
   return outcomes.map(({ error }) => error?.errorName ?? 'ok')
 }
 
-/** Brokers tell of a change a little after the controller has made it. */
+/** Polls until the result is as expected, because brokers apply changes shortly after the controller. */
 export async function soon<T>(look: () => Promise<T>, expected: T): Promise<void> {
   for (let attempt = 0; attempt < 50; attempt += 1) {
     try {
@@ -34,7 +34,7 @@ export async function soon<T>(look: () => Promise<T>, expected: T): Promise<void
   assert.deepEqual(await look(), expected)
 }
 
-/** Why a broker cannot be asked at all; `undefined` for what a check has found out. */
+/** Returns a skip reason if the broker does not support the request, or `undefined` for a real failure. */
 export function reasonNotHere(error: unknown): string | undefined {
   if (error instanceof ConnectionError && error.kind === 'unsupported-version') return error.message
   if (error instanceof KafkaError && error.errorName === 'SECURITY_DISABLED') return error.message

@@ -6,13 +6,13 @@ import { topicChecks } from './topics.ts'
 
 export const adminChecks: readonly AdminCheck[] = [...topicChecks, ...groupChecks, ...accessChecks]
 
-/** What an Apache Kafka needs to answer all of it. */
+/** The settings that Apache Kafka needs to support all checks. */
 export const kafkaSettings = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
 }
 
-/** Runs one check; gives why the broker cannot be asked for it, or nothing. */
+/** Runs one check. Returns a reason if the broker does not support it. */
 export async function runAdminCheck(check: AdminCheck, bootstrapServers: string): Promise<string | undefined> {
   const client = await connect({ bootstrapServers, retryTimeoutMs: 10_000 })
   try {
@@ -27,7 +27,7 @@ export async function runAdminCheck(check: AdminCheck, bootstrapServers: string)
   }
 }
 
-/** Tells what became of each check; resolves to whether none has failed. */
+/** Runs and reports all checks, and returns whether all passed. */
 export async function judgeAdmin(bootstrap: string, tell: (line: string) => void): Promise<boolean> {
   let isGood = true
   for (const check of adminChecks) {

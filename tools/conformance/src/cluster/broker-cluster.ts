@@ -8,13 +8,13 @@ import type { Make } from '../quorum/mixed-cluster.ts'
 
 export interface BrokerClusterOptions extends Pick<LaunchOptions, 'tls'> {
   readonly kafkaVersion: string
-  /** Who made the controller. */
+  /** The controller's implementation. */
   readonly controller: Make
-  /** By the id of each broker, which counts from 1. */
+  /** Each broker's implementation, in ID order starting at 1. */
   readonly brokers: readonly Make[]
-  /** For every node, in place of the cluster's own. */
+  /** Setting overrides for every node. */
   readonly settings?: Readonly<Record<string, string>>
-  /** The login of `client()`, under Java's names. */
+  /** Login settings for `client()`, with Java's property names. */
   readonly clientSettings?: Readonly<Record<string, string>>
 }
 
@@ -22,12 +22,12 @@ export interface DescribedPartition extends TopicPartition, Omit<PartitionDescri
 
 const CLUSTER_ID = 'bWl4ZWQtYnJva2Vycy10ZX'
 const CONTROLLER_ID = 100
-/** On a busy machine nodes in Java take their time. */
+/** Java nodes start slowly on a busy machine. */
 const READY_WITHIN_MS = 240_000
-/** What a client of this cluster goes through when a broker is killed and its machine is busy. */
+/** How long clients keep retrying after a broker is killed on a busy machine. */
 export const PATIENCE_MS = 240_000
 
-/** A node that has to wait for its turn on a busy machine must not count as gone. */
+/** Use a long session timeout, so that a broker starved of CPU is not fenced. */
 const controllerSettings = {
   'broker.session.timeout.ms': '30000',
   'min.insync.replicas': '2',
@@ -47,7 +47,7 @@ const brokerSettings = {
   'initial.broker.registration.timeout.ms': String(READY_WITHIN_MS),
 }
 
-/** Brokers of Ottla and of Apache Kafka under one controller. Each id keeps its port, whoever serves it. */
+/** A mixed cluster of Ottla and Apache Kafka brokers with one controller. Each broker ID keeps its port. */
 export class BrokerCluster {
   readonly brokers = new Map<number, BrokerProcess>()
   readonly #options: BrokerClusterOptions
@@ -94,7 +94,7 @@ export class BrokerCluster {
     return this.#client
   }
 
-  /** One more broker, or another one in the place of a broker that has ended. */
+  /** Adds a broker, or replaces one that has stopped. */
   async add(id: number, make: Make, { folder, port }: { folder?: string; port?: number } = {}): Promise<BrokerProcess> {
     const at = port ?? this.#ports.get(id) ?? (await freePorts(1))[0]!
     this.#ports.set(id, at)
@@ -109,22 +109,22 @@ export class BrokerCluster {
     return broker
   }
 
-  /** A broker of another make under the same id, on the disk of the one before or on an empty one. */
+  /** Replaces a broker with another implementation under the same ID, on the same or an empty disk. */
   async replace(id: number, make: Make, disk: 'same' | 'empty'): Promise<BrokerProcess> {
     const before = this.brokers.get(id)!
     await before.stop()
     return this.add(id, make, disk === 'same' ? { folder: before.folder } : {})
   }
 
-  /** A controller of another make goes on with the metadata of the one before. */
+  /** Replaces the controller with another implementation that keeps its metadata. */
   async replaceController(make: Make): Promise<void> {
     const { folder } = this.#controller!
-    // One that stops would wait for a successor.
+    // Kill the controller, because a graceful shutdown would wait for a successor.
     await this.#controller!.kill()
     await this.#startController(make, folder)
   }
 
-  /** Ends a broker for good. */
+  /** Removes a broker permanently. */
   async remove(id: number): Promise<void> {
     await this.brokers.get(id)!.stop()
     this.brokers.delete(id)
@@ -141,7 +141,7 @@ export class BrokerCluster {
     })
   }
 
-  /** Waits until others lead whatever this broker has led. */
+  /** Waits until this broker's partitions have other leaders. */
   async leadersWithout(broker: BrokerProcess): Promise<void> {
     const id = [...this.brokers].find(([, one]) => one === broker)![0]
     await until(`others lead what ${broker.name} has led`, async () =>
@@ -151,7 +151,7 @@ export class BrokerCluster {
     )
   }
 
-  /** Waits until all replicas are in sync, and has the first of each partition lead again. */
+  /** Waits until all replicas are in sync, and elects the preferred leaders. */
   async settle(): Promise<void> {
     await until('all replicas are in sync', async () =>
       (await this.partitions())
@@ -190,7 +190,7 @@ export class BrokerCluster {
 
   #program(make: Make, id: number, role: ClusterNodeOptions['role']) {
     const { kafkaVersion } = this.#options
-    // What the oldest of them can follow.
+    // Use feature levels that the oldest node supports.
     const release = kafkaVersion.startsWith('3.9.') ? { release: '3.9' } : {}
     const controllerPorts = new Map([[CONTROLLER_ID, this.#controllerPort]])
     const options = { id, role, clusterId: CLUSTER_ID, controllerPorts, ...release }
@@ -198,7 +198,7 @@ export class BrokerCluster {
   }
 }
 
-/** Asks until nothing is missing any more. */
+/** Polls until `missing` returns an empty list. */
 export async function until(
   what: string,
   missing: () => Promise<readonly string[]>,
@@ -206,7 +206,7 @@ export async function until(
 ): Promise<void> {
   const deadlineMs = performance.now() + withinMs
   for (;;) {
-    // A broker may not know yet what there is since a moment.
+    // A broker's metadata may lag behind a recent change.
     const left = await missing().catch((error: unknown) => {
       if (isRetriableError(error)) return [String(error)]
       throw error

@@ -4,7 +4,7 @@ import { type BrokerCluster, type DescribedPartition, until } from './broker-clu
 import { byteDifferences, newestValues, type ReplicaFiles, readReplica } from './replica-files.ts'
 import { PARTITIONS, type SentRecord, topics, type Worker } from './worker.ts'
 
-/** What is lost, doubled or in another place than clients were told. The workers must be at rest. */
+/** Lists records that are lost, duplicated or not at their acknowledged offset. The workers must be paused. */
 export async function recordProblems(client: Client, workers: readonly Worker[]): Promise<string[]> {
   const problems: string[] = []
   for (let partition = 0; partition < PARTITIONS; partition += 1) {
@@ -50,7 +50,7 @@ function differences(place: string, found: Values, sent: readonly SentRecord[]):
   return problems
 }
 
-/** Whether a member of a group has read every record, as it stands in the log. */
+/** Checks that a group member has read every record as it is stored in the log. */
 function readProblems({ name, read }: Worker, partition: number, log: Values): string[] {
   const wrong = [...log].filter(([offset, value]) => read[partition]!.get(offset) !== value)
   return wrong.map(([offset, value]) => {
@@ -77,7 +77,7 @@ async function compactedProblems(client: Client, workers: readonly Worker[]): Pr
   return problems
 }
 
-/** Waits until the replicas on all disks are the same, byte for byte, or by the newest value of each key where a topic is compacted. */
+/** Waits until all replicas are byte-identical or, for compacted topics, have the same latest values. */
 export async function replicaProblems(cluster: BrokerCluster): Promise<string[]> {
   const partitions = await cluster.partitions()
   let problems: string[] = []
@@ -89,7 +89,7 @@ export async function replicaProblems(cluster: BrokerCluster): Promise<string[]>
   return problems
 }
 
-/** A follower hears within half a second of what it lacks, and the cleaner is at work from time to time. */
+/** The time for replicas to converge, allowing for follower fetches and periodic compaction. */
 const SAME_WITHIN_MS = 30_000
 
 async function differencesOf(cluster: BrokerCluster, described: DescribedPartition): Promise<string[]> {

@@ -3,10 +3,7 @@ import { PATIENCE_MS, until } from './broker-cluster.ts'
 import { readReplica } from './replica-files.ts'
 import type { ClusterStage } from './stage.ts'
 
-/**
- * A leader that takes records which its followers never see, and dies. Another one leads then, and when the old leader comes back it has
- * to cut off what it had taken alone.
- */
+/** Kills a leader that has unreplicated records. When it returns as a follower, it must truncate them. */
 export async function cutOff({ cluster, note }: ClusterStage, leaderId: number): Promise<void> {
   const leader = cluster.brokers.get(leaderId)!
   const others = [...cluster.brokers].filter(([id]) => id !== leaderId)
@@ -20,7 +17,7 @@ export async function cutOff({ cluster, note }: ClusterStage, leaderId: number):
   const alone = await connect({ logger: false, bootstrapServers: leader.bootstrap, retryTimeoutMs: PATIENCE_MS })
   for (const [, { pid }] of others) process.kill(pid, 'SIGSTOP')
   try {
-    // A fetch that waits brings its sender the first of these batches, and no more.
+    // A follower's pending fetch receives only the first of these batches.
     for (let index = 0; index < ALONE; index += 1)
       await alone.produce(topic, [{ value: `alone ${index}` }], { acks: 1 })
     await leader.kill()

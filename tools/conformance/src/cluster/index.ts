@@ -56,14 +56,14 @@ export const clusterScenarios: readonly ClusterScenario[] = ['4.3.1', '3.9.1'].f
 export interface ClusterOptions {
   /** Only scenarios whose name contains this. */
   readonly only?: string
-  /** The only broker that fails over. The moves take all brokers. */
+  /** Limits failover to this broker. Migration scenarios always use all brokers. */
   readonly brokerId?: number | undefined
   readonly onStep: (step: ClusterStep) => void
 }
 
 /**
- * Brokers of Ottla and of Apache Kafka with replicas of each other's partitions, while clients of three makes write and read.
- * Throws a `ToolError` without Java.
+ * Tests replication between Ottla and Apache Kafka brokers while three client libraries produce and consume. Throws a
+ * `ToolError` without Java.
  */
 export async function judgeCluster({ only = '', brokerId, onStep }: ClusterOptions): Promise<readonly ClusterStep[]> {
   await findJava()
@@ -119,7 +119,7 @@ async function createTopics(cluster: BrokerCluster): Promise<void> {
   )
 }
 
-/** Every broker stops, is killed, and comes back; in between it leads what the others follow, and follows what they lead. */
+/** Stops, kills and restarts each broker in turn, so that it acts as both leader and follower. */
 async function failOver(stage: ClusterStage, onlyId: number | undefined): Promise<void> {
   const { cluster } = stage
   for (const [id, broker] of cluster.brokers) {

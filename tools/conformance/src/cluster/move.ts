@@ -4,8 +4,8 @@ import { until } from './broker-cluster.ts'
 import type { ClusterStage } from './stage.ts'
 
 /**
- * Every broker is followed by a new one of the other make, under an id of its own: it joins, gets the replicas of the old one, and the old
- * one goes. In the end there is none of the first make left; then the same the other way.
+ * Migrates a cluster to the other implementation and back. Each broker's replicas are reassigned to a new broker with a
+ * new ID.
  */
 export async function moveByReassignment(stage: ClusterStage): Promise<void> {
   for (const make of ['ottla', 'kafka'] as const) {
@@ -37,7 +37,10 @@ async function takeOver({ cluster, step }: ClusterStage, oldId: number, make: Ma
   })
 }
 
-/** Every broker is replaced by one of the other make under the same id, on the disk that it leaves or on an empty one; then the same the other way. */
+/**
+ * Migrates a cluster to the other implementation and back. Each broker is replaced under the same ID, on its old disk
+ * or an empty one.
+ */
 export function moveInPlace(disk: 'same' | 'empty'): (stage: ClusterStage) => Promise<void> {
   return async ({ cluster, step }) => {
     for (const make of ['ottla', 'kafka'] as const) {

@@ -11,7 +11,7 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(folder, { recursive: true }))
 
-/** What a broker has, as it would be read from its disk. */
+/** Creates a replica as if it were read from disk. */
 function replica(broker: string, batches: readonly Uint8Array[]) {
   const path = join(folder, broker, 'data', 't-0')
   mkdirSync(path, { recursive: true })
@@ -36,7 +36,7 @@ function ended(baseOffset: number, producerId: number, result: 'COMMIT' | 'ABORT
   return endTransactionBatch({ baseOffset, partitionLeaderEpoch: 0, timestampMs: 1_000, result, ...producer })
 }
 
-it('finds where two replicas part', () => {
+it('finds where two replicas diverge', () => {
   const one = replica('one', [written(0, 'a', '1'), written(1, 'a', '2')])
   expect(byteDifferences(one, replica('same', [written(0, 'a', '1'), written(1, 'a', '2')]))).toEqual([])
   expect(byteDifferences(one, replica('other', [written(0, 'a', '1'), written(1, 'a', '3')]))).toEqual([
@@ -45,7 +45,7 @@ it('finds where two replicas part', () => {
   expect(byteDifferences(one, replica('short', [written(0, 'a', '1')]))).toEqual(['one and short: end at 2 and 1'])
 })
 
-it('knows the newest value of each key, whatever was aborted, is open, or deleted', async () => {
+it('finds the latest value of each key, ignoring aborted, open and deleted records', async () => {
   const found = await newestValues(
     replica('one', [
       written(0, 'kept', 'old'),

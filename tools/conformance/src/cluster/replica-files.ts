@@ -2,10 +2,10 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { batches, controlRecordType } from '@ottla/protocol/record'
 
-/** What one broker has of one partition on its disk. */
+/** One broker's replica of a partition, read from disk. */
 export interface ReplicaFiles {
   readonly broker: string
-  /** Whole batches by their first offset. */
+  /** Batches by base offset. */
   readonly batches: ReadonlyMap<number, Uint8Array>
   readonly end: number
 }
@@ -25,7 +25,7 @@ export function readReplica(broker: string, folder: string, topic: string, parti
   return { broker, batches: found, end }
 }
 
-/** Where two replicas have other bytes. */
+/** Lists the byte differences between two replicas. */
 export function byteDifferences(left: ReplicaFiles, right: ReplicaFiles): string[] {
   const names = `${left.broker} and ${right.broker}`
   if (left.end !== right.end) return [`${names}: end at ${left.end} and ${right.end}`]
@@ -43,8 +43,8 @@ export function byteDifferences(left: ReplicaFiles, right: ReplicaFiles): string
 }
 
 /**
- * The newest value of each key, which compaction keeps whatever else it has removed by now. Not there: keys that are deleted, and
- * what a transaction wrote that was aborted or is open.
+ * Returns the latest value of each key, which compaction always keeps. Omits deleted keys and records of aborted or
+ * open transactions.
  */
 export async function newestValues({ batches: all }: ReplicaFiles): Promise<Map<string, string>> {
   const newest = new Map<string, Value>()

@@ -4,11 +4,11 @@ import { PARTITIONS, topics, type Worker } from './worker.ts'
 
 export type Note = (step: string, problems: readonly string[]) => void
 
-/** A cluster with clients at work, and where it is told what came of each step. */
+/** A cluster with running clients and a reporter for each step. */
 export interface ClusterStage {
   readonly cluster: BrokerCluster
   readonly workers: readonly Worker[]
-  /** Does something to the cluster while clients work, lets them go on for a while, and holds all that they know against all that there is. */
+  /** Changes the cluster under load, lets the clients continue, and compares their history with the logs. */
   step(what: string, change: () => Promise<void>): Promise<void>
   readonly note: Note
 }
@@ -37,7 +37,7 @@ export function stageOf(cluster: BrokerCluster, workers: readonly Worker[], note
   }
 }
 
-/** Enough for a write with each codec, and for transactions of both ends. */
+/** Enough rounds to use each codec, and to commit and abort a transaction. */
 const ROUNDS_AFTER = 6
 
 async function problemsOf(cluster: BrokerCluster, workers: readonly Worker[]): Promise<string[]> {

@@ -6,7 +6,7 @@ import { PATIENCE_MS } from './broker-cluster.ts'
 export const topics = { plain: 'plain', compacted: 'compacted', transactional: 'transactional' } as const
 export const PARTITIONS = 3
 
-/** What became of a write: an error leaves it open. */
+/** The outcome of a write. After an error it is `unknown`. */
 export type Fate = 'written' | 'aborted' | 'unknown'
 
 export interface SentRecord {
@@ -16,16 +16,16 @@ export interface SentRecord {
   readonly offset: number | undefined
 }
 
-/** One client that goes on writing and reading whatever happens to the brokers, and remembers what it was answered. */
+/** A client that keeps producing and consuming through broker faults, and records the results. */
 export class Worker {
   readonly name: string
   readonly group: string
   readonly plain: SentRecord[] = []
-  /** By key, oldest first. */
+  /** Records sent to the compacted topic, by key and oldest first. */
   readonly compacted = new Map<string, SentRecord[]>()
-  /** Each wrote its value to every partition. */
+  /** The transactions, each of which wrote its value to every partition. */
   readonly transactions: { readonly value: string; readonly fate: Fate }[] = []
-  /** By partition of the plain topic: value by offset, as a member of the group. */
+  /** The values consumed from the plain topic, by partition and offset. */
   readonly read = Array.from({ length: PARTITIONS }, () => new Map<number, string>())
   readonly #complaints = new Map<string, number>()
   readonly #client: ForeignClient
@@ -61,13 +61,13 @@ export class Worker {
     this.#running = this.#run()
   }
 
-  /** Resolves when nothing is under way any more. */
+  /** Pauses the worker and waits for operations in flight. */
   async pause(): Promise<void> {
     this.#isPaused = true
     await this.#running
   }
 
-  /** Reads to these ends of the partitions, and commits that. */
+  /** Consumes up to these end offsets and commits them. */
   async readTo(ends: readonly number[]): Promise<void> {
     const deadlineMs = performance.now() + 2 * PATIENCE_MS
     while (ends.some((end, partition) => (this.#reached.get(partition) ?? 0) < end)) {
@@ -81,7 +81,7 @@ export class Worker {
     await this.#try('committing', () => this.#commit())
   }
 
-  /** What a client that lives through a move never hears, since this was last asked. */
+  /** Returns and clears the errors that a client should never see during a migration. */
   takeComplaints(): string[] {
     const complaints = [...this.#complaints].map(
       ([what, count]) => `${this.name}: ${what}${count > 1 ? `, ${count} times` : ''}`,
@@ -139,7 +139,7 @@ export class Worker {
     const done = await this.#try(`a transaction to ${end}`, async () => {
       const transactionalId = `transactions of ${this.name}`
       const topic = topics.transactional
-      // One that has failed may be of no more use; the next one takes its transactional id over.
+      // A failed producer may be unusable, so a new one takes over its transactional ID.
       await this.#client.transact(`writer ${this.#failedCount}`, {
         transactionalId,
         topic,
@@ -166,7 +166,7 @@ export class Worker {
       if (before !== undefined && before !== text)
         this.#complain(`reads ${text} at ${partition}/${offset}, where it had read ${before}`)
       const reached = this.#reached.get(partition) ?? 0
-      // It may begin again where it has committed, after a change in its group, but never leaves anything out.
+      // After a rebalance the consumer may rewind to its committed offset, but it must never skip records.
       if (offset > reached) this.#complain(`reads ${partition}/${offset} after ${partition}/${reached - 1}`)
       this.read[partition]!.set(offset, text)
       this.#reached.set(partition, offset + 1)
@@ -182,7 +182,7 @@ export class Worker {
       return await job()
     } catch (error) {
       this.#complain(`${what}: ${String(error).slice(0, 300)}`)
-      // Not at full speed against a cluster that refuses all.
+      // Back off while the cluster rejects requests.
       await delay(PAUSE_MS)
       return undefined
     }

@@ -4,12 +4,12 @@ import type { Outcome, Step } from './outcome.ts'
 import { Probe } from './probe.ts'
 import type { Side } from './side.ts'
 
-/** A few requests that belong together, written once and sent to every side. */
+/** A sequence of related requests that is sent to every compared broker. */
 export interface CompareCase {
   readonly name: string
-  /** What the brokers of this case are started with; by default those of all other cases. */
+  /** Broker settings for this case. Without them, it shares the default brokers. */
   readonly settings?: Readonly<Record<string, string>>
-  /** The user that the case logs in as, where these settings want a login. */
+  /** The user to log in as, if the settings require authentication. */
   readonly user?: string
   run(probe: Probe): Promise<void>
 }
@@ -20,15 +20,15 @@ export interface StepReport {
   readonly judgeName: string
   readonly expected: Outcome | undefined
   readonly differences: readonly Difference[]
-  /** Why these differences are meant, where they are. */
+  /** The reason for the differences, if they are intentional. */
   readonly knownReason: string | undefined
-  /** A peer that is not the judge of this step and answered as the subject did. */
+  /** A peer, other than the step's reference, that responded like the broker under test. */
   readonly agreesWith: string | undefined
 }
 
 /**
- * Runs cases against a subject and its peers at the same time, and compares step by step. The judge of a step is
- * the first of the peers that serves the version in question.
+ * Runs cases concurrently against the broker under test and its peers, and compares each step. A step's reference (its
+ * judge) is the first peer that supports the API version.
  */
 export class Comparison {
   readonly #subject: Side

@@ -9,7 +9,7 @@ import {
   type RecordBatchOptions,
 } from '@ottla/protocol/record'
 
-/** Old enough to be told from anything that a broker reads from its clock. */
+/** A timestamp old enough to be distinguished from broker-generated times. */
 export const RECORD_MS = 1_700_000_000_000
 
 export interface CraftedRecord {
@@ -20,7 +20,7 @@ export interface CraftedRecord {
   readonly offsetDelta?: number
 }
 
-/** So many records `k0` to `v0`, `k1` to `v1` and so on, a millisecond apart. */
+/** Builds a batch of records `k0`=`v0`, `k1`=`v1` and so on, a millisecond apart. */
 export function batchOf(count: number, options: RecordBatchOptions = {}): Buffer {
   return batchWith(
     Array.from({ length: count }, () => ({})),
@@ -51,7 +51,7 @@ export function messageSetOf(count: number, options: MessageSetOptions, firstOff
   return Buffer.from(builder.buildSync())
 }
 
-/** The batch with some bytes of its header changed and its checksum made right again. */
+/** Returns a modified copy of the batch with a recomputed CRC. */
 export function changed(batch: Buffer, change: (batch: Buffer) => void): Buffer {
   const copy = Buffer.from(batch)
   change(copy)
@@ -59,7 +59,7 @@ export function changed(batch: Buffer, change: (batch: Buffer) => void): Buffer 
   return copy
 }
 
-/** The same without a new checksum. */
+/** Returns a modified copy of the batch with its old CRC. */
 export function damaged(batch: Buffer, change: (batch: Buffer) => void): Buffer {
   const copy = Buffer.from(batch)
   change(copy)
@@ -70,7 +70,7 @@ function bytesOf(text: string | null): Uint8Array | null {
   return text === null ? null : Buffer.from(text)
 }
 
-/** A batch of one record whose body, all after its length, is given byte by byte. */
+/** Builds a batch of one record from the raw bytes that follow the record's length. */
 export function batchOfBody(body: readonly number[], countedBytes = body.length): Buffer {
   const whole = batchWith([{ key: null, value: null }])
   const bytes = Buffer.concat([
@@ -81,7 +81,7 @@ export function batchOfBody(body: readonly number[], countedBytes = body.length)
   return changed(bytes, (batch) => batch.writeInt32BE(batch.length - BATCH_PREFIX_BYTES, LENGTH_AT))
 }
 
-/** The batch with other bytes for its records, whatever its codec. */
+/** Replaces a batch's record bytes, regardless of its codec. */
 export function withRecordBytes(batch: Buffer, records: Uint8Array): Buffer {
   const bytes = Buffer.concat([batch.subarray(0, BATCH_HEADER_BYTES), records])
   return changed(bytes, (copy) => copy.writeInt32BE(copy.length - BATCH_PREFIX_BYTES, LENGTH_AT))

@@ -14,7 +14,7 @@ it('names the fields that differ', () => {
   ])
 })
 
-it('tells an answer from an end of the connection', () => {
+it('distinguishes a response from a closed connection', () => {
   expect(differencesOf({ kind: 'closed' }, { kind: 'closed' })).toEqual([])
   expect(differencesOf(answer(1), { kind: 'closed' })).toEqual([{ path: '', expected: 1, found: 'closed' }])
 })

@@ -1,16 +1,16 @@
 import type { Outcome, Plain } from './outcome.ts'
 
 export interface Difference {
-  /** Where in the answer, such as `topics[0].errorCode`; '' for the outcome as a whole. */
+  /** The path in the response, such as `topics[0].errorCode`, or '' for the whole outcome. */
   readonly path: string
   readonly expected: Plain | undefined
   readonly found: Plain | undefined
 }
 
-/** Field by field; a field that only one of the two has counts as well. */
+/** Compares two outcomes field by field. A field that only one has is a difference. */
 export function differencesOf(expected: Outcome, found: Outcome): Difference[] {
   if (expected.kind === 'answer' && found.kind === 'answer') return [...within('', expected.value, found.value)]
-  // A case that is stuck on both sides has compared nothing from there on.
+  // Report a case that is stuck on both brokers, because its later steps were not compared.
   if (expected.kind === found.kind && found.kind !== 'stuck') return []
   return [{ path: '', expected: inBrief(expected), found: inBrief(found) }]
 }

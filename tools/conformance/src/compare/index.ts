@@ -11,10 +11,10 @@ export interface CompareOptions {
   readonly verbose?: boolean
 }
 
-/** The newest first: it is the judge of whatever it serves. */
+/** Kafka versions, newest first. The first one that supports a request is the reference. */
 const PEER_VERSIONS = ['4.3.1', '3.9.1']
 
-/** Sends the same requests to Ottla and to its peers, prints where answers differ, and resolves to the exit code. */
+/** Sends the same requests to Ottla and its peers, prints the differences, and returns the exit code. */
 export async function compareBrokers(options: CompareOptions): Promise<number> {
   await loadSyncCodecs()
   const runName = `compare${Date.now().toString(36)}`
@@ -37,7 +37,7 @@ type NumberedCase = readonly [number: number, one: CompareCase]
 
 const NO_SETTINGS = '{}'
 
-/** The cases that are asked for; those that want brokers of the same settings share them. */
+/** Groups the selected cases by broker settings, so that they can share brokers. */
 function casesBySettings({ only }: CompareOptions): Map<string, NumberedCase[]> {
   const groups = new Map<string, NumberedCase[]>()
   for (const [number, one] of compareCases.entries()) {
@@ -52,7 +52,7 @@ function isAnyExternal({ ottla: bootstrap, peer }: CompareOptions): boolean {
   return bootstrap !== undefined || (peer ?? []).some((name) => name.includes(':'))
 }
 
-/** Runs cases that want brokers of the same settings. */
+/** Runs cases that need the same broker settings. */
 async function runTogether(
   cases: readonly NumberedCase[],
   runName: string,

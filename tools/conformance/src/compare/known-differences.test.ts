@@ -6,11 +6,11 @@ import { knownDifferences, knownReasonFor } from './known-differences.ts'
 
 const page = readFileSync(join(workspaceFolder(), 'docs/migrate/differences.md'), 'utf8')
 
-it('has a row on the page of differences for each', () => {
+it('documents each known difference', () => {
   for (const { title } of knownDifferences) expect(page).toContain(`\n| ${title} |`)
 })
 
-it('excuses a step only where every difference is meant', () => {
+it('excuses a step only if all its differences are known', () => {
   const step = { name: 'plain v3', apiKey: 18, version: 3, outcome: { kind: 'taken' } } as const
   const meant = { path: 'apiKeys.8', expected: {}, found: undefined }
   const other = { path: 'errorCode', expected: 'NONE', found: 'INVALID_REQUEST' }

@@ -1,16 +1,16 @@
 import type { Difference } from './difference.ts'
 import type { Step } from './outcome.ts'
 
-/** A difference that is meant. `docs/migrate/differences.md` has a row with the same title for each. */
+/** An intentional difference from Kafka. `docs/migrate/differences.md` has a row with the same title. */
 export interface KnownDifference {
   readonly title: string
   readonly cases: RegExp
   readonly steps?: RegExp
-  /** Every difference of the step must be at such a path. */
+  /** A pattern that the path of every difference must match. */
   readonly paths?: RegExp
-  /** Every value that the judge gave must look so. */
+  /** A pattern that every value from the reference broker must match. */
   readonly values?: RegExp
-  /** The judge gave no answer at all. */
+  /** Set if the reference broker does not respond. */
   readonly isSilence?: true
 }
 

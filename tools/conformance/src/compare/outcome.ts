@@ -1,18 +1,18 @@
-/** What became of one request, in a form in which two brokers can be compared. */
+/** The normalized outcome of a request. */
 export type Outcome =
   | { readonly kind: 'answer'; readonly value: Plain }
   /** The broker ended the connection. */
   | { readonly kind: 'closed' }
-  /** Neither an answer nor an end within the time that the step gives. */
+  /** The broker neither responded nor closed the connection within the timeout. */
   | { readonly kind: 'silence' }
-  /** A request that has no answer was taken: the next one on the connection was answered. */
+  /** A request without a response was accepted: the next request on the connection got a response. */
   | { readonly kind: 'taken' }
-  /** The case could not go on here, because an earlier answer lacked what it builds on. */
+  /** The case could not continue, because an earlier response lacked required data. */
   | { readonly kind: 'stuck'; readonly reason: string }
 
 export type Plain = string | number | boolean | null | readonly Plain[] | { readonly [name: string]: Plain }
 
-/** One request of a case and what became of it. */
+/** One request of a case, with its outcome. */
 export interface Step {
   readonly name: string
   readonly apiKey: number

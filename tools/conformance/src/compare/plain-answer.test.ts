@@ -13,7 +13,7 @@ const own = {
 }
 
 describe('plainAnswer', () => {
-  it('puts words in place of what each broker chooses for itself', () => {
+  it('replaces broker-specific values with placeholders', () => {
     const answer = {
       throttleTimeMs: 7,
       clusterId: 'D9OVoZBSQQmj6V9AkfsDVA',
@@ -40,7 +40,7 @@ describe('plainAnswer', () => {
     })
   })
 
-  it('compares lists by the names in them, and leaves out topics of others', () => {
+  it("compares lists by name and omits other cases' topics", () => {
     const topics = [{ name: 'b' }, { name: 'other-a' }, { name: 'a' }]
     expect(plainAnswer({ topics }, own)).toEqual(plainAnswer({ topics: topics.toReversed() }, own))
     expect(plainAnswer({ topics }, own)).toEqual({ topics: { a: { name: 'a' }, b: { name: 'b' } } })
@@ -49,7 +49,7 @@ describe('plainAnswer', () => {
     expect(plainAnswer({ isrNodes: [2, 1] }, own)).toEqual({ isrNodes: [2, 1] })
   })
 
-  it('takes records apart, whatever made of them by which codec', () => {
+  it('decodes records regardless of codec', () => {
     const [plain] = (plainAnswer({ records: batchOf(2) }, own) as { records: object[] }).records
     expect(plain).toMatchObject({ baseOffset: 0, recordCount: 2, isCrcValid: true, baseTimestamp: 1_700_000_000_000 })
     const digests = (['gzip', 'snappy', 'lz4', 'zstd'] as const).map((compression) => {

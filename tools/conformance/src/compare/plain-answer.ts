@@ -2,21 +2,21 @@ import { errorCodes, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import type { Plain } from './outcome.ts'
 import { plainRecords } from './plain-records.ts'
 
-/** What is each broker's own, and which word stands for it in an answer that is compared. */
+/** Broker-specific values and the placeholders that replace them before comparison. */
 export interface OwnWords {
   readonly port: number
-  /** Ids that this broker gave, and what they were given to. */
+  /** Placeholders for the IDs that this broker generated. */
   readonly ids: ReadonlyMap<Uuid | number, string>
-  /** Whether a topic belongs to another case: it is left out of lists. */
+  /** Whether a topic belongs to another case and must be omitted from lists. */
   isForeign(topicName: string): boolean
 }
 
-/** A time this near to now was read from the broker's clock. */
+/** A timestamp this close to the current time is assumed to come from the broker's clock. */
 const NOW_MS = 30 * 60_000
 
 /**
- * An answer as plain data, with a word in place of whatever two right brokers may choose differently: ids, ports,
- * times, epochs of metadata, and the wording of texts (but not whether there is one).
+ * Normalizes a response. Placeholders replace values that correct brokers may choose differently: IDs, ports, times,
+ * metadata epochs and the wording (but not the presence) of messages.
  */
 export function plainAnswer(answer: unknown, own: OwnWords): Plain {
   return plainField('', answer, own)
@@ -47,7 +47,7 @@ function plainFields(value: object, own: OwnWords): Plain {
   return fields
 }
 
-/** Where a quorum is in its own log, which holds more with every heartbeat, and where its controller is reached. */
+/** Whether the field is a quorum log offset, which grows continuously, or a controller address. */
 function isOwnPlace(name: string, answer: object): boolean {
   if (name === 'port' && 'name' in answer && answer.name === 'CONTROLLER') return true
   const isQuorum = 'currentVoters' in answer && (answer.currentVoters as unknown[]).length > 0
@@ -87,17 +87,17 @@ function isForeign(entry: unknown, own: OwnWords): boolean {
   return names.some((text) => typeof text === 'string' && own.isForeign(text))
 }
 
-/** What a broker draws at random. */
+/** Fields with random values. */
 const randomFields: ReadonlySet<string> = new Set(['hmac', 'tokenId', 'clientInstanceId', 'subscriptionId'])
 
 function isBlank(value: unknown): boolean {
   return value === 0 || value === ZERO_UUID || (value as { length?: number }).length === 0
 }
 
-/** What members of groups tell each other, and a broker does not look into. */
+/** Fields that group members exchange and the broker does not parse. */
 const clientBytes: ReadonlySet<string> = new Set(['metadata', 'assignment', 'memberMetadata', 'memberAssignment'])
 
-/** Written for people, in each project's own words. */
+/** Human-readable fields, whose wording is not compared. */
 const texts: ReadonlySet<string> = new Set([
   'errorMessage',
   'acknowledgeErrorMessage',
@@ -121,8 +121,8 @@ function isBytesInput(value: unknown): value is Uint8Array | Uint8Array[] {
 }
 
 /**
- * Kafka keeps most lists in hash tables, so that their order says nothing: a list of things that have names becomes
- * fields of these names. One that names a thing twice stays a list.
+ * Converts a list of named items to an object, because Kafka's list order is mostly arbitrary. A list with duplicate
+ * names stays a list.
  */
 function plainList(entries: Plain[]): Plain {
   if (entries.length === 0) return []
@@ -162,7 +162,7 @@ function nameOf(value: Plain): string {
   return names.map((name) => String(fields[name])).join('/')
 }
 
-/** A quota is known by whom it is for. */
+/** Names a quota by its entity. */
 function entityName(entity: Plain): string {
   const parts = Object.values(entity as object) as { entityType: string; entityName: string | null }[]
   return JSON.stringify(parts.map(({ entityType, entityName: name }) => [entityType, name]).sort())

@@ -12,9 +12,8 @@ import {
 import type { Plain } from './outcome.ts'
 
 /**
- * Records as they came, batch by batch: every field of the header and a digest of the rest. What a codec made is
- * unpacked first, because two libraries may pack the same bytes differently. What is cut off at the end counts for
- * nothing: every client leaves it out.
+ * Normalizes fetched batches to their header fields and a digest of their records. Records are decompressed first,
+ * because libraries compress differently. A partial final batch is ignored, as clients do.
  */
 export function plainRecords(
   bytes: Uint8Array,
@@ -58,7 +57,7 @@ function plainBatch(
   }
 }
 
-/** A number where one holds it; the digits where a number would be rounded. */
+/** Reads a timestamp as a number, or as a string if a number would lose precision. */
 function exactTime(bytes: Uint8Array, at: number, plainTime: (ms: number) => Plain): Plain {
   const exact = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getBigInt64(at)
   const rounded = Number(exact)

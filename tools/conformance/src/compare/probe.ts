@@ -22,7 +22,7 @@ import type { Outcome, Step } from './outcome.ts'
 import { plainAnswer } from './plain-answer.ts'
 import { exchange, type Reply, type Side } from './side.ts'
 
-/** How far apart two looks are that tell whether something still moves. */
+/** The interval between the two requests that check whether a response is stable. */
 const SETTLING_MS = 70
 
 export interface Topic {
@@ -31,25 +31,25 @@ export interface Topic {
 }
 
 export interface AskOptions {
-  /** How long an answer may take before it counts as silence. */
+  /** The response timeout, after which the outcome is `silence`. */
   readonly timeoutMs?: number
   /** Bytes after the end of the request, inside its frame. */
   readonly tail?: Uint8Array
   /** Changes the bytes of the frame, its length prefix included, before they are sent. */
   readonly change?: (frame: Buffer) => Buffer
-  /** The request is one that a broker does not answer. */
+  /** Whether the request has no response. */
   readonly isUnanswered?: boolean
-  /** Connections of their own are told apart by this word. */
+  /** The name of a separate connection to use. */
   readonly line?: string
-  /** Sends the request on the connection of this user, on brokers that want a login. */
+  /** Sends the request on this user's connection, if the broker requires authentication. */
   readonly user?: string
-  /** What is said of the topics of the coordinators is compared as well. */
+  /** Whether to include internal topics in the comparison. */
   readonly withInternalTopics?: boolean
-  /** The API key and version whose judge is the judge of this step: where it reads what only that one took. */
+  /** Selects the reference broker by another API key and version, for reading data that only that broker accepted. */
   readonly judge?: readonly [apiKey: number, version: number]
 }
 
-/** One compared request in a case, with the hand that writes it: whatever it asks is noted as a step. */
+/** Sends a case's requests to one broker and records each as a step for comparison. */
 export class Probe {
   readonly steps: Step[] = []
   readonly side: Side
@@ -61,7 +61,7 @@ export class Probe {
     this.#prefix = prefix
   }
 
-  /** The answer, to go on from; a case that needs one and gets none is stuck. */
+  /** Sends a request and returns its response. The case is stuck if there is none. */
   async ask<Request, Response>(
     step: string,
     api: ApiSpec<Request, Response>,
@@ -89,7 +89,7 @@ export class Probe {
     return answer
   }
 
-  /** The plain form of `ask` for each of these versions. */
+  /** Sends a request at each of the given versions. */
   async askEach<Request, Response>(
     step: string,
     api: ApiSpec<Request, Response>,
@@ -101,26 +101,26 @@ export class Probe {
     }
   }
 
-  /** Bytes of a whole frame, length prefix included. What comes back is not looked into, only that something does. */
+  /** Sends a raw frame, including its length prefix. Compares only whether a response arrives. */
   async askBytes(step: string, bytes: Uint8Array, options: AskOptions = {}): Promise<void> {
     const reply = await this.#send(bytes, options)
     const apiKey = bytes.length >= 6 ? Buffer.from(bytes).readInt16BE(4) : -1
     this.#note(step, apiKey, -1, reply.kind === 'frame' ? { kind: 'taken' } : reply)
   }
 
-  /** Tells whether the connection that the steps so far used still answers. */
+  /** Records whether the current connection still responds. */
   async checkAlive(step: string): Promise<void> {
     const reply = await this.#send(apiVersionsGreeting, {})
     this.#note(step, apiVersionsApi.key, 0, reply.kind === 'frame' ? { kind: 'taken' } : reply)
   }
 
-  /** A topic of this case; the same name on every side. Not part of what is compared. */
+  /** Creates a topic with the same name on every broker. This step is not compared. */
   async createTopic(
     suffix: string,
     options: { partitions?: number; configs?: Record<string, string> } = {},
   ): Promise<Topic> {
     const name = this.nameOf(suffix)
-    // The records of these cases are old, and Kafka looks for such every few minutes.
+    // Disable retention, because the test records have old timestamps.
     const settings = { 'retention.ms': '-1', ...options.configs }
     const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }))
     const topic = { name, numPartitions: options.partitions ?? 1, replicationFactor: 1, configs }
@@ -130,14 +130,14 @@ export class Probe {
     return this.topicOnceKnown(name)
   }
 
-  /** A topic that was created a moment ago, once the broker tells of it and of a leader for each partition. */
+  /** Waits until a new topic is in the broker's metadata with a leader for each partition. */
   async topicOnceKnown(name: string): Promise<Topic> {
     const deadline = performance.now() + 20_000
     for (;;) {
       const { topics } = await this.side.demand(metadataApi, 12, { topics: [{ name }], allowAutoTopicCreation: false })
       const [topic] = topics
       const isKnown = topic?.errorCode === 0 && topic.partitions.every(({ leaderId }) => leaderId >= 0)
-      // A broker may tell of a leader before that one leads.
+      // Metadata may name a leader before it accepts requests.
       if (isKnown && (await this.#leads(name, topic.partitions.length))) {
         this.side.ids.set(topic.topicId, `<id of ${name}>`)
         return { name, id: topic.topicId }
@@ -165,7 +165,7 @@ export class Probe {
     return `${this.#prefix}-${suffix}`
   }
 
-  /** Appends records without comparing how. */
+  /** Appends records. This step is not compared. */
   async fill(topic: Topic, records: Uint8Array, index = 0): Promise<void> {
     const topicData = [{ name: topic.name, partitionData: [{ index, records }] }]
     const { responses } = await this.side.demand(produceApi, 9, { acks: -1, timeoutMs: 10_000, topicData })
@@ -173,7 +173,7 @@ export class Probe {
     if (code !== 0) throw new Error(`${this.side.name} did not take records for ${topic.name}: ${code}`)
   }
 
-  /** Waits until the broker gives the same answer twice in a row: some of what it is told works a moment later. */
+  /** Waits for the same response twice in a row, because some changes take effect asynchronously. */
   async settled<Request, Response>(
     api: ApiSpec<Request, Response>,
     version: number,
@@ -190,7 +190,7 @@ export class Probe {
     }
   }
 
-  /** Stops the broker, in order or not, and starts it again on the same folder. */
+  /** Stops or kills the broker, and restarts it with the same data. */
   async restart(how: 'stop' | 'kill' = 'stop'): Promise<void> {
     const { process } = this.side
     if (process === undefined) throw new Error(`${this.side.name} runs by itself and cannot be restarted`)
@@ -203,7 +203,7 @@ export class Probe {
     this.#note('the case', -1, -1, { kind: 'stuck', reason })
   }
 
-  /** Ends one of the connections of this case, from this side. */
+  /** Closes one of the case's connections. */
   async hangUp(line: string): Promise<void> {
     this.#lines.get(line)?.close()
     this.#lines.delete(line)
@@ -236,7 +236,7 @@ export class Probe {
     return { port: this.side.target.port, ids: this.side.ids, isForeign }
   }
 
-  /** A topic that an answer tells of by name and id is known by its name from then on. */
+  /** Learns topic IDs from a response, so that they can be replaced with topic names. */
   #learn(answer: unknown): void {
     if (typeof answer !== 'object' || answer === null || ArrayBuffer.isView(answer)) return
     const { name, topicId } = answer as { name?: unknown; topicId?: unknown }
@@ -255,14 +255,14 @@ export class Probe {
   }
 }
 
-/** Brokers make these when they need them, which may be later here than there. */
+/** Internal topics, which brokers create on demand at different times. */
 const internalTopics: ReadonlySet<string> = new Set([
   '__consumer_offsets',
   '__transaction_state',
   '__share_group_state',
 ])
 
-/** An id that a case makes up, so that all sides answer with the same one. */
+/** Returns a fixed UUID, so that all brokers respond with the same one. */
 export function madeUpId(number: number): Uuid {
   return `AAAAAAAAAAAAAAAAAAA${number.toString().padStart(2, '0')}A`
 }
@@ -279,7 +279,7 @@ function readAnswer<Request, Response>(api: ApiSpec<Request, Response>, version:
   try {
     return decodeResponse(api, version, frame)
   } catch (error) {
-    // ApiVersions at a version that is not there is answered in the oldest form.
+    // The response to an unsupported ApiVersions version is encoded as version 0.
     if (api.key !== apiVersionsApi.key)
       throw new Error(`${api.name} v${version}: an answer that cannot be read`, { cause: error as DecodeError })
     return decodeResponse(api, 0, frame)

@@ -13,7 +13,7 @@ const SESSION_MS = 20_000
 const SETTINGS = { 'broker.session.timeout.ms': `${SESSION_MS}`, 'replica.lag.time.max.ms': '120000' }
 const PATIENT_MS = 60_000
 
-/** Sends the same DeleteRecords requests to a leader and a follower of each make. Resolves to the exit code. */
+/** Sends the same DeleteRecords requests to a leader and a follower of each implementation. Returns the exit code. */
 export async function compareReplicatedDeletes(kafkaVersion: string, say: (line: string) => void): Promise<number> {
   const [ours, theirs] = await Promise.allSettled([
     answersOf(ottlaNode),

@@ -3,7 +3,7 @@ import { type ApiVersionsResponse, apiVersionsApi } from '@ottla/protocol/messag
 import { BrokerProcess, type BrokerTarget, type RawConnection } from '@ottla/rig'
 import { Caller } from '../security/secured-broker.ts'
 
-/** What came back for the bytes of one request. */
+/** The raw result of one request. */
 export type Reply =
   | { readonly kind: 'frame'; readonly frame: Uint8Array }
   | { readonly kind: 'closed' }
@@ -12,7 +12,7 @@ export type Reply =
 const PRODUCE_KEY = 0
 const LENGTH_BYTES = 4
 
-/** One of the brokers that are compared, with the words that stand for what is its own. */
+/** One of the compared brokers, with the placeholders for its broker-specific values. */
 export class Side {
   readonly name: string
   readonly target: BrokerTarget
@@ -21,7 +21,7 @@ export class Side {
   readonly #user: string | undefined
   #nextCorrelationId = 1
 
-  /** With a `user`, every connection logs in by PLAIN. */
+  /** Connects to a broker. With a `user`, every connection authenticates with SASL/PLAIN. */
   static async meet(target: BrokerTarget, user?: string): Promise<Side> {
     const side = new Side(target, user)
     const { apiKeys } = await side.demand(apiVersionsApi, 0, {})
@@ -44,7 +44,7 @@ export class Side {
   serves(apiKey: number, version: number): boolean {
     const range = this.#versions.get(apiKey)
     if (range === undefined || version < range.min || version > range.max) return false
-    // Kafka 4 lists the oldest versions of Produce for the sake of old clients, and serves them no more.
+    // Kafka 4 advertises the oldest Produce versions for old clients, but does not support them.
     return apiKey !== PRODUCE_KEY || version >= 3 || range.max < 12
   }
 
@@ -61,7 +61,7 @@ export class Side {
     return this.#nextCorrelationId
   }
 
-  /** A request whose answer the comparison itself needs; it is not part of what is compared. */
+  /** Sends a setup request, which is not compared. */
   async demand<Request, Response>(
     api: ApiSpec<Request, Response>,
     version: number,
@@ -79,7 +79,7 @@ export class Side {
   }
 }
 
-/** Sends bytes and waits for one frame, which comes without its length. */
+/** Sends bytes and waits for one frame, returned without its length prefix. */
 export async function exchange(connection: RawConnection, bytes: Uint8Array, timeoutMs: number): Promise<Reply> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<Reply>((resolve) => {

@@ -1,4 +1,4 @@
-/** The connectors that the recordings were made with. They note each call, and fail where their setting `fail` says. */
+/** Ports of the connectors used for the recordings. They log each call and fail as their `fail` setting specifies. */
 import {
   type ConfigDef,
   ConnectError,

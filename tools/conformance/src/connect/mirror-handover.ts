@@ -48,7 +48,10 @@ export async function runMirrorHandover(kafkaVersion: string, say: (line: string
   }
 }
 
-/** The group `late-N` stands among the records of the turn before, so it needs the offset syncs of the other make. */
+/**
+ * Writes one turn's data. Group `late-N` commits within the previous turn's records, so it needs the other
+ * implementation's offset syncs.
+ */
 async function writeTurn(source: Client, turn: number): Promise<void> {
   const headers = [{ key: 'turn', value: Uint8Array.of(0xff, turn) }]
   const records = Array.from({ length: RECORDS_PER_TURN }, (_, index) => ({

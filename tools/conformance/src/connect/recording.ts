@@ -14,7 +14,7 @@ export function differenceOf(ours: unknown, recorded: unknown): string | undefin
     : `\n  ours     ${JSON.stringify(ours)}\n  recorded ${JSON.stringify(recorded)}`
 }
 
-/** Counts how the lines of a recording fared. */
+/** Counts the matching and differing lines of a recording. */
 export class Tally {
   readonly #tell: (line: string) => void
   readonly #excused = new Map<string, number>()

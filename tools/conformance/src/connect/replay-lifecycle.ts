@@ -1,4 +1,4 @@
-/** Lives each recorded connector's life again on a simulated clock, and compares its calls, its states and its dead letters. */
+/** Replays each recorded connector lifecycle on a simulated clock, and compares its calls, states and dead letters. */
 import { SimulatedBroker } from '@ottla/broker/testing'
 import { type Client, connect, succeeded } from '@ottla/client'
 import type { Properties } from '@ottla/connect'
@@ -24,7 +24,7 @@ const settings = {
   'status.storage.partitions': '1',
 }
 
-/** Where we differ on purpose, and what the recorded calls would be then. */
+/** Intentional differences, each with an adjustment of the recorded calls. */
 const intended: Readonly<Record<string, { reason: string; adjust: (calls: string[]) => string[] }>> = {
   'src-flaky-forever': {
     reason: 'a record whose retries a stop interrupts gets no commitRecord, so that its source keeps it',
@@ -152,8 +152,8 @@ function statesOf(status: ConnectorStatus | undefined) {
 }
 
 /**
- * What does not depend on timing: the order of each actor's starts, stops and failures, the records put, and the last offsets flushed.
- * With several tasks, their partitions and the places of their records do.
+ * Extracts the timing-independent facts: each actor's starts, stops and failures in order, the records put, and the
+ * last flushed offsets. With several tasks, partition assignment and record positions depend on timing.
  */
 function outlineOf(calls: readonly string[], hasOneTask: boolean) {
   const methods = ['start', 'stop', 'taskConfigs', 'alterOffsets', ...(hasOneTask ? ['open', 'close'] : [])]

@@ -53,7 +53,7 @@ export function start(bootstrap: string, groupId: string): Promise<RunningWorker
   return startWorker({ properties: connectSettings({ bootstrap, groupId, settings }), plugins })
 }
 
-/** A read is repeated until the cluster has come as far as the recorded one had. */
+/** Replays a request. Reads are retried until the cluster reaches the recorded state. */
 async function replay(
   line: RestLine,
   { url, herder }: RunningWorker,
@@ -69,7 +69,7 @@ async function replay(
     const isEarly = isRead && ours.status === 404 && herder.connectorNames().includes(line.request.split('/')[2] ?? '')
     const intent = isEarly ? undefined : difference && intentOf(line, ours)
     if (intent !== undefined) {
-      // Later lines count on what Kafka refused to do.
+      // Delete the connector, because later lines assume that Kafka rejected it.
       if (ours.status === 201) await herder.deleteConnector((ours.response as { name: string }).name)
       for (const { name, config } of before)
         if (!herder.connectorNames().includes(name)) await herder.putConnector(name, config)

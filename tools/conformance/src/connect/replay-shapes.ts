@@ -33,7 +33,7 @@ export async function replayShapes(file: string, tell: (line: string) => void): 
   return tally.close(file)
 }
 
-/** A read is repeated until the worker has come as far as the recorded one had. */
+/** Replays a request. Reads are retried until the worker reaches the recorded state. */
 async function replay(line: ShapeLine, url: string): Promise<{ status: number; difference: string | undefined }> {
   const isRead = line.request.startsWith('GET')
   for (let attempt = 1; ; attempt += 1) {

@@ -44,7 +44,7 @@ function recordOf({ keyHex, valueHex, value }: Line) {
   return { key: textOf(keyHex), value: value === null ? null : valueHex ? textOf(valueHex) : JSON.stringify(value) }
 }
 
-/** The words of an error are ours. */
+/** Normalizes a dead letter's headers, ignoring the wording of errors. */
 function headersOf(letter: Pick<Line, 'headers'> | undefined): string[] {
   return (letter?.headers ?? []).map(({ key, value }) => (key.includes('.exception.') ? key : `${key}=${value}`))
 }

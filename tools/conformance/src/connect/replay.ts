@@ -5,7 +5,7 @@ import { type ConverterLine, checkConverter, checkTransform, lacksInput } from '
 
 const DIFFERENCES_SHOWN = 50
 
-/** Holds what our converters and transforms make of recorded data against what other ones made. Resolves to whether all is the same. */
+/** Compares Ottla's converters and transforms with recorded results, and returns whether all match. */
 export async function replayConnect(folder: string, tell: (line: string) => void): Promise<boolean> {
   const converters = await replay(join(folder, 'converters.jsonl'), tell, (line: ConverterLine) => {
     return lacksInput(line) ? 'left out' : checkConverter(line)

@@ -16,10 +16,10 @@ interface Validation {
   readonly configs_with_errors?: readonly { readonly name: string }[]
 }
 
-/** Their values are our own words, or depend on the run. */
+/** Fields whose values are free text or depend on the run. */
 const FREE_FIELDS = ['message', 'trace', 'worker_id', 'last_modified']
 
-/** What two workers have to agree on in an answer. Lists count as sets. */
+/** Reduces a response to the parts that must match. Lists are compared as sets. */
 export function essenceOf(request: string, { status, response }: RestAnswer): unknown {
   if (status >= 400) return { status }
   // These list the classes of the worker's own implementation.
@@ -45,7 +45,7 @@ function normalized(value: unknown): unknown {
   return Object.fromEntries(fields.map(([name, field]) => [name, FREE_FIELDS.includes(name) ? '' : normalized(field)]))
 }
 
-/** Where we answer otherwise on purpose: Kafka's status, ours, the request with its body, and why. */
+/** Intentional differences: Kafka's status, Ottla's status, the request with its body, and the reason. */
 const intended: readonly (readonly [recorded: number, ours: number, request: RegExp, reason: string])[] = [
   [500, 400, /./, 'an invalid request is a 400, not a 500'],
   [500, 404, /^GET \/connector-plugins/, 'a class that is not a plug-in is a 404'],

@@ -14,11 +14,11 @@ export interface CheckOptions {
   readonly expectation: Expectation
   /** The folder before a broker opened it. */
   readonly original: string
-  /** A producer that has written nothing since may be forgotten. */
+  /** Producers whose last write is before this time may have expired. */
   readonly forgottenBeforeMs: number
 }
 
-/** Holds what a client sees of the broker against what it should see. Reads only. */
+/** Compares what a client sees with the expectation, without writing anything. */
 export async function checkFolder(client: Client, options: CheckOptions): Promise<Finding[]> {
   const { expectation, original } = options
   const findings: Finding[] = []
@@ -87,7 +87,7 @@ async function producerFinding(
   for (const producer of found) {
     const should = wanted.get(producer.producerId)
     wanted.delete(producer.producerId)
-    // One whose records are all gone is known to the folder alone.
+    // A producer whose records were all deleted is not in the expectation.
     if (should === undefined) continue
     const { newestBatch, ...facts } = should
     differences.push(...valueFinding(subject, aspect, facts, producer).differences)
@@ -103,7 +103,7 @@ export function isForgotten({ lastTimestamp, currentTransactionStart }: Producer
   return lastTimestamp < beforeMs && currentTransactionStart < 0
 }
 
-/** What groups have committed, and in which state each transactional id is. */
+/** Checks committed group offsets and transaction states. */
 async function coordinatorFindings(client: Client, expectation: Expectation): Promise<Finding[]> {
   const findings: Finding[] = []
   const offsets = await viewGroupOffsets(client)
@@ -121,7 +121,10 @@ async function coordinatorFindings(client: Client, expectation: Expectation): Pr
   return findings
 }
 
-/** What the broker does not act on yet is there all the same: the newest value of each key in its own topics. */
+/**
+ * Checks that an internal topic keeps the latest value of each key, including records that the broker does not
+ * interpret.
+ */
 async function internalFindings(client: Client, topic: string, original: string): Promise<Finding[]> {
   const findings: Finding[] = []
   const folders = readdirSync(original).filter((name) => name.slice(0, name.lastIndexOf('-')) === topic)

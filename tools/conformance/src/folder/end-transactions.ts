@@ -8,8 +8,8 @@ import { type Finding, valueFinding } from './finding.ts'
 const TIMEOUT_MS = 60_000
 
 /**
- * A producer that comes back with the transactional id of an open transaction ends it: what it had written is aborted,
- * and the last stable offset of its partitions moves to their end.
+ * Reinitializes the transactional ID of each open transaction, which must abort it and advance the last stable offsets
+ * to the log ends.
  */
 export async function endOpenTransactions(client: Client): Promise<Finding[]> {
   const findings: Finding[] = []
@@ -24,7 +24,7 @@ export async function endOpenTransactions(client: Client): Promise<Finding[]> {
       const isHeld = committed < all
       findings.push({ ...valueFinding(place, 'held by an open transaction', true, isHeld) })
     }
-    // While the abort is being written to the partitions the answer is CONCURRENT_TRANSACTIONS, which passes.
+    // Retry on CONCURRENT_TRANSACTIONS while the abort markers are being written.
     await client.retrying(async () => {
       const given = await client.send(initProducerIdApi, { transactionalId, transactionTimeoutMs: TIMEOUT_MS })
       const error = KafkaError.fromCode(given.errorCode, transactionalId)

@@ -18,7 +18,7 @@ export interface Expectation {
   readonly topics: readonly { readonly name: string; readonly id: string; readonly partitions: number }[]
   /** A topic's own settings, by topic. */
   readonly topicConfigs: ReadonlyMap<string, Readonly<Record<string, string>>>
-  /** What groups have committed: group, then topic and partition. */
+  /** Committed offsets by group, then by topic and partition. */
   readonly groupOffsets: Readonly<Record<string, Readonly<Record<string, CommittedOffset>>>>
   /** Transactional ids, each with its state. */
   readonly transactions: readonly string[]
@@ -37,8 +37,8 @@ type Line =
     }
 
 /**
- * An expectation is lines of JSON: for each partition and isolation its offsets and then its records, and one line
- * with topics and settings. It may be packed with gzip.
+ * Reads an expectation file of JSON lines, optionally gzipped. It has the offsets and records for each partition and
+ * isolation level, and one line of topics and settings.
  */
 export function readExpectation(file: string): Expectation {
   const bytes = readFileSync(file)
@@ -66,7 +66,7 @@ export function readExpectation(file: string): Expectation {
   return { partitions: [...partitions.values()], topics, topicConfigs, groupOffsets, transactions }
 }
 
-/** A moment at which nothing of the folder is old: that of the newest record whose producer gave it its time. */
+/** Returns the latest CreateTime timestamp, a time at which nothing in the directory has expired. */
 export function newestCreateTime({ partitions }: Expectation): number {
   let newest = 0
   for (const { records } of partitions) {

@@ -8,11 +8,11 @@ function record(offset: number, key: string, value: string | null): PlainRecord 
 
 const expected = [record(3, 'a', 'x'), record(4, 'b', 'y'), record(7, 'a', null)]
 
-test('the same records differ in nothing', () => {
+test('reports no differences for equal records', () => {
   expect(recordFinding('t-0', 'records', expected, [...expected]).differences).toEqual([])
 })
 
-test('a missing, a changed, an invented and a misplaced record are each told', () => {
+test('reports missing, changed, unexpected and misplaced records', () => {
   const [first, second, third] = expected as [PlainRecord, PlainRecord, PlainRecord]
   const of = (found: PlainRecord[]) => recordFinding('t-0', 'records', expected, found).differences
   expect(of([first, third])).toEqual([expect.stringContaining('is missing')])
@@ -21,6 +21,6 @@ test('a missing, a changed, an invented and a misplaced record are each told', (
   expect(of([second, first, third])).toEqual([expect.stringContaining('comes after')])
 })
 
-test('of each key the newest record counts, tombstones too', () => {
+test('keeps the latest record of each key, including tombstones', () => {
   expect(newestByKey(expected)).toEqual([record(4, 'b', 'y'), record(7, 'a', null)])
 })

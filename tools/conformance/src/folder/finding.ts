@@ -1,12 +1,12 @@
 import { lineOf, type PlainRecord } from '../view/plain-record.ts'
 
-/** What was held against what: a line of the table. */
+/** The result of one comparison. */
 export interface Finding {
-  /** A partition, or what the whole folder is asked for. */
+  /** A partition, or a property of the whole data directory. */
   readonly subject: string
   readonly aspect: string
   readonly count: number
-  /** Empty where all is as it should be. */
+  /** The differences, empty if the check passed. */
   readonly differences: readonly string[]
 }
 
@@ -16,7 +16,7 @@ export function valueFinding(subject: string, aspect: string, expected: unknown,
   return { subject, aspect, count: 1, differences }
 }
 
-/** Records by offset: those that are missing, those that no producer wrote, and those that have changed. */
+/** Compares records by offset and reports missing, unexpected and changed ones. */
 export function recordFinding(
   subject: string,
   aspect: string,
@@ -39,7 +39,7 @@ export function recordFinding(
   return { subject, aspect, count: expected.length, differences }
 }
 
-/** The newest record of each key; what stands before it may be gone already or yet to go. */
+/** Returns the latest record of each key, because compaction may remove earlier ones at any time. */
 export function newestByKey(records: readonly PlainRecord[]): PlainRecord[] {
   const newest = new Map<string | null, PlainRecord>()
   for (const record of records) newest.set(record.key, record)

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runProgram, ToolError } from '@ottla/rig'
 
-/** A copy of a data folder, to be opened by a broker whose folder this is: the data stands in `data`. */
+/** A copy of a data directory for a broker to open. The files are in its `data` subdirectory. */
 export class FolderCopy {
   readonly folder: string
 
-  /** From a data folder or an archive of one (`.tar.gz`). */
+  /** Copies a data directory, or extracts a `.tar.gz` archive of one. */
   static async of(source: string): Promise<FolderCopy> {
     if (!existsSync(source)) throw new ToolError(`${source} is not there`)
     const copy = new FolderCopy()

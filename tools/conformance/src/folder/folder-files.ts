@@ -6,7 +6,7 @@ import { plainBytes } from '../view/plain-record.ts'
 
 const BATCH_BYTES_MAX = 256 * 1024 * 1024
 
-/** Kinds of metadata that say what no request shows yet. */
+/** Metadata record types that are compared on disk rather than through requests. */
 const silentKinds = new Map([
   [10, 'delegation token'],
   [11, 'SCRAM credential'],

@@ -16,8 +16,8 @@ export interface GoOnOptions {
 }
 
 /**
- * Every idempotent producer of a partition goes on where it stood: its newest batch sent again is known by its
- * offset, one that leaves a gap is refused, and the next one is taken. Writes a record for each.
+ * Resumes each idempotent producer of a partition. A resent last batch must return its original offset, a sequence gap
+ * must be rejected, and the next batch must be accepted. Writes one record per producer.
  */
 export async function goOn(client: Client, options: GoOnOptions): Promise<Finding> {
   const { topic, partition } = options

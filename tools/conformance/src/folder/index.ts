@@ -12,11 +12,11 @@ import { programAtTime } from './program-at-time.ts'
 export interface FolderOptions {
   /** A version of Apache Kafka to open the folder with, instead of Ottla. */
   readonly kafka?: string
-  /** Leave the clock alone and set everything that expires to its largest value. */
+  /** Uses the real clock and sets all expiration times to their maximum instead. */
   readonly clockNow?: boolean
 }
 
-/** How a folder was opened, and what was found then. */
+/** The findings after one way of opening the data directory. */
 export interface FolderRound {
   readonly name: string
   readonly findings: readonly Finding[]
@@ -24,7 +24,7 @@ export interface FolderRound {
 
 const INT32_MAX = 2 ** 31 - 1
 
-/** Producers are remembered for 24.8 days at most, so at today's clock those of an old folder may be forgotten. */
+/** Producer state lasts at most 24.8 days, so an old directory's producers may still expire with the real clock. */
 const largestExpiry = {
   'producer.id.expiration.ms': String(INT32_MAX),
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': String(INT32_MAX),
@@ -33,8 +33,8 @@ const largestExpiry = {
 }
 
 /**
- * Opens a copy of a data folder and holds what clients see against the expectation: at once, after a stop, and after
- * a kill -9; then lets its producers go on. The broker lives at the time of the newest record, where nothing has
+ * Opens a copy of a data directory and checks it against the expectation: initially, after a clean restart and after a
+ * kill -9. Then resumes its producers. The broker's clock is set to the latest record's time, so that nothing has
  * expired.
  */
 export async function judgeFolder(

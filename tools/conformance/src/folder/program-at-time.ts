@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { type BrokerProgram, workspaceFolder } from '@ottla/rig'
 
-/** The program with the wall clock of another time, which goes on from there. For programs that run on Node. */
+/** Wraps a Node program so that its wall clock starts at the given time. */
 export function programAtTime(program: BrokerProgram, ms: number): BrokerProgram {
   const preload = pathToFileURL(join(workspaceFolder(), 'tools/conformance/drivers/clock-at.mjs')).href
   return {

@@ -3,7 +3,7 @@ import type { FolderRound } from './index.ts'
 
 const SHOWN_DIFFERENCES = 3
 
-/** Subjects down, aspects across, for each round; below it the first differences of each cell that has some. */
+/** Renders a round as a table of subjects and aspects, followed by the first differences of each failed cell. */
 export function renderRound({ name, findings }: FolderRound): string {
   const unique = (values: readonly string[]) => [...new Set(values)]
   const aspects = unique(findings.map(({ aspect }) => aspect))

@@ -28,7 +28,7 @@ const topics: readonly { name: string; partitions?: number; configs?: Record<str
   { name: WORKED_TOPIC, partitions: 3 },
 ]
 
-/** Everything that a folder can hold and a client can see. */
+/** Fills a broker with every kind of state that a client can observe. */
 export async function fill(client: Client): Promise<void> {
   for (const { name, partitions = 1, configs } of topics) {
     succeeded(await client.admin.topics.create([{ name, partitions, ...(configs === undefined ? {} : { configs }) }]))
@@ -53,7 +53,7 @@ export async function fill(client: Client): Promise<void> {
   await fillTransactions(client, WORKED_TOPIC, 'first')
 }
 
-/** What the next broker writes: producers of the first go on, all else goes on as well. Gives what was not right. */
+/** Continues the previous broker's producers and groups on the next broker. Returns the problems found. */
 export async function goOnEverywhere(
   client: Client,
   by: string,

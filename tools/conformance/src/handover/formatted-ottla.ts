@@ -2,7 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type BrokerProgram, lastLines, ottla, runProgram } from '@ottla/rig'
 
-/** Ottla on a folder that was formatted for a release: `3.9` for one that Apache Kafka 3.9 can open, too. */
+/** Describes Ottla with its directory formatted for a release, such as `3.9` for compatibility with Kafka 3.9. */
 export function formattedOttla(release: string | undefined): BrokerProgram {
   const program = ottla()
   return {

@@ -16,7 +16,7 @@ import { ask } from './requests.ts'
 import { fillShareGroup, goOnInShareGroup, LIVING_SHARE, patientShareGroups } from './share-groups.ts'
 import { fillStreamsGroup, goOnInStreamsGroup, LIVING_STREAMS, patientStreamsGroups } from './streams-groups.ts'
 
-/** Members outlive every change of hands: no broker may remove one for the heartbeats that it missed meanwhile. */
+/** Long session timeouts, so that members survive the downtime of a handover. */
 export const patientGroups = {
   ...patientShareGroups,
   'group.max.session.timeout.ms': '1800000',
@@ -31,7 +31,7 @@ const OFFSET_FETCH_BY_NAME = 9
 const LIVING_CLASSIC = 'living-classic'
 const LIVING_CONSUMER = 'living-consumer'
 
-/** Groups of every kind: offsets alone, a classic group with a member, one of the consumer protocol where it is served. */
+/** Creates groups of every kind: offsets only, classic, and consumer protocol if it is supported. */
 export async function fillGroups(client: Client, topic: string, by: string): Promise<void> {
   await fillShareGroup(client, `${LIVING_SHARE}-${by}`)
   await commit(client, `offsets-of-${by}`, topic, [11, 22])
@@ -46,7 +46,7 @@ export async function fillGroups(client: Client, topic: string, by: string): Pro
   await commit(client, group, topic, [8, 9], member, epoch)
 }
 
-/** Until every group of a view is loaded: while its log is being read, a list of groups leaves it out. */
+/** Waits until all groups in the view are loaded, because ListGroups omits groups that are still loading. */
 export async function groupsLoaded(client: Client, view: ReadonlyMap<string, readonly string[]>): Promise<void> {
   for (const groupId of groupsOf(view)) {
     const request = { groups: [{ groupId, topics: [] }] }
@@ -54,7 +54,7 @@ export async function groupsLoaded(client: Client, view: ReadonlyMap<string, rea
   }
 }
 
-/** Every member that lives goes on as if nothing had happened. Gives what was not right. */
+/** Checks that every live member can continue unaffected. Returns the problems found. */
 export async function goOnInGroups(client: Client, view: ReadonlyMap<string, readonly string[]>): Promise<string[]> {
   const differences: string[] = []
   for (const groupId of groupsOf(view)) {
@@ -72,7 +72,7 @@ export async function goOnInGroups(client: Client, view: ReadonlyMap<string, rea
   return differences
 }
 
-/** Whether the broker speaks the consumer protocol; one that does not by its feature levels says so in the answer. */
+/** Whether the broker supports the consumer protocol at its current feature levels. */
 export async function servesConsumerGroups(client: Client): Promise<boolean> {
   const connection = await client.anyConnection()
   if (connection.versionsOf(consumerGroupHeartbeatApi.key) === undefined) return false
@@ -147,7 +147,7 @@ async function joinClassic(
 async function goOnClassic(client: Client, groupId: string): Promise<void> {
   const described = await ask(client, describeGroupsApi, { groups: [groupId] }, ({ groups }) => groups[0]!.errorCode)
   const [member] = described.groups[0]!.members
-  // The generation shows nowhere: it is the one that the group began with.
+  // No API reports the generation, so use the group's first one.
   const facts = { groupId, memberId: member!.memberId, groupInstanceId: member!.groupInstanceId, generationId: 1 }
   await ask(client, heartbeatApi, facts, ({ errorCode }) => errorCode)
 }
@@ -164,7 +164,7 @@ async function joinConsumer(client: Client, groupId: string, topic: string, memb
     rackId: 'rack-1',
     instanceId: `instance-of-${groupId}`,
   })
-  // What it has been given it owns from here on, and says so.
+  // Acknowledge the assignment as owned.
   const topicPartitions = first.assignment?.topicPartitions ?? []
   const { memberEpoch } = await heartbeat(client, {
     groupId,

@@ -19,10 +19,10 @@ export interface HandoverStep {
 
 type Ending = 'stop' | 'kill'
 
-/** Kafka 3.9 speaks the consumer protocol where it is told to; for the others this is what they do anyway. */
+/** Kafka 3.9 needs this setting for the consumer protocol. Other brokers enable it by default. */
 const settings = { ...patientGroups, 'group.coordinator.rebalance.protocols': 'classic,consumer' }
 
-/** Folders by what they are formatted for, and the versions of Apache Kafka that must open them. */
+/** The releases to format for, and the Kafka versions that must be able to open each. */
 const handovers: readonly { readonly release: string | undefined; readonly kafkas: readonly string[] }[] = [
   { release: '3.9', kafkas: ['3.9.1', '4.3.1'] },
   { release: undefined, kafkas: ['4.3.1'] },
@@ -35,9 +35,9 @@ export interface HandoverOptions {
 }
 
 /**
- * Fills a folder with Ottla, lets Apache Kafka take over a copy, write to it and give it back, and compares at each
- * change of hands what a client sees. Every time after a stop and after a kill -9. Throws a ToolError where there is no
- * Java or no Kafka to be had.
+ * Fills a data directory with Ottla, lets Apache Kafka open and write to a copy, and hands it back. Compares the
+ * client's view at each handover, after both a clean stop and a kill -9. Throws a `ToolError` if Java or Kafka is
+ * unavailable.
  */
 export async function handOver({ only = '', onStep }: HandoverOptions): Promise<readonly HandoverStep[]> {
   await findJava()
@@ -96,7 +96,10 @@ type Note = (step: string, differences: readonly string[]) => void
 async function takeOver(filled: FilledFolder, kafka: BrokerProgram, ending: Ending, note: Note): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-handover-copy-'))
   const viewOptions = viewOf(filled.release)
-  /** One broker's time with the folder: what it sees, what it ends, what it writes; gives what the next one must see. */
+  /**
+   * Runs one broker on the directory: checks its view, ends transactions and writes. Returns the view that the next
+   * broker must have.
+   */
   const turn = async (broker: BrokerProcess, name: string, before: WholeView, last: string, by: string) => {
     await withClient(broker, (client) => groupsLoaded(client, before))
     const found = await withoutPrepared(broker, last, viewOptions)
@@ -138,7 +141,7 @@ async function takeOver(filled: FilledFolder, kafka: BrokerProgram, ending: Endi
   }
 }
 
-/** What must be as it was: all but what the broker is still carrying out. */
+/** Returns the broker's view without the transactions that it is still completing. */
 async function withoutPrepared(broker: BrokerProcess, by: string, options: GroupViewOptions): Promise<WholeView> {
   const view = await withClient(broker, (client) => viewWhole(client, options))
   const kept = [...view].filter(([subject]) => !isPrepared(subject, by))
@@ -150,14 +153,14 @@ async function withoutPrepared(broker: BrokerProcess, by: string, options: Group
   )
 }
 
-/** A folder of 3.9 has no level of group.version: later brokers keep its consumer groups and do not describe them. */
+/** A 3.9 directory has no `group.version`, so later brokers keep its consumer groups but do not describe them. */
 function viewOf(release: string | undefined): GroupViewOptions {
   return { withoutConsumerMembers: release !== undefined }
 }
 
 /**
- * Kafka 4.3.1 that starts after a kill -9 may call a decided transaction complete while its partitions have no leader
- * yet, and then never writes the markers (its own folders too): so no broker is held to that here.
+ * After a kill -9, Kafka 4.3.1 may complete a prepared transaction while its partitions have no leader and never write
+ * the markers, even with its own data. Skip that check in this case.
  */
 function forgetsDecisions(name: string, ending: Ending): boolean {
   return name === 'kafka 4.3.1' && ending === 'kill'

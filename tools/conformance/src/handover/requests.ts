@@ -3,7 +3,7 @@ import { type ApiSpec, KafkaError, type MessageInput } from '@ottla/protocol'
 import { findCoordinatorApi, produceApi } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 
-/** Sends a request to the only node there is, again while its coordinators load; `errorCode` finds what went wrong. */
+/** Sends a request to the single node, retrying while coordinators load. `errorCode` extracts the response's error. */
 export async function ask<Req, Res>(
   client: Client,
   api: ApiSpec<Req, Res>,
@@ -20,7 +20,7 @@ export async function ask<Req, Res>(
   })
 }
 
-/** The topics of the coordinators are made when one is first looked for. */
+/** Sends FindCoordinator requests, which create the coordinators' internal topics. */
 export async function wakeCoordinators(client: Client): Promise<void> {
   for (const keyType of [0, 1]) {
     const request = { keyType, coordinatorKeys: ['anybody'] }
@@ -35,7 +35,7 @@ export interface BatchOptions {
   readonly isTransactional?: boolean
 }
 
-/** The last version in which a transactional producer has told its coordinator of each partition before. */
+/** The last Produce version in which a transactional producer adds its partitions explicitly. */
 const PRODUCE_BEFORE_TRANSACTION_V2 = 11
 
 export async function produceBatch(

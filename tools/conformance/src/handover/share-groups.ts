@@ -43,7 +43,7 @@ export async function fillShareGroup(client: Client, groupId: string): Promise<v
   await work(client, groupId, [{ firstOffset: 0, lastOffset: 3, acknowledgeTypes: VERDICTS }])
 }
 
-/** The broker must see no reason for a new epoch, and deliver only the released record again. */
+/** Checks that the share group keeps its epoch and redelivers only the released record. */
 export async function goOnInShareGroup(client: Client, groupId: string): Promise<void> {
   const { groups } = await ask(
     client,

@@ -16,7 +16,7 @@ export const patientStreamsGroups = {
   'group.streams.assignment.interval.ms': '0',
 } as const
 
-/** Leaves a streams group in the middle of a rebalance: `first` has to give a task up for `second`. */
+/** Leaves a streams group mid-rebalance, with `first` required to revoke a task for `second`. */
 export async function fillStreamsGroup(client: Client, groupId: string, topic: string): Promise<void> {
   if (!(await servesStreamsGroups(client))) return
   const topology = { subtopologies: [{ subtopologyId: '0', sourceTopics: [topic] }] }
@@ -37,7 +37,7 @@ export async function fillStreamsGroup(client: Client, groupId: string, topic: s
   await heartbeat(client, { groupId, memberId: 'first', memberEpoch })
 }
 
-/** The rebalance must still wait, and the broker must see no reason for another: it reads the records as they were meant. */
+/** Checks that the streams group's rebalance is still pending and that the broker has not started another. */
 export async function goOnInStreamsGroup(client: Client, groupId: string): Promise<void> {
   if (!(await servesStreamsGroups(client))) return
   const describe = async () =>

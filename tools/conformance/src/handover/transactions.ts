@@ -16,7 +16,10 @@ import { viewPartition } from '../view/partition-view.ts'
 import { bytesOf } from '../view/plain-record.ts'
 import { ask, produceBatch } from './requests.ts'
 
-/** What a client of the days before transaction.version 2 sends, so that nothing is added or bumped unasked. */
+/**
+ * API versions from before `transaction.version` 2, so that the broker adds no partitions and bumps no epochs
+ * implicitly.
+ */
 const versions = { addPartitions: 3, txnOffsetCommit: 4, endTxn: 4 } as const
 const TIMEOUT_MS = 900_000
 const TRANSACTION_STATE = '__transaction_state'
@@ -31,8 +34,8 @@ interface Producer {
 }
 
 /**
- * Transactions in every state that outlives a broker: committed and aborted ones, each with offsets of a group, and one
- * that is open. `prepare` adds the one that a broker dies of.
+ * Creates committed, aborted and open transactions; the completed ones include group offsets. `prepare` adds a prepared
+ * one.
  */
 export async function fillTransactions(client: Client, topic: string, by: string): Promise<void> {
   for (const [name, isCommitted] of [
@@ -46,7 +49,9 @@ export async function fillTransactions(client: Client, topic: string, by: string
   await begin(client, `open-by-${by}`, { topic, partition: 1 })
 }
 
-/** What is open goes on by one batch, and those that another broker left open are committed. Gives what was not right. */
+/**
+ * Adds a batch to the open transactions and commits those that another broker left open. Returns the problems found.
+ */
 export async function goOnInTransactions(client: Client, topic: string, by: string): Promise<string[]> {
   for (const [transactionalId, text] of await viewTransactions(client)) {
     if (!text.startsWith('Ongoing') || transactionalId.endsWith(`-by-${by}`)) continue
@@ -61,8 +66,8 @@ export async function goOnInTransactions(client: Client, topic: string, by: stri
 }
 
 /**
- * A transaction that is decided and not yet carried out: its records and offsets are there, and so is the record of the
- * decision, which no broker has seen yet. The broker must be stopped or killed after this. Its topic is its own.
+ * Creates a prepared transaction on its own topic by writing the decision record behind the coordinator's back. The
+ * broker must be stopped or killed afterwards.
  */
 export async function prepare(client: Client, by: string): Promise<void> {
   const topic = preparedTopic(by)
@@ -77,7 +82,7 @@ export async function prepare(client: Client, by: string): Promise<void> {
   const writer = new Writer()
   writer.int16(version)
   transactionLogValue.write(writer, decided, version)
-  // This name alone may write to topics that belong to the brokers.
+  // Only this client ID may write to internal topics.
   const privileged = await connect({
     logger: false,
     bootstrapServers: await bootstrapOf(client),
@@ -91,8 +96,8 @@ export async function prepare(client: Client, by: string): Promise<void> {
 }
 
 /**
- * The next broker has carried out what the last one decided. Gives what was not right. Kafka calls a transaction complete
- * as soon as its markers are on their way, so this waits for what they bring about.
+ * Checks that the next broker completed the prepared transaction, and returns the problems found. Waits for the
+ * effects, because Kafka reports completion while markers are still in flight.
  */
 export async function carriedOut(client: Client, by: string): Promise<string[]> {
   let differences = await notCarriedOut(client, by)
@@ -114,7 +119,7 @@ async function notCarriedOut(client: Client, by: string): Promise<string[]> {
   return differences
 }
 
-/** Whether this is about what the next broker is still to carry out. */
+/** Whether the subject belongs to the prepared transaction. */
 export function isPrepared(subject: string, by: string): boolean {
   return subject.includes(`prepared-by-${by}`)
 }
@@ -184,7 +189,7 @@ async function end(client: Client, producer: Producer, committed: boolean): Prom
   await settled(client, producer.transactionalId)
 }
 
-/** The state of a transaction whose markers are written: they follow the decision, and what a client sees moves till then. */
+/** Waits until a transaction's markers are written, and returns its state. */
 function settled(client: Client, transactionalId: string): Promise<string | undefined> {
   return client.retrying(async () => {
     const state = (await viewTransactions(client)).get(transactionalId)?.split(' ')[0]
@@ -200,7 +205,7 @@ async function describe(client: Client, transactionalId: string): Promise<Produc
   return { transactionalId, producerId, producerEpoch }
 }
 
-/** The newest record of a transactional id, and where it stands. */
+/** Returns a transactional ID's latest state record and its partition. */
 async function stateRecord(
   client: Client,
   transactionalId: string,

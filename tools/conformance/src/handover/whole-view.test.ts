@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { viewDifferences } from './whole-view.ts'
 
-test('each line that only one of two views has is told with its subject', () => {
+test('reports each line that only one view has, with its subject', () => {
   const expected = new Map([
     ['topics', ['a', 'b']],
     ['a-0: read_committed', ['from 0 to 2', 'x', 'y']],

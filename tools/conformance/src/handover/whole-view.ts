@@ -41,7 +41,7 @@ export async function viewWhole(client: Client, options: GroupViewOptions = {}):
   return view
 }
 
-/** Lines that one has and the other has not. */
+/** Lists the lines that appear in only one of the views. */
 export function viewDifferences(expected: WholeView, found: WholeView): string[] {
   const differences: string[] = []
   for (const subject of new Set([...expected.keys(), ...found.keys()])) {

@@ -21,12 +21,12 @@ const settings = {
   'group.initial.rebalance.delay.ms': '0',
 }
 
-/** Lets clients of others work with `ottla rest` in front of this broker. Resolves to whether all went well. */
+/** Tests `ottla rest` with third-party clients, and returns whether all passed. */
 export async function judgeRestProxy(program: BrokerProgram, tell: Tell): Promise<boolean> {
   const python = await bringWithPip(packages, tell)
   const broker = await BrokerProcess.launch(program, { settings })
   try {
-    // Builds the program of the proxy where the broker is another one.
+    // Build the CLI for the proxy, even if the broker is Apache Kafka.
     await ottla().prepare({ folder: broker.folder, ports: [], settings: {} })
     const proxy = await startRestProcess(broker.bootstrap)
     const driver = join(workspaceFolder(), 'tools/conformance/drivers/rest-clients.py')

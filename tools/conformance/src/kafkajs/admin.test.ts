@@ -19,7 +19,7 @@ afterAll(async () => {
   await broker.stop()
 })
 
-/** What a call gives, or what it rejects with. */
+/** Returns a call's result or its rejection. */
 async function outcomeOf(act: (admin: ours.Admin) => Promise<unknown>, admin: ours.Admin) {
   try {
     return { result: await act(admin) }
@@ -29,14 +29,14 @@ async function outcomeOf(act: (admin: ours.Admin) => Promise<unknown>, admin: ou
   }
 }
 
-/** The same call by KafkaJS, which has to have the same outcome. */
+/** Makes the call with both Ottla and KafkaJS, and expects the same outcome. */
 async function both(act: (admin: ours.Admin) => Promise<unknown>): Promise<unknown> {
   const outcome = await outcomeOf(act, admins.ours)
   expect(outcome).toEqual(await outcomeOf(act, admins.theirs))
   return 'result' in outcome ? outcome.result : outcome
 }
 
-it('makes, changes and describes topics as KafkaJS does', async () => {
+it('creates, alters and describes topics as KafkaJS does', async () => {
   const created = { topic: 'one', numPartitions: 2, configEntries: [{ name: 'retention.ms', value: '1000000' }] }
   expect(await admins.ours.createTopics({ topics: [created, { topic: 'two' }] })).toBe(true)
   expect(await both((admin) => admin.createTopics({ topics: [{ topic: 'one' }] }))).toBe(false)
@@ -99,7 +99,7 @@ it('looks up and sets offsets, also of groups that KafkaJS has reset', async () 
   expect(await fetch()).toMatchObject([{ partitions: [{ offset: '2' }, { offset: '-1' }] }])
   await admins.ours.resetOffsets({ groupId: 'g', topic: 'offsets', earliest: false })
   expect(await fetch()).toMatchObject([{ partitions: [{ offset: '3' }, { offset: '0' }] }])
-  // What KafkaJS leaves behind where it has reset a group.
+  // Recreate the state that KafkaJS leaves after resetting a group.
   const client = await connect({ bootstrapServers: broker.bootstrap })
   await client.admin.groups.commit(
     'g',
@@ -137,7 +137,7 @@ it('describes and deletes groups as KafkaJS does', async () => {
   expect(await admins.ours.deleteGroups(['readers'])).toEqual([{ groupId: 'readers', errorCode: 0 }])
 })
 
-it('asks for reassignments and access lists as KafkaJS does', async () => {
+it('handles reassignments and ACLs as KafkaJS does', async () => {
   await admins.ours.createTopics({ topics: [{ topic: 'moved' }] })
   await both((admin) => admin.listPartitionReassignments({}))
   const move = (replicas: number[]) => ({

@@ -13,7 +13,7 @@ beforeAll(async () => {
 
 afterAll(() => broker.stop())
 
-/** What the cluster that assigners get answers to all that can be asked of it. */
+/** Returns the result of every method of the cluster object that assigners receive. */
 async function answersOf({ Kafka, PartitionAssigners }: Library, groupId: string): Promise<Record<string, unknown>> {
   const answers: Record<string, unknown> = {}
   const assigner: ours.PartitionAssigner = (context) => {

@@ -10,7 +10,7 @@ beforeAll(async () => {
 })
 afterAll(() => broker.stop())
 
-it('compresses and decompresses by the codec that a program has set', async () => {
+it('uses a codec that the application has registered', async () => {
   const { Snappy } = CompressionTypes
   const before = CompressionCodecs[Snappy]
   const calls: string[] = []

@@ -10,7 +10,7 @@ let count = 0
 const consumers: Consumer[] = []
 
 beforeAll(async () => {
-  // The first members of a group wait for no others.
+  // Disable the initial rebalance delay.
   broker = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
   client = await connect({ bootstrapServers: broker.bootstrap })
 })
@@ -24,7 +24,7 @@ afterAll(async () => {
   await broker.stop()
 })
 
-/** A new topic with these values, the partitions in turn. */
+/** Creates a topic with these values, spread round-robin over its partitions. */
 async function topicOf(values: readonly string[], partitions = 1): Promise<string> {
   count += 1
   const name = `topic-${count}`
@@ -76,7 +76,7 @@ describe('eachMessage', () => {
     expect(await committedOf(topic)).toEqual([1])
   })
 
-  it('gets every message once, with all that KafkaJS tells, and commits what is handled', async () => {
+  it('delivers every message once with all KafkaJS fields, and commits handled messages', async () => {
     const topic = await topicOf(['a', 'b', 'c'])
     const consumer = await consumerOf(topic)
     const seen: unknown[] = []
@@ -98,7 +98,7 @@ describe('eachMessage', () => {
     await until(() => expect(seen.slice(3)).toEqual(['d']))
   })
 
-  it('tries a message again that its handler fails at, and crashes when no attempt is left', async () => {
+  it('retries a message whose handler throws, and crashes when retries are exhausted', async () => {
     const topic = await topicOf(['good', 'bad', 'good'])
     const consumer = await consumerOf(topic, { retry: { retries: 2, restartOnFailure: async () => false } })
     const crash = new Promise<Record<string, unknown>>((resolve) => {
@@ -119,7 +119,7 @@ describe('eachMessage', () => {
     expect(await committedOf(topic)).toEqual([1])
   })
 
-  it('pauses a partition after the message at which it was told to, and goes on behind it', async () => {
+  it('pauses a partition after the current message and resumes at the next one', async () => {
     const topic = await topicOf(['a', 'b', 'c'])
     const consumer = await consumerOf(topic)
     const seen: string[] = []
@@ -154,7 +154,7 @@ describe('eachMessage', () => {
     await until(() => expect(seen.join('')).toMatch(/cabcabc$/))
   })
 
-  it('begins where the program seeks to when it joins the group', async () => {
+  it('starts at the offset that the application seeks to when it joins the group', async () => {
     const topic = await topicOf(['a', 'b', 'c'])
     const consumer = await consumerOf(topic)
     const seen: string[] = []
@@ -203,7 +203,7 @@ describe('eachBatch', () => {
     expect(seen.get(1)).toEqual(values.filter((value) => Number(value) % 4 === 1))
   })
 
-  it('hands over again what a handler has not resolved', async () => {
+  it('redelivers messages that the handler has not resolved', async () => {
     const topic = await topicOf(['a', 'b', 'c', 'd'])
     const consumer = await consumerOf(topic)
     const seen: string[] = []
@@ -224,7 +224,7 @@ describe('eachBatch', () => {
     await until(async () => expect(await committedOf(topic)).toEqual([4]))
   })
 
-  it('tells a handler of a rebalance by heartbeat, and loses nothing that it has left', async () => {
+  it('reports a rebalance through heartbeat and loses no unhandled messages', async () => {
     const topic = await topicOf(['a', 'b', 'c', 'd'], 2)
     const seen: string[] = []
     const first = await consumerOf(topic, { heartbeatInterval: 50 })
@@ -236,7 +236,7 @@ describe('eachBatch', () => {
           seen.push(message.value!.toString())
           resolveOffset(message.offset)
           isWaiting = true
-          // Without a rebalance it would go on for ever.
+          // Only a rebalance ends this loop.
           if (seen.length < 3) for (;;) await heartbeat()
         }
       },
@@ -247,7 +247,7 @@ describe('eachBatch', () => {
     await until(() => expect([...seen].sort()).toEqual(['a', 'b', 'c', 'd']))
   })
 
-  it('stops after the message that a handler is at', async () => {
+  it('stops after the message that is being handled', async () => {
     const topic = await topicOf(['a', 'b', 'c'])
     const consumer = await consumerOf(topic)
     const seen: string[] = []
@@ -269,7 +269,7 @@ describe('eachBatch', () => {
   })
 })
 
-it('commits what it is told to, with metadata, and describes its group', async () => {
+it('commits explicit offsets with metadata, and describes its group', async () => {
   const topic = await topicOf(['a', 'b', 'c'])
   const consumer = await consumerOf(topic)
   expect(() => consumer.seek({ topic, partition: 0, offset: '1' })).toThrow('run must be called first')

@@ -15,7 +15,7 @@ beforeAll(async () => {
 
 afterAll(() => broker.stop())
 
-/** The last payload of each event, from the life of a producer, a consumer and an admin. */
+/** Returns the last payload of each event from a producer, a consumer and an admin client. */
 async function eventsOf({ Kafka, logLevel }: Library, topic: string): Promise<Map<string, Payload>> {
   const kafka = new Kafka({ brokers: [broker.bootstrap], clientId: 'me', logLevel: logLevel.NOTHING })
   const admin = kafka.admin()
@@ -55,7 +55,7 @@ async function eventsOf({ Kafka, logLevel }: Library, topic: string): Promise<Ma
 
 const lasting = /Offset|^offsetLag|highWatermark|batchSize|groupProtocol|isLeader|memberAssignment|topics/
 
-/** What has to be the same at any time and on any machine. */
+/** Reduces a payload to the parts that do not depend on time or machine. */
 function shapeOf(payload: Payload, topic: string): unknown {
   if (payload === null || payload === undefined) return payload
   const text = JSON.stringify(payload).replaceAll(`"${topic}"`, '"topic"')
@@ -63,7 +63,7 @@ function shapeOf(payload: Payload, topic: string): unknown {
   return Object.fromEntries(entries.map(([name, value]) => [name, lasting.test(name) ? value : typeof value]))
 }
 
-it('tells what KafkaJS tells', async () => {
+it('emits the same events as KafkaJS', async () => {
   const own = await eventsOf(ours, 'own')
   const theirs = await eventsOf(kafkajs as unknown as Library, 'theirs')
   const names = [...theirs.keys()].filter((name) => !name.endsWith('request_queue_size'))

@@ -10,7 +10,7 @@ const makers = { ours, theirs: kafkajs as unknown as Pick<typeof ours, 'Kafka'> 
 interface Member {
   readonly consumer: ours.Consumer
   readonly maker: keyof typeof makers
-  /** As its last round has given it. */
+  /** The result of the member's last rebalance. */
   joined: { readonly isLeader: boolean; readonly memberAssignment: ours.IMemberAssignment } | undefined
 }
 
@@ -46,7 +46,7 @@ async function leave(member: Member): Promise<void> {
   await member.consumer.disconnect()
 }
 
-/** Every partition has one owner, every member has its share, and one of them leads: gives who. */
+/** Waits until the group is stable and every member has partitions, and returns the leader. */
 async function leaderOfSettled(): Promise<string> {
   await until(() => {
     const shares = [...members].map(({ joined }) => joined?.memberAssignment.shared ?? [])
@@ -65,7 +65,7 @@ it('shares a group with KafkaJS while members come and go, whichever leads', { t
   const producer = kafka.producer()
   await producer.connect()
   let count = 0
-  /** Some messages for each partition, and all that were written have been read. */
+  /** Writes to each partition and waits until all messages are consumed. */
   const write = async () => {
     const messages = Array.from({ length: 30 }, (_, index) => ({
       value: String(count + index),
@@ -94,7 +94,7 @@ it('shares a group with KafkaJS while members come and go, whichever leads', { t
   await leave(second)
   await settle()
 
-  // Once each, but for what was read and not committed when a member had to let go of its partition.
+  // Duplicates are allowed only for messages that were uncommitted when their partition was revoked.
   expect(seen.length - count).toBeLessThan(count / 10)
   const ends = await admin.fetchTopicOffsets('shared')
   await until(async () => {

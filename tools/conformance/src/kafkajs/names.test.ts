@@ -44,7 +44,7 @@ it('has a version that libraries accept for KafkaJS', () => {
   expect(require('@ottla/kafkajs/package.json').version).toMatch(/^2\./)
 })
 
-it('makes errors that look like those of KafkaJS', () => {
+it('creates errors with the same shape as those of KafkaJS', () => {
   const cause = Object.assign(new Error('the cause'), { type: 'X', code: 7, retriable: true })
   const metadata = {
     topic: 't',
@@ -87,7 +87,7 @@ it('makes errors that look like those of KafkaJS', () => {
   }
 })
 
-/** The classes that an error is of, up to `Error` and beyond. */
+/** Returns the class names in an error's prototype chain. */
 function chainOf(error: object): string[] {
   const prototype = Object.getPrototypeOf(error) as object | null
   return prototype === null ? [] : [prototype.constructor.name, ...chainOf(prototype)]

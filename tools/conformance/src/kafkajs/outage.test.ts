@@ -6,7 +6,7 @@ import { Kafka } from '@ottla/client/kafkajs'
 import { expect, it } from 'vitest'
 import { until } from './until.ts'
 
-it('tells of a cluster that is down as soon as the settings for retries say, and goes on when it is back', async () => {
+it('reports an outage according to the retry settings, and recovers afterwards', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'ottla-outage-'))
   let broker = await startDiskBroker({ directory, settings: { 'group.initial.rebalance.delay.ms': '0' } })
   const { port } = broker.broker.listeners[0]!

@@ -21,7 +21,7 @@ function kafka() {
   return new ours.Kafka({ brokers: [broker.bootstrap], logLevel: ours.logLevel.NOTHING })
 }
 
-/** Without the name of the topic. */
+/** Returns a partition's records without the topic name. */
 async function recordsOf(topic: string, partition: number) {
   const records: object[] = []
   const { latest } = await client.admin.offsets(topic, partition)
@@ -62,7 +62,7 @@ describe('the producer of the KafkaJS API', () => {
     }
   })
 
-  it('tells where each partition of a batch begins, and spreads messages without keys', async () => {
+  it("returns each partition's base offset, and spreads messages without keys", async () => {
     const producer = kafka().producer()
     await producer.connect()
     const messages = Array.from({ length: 6 }, (_, index) => ({ value: String(index) }))

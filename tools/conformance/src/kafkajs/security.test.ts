@@ -41,13 +41,13 @@ async function topicsBy(config: Omit<KafkaConfig, 'brokers'>): Promise<string[]>
   }
 }
 
-it('encrypts connections as Node does by the same options', async () => {
+it('passes TLS options to Node', async () => {
   expect(await topicsBy({ ssl: { ca: [authority.certificate] } })).toEqual(['one'])
   await expect(topicsBy({ ssl: true })).rejects.toThrow(/certificate/)
   await expect(topicsBy({})).rejects.toThrow('closed the connection')
 })
 
-it('takes the sockets that a program makes', async () => {
+it('uses a custom socket factory', async () => {
   let count = 0
   const socketFactory: ISocketFactory = ({ host, port, ssl, onConnect }) => {
     count += 1

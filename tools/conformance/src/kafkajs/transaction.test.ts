@@ -36,7 +36,7 @@ async function reading(topic: string): Promise<string[]> {
   return seen
 }
 
-it('shows what is committed and nothing of what is aborted', async () => {
+it('exposes committed records and hides aborted ones', async () => {
   const producer = await producerOf('one')
   const seen = await reading('written')
   for (const value of ['a', 'b', 'c']) {
@@ -54,7 +54,7 @@ it('shows what is committed and nothing of what is aborted', async () => {
   await until(() => expect(seen).toEqual(['a', 'aa', 'c', 'cc', 'd']))
 })
 
-it('goes on after a transaction that cannot be committed', async () => {
+it('continues after a transaction that cannot be committed', async () => {
   const producer = await producerOf('two')
   const seen = await reading('second')
   const failing = await producer.transaction()
@@ -79,7 +79,7 @@ it('is fenced off by a producer that takes over', async () => {
   })
 })
 
-it('commits offsets of what was read with what was written', async () => {
+it('commits consumed offsets together with produced records', async () => {
   const source = await producerOf('source')
   await source.send({ topic: 'orders', messages: [{ value: '1' }, { value: '2' }] })
   const producer = await producerOf('four')

@@ -1,6 +1,6 @@
 /**
- * Programs that were written against KafkaJS's own declarations go on compiling, in whole or in parts: what has KafkaJS's types
- * is taken here, and what comes from here is taken where KafkaJS's types are wanted.
+ * Checks that Ottla's types and KafkaJS's are assignable in both directions, so that code written for KafkaJS still
+ * compiles.
  */
 import * as ours from '@ottla/kafkajs'
 import type * as theirs from 'kafkajs'
@@ -11,7 +11,7 @@ declare function some<T>(): T
 
 const { Kafka } = ours
 
-// What a program gives.
+// Values that an application passes in.
 const kafka = new Kafka(some<theirs.KafkaConfig>())
 const producer = kafka.producer(some<theirs.ProducerConfig>())
 const consumer = kafka.consumer(some<theirs.ConsumerConfig>())
@@ -39,7 +39,7 @@ void admin.createAcls({ acl: some<theirs.AclEntry[]>() })
 void admin.describeAcls(some<theirs.AclFilter>())
 void admin.alterPartitionReassignments({ topics: some<theirs.PartitionReassignment[]>() })
 
-// What a program gets.
+// Values that an application receives.
 takes<theirs.Kafka>(kafka)
 takes<theirs.Admin>(admin)
 takes<theirs.Producer>(producer)

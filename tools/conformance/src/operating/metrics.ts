@@ -11,7 +11,7 @@ interface Family {
   readonly attributes: readonly { readonly name: string }[]
 }
 
-/** Asks a broker by Jolokia for each metric of a `metrics-broker.jsonl`. Each has to be there, or in the table of absent ones. */
+/** Checks through Jolokia that each metric in `metrics-broker.jsonl` is served or listed as absent. */
 export async function checkMetrics(file: string): Promise<boolean> {
   const families = readLines<Family>(file)
   const [port, saslPort, metricsPort] = await freePorts(3)
@@ -25,7 +25,7 @@ export async function checkMetrics(file: string): Promise<boolean> {
   }
   const broker = await BrokerProcess.launch(ottla(), { settings, ports: [port!] })
   const counts = { served: 0, absent: 0, missing: 0 }
-  // An open connection, for the metrics of those.
+  // Keep a connection open, so that connection metrics exist.
   const client = await connect({ bootstrapServers: broker.bootstrap })
   try {
     await makeTraffic(broker.bootstrap)

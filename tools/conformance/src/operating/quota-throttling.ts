@@ -3,7 +3,7 @@ import * as messages from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { errorText, type QuotaStage } from './quota-stage.ts'
 
-/** What a client saw, under the name of a recorded case and in its fields. */
+/** The client's observations, in the format of the recorded cases. */
 export type Observations = AsyncGenerator<readonly [name: string, seen: object]>
 
 const TOPIC = 'metered'

@@ -18,7 +18,7 @@ export function readLines<Line>(file: string): Line[] {
     .map((text) => JSON.parse(text) as Line)
 }
 
-/** Counts and prints how the lines of a recording went. */
+/** Counts and prints the results of replaying a recording. */
 export class Tally {
   readonly #counts = { agree: 0, known: 0, differ: 0 }
 
@@ -30,7 +30,7 @@ export class Tally {
       process.stdout.write(`${name}: ${known === undefined ? `DIFFERS: ${difference}` : `known: ${known}`}\n`)
   }
 
-  /** Returns whether all is as it should be. */
+  /** Prints the totals and returns whether there were no unexpected differences. */
   finish(): boolean {
     const { agree, known, differ } = this.#counts
     process.stdout.write(`${agree} agree, ${known} known differences, ${differ} differ\n`)

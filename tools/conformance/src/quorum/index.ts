@@ -44,8 +44,9 @@ export interface QuorumOptions {
 }
 
 /**
- * Controllers of Ottla and of Apache Kafka in one quorum, with a broker of each. The leader is killed until each controller has led,
- * while topics are created and snapshots taken; in the end all have to tell the same story. Throws a `ToolError` without Java.
+ * Runs a quorum of Ottla and Apache Kafka controllers with one broker of each. The leader is killed until each
+ * controller has led, while topics are created and snapshots are written. All nodes must end with the same metadata.
+ * Throws a `ToolError` without Java.
  */
 export async function judgeQuorum({ only = '', onStep }: QuorumOptions): Promise<readonly QuorumStep[]> {
   await findJava()
@@ -74,7 +75,7 @@ export async function judgeQuorum({ only = '', onStep }: QuorumOptions): Promise
 
 type Note = (step: string, problems: readonly string[]) => void
 
-/** More than it takes for each of three to lead once, unless one never does. */
+/** Enough kills for each of three controllers to lead once. */
 const KILLS_MAX = 9
 
 async function judge(cluster: MixedCluster, { kafkaVersion }: QuorumScenario, note: Note): Promise<void> {
@@ -120,8 +121,8 @@ async function killLeader(cluster: MixedCluster): Promise<{ id: number; epoch: n
     const { leaderId, leaderEpoch } = await cluster.quorum()
     return leaderEpoch > epoch && leaderId !== id && leaderId >= 0
   })
-  // So that each has its turn: a follower that still counts on its leader gives no vote, and so the last of two to lose patience wins.
-  // Before 4.0 the first one does, for it asks for no trial vote.
+  // Control who wins the election. With pre-vote, the follower that times out last wins, because the other rejects
+  // votes while it trusts the old leader. Kafka before 4.0 has no pre-vote, so the first one wins.
   const patienceMs = node.name.startsWith('kafka 3.') ? 12_000 : 2_500
   appendFileSync(join(node.folder, 'server.properties'), `controller.quorum.fetch.timeout.ms=${patienceMs}\n`)
   await node.start()
@@ -132,10 +133,10 @@ async function killLeader(cluster: MixedCluster): Promise<{ id: number; epoch: n
   return { id, epoch, node }
 }
 
-/** Records that come in while a follower answers. */
+/** The allowed follower lag, for records that arrive during the request. */
 const NEARLY = 5
 
-/** A topic whose only copy is on that broker takes records and gives them back, by way of any broker. */
+/** Checks that a topic whose only replica is on this broker can be produced to and consumed. */
 async function serves(cluster: MixedCluster, id: number, round: string): Promise<string[]> {
   const client = await cluster.client()
   const topic = `${round}-on-${id}`
@@ -146,7 +147,7 @@ async function serves(cluster: MixedCluster, id: number, round: string): Promise
     values.map((value) => ({ value })),
   )
   const found: string[] = []
-  // As a member of a group, so that a coordinator is found, which has to make its topic first.
+  // Consume in a group, which also exercises the creation of the offsets topic.
   await using consumer = client.consumer({
     groupId: `readers of ${topic}`,
     topics: [topic],

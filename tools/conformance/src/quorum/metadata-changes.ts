@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Client, succeeded } from '@ottla/client'
 
-/** Creates topics and changes their settings, one after the other, and keeps what was answered. */
+/** Creates and alters topics one at a time, and records the acknowledged changes. */
 export class MetadataChanges {
-  /** By topic whose creation was answered, the retention that was answered last; `undefined` where that is unknown. */
+  /** The last acknowledged retention of each created topic, or `undefined` if it is uncertain. */
   readonly #retention = new Map<string, string | undefined>()
   readonly #client: Client
   #unknownCount = 0
@@ -32,7 +32,7 @@ export class MetadataChanges {
     await this.#running
   }
 
-  /** What is missing, as `client` sees it, of all that was answered by now; a broker may learn of it a little later. */
+  /** Lists the acknowledged changes that `client` cannot see. Brokers may lag briefly. */
   async missing(client: Client): Promise<string[]> {
     const answered = new Map(this.#retention)
     const deadlineMs = performance.now() + KNOWN_WITHIN_MS
@@ -89,5 +89,5 @@ async function missingOf(answered: ReadonlyMap<string, string | undefined>, clie
 
 const PAUSE_MS = 20
 const KNOWN_WITHIN_MS = 60_000
-/** Each is a request of its own. */
+/** The number of topics whose settings are checked, at one request each. */
 const SETTINGS_LOOKED_AT = 20

@@ -5,16 +5,16 @@ import { type MetadataImage, StoredMetadata } from '@ottla/broker/inspect'
 import { NodeDisk } from '@ottla/platform/node'
 import { batches } from '@ottla/protocol/record'
 
-/** What a node that has ended leaves of the cluster's metadata. */
+/** The metadata that a stopped node has on disk. */
 export interface MetadataFolder {
   readonly node: string
-  /** The log, batch by batch, by the offset of the first record. */
+  /** The log's batches by base offset. */
   readonly log: ReadonlyMap<number, Uint8Array>
-  /** By file name. */
+  /** Snapshots by file name. */
   readonly snapshots: ReadonlyMap<string, MetadataImage>
   readonly newestSnapshot: string
   readonly endOffset: number
-  /** All of it together. */
+  /** The image built from the snapshot and the log. */
   readonly image: MetadataImage
 }
 
@@ -41,8 +41,8 @@ export async function readMetadataFolder(node: string, folder: string): Promise<
 }
 
 /**
- * In what two nodes tell another story of all below `committed`: their logs byte for byte, snapshots of the same offset, and what
- * snapshot and log make together.
+ * Compares two nodes' metadata below `committed`: the log bytes, snapshots at the same offset, and the resulting
+ * images.
  */
 export function storyDifferences(left: MetadataFolder, right: MetadataFolder, committed: number): string[] {
   const names = `${left.node} and ${right.node}`
@@ -68,7 +68,7 @@ export function storyDifferences(left: MetadataFolder, right: MetadataFolder, co
   return differences
 }
 
-/** Parts of the metadata that two images have otherwise, whatever empty records one of them has more. */
+/** Lists the parts in which two metadata images differ, ignoring no-op records. */
 function imageDifferences(left: MetadataImage, right: MetadataImage): string[] {
   const parts = Object.keys(left) as (keyof MetadataImage)[]
   return parts.filter(
@@ -78,7 +78,7 @@ function imageDifferences(left: MetadataImage, right: MetadataImage): string[] {
 
 const POSITION: readonly (keyof MetadataImage)[] = ['offset', 'epoch', 'timestampMs']
 
-/** As maps: a large one of an image has a class of its own, which would be equal to any other. */
+/** Converts an image part to a plain Map, because its own map class would compare equal to any other. */
 function contentOf(part: MetadataImage[keyof MetadataImage]): unknown {
   // Snapshots of Kafka 3.9 say that there was no migration from ZooKeeper, also where no record of the log does.
   return typeof part === 'object' ? new Map([...part.entries()] as [unknown, unknown][]) : (part ?? 0)

@@ -2,14 +2,14 @@ import { randomBytes } from 'node:crypto'
 import { type Client, connect, type QuorumDescription } from '@ottla/client'
 import { BrokerProcess, type BrokerProgram, type ClusterNodeOptions, freePorts, kafkaNode, ottlaNode } from '@ottla/rig'
 
-/** Who made a node. */
+/** A node's implementation. */
 export type Make = 'ottla' | 'kafka'
 
 export interface MixedClusterOptions {
   readonly kafkaVersion: string
-  /** By the id of each controller, which counts from 1. */
+  /** Each controller's implementation, in ID order starting at 1. */
   readonly controllers: readonly Make[]
-  /** Whether the voters stand in the log and not in the settings. */
+  /** Whether the quorum is dynamic (KIP-853). */
   readonly isDynamic: boolean
 }
 
@@ -18,10 +18,7 @@ const FIRST_BROKER_ID = 4
 /** On a busy machine five nodes, some of them in Java, take their time. */
 const READY_WITHIN_MS = 240_000
 
-/**
- * Controllers write snapshots and trim their logs often enough for a run of a minute to see both. A node that has to wait for its
- * turn on a busy machine does not count as gone so soon as by default.
- */
+/** Frequent snapshots, so that a one-minute run also trims the log, and long timeouts for busy machines. */
 const controllerSettings = {
   'controller.quorum.fetch.timeout.ms': '5000',
   'controller.quorum.request.timeout.ms': '5000',
@@ -39,7 +36,7 @@ const brokerSettings = {
   'initial.broker.registration.timeout.ms': String(READY_WITHIN_MS),
 }
 
-/** Controllers of both makes in one quorum, and a broker of each that lives from it. */
+/** A quorum of Ottla and Kafka controllers, with one broker of each implementation. */
 export class MixedCluster {
   readonly controllers = new Map<number, BrokerProcess>()
   readonly brokers = new Map<number, BrokerProcess>()
@@ -49,7 +46,7 @@ export class MixedCluster {
     const cluster = new MixedCluster()
     const ports = await freePorts(controllers.length)
     const controllerPorts = new Map(ports.map((port, index) => [index + 1, port]))
-    // What the oldest of them can follow.
+    // Use feature levels that the oldest node supports.
     const release = kafkaVersion.startsWith('3.9.') ? { release: '3.9' } : {}
     const voters = [...controllerPorts].map(([id, port]) => `${id}@127.0.0.1:${port}:${randomDirectoryId()}`)
     const quorum = isDynamic ? { initialControllers: voters.join() } : {}
@@ -91,7 +88,7 @@ export class MixedCluster {
     return this.#client
   }
 
-  /** As the leader tells it, by way of a broker. */
+  /** Describes the quorum through a broker. */
   async quorum(): Promise<QuorumDescription> {
     return (await this.client()).admin.quorum.describe()
   }
@@ -100,7 +97,7 @@ export class MixedCluster {
     await this.#client?.close()
     this.#client = undefined
     await Promise.all([...this.brokers.values()].map((node) => node.stop()))
-    // A leader that stops waits for its successor, and the last of them has none.
+    // Kill the controllers, because the last leader would wait for a successor.
     await Promise.all([...this.controllers.values()].map((node) => node.kill()))
   }
 

@@ -8,7 +8,7 @@ export interface ToolAnswer {
   readonly problems: readonly string[]
 }
 
-/** Kafka's own tools, asked about the quorum by way of each broker and of each controller, and about the folders of controllers. */
+/** Runs Kafka's tools against the quorum through each broker and controller, and on the controllers' directories. */
 export async function askTools(cluster: MixedCluster, kafkaVersion: string): Promise<ToolAnswer[]> {
   const { java } = await findJava()
   const tools = new ConsoleTools(java, await kafkaJars(kafkaVersion), kafkaVersion)
@@ -27,7 +27,7 @@ export async function askTools(cluster: MixedCluster, kafkaVersion: string): Pro
       tools.run('quorum', [flag, node.bootstrap, 'describe', '--status']),
     ),
   )
-  // Each is a Java machine: all at once would be too many for a small computer.
+  // Limit concurrency, because each tool starts a JVM.
   const answers = await Promise.all(askQuorum)
   const askFeatures = ways.map(({ node, flag }) =>
     ask(`kafka-features asks ${node.name}`, /Feature: metadata\.version\s.*FinalizedVersionLevel: [34]\./, () =>
@@ -57,10 +57,12 @@ export async function shellDifferences(kafkaVersion: string, snapshot: string): 
   ]
 }
 
-/** Later shells do not show it any more. */
+/** A path that only the Kafka 3 shell shows. */
 const ONLY_IN_3 = 'image/features/zkMigrationState'
 
-/** Kafka's shell may carry out a command on the line before it has read the file; one that is typed waits. */
+/**
+ * Lists a shell's paths through stdin, because Kafka's shell may run a command-line argument before loading the file.
+ */
 async function pathsIn(program: string, args: readonly string[]): Promise<string[]> {
   const { code, stdout, stderr } = await runProgram(program, args, { input: 'find image\nexit\n', timeoutMs: 120_000 })
   if (code !== 0) throw new Error(`${program} ended with ${code}: ${lastLines(stderr, 5)}`)

@@ -8,7 +8,7 @@ import { OwnSerdes, type RegistryDriver } from './own-serdes.ts'
 const npmPackages = ['@confluentinc/schemaregistry@1.10.1', '@kafkajs/confluent-schema-registry@3.9.0']
 const pythonPackage = 'confluent-kafka[avro,json,protobuf,schemaregistry]==2.16.2'
 
-/** Every client of a registry, by its driver. Throws where a client cannot be brought. */
+/** Starts a driver for each registry client. Throws if a client cannot be installed. */
 export async function startRegistryClients(onProgress: (line: string) => void): Promise<readonly RegistryDriver[]> {
   const clients = await bringWithNpm(npmPackages, onProgress)
   const python = await bringConfluentPython(onProgress)

@@ -15,8 +15,8 @@ interface Written {
 }
 
 /**
- * Every client registers a schema of each type, lets it evolve, and is refused what may not follow. Then every client reads what
- * all of them have written. Resolves to whether all went well.
+ * Has every client register and evolve a schema of each type, and get an incompatible one rejected. Then every client
+ * reads all clients' data. Returns whether all passed.
  */
 export async function judgeRegistry(url: string | undefined, tell: Tell): Promise<boolean> {
   const own = url === undefined ? await OwnRegistry.launch() : undefined
@@ -60,7 +60,7 @@ class Judge {
     for (const [driver, name] of this.#drivers) all.push(...(await this.#write(driver, name, type)))
     for (const [driver, name] of this.#drivers) {
       for (const { by, topic, version, payload } of all) {
-        // Its data do not say which message of the file they are, so only it can read them, from any registry.
+        // This client omits the Protobuf message index, so only it can read its data, with any registry.
         if (type === 'PROTOBUF' && by.startsWith('@kafkajs') && by !== name) continue
         await this.#check(`${type}: ${name} reads what ${by} wrote`, async () => {
           const { value: _value, ...asked } = version
@@ -72,7 +72,7 @@ class Judge {
     }
   }
 
-  /** Writes with the newest schema in each of these ways, which not all clients know. Those who do read what others of them wrote. */
+  /** Tests an optional serialization mode among the clients that support it. */
   async judgeWay(url: string, type: TypeName, way: Way): Promise<void> {
     const [, version] = versionsOf(type)
     const topic = `${way.name}-${type}`.replaceAll(' ', '-')
@@ -135,7 +135,7 @@ class Judge {
 
 interface Way {
   readonly name: string
-  /** How the schema has data encrypted; without it, a header names the schema. */
+  /** The schema's encryption rule. Without one, the schema is identified by a header. */
   readonly rule?: { readonly type: 'ENCRYPT' | 'ENCRYPT_PAYLOAD'; readonly params: Readonly<Record<string, string>> }
 }
 
@@ -147,7 +147,7 @@ const ways: readonly Way[] = [
   { name: 'encrypted data', rule: { type: 'ENCRYPT_PAYLOAD', params: {} } },
 ]
 
-/** The one in Python would bring Tink and the libraries of all clouds. */
+/** The Python client is excluded, because it would install Tink and every cloud SDK. */
 const versatileClients = ['@ottla/schema-registry', '@confluentinc/schemaregistry']
 
 async function registerFor(
@@ -164,7 +164,7 @@ async function registerFor(
   return post(url, subject, { schemaType, schema, metadata: { tags: { '**.note': ['PII'] } }, ruleSet })
 }
 
-/** Puts the schema there that the clients refer to. */
+/** Registers the schema that the clients' schemas reference. */
 async function register(url: string, type: TypeName): Promise<void> {
   const { subject, schema } = referenceOf(type)
   await post(url, subject, { schemaType: type, schema })

@@ -19,7 +19,7 @@ interface Message {
 
 type Fields = readonly (readonly [name: string, type: 'int32' | 'string'])[]
 
-/** What each client writes: a schema, what it evolves into, and what may not follow that. */
+/** Returns a schema, a compatible successor and an incompatible one. */
 export function versionsOf(type: TypeName): readonly [first: Version, second: Version, broken: Version] {
   const version = (fields: Fields, value: Version['value']): Version => {
     return { schema: schemaText[type](fields), references: [], message: { name: 'Order', fields, imports: [] }, value }
@@ -32,7 +32,7 @@ export function versionsOf(type: TypeName): readonly [first: Version, second: Ve
   ]
 }
 
-/** A schema that others refer to, and one that does. */
+/** Returns a referenced schema and one that references it. */
 export function referenceOf(type: TypeName): {
   readonly subject: string
   readonly schema: string
@@ -67,7 +67,7 @@ const referring = {
     schema: `{"$id":"${MONEY_JSON}","type":"object","properties":{"cents":{"type":"integer"}}}`,
     by: `{"title":"Bill","type":"object","properties":{"total":{"$ref":"${MONEY_JSON}"}}}`,
   },
-  // Clients register what a file imports under the name of that.
+  // Clients register an imported file under its file name.
   PROTOBUF: {
     subject: 'Money.proto',
     name: 'Money.proto',

@@ -4,7 +4,7 @@ import { avro, jsonSchema, protobuf, RegistryClient, RegistryClientError } from 
 import type { Driver } from '../driver-client.ts'
 import type { TypeName, Version } from './order-schemas.ts'
 
-/** What is asked of every client of a registry. */
+/** The interface of a registry client under test. */
 export type RegistryDriver = Pick<Driver, 'name' | 'hello' | 'ask' | 'end'>
 
 interface Asked extends Omit<Version, 'message'> {
@@ -32,7 +32,7 @@ const serdes: Readonly<Record<TypeName, (options: Options & { readonly registry:
 
 const HEADER = '__value_schema_id'
 
-/** Our own serdes, among the clients of others. */
+/** Adapts Ottla's serdes to the registry driver interface. */
 export class OwnSerdes implements RegistryDriver {
   readonly name = '@ottla/schema-registry'
   readonly hello = Promise.resolve({ version: 'here', cannot: {} })

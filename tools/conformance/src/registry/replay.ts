@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { findIncompatibilities, JsonSchema, ProtobufSchema, parseAvro } from '@ottla/serdes/schemas'
 
-/** Two versions of a schema, and what another registry found between them. */
+/** Two versions of a schema, with the differences that another registry reported. */
 interface Change {
   readonly description: string
   readonly original_schema: unknown
@@ -13,7 +13,7 @@ interface Change {
   /** Kinds and places of all differences, in their order. */
   readonly changes: readonly string[]
   readonly compatible: boolean
-  /** Where it is not the same under the policy LENIENT. */
+  /** The result under the LENIENT policy, if it differs. */
   readonly compatible_lenient?: boolean
 }
 
@@ -29,8 +29,8 @@ interface AvroPair {
 }
 
 /**
- * Holds recorded verdicts of another registry against ours: `json-schema*.jsonl` and `protobuf*.jsonl` have a change in each line,
- * `avro*.json` an array of pairs. Resolves to whether all agree.
+ * Compares Ottla's compatibility results with another registry's recorded ones, and returns whether all agree.
+ * `json-schema*.jsonl` and `protobuf*.jsonl` have one change per line, and `avro*.json` has an array of pairs.
  */
 export function replayRecorded(folder: string, tell: (line: string) => void): boolean {
   let [count, failed] = [0, 0]

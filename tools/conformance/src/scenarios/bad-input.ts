@@ -5,7 +5,7 @@ import type { Scenario } from '../scenario.ts'
 
 const random = randomOf(42)
 
-/** What is no request: the broker must end these connections. */
+/** Invalid input, for which the broker must close the connection. */
 const nonsense: Record<string, Buffer> = {
   'garbage bytes': Buffer.from([0x7f, ...Array.from({ length: 4096 }, () => Math.floor(random() * 256))]),
   'a TLS hello': Buffer.from(`16030100c8010000c40303${'5a'.repeat(32)}20${'00'.repeat(157)}`, 'hex'),
@@ -16,7 +16,7 @@ const nonsense: Record<string, Buffer> = {
   'a request cut short': Buffer.from('0000000a0003000900000001ffff', 'hex'),
 }
 
-/** What may become a request one day: these hang on, and cost next to nothing. */
+/** An incomplete frame. The broker must keep the connection open at little cost. */
 const halfFrame = Buffer.from('00100000' + '00000003', 'hex')
 
 const hungryRequestCount = 500_000
@@ -38,7 +38,7 @@ export const badInput: Scenario = {
       return connection
     }
     try {
-      // One that asks and asks and never reads an answer. A broker that kept its answers would need some 200 MB.
+      // A client that sends requests but never reads. Buffering all its responses would take about 200 MB.
       const deaf = await open()
       deaf.socket.pause()
       deaf.send(Buffer.concat(Array.from({ length: hungryRequestCount }, () => apiVersionsGreeting)))

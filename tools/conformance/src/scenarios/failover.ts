@@ -5,7 +5,7 @@ import { consumeThroughCrash } from './groups.ts'
 import { produceThroughCrashes } from './killed.ts'
 import { transactThroughCrash } from './transactions.ts'
 
-/** Longer than an election of controllers and a broker's session together. */
+/** Longer than a controller election plus a broker session timeout. */
 const PATIENCE_MS = 30_000
 
 function failover(name: string, promise: string, needs: readonly Ability[], run: Scenario['run']): Scenario {

@@ -31,7 +31,7 @@ async function produceMore(
   topic: string,
   seed: number,
 ): Promise<OutgoingRecord[]> {
-  // The names of headers and such are for other scenarios: here every client must be able to write and read them.
+  // Use plain records that every client can write and read. Other scenarios cover headers.
   const lists = Array.from({ length: partitions }, (_, partition) =>
     someRecords(stage.client, perPartition, { partition, seed: seed * 100 + partition }),
   )
@@ -39,7 +39,7 @@ async function produceMore(
   return lists.flat()
 }
 
-/** Each record once, and those of a partition in the order in which they were written. */
+/** Asserts that each record was read once, in order within its partition. */
 function assertReadOnce(found: readonly IncomingRecord[], sent: readonly OutgoingRecord[]): void {
   for (let partition = 0; partition < partitions; partition++) {
     const wanted = sent.filter((record) => record.partition === partition)
@@ -157,7 +157,7 @@ export const groupRebalanced: Scenario = {
     const settledOnly: OutgoingRecord[] = []
     const members: string[] = []
     for (let round = 1; round <= rebalances; round++) {
-      // Two come and one goes, so that each make leads at times.
+      // Add two members for each one removed, so that every client library leads at some point.
       if (round % 3 !== 0) {
         const make = makes[members.length % makes.length]!
         members.push(`${make.name} ${round}`)
@@ -247,7 +247,7 @@ export const groupLatest: Scenario = {
     const { topic, group } = await topicWith(stage, stage.client)
     await group.join('one', { reset: 'latest' })
     await group.settle()
-    // It knows where the end is once it has asked for it: what comes before that is not its business.
+    // Keep producing, because the consumer skips records written before it looked up the end offset.
     let more: OutgoingRecord[] = []
     for (let seed = 2; group.read.length === 0; seed++) {
       more = await produceMore(stage, stage.client, topic, seed)

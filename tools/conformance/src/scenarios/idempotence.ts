@@ -11,7 +11,7 @@ export const idempotence: Scenario = {
   needs: ['idempotence'],
   async run(stage) {
     const { client } = stage
-    // Every second Produce loses its answer, a few times over.
+    // Drop the response to every second Produce request, a few times.
     const proxy = await CuttingProxy.listen((number) => number % 2 === 0 && number <= cutsMax * 2)
     try {
       await stage.useOwnBroker({ settings: { 'advertised.listeners': `PLAINTEXT://${proxy.bootstrap}` } }, (broker) => {

@@ -39,7 +39,7 @@ import {
 } from './transactions.ts'
 import { autoCreate, unknownTopic } from './unknown-topic.ts'
 
-/** Every row of the table, in its order. */
+/** All scenarios, in table order. */
 export const scenarios: readonly Scenario[] = [
   metadata,
   topics,

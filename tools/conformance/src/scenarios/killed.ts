@@ -21,7 +21,7 @@ export const killed: Scenario = {
   },
 }
 
-/** Writes to one partition, whose leader `crash` kills twice, and looks for all that was acknowledged. */
+/** Produces to a partition whose leader `crash` kills twice, and checks that all acknowledged records exist. */
 export async function produceThroughCrashes(stage: Stage, crash: (place: Place) => Promise<void>): Promise<void> {
   const { client } = stage
   const topic = await stage.createTopic()
@@ -40,8 +40,7 @@ export async function produceThroughCrashes(stage: Stage, crash: (place: Place) 
 
   for (let kills = 0; kills < killCount; kills++) {
     for (let count = 0; count < requestsBetweenKills; count++) await produce()
-    // Death comes while a request is on its way. Whether it is lost, or sent again, is the client's business:
-    // only what it was told counts.
+    // Kill the broker with a request in flight. The client may retry it or fail; only acknowledged records are checked.
     const onItsWay = produce().catch((error: Error) => error)
     await crash(place)
     await onItsWay

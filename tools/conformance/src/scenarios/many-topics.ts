@@ -17,7 +17,7 @@ export const manyTopics: Scenario = {
     const { topics } = await client.cluster()
     assert.ok(names.every((name) => topics[name] === partitionCount))
 
-    // Each partition of a few topics: a thousand processes of a client that starts anew each time would take minutes.
+    // Check only a few topics, because some clients start a process per request.
     const some = [names[0]!, names[24]!, names[49]!]
     for (const name of some) {
       const records = Array.from({ length: partitionCount }, (_, partition) =>

@@ -6,7 +6,7 @@ import { assertRefused } from '../refused.ts'
 import type { Scenario } from '../scenario.ts'
 import type { Stage } from '../stage.ts'
 
-/** Reads a partition to its end in the eyes of every reader that knows of transactions. */
+/** Asserts that every transaction-aware reader sees the expected records. */
 async function assertShows(
   stage: Stage,
   place: Place,

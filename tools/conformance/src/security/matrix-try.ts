@@ -58,7 +58,7 @@ export class MatrixTry {
     return isOwn ? name + this.#suffix : name
   }
 
-  /** What all tries share. */
+  /** Creates the resources that all lines share. */
   async prepareShared(): Promise<void> {
     await this.#createTopics(SHARED_TOPICS)
     for (const name of SHARED_TOPICS) {

@@ -21,7 +21,7 @@ export interface ExchangeSetup {
   readonly jwtsBeganAt: number
 }
 
-/** What a frame is answered with. Undefined for a bare token. */
+/** The API and version of the expected response. Undefined for a raw SASL token. */
 type Asked = { readonly api: ApiSpec<unknown, unknown>; readonly version: number } | undefined
 
 export const FAILURE_DELAY_MS = 500
@@ -40,7 +40,7 @@ export class SaslExchange {
     this.#setup = setup
   }
 
-  /** Resolves to what is different. */
+  /** Replays one step and returns the difference, if any. */
   async play(step: SaslStep): Promise<string | undefined> {
     const { raw } = this.#setup.caller
     if (step.send !== undefined) {

@@ -20,7 +20,7 @@ interface Stage {
 }
 
 const MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
-/** Most cases only wait. */
+/** Run cases in parallel, because most of them only wait. */
 const PARALLEL = 4
 const SHORT_TOKEN_MS = 3_500
 
@@ -101,7 +101,7 @@ async function replay(line: Line, stage: Stage): Promise<string | undefined> {
   }
 }
 
-/** Does what the recording tells in words. */
+/** Performs an event that the recording describes in words. */
 async function happen(
   text: string,
   stage: Stage & Pick<ExchangeSetup, 'token' | 'name'> & { alice: Caller },

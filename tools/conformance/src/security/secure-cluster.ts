@@ -6,7 +6,10 @@ import { replicaProblems } from '../cluster/checks.ts'
 import { Tally } from '../operating/recorded-lines.ts'
 import { WITH_AUTHORIZER } from './secured-broker.ts'
 
-/** Each make is once the controller, and each kind of login is once between brokers and once towards the controller. */
+/**
+ * Combinations in which each implementation is the controller once, and each login type is used once between brokers
+ * and once to the controller.
+ */
 const MIXTURES = [
   { controller: 'kafka', toBrokers: 'SASL_SSL', toController: 'SSL' },
   { controller: 'ottla', toBrokers: 'SSL', toController: 'SASL_SSL' },

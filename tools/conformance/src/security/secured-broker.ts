@@ -65,7 +65,7 @@ export class Caller {
     return response?.errorCode === 0
   }
 
-  /** Undefined where the broker closes the connection. */
+  /** Sends a request. Returns undefined if the broker closes the connection. */
   async ask<Request, Response>(
     api: ApiSpec<Request, Response>,
     request: MessageInput<Request>,
@@ -116,12 +116,12 @@ export function errorCodesIn(response: unknown): number[] {
   return [...leavesOf(response)].flatMap(([field, code]) => (/errorCode$/i.test(field) && code ? [code as number] : []))
 }
 
-/** As the recordings write it. */
+/** Formats an error code as the recordings do. */
 export function codeText(code: number): string {
   return code === 0 ? 'NONE' : `${errorNameOf(code)}(${code})`
 }
 
-/** Undefined where both are the same. */
+/** Describes the difference between two values, or returns undefined if they are equal. */
 export function differenceOf(seen: unknown, recorded: unknown): string | undefined {
   const [ours, theirs] = [seen, recorded].map((value) => JSON.stringify(value))
   return ours === theirs ? undefined : `${ours}, recorded ${theirs}`

@@ -10,7 +10,7 @@ export const REALM = 'OTTLA.TEST'
 const SBIN = '/usr/sbin'
 const READY_WITHIN_MS = 60_000
 
-/** What is missing for a realm on this machine, or undefined. */
+/** The reason why Kerberos tests cannot run on this machine, or undefined. */
 export const missingForRealm = [`${SBIN}/krb5kdc`, `${SBIN}/kadmin.local`, '/usr/bin/kinit'].every(existsSync)
   ? undefined
   : 'MIT Kerberos is not installed (krb5-kdc, krb5-admin-server, krb5-user)'

@@ -25,7 +25,7 @@ const SETTINGS = {
   'share.coordinator.state.topic.num.partitions': '3',
 }
 
-/** Share consumers of every make, each alone and then all in one group. */
+/** Tests each share consumer implementation alone, and then all in one group. */
 export async function judgeShareGroups(options: ShareOptions, onStep: OnStep): Promise<void> {
   const isWanted = (name: string, wanted?: readonly string[]) => wanted?.some((part) => name.includes(part)) ?? true
   const names = Object.keys(shareClients).filter((name) => isWanted(name, options.client))

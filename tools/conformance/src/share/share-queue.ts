@@ -31,7 +31,7 @@ export class ShareQueue {
     this.#partitionCount = partitions
   }
 
-  /** The next numbers, spread over the partitions. */
+  /** Creates the next numbered records, spread over the partitions. */
   records(count: number): { value: string; partition: number }[] {
     return Array.from({ length: count }, () => this.#count++).map((number) => ({
       value: String(number),

@@ -16,7 +16,7 @@ export interface AloneScenario {
   readonly name: string
   /** An ability that some client lacks. */
   readonly needs?: string
-  /** `witness` is a second member, of our own make. */
+  /** Runs the scenario. `witness` is a second group member that uses Ottla's client. */
   run(stage: ShareStage & { readonly worker: ShareWorker; readonly witness: ShareWorker }): Promise<void>
 }
 
@@ -31,7 +31,7 @@ const SHORT_LOCK = { 'share.record.lock.duration.ms': String(LOCK_MS) }
 const accept = () => 'accept' as const
 const numbers = (count: number) => Array.from({ length: count }, (_, number) => number)
 
-/** Holds the jobs against `value#deliveryCount`, in any order. */
+/** Compares the jobs with `value#deliveryCount` strings, in any order. */
 function expectJobs(jobs: readonly Job[], expected: readonly string[]): void {
   deepStrictEqual(jobs.map(({ value, deliveryCount }) => `${value}#${deliveryCount}`).sort(), [...expected].sort())
 }
@@ -143,7 +143,7 @@ export const aloneScenarios: readonly AloneScenario[] = [
   },
 ]
 
-/** Workers that accept what they get, and what became of each record. */
+/** Runs workers that accept their records, and tracks each record's outcome. */
 class Crew {
   /** By value: the workers whose acceptance the broker has confirmed. */
   readonly accepted = new Map<string, string[]>()
@@ -191,7 +191,9 @@ class Crew {
   }
 }
 
-/** Records go on being written and worked on through each of the faults. None is lost, and none that is confirmed comes again. */
+/**
+ * Produces and processes records during each fault. No record may be lost, and no confirmed record may be redelivered.
+ */
 function throughFaults(faultsOf: (stage: ShareStage) => (() => Promise<void>)[]): MixedScenario['run'] {
   return async (stage) => {
     const { queue, workers } = stage

@@ -17,7 +17,7 @@ const driverFile = (name: string) => join(workspaceFolder(), 'tools/conformance/
 
 export const OWN_CLIENT = 'ottla client'
 
-/** How each make of share consumer is started, by its name. */
+/** The launch command of each share consumer, by name. */
 export const shareClients: Readonly<Record<string, () => Promise<Omit<DriverCommand, 'name'>>>> = {
   [OWN_CLIENT]: async () => ({ file: process.execPath, args: [driverFile('share-ottla.mjs')] }),
   async 'confluent-kafka'() {
@@ -36,7 +36,7 @@ export const shareClients: Readonly<Record<string, () => Promise<Omit<DriverComm
 /** A share consumer in a process of its own. The process serves one consumer after the other. */
 export class ShareWorker {
   readonly name: string
-  /** Why it cannot do something, by the name of the ability. */
+  /** The reasons for unsupported abilities, by ability name. */
   cannot: Readonly<Record<string, string>> = {}
   #driver: Driver | undefined
 

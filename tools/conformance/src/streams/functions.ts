@@ -4,7 +4,7 @@ type Any = unknown
 type Key = Any
 type Value = Any
 
-/** As the recorder writes values: null as `null`, lists in brackets. */
+/** Formats a value as the recorder does: null as `null`, lists in brackets. */
 export function text(value: Any): string {
   if (Array.isArray(value)) return `[${value.map(text).join(', ')}]`
   return String(value ?? null)
@@ -59,7 +59,7 @@ export const mappers: Readonly<Record<string, (key: Key, value: Value) => Any>> 
   },
 }
 
-/** Of what was before and the value that comes or goes. */
+/** Reducers of the current aggregate and an added or removed value. */
 export const reducers: Readonly<Record<string, (aggregate: Any, value: Any) => Any>> = {
   plus: (a, b) => `${text(a)}+${text(b)}`,
   minus: (a, b) => `${text(a)}-${text(b)}`,

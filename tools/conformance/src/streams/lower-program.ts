@@ -6,7 +6,7 @@ import { NotPlayed, type RecordedProgram, type Step } from './recorded.ts'
 import { serdeNamed } from './serdes.ts'
 import { storeBuilderOf } from './stores.ts'
 
-/** Whether each step of the program is given its place by hand. */
+/** Whether the program uses the Processor API. */
 export function isLowerProgram({ program }: RecordedProgram): boolean {
   return program.some(({ op }) => op === 'addSource')
 }

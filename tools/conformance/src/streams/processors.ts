@@ -20,7 +20,7 @@ type Context = ProcessorContext<unknown, unknown>
 type Work = (record: Any) => MaybePromise<void>
 type Store = KeyValueStore<unknown, unknown>
 
-/** Makes a recorded processor. A step may also say when it has a tick. */
+/** Creates a recorded processor, with a punctuator if the step specifies one. */
 export function processorOf(step: Step): () => Processor<unknown, unknown, unknown, unknown> {
   const begin = beginnings[String(step.processor)]
   if (begin === undefined) throw new NotPlayed(`the processor ${String(step.processor)}`)
@@ -113,7 +113,7 @@ const beginnings: Readonly<Record<string, (context: Context, step: Step) => Work
   versionedOps: (context, step) => {
     const store = context.getStateStore<VersionedKeyValueStore<unknown, unknown>>(String(step.use))
     const shown = (found: VersionedRecord<unknown> | null) =>
-      // Kafka's library does not say here until when the value held.
+      // Kafka Streams does not report the value's end time here.
       found === null ? 'null' : `${text(found.value)}@${found.timestamp}..`
     return (record) => {
       const { key, value, timestamp } = record
@@ -209,7 +209,7 @@ function scheduleTick(context: Context, { every, by, startAt, cancelAfter, proce
   })
 }
 
-/** The value is a call, such as `put x`; what it answers is the new value. */
+/** Runs the store call encoded in the record's value, such as `put x`, and returns its result. */
 function storeCall(store: Store, { key, value }: Any): string {
   const [call, first, second] = String(value).split(' ')
   const entries = (found: Iterable<readonly [unknown, unknown]>) =>

@@ -36,7 +36,7 @@ type Table = KTable<unknown, unknown>
 type GroupedStream = KGroupedStream<unknown, unknown>
 type GroupedTable = KGroupedTable<unknown, unknown>
 
-/** Builds a recorded program by our own API. `note` takes what its side effects leave. */
+/** Builds a recorded program with Ottla's API. `note` receives its side effects. */
 export function buildProgram({ program, config }: RecordedProgram, note: (text: string) => void): Topology {
   const optimization = String(config['topology.optimization'] ?? 'none')
   const builderConfig = config.configToBuilder === true ? config : {}
@@ -291,7 +291,7 @@ function windowsOf(step: Step): TimeWindows | UnlimitedWindows | SlidingWindows 
     case 'sliding':
       return SlidingWindows.ofTimeDifferenceAndGrace(differenceMs!, grace)
     case 'session':
-      // A gap of nothing is possible in Kafka's library: records of one time are a session.
+      // Kafka Streams allows a gap of zero: records with the same timestamp form a session.
       return SessionWindows.ofInactivityGapAndGrace(gapMs!, grace)
     default:
       return startMs === undefined ? UnlimitedWindows.of() : UnlimitedWindows.of().startOn(startMs)
@@ -371,7 +371,7 @@ function byKey(name: unknown): (key: unknown, value: unknown) => unknown {
   return named(mappers, name)
 }
 
-/** Grouping a table gives a pair: the function's result is the key unless it gives both. */
+/** Builds a table's grouping function. The mapper's result is the key, unless it is a key-value pair. */
 function pairBy(name: unknown): (key: unknown, value: unknown) => readonly [unknown, unknown] {
   const mapper = named(mappers, name)
   return (key, value) => {

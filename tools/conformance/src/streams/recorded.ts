@@ -51,7 +51,7 @@ export interface Step {
   readonly [option: string]: unknown
 }
 
-/** A program with what Apache Kafka's library made of it. */
+/** A program with its results from Kafka Streams. */
 export interface RecordedProgram {
   readonly name: string
   readonly program: readonly Step[]
@@ -67,5 +67,5 @@ export interface RecordedProgram {
   readonly error?: { readonly at: 'build' | 'start' | 'input'; readonly step?: number; readonly message: string }
 }
 
-/** The recording uses something that the replay does not play yet. */
+/** Thrown if the recording uses a feature that the replay does not support. */
 export class NotPlayed extends Error {}

@@ -13,7 +13,7 @@ export interface ReplayOptions {
   readonly tell: (line: string) => void
 }
 
-/** Builds and runs recorded programs of Kafka Streams, and holds what comes of them against the recordings. */
+/** Runs recorded Kafka Streams programs and compares the results with the recordings. */
 export async function replayStreams(folder: string, { only = '', isVerbose, tell }: ReplayOptions): Promise<boolean> {
   const total = { agreed: 0, differed: 0, left: 0 }
   const reasons = new Map<string, number>()
@@ -47,7 +47,7 @@ export async function replayStreams(folder: string, { only = '', isVerbose, tell
 const EMIT_OF_WINDOWS = '__emit.interval.ms.kstreams.windowed.aggregation__'
 const EMIT_OF_JOINS = '__emit.interval.ms.kstreams.outer.join.spurious.results.fix__'
 
-/** What another library cannot do alike, with the reason. */
+/** Programs whose results depend on Java or Kafka Streams internals, with the reason. */
 const differentByNature: Readonly<Record<string, string>> = {
   'join store with the wrong window size': 'a mistake that the options of a join cannot express',
   'join store without duplicates': 'a mistake that the options of a join cannot express',
@@ -107,7 +107,7 @@ export async function replayProgram(recorded: RecordedProgram): Promise<Replay |
     if (expected === undefined) {
       return { differences: [...differences, `fails at ${place}: ${(error as Error).stack}`], ours: [], theirs: [] }
     }
-    // What Java finds at the start or with the first record, we may find earlier; never later.
+    // Ottla may report an error at an earlier stage than Java, but never at a later one.
     const order = ['build', 'start', 'input']
     if (
       order.indexOf(at) > order.indexOf(expected.at) ||
@@ -170,7 +170,7 @@ function compareTopology(topology: Topology, recorded: RecordedProgram): string[
 
 function showRecords(written: readonly WrittenRecord[], steps: readonly number[], recorded: RecordedProgram) {
   const expected = [...recorded.output, ...recorded.internal].sort((a, b) => a.n - b.n)
-  // A buffer writes its changes of one commit in no order that means something, and Kafka's also when it has just failed.
+  // The order of a buffer's changelog records within a commit is arbitrary, and Kafka also writes them after a failure.
   const buffers = new Set(
     expected.flatMap(({ topic, headers }) =>
       headers.some(([name]) => name === 'v') || topic.includes('-SUPPRESS-') ? topic : [],

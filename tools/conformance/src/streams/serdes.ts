@@ -4,7 +4,7 @@ import { NotPlayed } from './recorded.ts'
 
 const uuid: Serde<string> = string()
 
-/** Writes nothing but nulls. */
+/** A serde that accepts only null. */
 const nothing: Serde<unknown> = {
   isImmediate: true,
   serialize: () => {
@@ -36,7 +36,7 @@ const anyInt64: Serde<number | bigint> = {
   },
 }
 
-/** Refuses values of another type, as Java's classes do. */
+/** Makes a serde reject non-string values, as Java's type checks do. */
 function ofText(serde: Serde<string>): Serde<string> {
   return {
     ...serde,

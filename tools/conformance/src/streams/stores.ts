@@ -11,7 +11,7 @@ import {
 import { NotPlayed } from './recorded.ts'
 import { serdeNamed } from './serdes.ts'
 
-/** A store of the lower API, by the names of Kafka's factory. */
+/** Creates a Processor API store from the name of Kafka's factory method. */
 export function storeBuilderOf(store: Readonly<Record<string, unknown>>): StoreBuilder {
   const {
     name,

@@ -21,7 +21,7 @@ const PATTERNS: Readonly<Record<string, string>> = {
 const UNORDERED =
   /^kafka-(topics|consumer-groups|share-groups|streams-groups|groups|acls|configs|client-metrics|delete-records|transactions|broker-api-versions|streams-application-reset|reassign-partitions|leader-election|storage)$/
 
-/** The start of a line that is a sentence for people. Only this start is compared. */
+/** Prefixes of human-readable lines, of which only the prefix is compared. */
 const SENTENCE =
   /^(Error|ERROR|WARN|Warn|Option --|\* Group '.*' could not|(?:Could|Can) not \w+ \S+( to \d+)?\. |The regular expression .* is invalid)/
 

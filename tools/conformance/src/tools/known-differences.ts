@@ -1,6 +1,6 @@
 import type { RecordedRun } from './recording.ts'
 
-/** By the tool and the name of the run. */
+/** Known differences, matched by tool and run name. */
 const KNOWN: readonly (readonly [RegExp, string])[] = [
   [
     /^kafka-(acls|configs|delegation-tokens|leader-election|reassign-partitions): help$/,

@@ -32,7 +32,7 @@ export interface Setup {
 
 const LONG_TOPIC = 'a-topic-with-a-rather-long-name'
 
-/** What some runs depend on and the recording leaves out, as their output shows it. */
+/** Preconditions that the recording omits, inferred from the runs' output. */
 const UNRECORDED: Readonly<Record<string, Partial<RecordedRun>>> = {
   'records: formatter config and property': { files: { 'form.properties': 'print.key=true\nkey.separator=->\n' } },
   'groups: long names describe': {

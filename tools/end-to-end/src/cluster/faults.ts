@@ -92,7 +92,7 @@ export const faults: readonly Fault[] = [
   },
 ]
 
-/** Stops and starts each node, and waits for a whole cluster after each. `whileDown` may replace the node's program. */
+/** Restarts each node in turn and waits for full recovery after each. `whileDown` may replace the node's build. */
 export async function restartInTurn(
   nodes: ThreeNodes,
   workload: Workload,

@@ -62,7 +62,7 @@ export function differingReplicas(nodes: LoadedNodes): string[] {
   })
 }
 
-/** Replicas may begin their segments at different offsets, so these count as one file. */
+/** Hashes a replica's segments as one file, because replicas may roll at different offsets. */
 function digestOf(folder: string): string {
   if (!existsSync(folder)) return 'no log'
   const hash = createHash('sha1')

@@ -1,6 +1,6 @@
 export type WriterKind = 'plain' | 'idempotent' | 'transactional'
 
-/** An error leaves a write `unknown`: it may be in the log or not. */
+/** The outcome of a write. After an error it is `unknown`: the record may or may not be in the log. */
 export type Fate = 'acknowledged' | 'aborted' | 'unknown'
 
 export interface Write {
@@ -16,7 +16,7 @@ export interface Write {
   acknowledgedMs?: number
 }
 
-/** A record at its place. Its `id` is the writer and the number. */
+/** A record with its partition and offset. `id` is its writer and number. */
 export interface Placed {
   readonly partition: number
   readonly offset: number
@@ -36,7 +36,7 @@ export interface Reading {
   readonly records: Placed[]
 }
 
-/** The end of a partition, as a broker that took itself for the leader told it. */
+/** A partition's end offset, as reported by a broker that believed that it was the leader. */
 export interface EndAnswer {
   readonly partition: number
   readonly nodeId: number
@@ -45,7 +45,7 @@ export interface EndAnswer {
   readonly askedMs: number
 }
 
-/** All that clients did and were told during a run. Times are those of `performance.now()`. */
+/** All client operations and results of a run. Times come from `performance.now()`. */
 export class History {
   readonly writes: Write[] = []
   readonly readings: Reading[] = []

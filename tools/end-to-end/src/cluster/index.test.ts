@@ -3,7 +3,7 @@ import { faults } from './faults.ts'
 import { troubleCluster } from './index.ts'
 import { problemsOf } from './report.ts'
 
-test('what was acknowledged with acks=all outlives a kill -9 of the leader', { timeout: 600_000 }, async () => {
+test('records acknowledged with acks=all survive a kill -9 of the leader', { timeout: 600_000 }, async () => {
   const kill = faults.filter(({ name }) => name === 'kill')
   const report = await troubleCluster({ faults: kill, rounds: 1, seed: 5, holdMsMax: 6_000 })
   expect(problemsOf(report)).toEqual([])

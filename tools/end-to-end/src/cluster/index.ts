@@ -11,14 +11,14 @@ import { underLoad } from './under-load.ts'
 import type { ClusterReport, Workload } from './workload.ts'
 
 export interface ClusterOptions {
-  /** Each comes once before any comes again. */
+  /** The faults to inject. Each is used once before any repeats. */
   readonly faults: readonly Fault[]
   readonly rounds: number
   /** Decides the order of the faults, whom they hit and how long they last. */
   readonly seed: number
   /** A fault lasts between a third of this time and all of it. */
   readonly holdMsMax: number
-  /** Also tells each change of leaders and ISRs, as each node sees it. */
+  /** Also logs each node's view of leader and ISR changes. */
   readonly verbose?: boolean
   readonly say?: (line: string) => void
 }
@@ -32,7 +32,7 @@ const TARGETS = [
   ACTIVE_CONTROLLER,
 ]
 
-/** Three nodes under acks=all load go through one fault after the other, and must be whole again after each. */
+/** Injects faults one at a time into three nodes under `acks=all` load, and requires full recovery after each. */
 export async function troubleCluster(options: ClusterOptions): Promise<ClusterReport> {
   const { faults, rounds, seed, holdMsMax, say = () => {} } = options
   const random = randomOf(seed)

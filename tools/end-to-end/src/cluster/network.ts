@@ -4,13 +4,13 @@ import { join } from 'node:path'
 import { type BrokerCommand, NODE_IDS, runProgram } from '@ottla/rig'
 import { isInSandbox } from './sandbox.ts'
 
-/** The place of this process and its clients, beside the ids of nodes. */
+/** The namespace index of this process and its clients. Nodes use their IDs. */
 export const CLIENTS = 100
 
 /** Without an address of its own, a bridge changes it when links come and go. */
 const HUB_MAC = '02:00:00:00:00:01'
 
-/** Packets from one place to another that do not arrive. */
+/** A rule that drops packets from one namespace to another. */
 export interface Drop {
   readonly from: number
   readonly to: number

@@ -1,11 +1,11 @@
-/** The longest pauses between signs of life, for each of several subjects. */
+/** Tracks the longest gap in service for each monitored subject. */
 export class Outages {
   /** Of the whole run. */
   readonly longestMs = new Map<string, number>()
   readonly #lastMs = new Map<string, number>()
   #recentMs = new Map<string, number>()
 
-  /** The subject served at this moment. */
+  /** Records that the subject is available now. */
   note(subject: string, nowMs = performance.now()): void {
     const pauseMs = nowMs - (this.#lastMs.get(subject) ?? nowMs)
     this.#lastMs.set(subject, nowMs)

@@ -26,7 +26,7 @@ export function isInSandbox(): boolean {
   return process.env[MARKER] !== undefined && process.pid === 1
 }
 
-/** Why this machine does not allow the namespaces; undefined where it does. */
+/** Returns the reason why this machine cannot create the namespaces, or undefined if it can. */
 export async function sandboxObstacle(): Promise<string | undefined> {
   const trial = runProgram('unshare', [...UNSHARE, 'sh', '-c', TRIAL], { env: { ...process.env, PATH } })
   const { code, stderr } = await trial.catch((error: Error) => ({ code: 1, stderr: error.message }))

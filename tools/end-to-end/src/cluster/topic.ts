@@ -9,7 +9,7 @@ export const PARTITIONS: readonly number[] = [0, 1, 2]
 export const TRANSACTIONAL_ID = 'transactional'
 export const GROUP = 'classic-group'
 
-/** Within this time a healed cluster must do what it is asked, however busy the machine is. */
+/** The time within which a repaired cluster must respond, even on a busy machine. */
 export const PATIENCE_MS = 120_000
 
 /** Short time-outs, so that a client leaves a silent broker while the fault still lasts. */
@@ -18,7 +18,7 @@ export function connectTo(bootstrapServers: string, options: ClientOptions = {})
   return connect({ logger: false, bootstrapServers, ...timeouts, enableMetricsPush: false, ...options })
 }
 
-/** The writer and the number of a value. Throws where a byte is not as it was written. */
+/** Returns a value's writer and number. Throws if the value is corrupt. */
 export function idIn(value: Uint8Array | null): string {
   const { producer, number } = readLoadValue(Buffer.from(value ?? []).toString())
   return `${producer} ${number}`

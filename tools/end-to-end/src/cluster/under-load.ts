@@ -21,7 +21,7 @@ export interface LoadOptions extends Omit<ThreeNodesOptions, 'settings'> {
   readonly say: (line: string) => void
 }
 
-/** Starts three nodes and the load, lets `trouble` happen, and judges the run. Leaves no process behind. */
+/** Starts three nodes and the load, runs `trouble`, checks the results and stops all processes. */
 export async function underLoad(
   options: LoadOptions,
   trouble: (nodes: ThreeNodes, workload: Workload) => Promise<void>,

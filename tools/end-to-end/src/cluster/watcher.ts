@@ -12,8 +12,8 @@ const PAUSE_MS = 50
 const LATEST = -1
 
 /**
- * Asks each node directly, all the time, whether it leads and coordinates. A partition has a leader while the leader of its newest
- * known epoch tells its end. A node that is cut off from the others counts until its successor has answered.
+ * Continuously polls each node for leadership and coordinator availability. A partition is available while the leader
+ * of its latest known epoch returns its end offset. An isolated leader counts until its successor responds.
  */
 export class Watcher {
   /** By subject: the node that served it last. */

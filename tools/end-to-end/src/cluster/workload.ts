@@ -13,7 +13,7 @@ export interface ClusterReport {
   readonly acknowledgedRecords: number
   readonly records: number
   readonly anomalies: Anomalies
-  /** What else must not happen: clients that failed, nodes that ended, replicas that differ. */
+  /** Other failures: failed clients, exited nodes and diverged replicas. */
   readonly failures: readonly string[]
   /** How often each error that a fault excuses reached a producer's caller. */
   readonly errors: ReadonlyMap<string, number>
@@ -86,7 +86,7 @@ export class Workload {
     }
   }
 
-  /** Ends the load on a whole cluster, and holds all that clients were told against the log. */
+  /** Stops the load on a recovered cluster and compares the clients' history with the log. */
   async finish(): Promise<ClusterReport> {
     const { history } = this
     const longestOutagesMs = new Map(this.outages.longestMs)

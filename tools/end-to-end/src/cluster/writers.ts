@@ -11,7 +11,7 @@ const ABORT_EVERY = 4
 /** No fault lasts this long, so a producer that retries never has to give up. */
 const PATIENT = { deliveryTimeoutMs: 2 * PATIENCE_MS, maxBlockMs: 2 * PATIENCE_MS }
 
-/** A producer of one kind that writes numbered records with acks=all, and notes what it is told. */
+/** An `acks=all` producer that writes numbered records and records their outcomes. */
 export class Writer {
   readonly #kind: WriterKind
   readonly #client: Client
@@ -27,10 +27,10 @@ export class Writer {
     this.#history = history
   }
 
-  /** Writes until the signal aborts, and then waits for what is under way. */
+  /** Produces until the signal aborts, and then waits for sends in flight. */
   async run(signal: AbortSignal): Promise<void> {
     if (this.#kind === 'transactional') return this.#transact(signal)
-    // A plain producer that retried would write duplicates by right, and hide those of the broker.
+    // Plain producers do not retry, because their legitimate duplicates would hide those caused by the broker.
     const isPlain = this.#kind === 'plain'
     const producer = this.#open(isPlain ? { enableIdempotence: false, retries: 0 } : {})
     // Several sends of an idempotent producer are under way at once; their order must survive retries.
@@ -49,7 +49,7 @@ export class Writer {
     await producer.close()
   }
 
-  /** Fails what is under way, where a run ends on a broken cluster. */
+  /** Fails the sends in flight, for a run that ends with a broken cluster. */
   async giveUp(): Promise<void> {
     await this.#producers.at(-1)?.close({ timeoutMs: 0 })
   }

@@ -33,7 +33,7 @@ it('writes each line as soon as it is typed, and loses none to Ctrl-C', async ()
   await reader.printed('two\xff\n')
   writer.signal('SIGINT')
   expect(await writer.exitCode()).toBe(0)
-  expect(writer.errors).toBe('line 3 had no end yet and is left out\n2 records written to typed\n')
+  expect(writer.errors).toBe('line 3 is incomplete and was skipped\n2 records written to typed\n')
 })
 
 it('reads and writes on after the broker was killed, each record once', async () => {

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { workspaceFolder } from '@ottla/rig'
 
-/** A command of `ottla` as its own process, with a user who types, reads along and presses Ctrl-C. */
+/** An `ottla` command in its own process, with simulated typing, output capture and Ctrl-C. */
 export class OttlaCommand {
   /** What it has printed so far. */
   output = ''
@@ -32,7 +32,7 @@ export class OttlaCommand {
     this.#child.stdin?.end()
   }
 
-  /** Resolves when it has printed this; rejects when it ends before that. */
+  /** Waits until the command prints this text. Rejects if it exits first. */
   async printed(text: string): Promise<void> {
     while (!this.output.includes(text)) {
       const ended = this.#ended.then(([code]) => {
@@ -47,7 +47,7 @@ export class OttlaCommand {
     this.#child.kill(name)
   }
 
-  /** Its exit code; `null` where a signal ended it. */
+  /** Returns the exit code, or `null` if a signal ended the command. */
   async exitCode(): Promise<number | null> {
     const [code] = await this.#ended
     return code as number | null

@@ -19,7 +19,7 @@ import type { CompareCase } from '../comparison.ts'
 import { madeUpId, type Probe, versionsOf } from '../probe.ts'
 
 const RATE = 1_000_000_000
-/** The id of every compared node, and one that no node has. */
+/** The ID of each compared node, and an ID that does not exist. */
 const here = 1
 const ELSEWHERE = 77
 
@@ -40,7 +40,7 @@ type Entry = ReturnType<typeof entry>
 
 async function alterQuotas(probe: Probe, step: string, entries: readonly Entry[], validateOnly = false): Promise<void> {
   await probe.ask(step, alterClientQuotasApi, 1, { entries: [...entries], validateOnly })
-  // A broker may tell of a change a moment after it was answered.
+  // A change may become visible shortly after its response.
   await probe.settled(describeClientQuotasApi, 1, { components: [], strict: false })
   await probe.ask(`${step}: then`, describeClientQuotasApi, 1, { components: [], strict: false })
 }

@@ -26,7 +26,7 @@ const anyAcl = {
   permissionType: 1,
 }
 
-/** Version 0 knows no patterns. */
+/** Version 0 has no pattern types. */
 const aclFilter = (version: number) => (version === 0 ? { ...anyAcl, patternTypeFilter: 3 } : anyAcl)
 
 const partitionsOf = (topicName: string, ...indexes: number[]) => ({

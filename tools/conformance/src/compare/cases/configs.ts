@@ -41,7 +41,7 @@ async function alter(probe: Probe, step: string, ...resources: Incremental) {
   await probe.ask(step, incrementalAlterConfigsApi, 1, { resources, validateOnly: false })
 }
 
-/** Settings whose values are each broker's own: addresses, folders and ids. */
+/** Settings that differ between brokers: addresses, directories and IDs. */
 const OWN =
   /^(group\.initial\.rebalance\.delay\.ms$|advertised\.|controller\.quorum|listeners$|log\.dirs?$|metadata\.log\.dir)/
 

@@ -21,7 +21,7 @@ import type { CompareCase } from '../comparison.ts'
 import { madeUpId, type Probe, type Topic } from '../probe.ts'
 import { addOffsets, commitOffsets, coordinators, end, producer } from './transaction-asks.ts'
 
-/** A new assignment at once, whenever a member asks for one: else it is a matter of milliseconds which gets what. */
+/** Compute assignments immediately, so that results do not depend on timing. */
 const settings = { 'group.consumer.assignment.interval.ms': '0', 'group.consumer.max.size': '3' }
 
 const WAIT_MS = 50
@@ -29,7 +29,7 @@ const TRIES = 200
 
 type Heartbeat = MessageInput<ConsumerGroupHeartbeatRequest>
 
-/** One group of a case, and requests to it. */
+/** A test group, with helpers that send its requests. */
 class Group {
   readonly id: string
   readonly #probe: Probe
@@ -55,7 +55,7 @@ class Group {
     return await this.beat(step, memberId, 0, request, version)
   }
 
-  /** Heartbeats until the coordinator knows of a change of topics, which comes to it by itself. */
+  /** Sends heartbeats until the coordinator has noticed a topic change. */
   async learns(memberId: string, memberEpoch: number) {
     const request = { groupId: this.id, memberId, memberEpoch }
     for (let tries = 0; tries < TRIES; tries += 1) {

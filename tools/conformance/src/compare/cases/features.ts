@@ -22,7 +22,7 @@ function updatesOf(asked: readonly Asked[], version: number) {
   )
 }
 
-/** What may and may not be, without a change. */
+/** Valid and invalid feature updates that change nothing. */
 const questions: Readonly<Record<string, readonly Asked[]>> = {
   nothing: [],
   'an unknown feature': [['foo.version', 1]],
@@ -63,7 +63,7 @@ async function finalized(probe: Probe, step: string): Promise<void> {
   await probe.ask(step, apiVersionsApi, 4, { clientSoftwareName: 'compare', clientSoftwareVersion: '1' })
 }
 
-/** Of these nodes alone: levels are the whole cluster's. */
+/** A unique setting gives these cases their own brokers, because feature levels are cluster-wide. */
 const ofItsOwn = { 'queued.max.requests': '400' }
 
 export const featureCases: readonly CompareCase[] = [

@@ -24,7 +24,7 @@ const settings = {
 
 type Owned = readonly { readonly topic: string; readonly partitions: number[] }[]
 
-/** What members of the classic protocol put into JoinGroup. */
+/** Encodes the subscription that a classic member sends in JoinGroup. */
 function subscription(topics: readonly string[], owned: Owned = [], version = 3): Uint8Array {
   const writer = new Writer()
   writer.int16(version)
@@ -41,7 +41,7 @@ function assignment(assignedPartitions: Owned, userData: Uint8Array | null = nul
   return writer.finish()
 }
 
-/** One group of a case, and requests of both protocols to it. Members of the classic protocol are known by their steps. */
+/** A test group that gets requests of both protocols. Classic members are identified by step name. */
 class MixedGroup {
   readonly id: string
   readonly topic: string
@@ -69,7 +69,7 @@ class MixedGroup {
     return await this.#probe.ask(step, consumerGroupHeartbeatApi, 1, request)
   }
 
-  /** Ranges are the same whatever the order of a hash table is; `~` comes after all ids of others. */
+  /** Joins with the range assignor, which is independent of hash table order. `~` sorts after all other member IDs. */
   async joinNew(step: string, memberId: string, more: MessageInput<ConsumerGroupHeartbeatRequest> = {}) {
     const request = {
       rebalanceTimeoutMs: 60_000,
@@ -85,14 +85,14 @@ class MixedGroup {
     await this.#probe.ask(step, joinGroupApi, version, this.#joining(memberId, more))
   }
 
-  /** Gets an id from the coordinator, which is each broker's own, and then joins with it. */
+  /** Gets a broker-generated member ID, and then joins with it. */
   async joinInTwoSteps(step: string, more: MessageInput<JoinGroupRequest> = {}, version = 9): Promise<string> {
     const memberId = await this.#newId(step, this.#joining('', more), version)
     await this.join(step, memberId, more, version)
     return memberId
   }
 
-  /** A static member is let in at once. */
+  /** Joins as a static member, which takes only one request. */
   async joinStatic(step: string, groupInstanceId: string): Promise<string> {
     return await this.#newId(step, this.#joining('', { groupInstanceId }), 9)
   }

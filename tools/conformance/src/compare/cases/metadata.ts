@@ -192,7 +192,7 @@ export const metadataCases: readonly CompareCase[] = [
   {
     name: 'coordinators',
     async run(probe) {
-      // Kafka answers while it still makes the topic; then there is nothing to compare.
+      // Wait until Kafka has created the offsets topic, because earlier responses are not comparable.
       await probe.settled(findCoordinatorApi, 0, { key: 'g' })
       await probe.settled(findCoordinatorApi, 1, { key: 't', keyType: 1 })
       await probe.topicOnceKnown('__consumer_offsets')

@@ -24,7 +24,7 @@ export const AT = {
 const AT_MAX_TIME = 35
 const AT_COUNT = 57
 
-/** Batches that differ from a good one in one way each. */
+/** Returns batches that each differ from a valid batch in one way. */
 export function oddBatches(): Record<string, Buffer> {
   const good = batchOf(3)
   const packed = (compression: 'gzip' | 'snappy' | 'lz4' | 'zstd') => batchOf(3, { compression })

@@ -8,7 +8,7 @@ const SESSION_SLOTS = 8
 const CONNECTIONS_MAX = 6
 const HANGING_MS = 1_500
 
-/** Brokers take long to start: cases whose settings do not get in each other's way share them. */
+/** Cases with compatible settings share brokers, because brokers are slow to start. */
 const settings = {
   'unstable.api.versions.enable': 'true',
   'max.incremental.fetch.session.cache.slots': String(SESSION_SLOTS),
@@ -67,7 +67,8 @@ export const otherSettingsCases: readonly CompareCase[] = [
         await produce(probe, `at ${timestampMs}`, topic, batchWith([{ timestampMs }]))
         await produce(probe, `at ${timestampMs}, gzip`, topic, batchWith([{ timestampMs }], { compression: 'gzip' }))
       }
-      // A batch at a time: Kafka answers with what one segment holds, and such times make it begin new ones.
+      // Fetch one batch at a time: Kafka returns only one segment per fetch, and these timestamps make it roll
+      // segments.
       for (let offset = 0; offset < times.length * 2; offset += 1) {
         await fetch(probe, `read at ${offset}`, topic, offset, { entry: { partitionMaxBytes: 1 } })
       }
@@ -86,7 +87,7 @@ export const otherSettingsCases: readonly CompareCase[] = [
   connectionCase('max.connections.per.ip'),
 ]
 
-/** As many connections as the setting allows, then one more, then one in the place of another. */
+/** Opens the maximum number of connections, then one too many, then a replacement for a closed one. */
 function connectionCase(setting: string): CompareCase {
   return {
     name: `connection: more than ${setting}`,

@@ -9,7 +9,7 @@ export interface ProduceOptions extends AskOptions {
   readonly transactionalId?: string | null
 }
 
-/** Asks one partition of one topic to take records. */
+/** Produces to one partition as a compared step. */
 export async function produce(
   probe: Probe,
   step: string,
@@ -35,7 +35,7 @@ export interface FetchOptions extends AskOptions {
   readonly entry?: Record<string, number>
 }
 
-/** Asks one partition of one topic for records. */
+/** Fetches from one partition as a compared step. */
 export async function fetch(
   probe: Probe,
   step: string,

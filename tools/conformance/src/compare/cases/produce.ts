@@ -6,7 +6,7 @@ import { madeUpId, type Probe, type Topic, versionsOf } from '../probe.ts'
 import { AT, oddBatches } from './odd-batches.ts'
 import { fetch, produce } from './produce-asks.ts'
 
-/** Each of the odd batches to a partition of its own, then what the partition holds. */
+/** Produces each unusual batch to its own partition, and then fetches the partition. */
 function oddBatchCase(name: string, configs: Record<string, string>, version: number): CompareCase {
   return {
     name: `produce: odd batches, ${name}`,

@@ -8,7 +8,7 @@ function describe(probe: Probe, step: string, name: string, partitionIndexes: nu
   return probe.ask(step, describeProducersApi, 0, { topics: [{ name, partitionIndexes }] })
 }
 
-/** Young enough for the producer not to have expired; the same for all sides. */
+/** A timestamp that is shared by all brokers and recent enough that producer state does not expire. */
 const NOW_MS = Math.floor(Date.now() / 1_000) * 1_000
 
 export const producerCases: readonly CompareCase[] = [

@@ -15,7 +15,7 @@ import { batchOf, batchWith, RECORD_MS } from '../crafted-batch.ts'
 import type { Probe, Topic } from '../probe.ts'
 import { fetch, produce } from './produce-asks.ts'
 
-/** What a broker knows of its topics, and what it says of epochs that are over. */
+/** Compares a broker's topic metadata and its responses for past leader epochs. */
 async function look(probe: Probe, when: string, topic: Topic): Promise<void> {
   await probe.ask(`${when}: metadata`, metadataApi, 12, { topics: [{ name: topic.name }] })
   for (const timestamp of [-1, -2, -3, RECORD_MS + 1]) {

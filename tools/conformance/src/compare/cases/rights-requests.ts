@@ -17,7 +17,7 @@ export interface Scene {
 export interface GuardedRequest {
   readonly api: ApiSpec<unknown, unknown>
   readonly variant?: string
-  /** The newest by default. */
+  /** The API version. Defaults to the newest. */
   readonly version?: number
   readonly requestFor: (scene: Scene) => MessageInput<unknown>
 }

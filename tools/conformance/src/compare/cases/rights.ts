@@ -22,7 +22,9 @@ type Rule = readonly [permission: 'allow' | 'deny', resourceType: string, operat
 
 const everything = Object.keys(operationsByType).map((type): Rule => ['allow', type, 'all'])
 
-/** A user with one right shows what that right allows. A user with all others shows what needs it. */
+/**
+ * ACLs by user. A user with one permission shows what it allows, and a user with all the others shows what requires it.
+ */
 const rulesByUser = new Map<string, readonly Rule[]>([
   ['none', []],
   ['all', everything],
@@ -120,7 +122,7 @@ async function prepareScene(probe: Probe): Promise<Omit<Scene, 'own'>> {
   return { topic, groupId, producer: { transactionalId, producerId, producerEpoch } }
 }
 
-/** Only one, since tokens are listed in any order. */
+/** Creates a single token, because tokens are listed in arbitrary order. */
 async function createToken({ side }: Probe): Promise<void> {
   const owners = [{ principalType: 'User', principalName: 'first' }]
   const list = () => side.demand(messages.describeDelegationTokenApi, 3, { owners })

@@ -13,7 +13,7 @@ import type { Probe, Topic } from '../probe.ts'
 import { coordinators, until } from './transaction-asks.ts'
 
 export const [GAP, ACCEPT, RELEASE, REJECT, RENEW] = [0, 1, 2, 3, 4] as const
-/** Offsets from the first to the last, with one type for all or one for each. */
+/** An acknowledgement batch: an offset range with one type for all offsets or one type per offset. */
 export type Verdicts = readonly [firstOffset: number, lastOffset: number, ...types: number[]]
 
 const GROUP_RESOURCE = 32
@@ -66,7 +66,7 @@ interface Membership {
   readonly memberId: string
   readonly memberEpoch: number
   readonly topic: Topic
-  /** Of ShareFetch and ShareAcknowledge. */
+  /** The ShareFetch and ShareAcknowledge version. */
   readonly version: number
 }
 

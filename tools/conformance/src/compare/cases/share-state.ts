@@ -9,10 +9,10 @@ import type { Probe } from '../probe.ts'
 import { ShareGroup } from './share-asks.ts'
 import { until } from './transaction-asks.ts'
 
-/** What brokers ask the share coordinator. */
+/** Compares the share coordinator's inter-broker APIs. */
 export async function storedState(probe: Probe): Promise<void> {
   const topic = await probe.createTopic('jobs')
-  // The first member makes the topic of the share coordinator.
+  // The first member causes the share state topic to be created.
   await (await ShareGroup.of(probe, 'workers')).member('member', topic)
   const request = <Fields>(fields: Fields) => ({
     groupId: probe.nameOf('other'),

@@ -19,7 +19,7 @@ function create(probe: Probe, step: string, version: number, topics: readonly Wa
   return probe.ask(step, createTopicsApi, version, { topics, timeoutMs })
 }
 
-/** Wanted topics that differ from a plain one in one way each. */
+/** Returns CreateTopics entries that each differ from a plain one in one way. */
 function oddTopics(): Record<string, WantedTopic> {
   const assigned = (...replicas: (readonly [number, readonly number[]])[]): WantedTopic => ({
     numPartitions: -1,

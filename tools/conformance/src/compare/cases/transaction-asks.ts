@@ -14,7 +14,7 @@ import { batchWith } from '../crafted-batch.ts'
 import type { Probe, Topic } from '../probe.ts'
 import { produce } from './produce-asks.ts'
 
-/** A transactional producer of one side: ids differ from broker to broker. */
+/** A transactional producer on one of the compared brokers, each of which assigns its own IDs. */
 export interface Producer {
   readonly transactionalId: string
   readonly producerId: number
@@ -22,7 +22,7 @@ export interface Producer {
 }
 
 export const TIMEOUT_MS = 60_000
-/** As young as markers are: with an older one, the segment would be rolled before the marker. */
+/** A current timestamp. With an older one, the segment would roll before the transaction marker. */
 const NOW_MS = Math.floor(Date.now() / 1_000) * 1_000
 const WAIT_MS = 50
 const TRIES = 400
@@ -35,7 +35,7 @@ const notYet: ReadonlySet<number> = new Set([
   errorCodes.NOT_COORDINATOR,
 ])
 
-/** Asks until something is so. */
+/** Polls until a condition holds. */
 export async function until(what: string, look: () => Promise<boolean>): Promise<void> {
   for (let tries = 0; tries < TRIES; tries += 1) {
     if (await look()) return
@@ -44,7 +44,7 @@ export async function until(what: string, look: () => Promise<boolean>): Promise
   throw new Error(`waited in vain for ${what}`)
 }
 
-/** Both coordinators of a name are there, and have read their logs. */
+/** Waits until the group and transaction coordinators for a name have loaded. */
 export async function coordinators(probe: Probe, name: string): Promise<void> {
   for (const keyType of [GROUP_KEY, TRANSACTION_KEY]) {
     await until(`a coordinator of ${name}`, async () => {
@@ -69,7 +69,7 @@ export async function stateOf(probe: Probe, transactionalId: string) {
   return transactionStates[0]!
 }
 
-/** Markers follow an end by themselves; what comes before they are written would depend on who is quicker. */
+/** Waits until a transaction's markers are written, so that later responses do not depend on timing. */
 export async function settled(probe: Probe, transactionalId: string): Promise<void> {
   await until(
     `the end of ${transactionalId}`,
@@ -77,7 +77,7 @@ export async function settled(probe: Probe, transactionalId: string): Promise<vo
   )
 }
 
-/** A producer, without comparing how it comes to be. */
+/** Initializes a producer, without comparing the responses. */
 export async function producer(probe: Probe, suffix: string, timeoutMs = TIMEOUT_MS): Promise<Producer> {
   const transactionalId = probe.nameOf(suffix)
   await coordinators(probe, transactionalId)
@@ -124,7 +124,7 @@ export async function add(
   return probe.ask(step, addPartitionsToTxnApi, version, request, { withInternalTopics: true })
 }
 
-/** What brokers ask each other. */
+/** Sends the inter-broker form of AddPartitionsToTxn. */
 export async function addMany(
   probe: Probe,
   step: string,
@@ -152,7 +152,7 @@ export async function commitOffsets(
   return probe.ask(step, txnOffsetCommitApi, version, request)
 }
 
-/** Asks for an end, and waits until it has come. */
+/** Ends a transaction and waits until it has completed. */
 export async function end(probe: Probe, step: string, producing: Producer, committed: boolean, version = 4) {
   const answer = await probe.ask(step, endTxnApi, version, { ...producing, committed })
   if (producing.transactionalId !== '') await settled(probe, producing.transactionalId)
@@ -186,7 +186,7 @@ export async function describe(probe: Probe, step: string, ...transactionalIds: 
   return probe.ask(step, describeTransactionsApi, 0, { transactionalIds }, { withInternalTopics: true })
 }
 
-/** Each of these requests, at each of these versions. */
+/** Sends each request at each version. */
 export async function askAll<Request, Response>(
   probe: Probe,
   api: ApiSpec<Request, Response>,

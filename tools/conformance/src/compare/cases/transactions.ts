@@ -23,7 +23,7 @@ const INTERNAL_TOPICS = [CONSUMER_OFFSETS, '__transaction_state', '__share_group
 
 const first = ({ name }: { name: string }): AskedTopic[] => [{ name, partitions: [0] }]
 
-/** Producers that are not the one of a transaction, and what is wrong with each. */
+/** Returns invalid variants of a producer, each with a description. */
 function impostors(probe: Probe, real: Producer): [string, Producer][] {
   return [
     ['an unknown id', { ...real, transactionalId: probe.nameOf('unknown') }],
@@ -36,7 +36,7 @@ function impostors(probe: Probe, real: Producer): [string, Producer][] {
   ]
 }
 
-/** The second producer of an id, so that there is an epoch before. */
+/** Initializes a transactional ID twice, so that an older epoch exists. */
 async function second(probe: Probe, suffix: string): Promise<Producer> {
   await producer(probe, suffix)
   return producer(probe, suffix)
@@ -280,7 +280,7 @@ export const transactionCases: readonly CompareCase[] = [
           await end(probe, `the contrary of ${how}`, now, !committed, version)
           if (version >= 5 && answer !== undefined) now = { ...now, producerEpoch: answer.producerEpoch }
           await describe(probe, `after ${how}`, now.transactionalId)
-          // Sequences go on where the epoch stays.
+          // Start a new producer, because sequence numbers continue within an epoch.
           now = await producer(probe, `t${version}`)
         }
       }

@@ -46,7 +46,7 @@ export class RandomTopology {
     return this.#dice.chance(40) ? 0 : this.#ms(1, 8)
   }
 
-  /** Sometimes an earlier one, so that programs have diamonds and self-joins. */
+  /** Returns a stream, sometimes reusing an earlier one so that programs have diamonds and self-joins. */
   #stream(depth: number): string {
     if (this.#streams.length > 0 && this.#dice.chance(15)) return this.#dice.pick(...this.#streams)
     const stream = this.#newStream(depth)
