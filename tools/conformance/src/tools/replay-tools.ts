@@ -68,7 +68,7 @@ function dependsOnTime({ name, args }: RecordedRun): boolean {
 
 async function play(run: RecordedRun, stage: ToolStage, { inProcess }: ReplayOptions): Promise<Printed> {
   for (const step of run.before ?? []) await stage.take(step)
-  // A server must not listen on the ports of the recording, which may be another program's here.
+  // Do not start a server on the recording's ports, which another program may be using.
   const ports = run.tool === 'kafka-server-start' ? ['<bootstrap>', '<controller>'] : undefined
   const ownPorts = (text: string) =>
     ports ? text.replace(/127\.0\.0\.1:\d+(\d)/g, (_address, last) => ports[last % 2]!) : text

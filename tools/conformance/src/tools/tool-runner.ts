@@ -46,7 +46,7 @@ export async function inOwnProcess({ args, cwd, env, stdin, signal }: Call): Pro
   return { code: code ?? 128 + constants.signals[killedBy], ...printed }
 }
 
-/** Calls the built program's `main` here, which saves a start of Node for each run. Not for tools that end their process. */
+/** Runs the built CLI's `main` in this process to save a Node startup. Not for tools that call `process.exit`. */
 export async function inThisProcess({ args, cwd, env, stdin }: Call): Promise<Printed> {
   const bundle = pathToFileURL(join(ottlaFile(), '../../dist/ottla.js'))
   const { main } = (await import(bundle.href)) as { main(args: readonly string[]): Promise<void> }
@@ -75,7 +75,7 @@ export async function inThisProcess({ args, cwd, env, stdin }: Call): Promise<Pr
   }
 }
 
-/** Gives a function that ends the capture and returns the text. */
+/** Captures a stream's output. Returns a function that stops capturing and returns the text. */
 function capture(stream: NodeJS.WriteStream): () => string {
   const chunks: Buffer[] = []
   const { write } = stream

@@ -9,7 +9,7 @@ import type { Setup, Step } from './recording.ts'
 
 export const CLUSTER_ID = 'T3R0bGEtZ29sZGVuLWRhdA'
 
-/** The broker of the recording. */
+/** The settings of the broker used for the recording. */
 const SETTINGS = {
   'controller.listener.names': 'CONTROLLER',
   'offsets.topic.replication.factor': '1',
@@ -49,7 +49,7 @@ const recordOf = ([partition, timestampMs, key, value, headers]: Recorded) => ({
 /** A prepared state of the recording: a working folder, brokers, and the clients that stay connected. */
 export class ToolStage {
   readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'ottla-tools-')))
-  /** What the placeholders stand for. */
+  /** The value of each placeholder. */
   readonly places = new Map<string, string>()
   readonly #program: (id: number) => BrokerProgram
   readonly #nodes = new Map<number, BrokerProcess>()
@@ -82,7 +82,7 @@ export class ToolStage {
     for (const step of setup.steps) await this.take(step)
   }
 
-  /** Apache Kafka applies a change a moment after its answer. In the recording, the start of a JVM gave it that time. */
+  /** Waits for Apache Kafka to apply a change. In the recording, JVM startup provided this delay. */
   async settle(): Promise<void> {
     if (this.#program(1).name.startsWith('kafka')) await setTimeout(500)
   }
@@ -213,7 +213,7 @@ export class ToolStage {
     if (end === 'abort') await producer.abort()
   }
 
-  /** A member that polls and commits nothing by itself. Resolves when it has partitions. */
+  /** Starts a group member without auto-commit, and waits until it has partitions. */
   async #join(step: Step): Promise<void> {
     const client = await this.#connect(step['client.id'])
     const classic = step.protocol === 'classic' && { partitionAssignmentStrategy: 'range' }

@@ -22,7 +22,7 @@ export async function viewTopics(client: Client): Promise<TopicView[]> {
   return found.sort((a, b) => (a.name < b.name ? -1 : 1))
 }
 
-/** The settings that a topic has for itself. */
+/** Returns a topic's own setting overrides. */
 export async function viewTopicConfigs(client: Client, topic: string): Promise<Record<string, string | null>> {
   const resources = [{ resourceType: TOPIC_RESOURCE, resourceName: topic, configurationKeys: null }]
   const { results } = await client.send(describeConfigsApi, { resources })
@@ -32,7 +32,7 @@ export async function viewTopicConfigs(client: Client, topic: string): Promise<R
   return Object.fromEntries(own.map(({ name, value }) => [name, value]).sort())
 }
 
-/** What the broker says of producers; `undefined` from one that does not serve the request. */
+/** Returns a partition's producer state, or `undefined` if the broker does not support DescribeProducers. */
 export async function viewProducers(
   client: Client,
   topic: string,

@@ -15,10 +15,10 @@ export interface CommittedOffset {
   readonly metadata: string
 }
 
-/** The last version that names topics by their names. */
+/** The last OffsetFetch version that identifies topics by name. */
 const OFFSET_FETCH_BY_NAME = 9
 
-/** What each group has committed: group, then topic and partition. Groups without offsets are there, too. */
+/** Returns committed offsets by group, topic and partition, including groups without offsets. */
 export async function viewGroupOffsets(
   client: Client,
 ): Promise<Record<string, Record<string, CommittedOffset & { readonly leaderEpoch: number }>>> {
@@ -48,7 +48,7 @@ export async function viewGroupOffsets(
 }
 
 export interface GroupViewOptions {
-  /** Leave out the members of consumer groups: a broker that keeps such groups does not describe them at every level. */
+  /** Omits consumer group members, which brokers do not describe at every feature level. */
   readonly withoutConsumerMembers?: boolean
 }
 
@@ -68,7 +68,7 @@ async function shareGroupLines(client: Client, groupId: string): Promise<string[
   return [`epochs ${groupEpoch} ${assignmentEpoch}`, ...members.map((one) => `member ${JSON.stringify(one)}`).sort()]
 }
 
-/** Every group as lines: its type and state, its members with what they have, its offsets. */
+/** Describes each group's type, state, members, assignments and offsets as lines of text. */
 export async function viewGroups(client: Client, options: GroupViewOptions = {}): Promise<Map<string, string[]>> {
   const view = new Map<string, string[]>()
   const offsets = await viewGroupOffsets(client)
@@ -87,7 +87,7 @@ export async function viewGroups(client: Client, options: GroupViewOptions = {})
   return view
 }
 
-/** Every transactional id: state, producer id and epoch, timeout, and what its transaction has touched. */
+/** Describes each transactional ID's state, producer ID, epoch, timeout and partitions. */
 export async function viewTransactions(client: Client): Promise<Map<string, string>> {
   const { transactionStates } = await client.retrying(async () => {
     const response = await client.send(listTransactionsApi, { stateFilters: [], producerIdFilters: [] })

@@ -16,7 +16,7 @@ export interface PartitionView {
   readonly producers: ProducerTrace
 }
 
-/** Where a consumer would wait for what comes next: for one of committed records the last stable offset. */
+/** Returns the end offset that a consumer sees: the last stable offset for `read_committed`. */
 export function endOffset(client: Client, topic: string, partition: number, isolation: Isolation): Promise<number> {
   return listOffset(client, topic, partition, isolation, LATEST)
 }
@@ -61,13 +61,16 @@ export async function viewPartition(
         })
       }
     }
-    // Nothing more below the end: compaction may have taken the last of them.
+    // Stop if there is no progress, because compaction may have removed the last records.
     if (offset === before) break
   }
   return { start, end, records, producers }
 }
 
-/** The rule by which a consumer leaves out what was aborted: the broker lists transactions, the batches end them. */
+/**
+ * Filters aborted records as a consumer does: the fetch response lists aborted transactions, and their markers end
+ * them.
+ */
 class AbortedTransactions {
   readonly #waiting: { producerId: number; firstOffset: number }[]
   readonly #open = new Set<number>()
@@ -76,7 +79,7 @@ class AbortedTransactions {
     this.#waiting = [...listed].sort((a, b) => a.firstOffset - b.firstOffset)
   }
 
-  /** Whether the batch is part of one of them. To be asked for each batch of an answer, in order. */
+  /** Whether the batch belongs to an aborted transaction. Call it for every batch of a response, in order. */
   hold(batch: BatchView): boolean {
     while (this.#waiting[0] !== undefined && this.#waiting[0].firstOffset <= batch.lastOffset) {
       this.#open.add(this.#waiting.shift()!.producerId)
@@ -136,7 +139,7 @@ async function listOffset(
   })
 }
 
-/** The leader may be another one since the client has last heard. */
+/** Sends a request to the partition's leader, allowing for a leader change. */
 function atLeader<T>(
   client: Client,
   topic: string,

@@ -1,19 +1,19 @@
 import { type BatchView, controlRecordType, decodeEndTransactionMarker } from '@ottla/protocol/record'
 
-/** What a partition has to remember of one producer. */
+/** The expected state of one producer in a partition. */
 export interface ProducerFacts {
   readonly producerId: number
   readonly producerEpoch: number
   readonly lastSequence: number
   readonly lastTimestamp: number
   readonly coordinatorEpoch: number
-  /** -1 outside of a transaction. */
+  /** The first offset of the open transaction, or -1. */
   readonly currentTransactionStart: number
-  /** Where the newest batch begins and what it bears; none after a marker that raised the epoch. */
+  /** The producer's latest batch. Absent after a marker that bumped the epoch. */
   readonly newestBatch: { readonly baseOffset: number; readonly baseSequence: number; readonly count: number } | null
 }
 
-/** Producers of a partition, told by nothing but its batches: the judge of what a broker says that it remembers. */
+/** Derives producer state from a partition's batches, as the reference for what the broker reports. */
 export class ProducerTrace {
   readonly #producers = new Map<number, ProducerFacts>()
 
