@@ -36,31 +36,29 @@ const TLS = ['--tls', 'move the records over TLS 1.3'] as const
 /** Resolves to the exit code. */
 export async function main(argv: readonly string[]): Promise<number> {
   let exitCode = 0
-  const program = new Command('bench').description('One command per question of speed')
+  const program = new Command('bench').description('Benchmarks of Ottla, optionally compared with Apache Kafka')
 
-  loadOptions(
-    command(program, 'produce', 'records in: how many a second, how soon, and what it costs the broker').option(...TLS),
-  ).action((options: ThroughputOptions) =>
-    report(options, throughputColumns, (onRound) => benchProduce(options, onRound)),
+  loadOptions(command(program, 'produce', 'produce throughput, latency and broker cost').option(...TLS)).action(
+    (options: ThroughputOptions) => report(options, throughputColumns, (onRound) => benchProduce(options, onRound)),
   )
-  loadOptions(command(program, 'consume', 'records out, from the page cache').option(...TLS)).action(
+  loadOptions(command(program, 'consume', 'fetch throughput from the page cache').option(...TLS)).action(
     (options: ThroughputOptions) => report(options, throughputColumns, (onRound) => benchConsume(options, onRound)),
   )
   loadOptions(
-    command(program, 'duel', 'records in and out for two brokers that are both up, in alternating rounds', 5),
+    command(program, 'duel', 'produce and fetch throughput of two brokers, in alternating rounds', 5),
     300e6,
   ).action((options: ThroughputOptions) => report(options, duelColumns, (onRound) => benchDuel(options, onRound)))
-  command(program, 'latency', 'from a producer to a waiting consumer, at a steady rate')
+  command(program, 'latency', 'end-to-end latency at a steady rate')
     .option('--rate <records>', 'records a second, each a request of its own', Number, 1_000)
     .option('--seconds <seconds>', 'how long a round lasts', Number, 10)
     .option('--record-bytes <size>', 'size of a record', parseBytes, 1_000)
     .option('--acks <acks>', 'what the producer waits for: -1, 0 or 1', Number, -1)
     .action((options: LatencyOptions) => report(options, latencyColumns, (onRound) => benchLatency(options, onRound)))
-  command(program, 'startup', 'from exec to the first answered ApiVersions')
+  command(program, 'startup', 'time from exec to the first ApiVersions response')
     .option('--topics <count>', 'topics to find after the kill', Number, 50)
     .option('--partitions <count>', 'partitions of each', Number, 20)
     .action((options: StartupOptions) => report(options, startupColumns, (onRound) => benchStartup(options, onRound)))
-  command(program, 'first-byte', 'the command line: from exec to its first byte of output, against bare Node').action(
+  command(program, 'first-byte', 'time from exec to the first output of the CLI, against plain Node').action(
     (options: CommonOptions) => report(options, firstByteColumns, (onRound) => benchFirstByte(options, onRound)),
   )
   command(program, 'native', 'lz4 and CRC-32C as the broker runs them, against native code alone; needs liblz4').action(
@@ -78,7 +76,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   command(program, 'growth', 'time, CPU and memory as partitions, connections, groups and messages grow')
     .option('--only <subject...>', "only some of them, such as partitions or '1,000 groups'")
     .action((options: GrowthOptions) => report(options, growthColumns, (onRound) => benchGrowth(options, onRound)))
-  command(program, 'groups', 'members that settle, offsets committed, listed and loaded')
+  command(program, 'groups', 'rebalances, offset commits, and listing and loading groups')
     .option('--members <count>', 'members of the group that settles', Number, 100)
     .option('--groups <count>', 'groups to list and to load', Number, 10_000)
     .option('--commits <count>', 'offsets to commit in each round', Number, 200_000)
@@ -90,7 +88,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--delayed <count>', 'messages that wait for their time', Number, 1_000_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: ShareOptions) => report(options, shareColumns, (onRound) => benchShare(options, onRound)))
-  command(program, 'delays', 'delayed records of a share group: memory while they wait, and how late they come', 1)
+  command(program, 'delays', 'memory use and delivery lateness of delayed share group records', 1)
     .option('--records <count>', 'records of 100 bytes that wait', Number, 1_000_000)
     .option('--lead-seconds <seconds>', 'from the start until the first is due', Number, 20)
     .option('--seconds <seconds>', 'from the first that is due to the last', Number, 60)
@@ -98,7 +96,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action((options: DelaysOptions) =>
       report(options, delaysColumns, (onRound) => benchDelays(options, onRound), { hasPeer: false }),
     )
-  command(program, 'transactions', 'transactions a second, and what they cost a stream of records')
+  command(program, 'transactions', 'transactions per second, and their effect on throughput')
     .option('--producers <count>', 'producers of small transactions', Number, 100)
     .option('--transactions <count>', 'small transactions in each round', Number, 50_000)
     .option('--seconds <seconds>', 'how long a stream lasts', Number, 10)
@@ -107,7 +105,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action((options: TransactionsOptions) =>
       report(options, transactionsColumns, (onRound) => benchTransactions(options, onRound)),
     )
-  command(program, 'security', 'what ACLs, idle TLS connections and failing logins cost', 5)
+  command(program, 'security', 'the cost of ACLs, idle TLS connections and failing logins', 5)
     .option('--bytes <size>', 'values to produce in each round, with ACLs and without', parseBytes, 1e9)
     .option('--connections <count>', 'idle TLS connections', Number, 10_000)
     .option('--seconds <seconds>', 'how long logins fail in each round', Number, 5)
@@ -115,13 +113,13 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action((options: SecurityOptions) =>
       report(options, securityColumns, (onRound) => benchSecurity(options, onRound)),
     )
-  command(program, 'quorum', 'controllers that take over, and changes of metadata')
+  command(program, 'quorum', 'controller failover and metadata changes')
     .option('--topics <count>', 'topics to create, at once and one by one', Number, 1_000)
     .option('--changes <count>', 'settings to change in each round', Number, 20_000)
     .option('--partitions <count>', 'partitions that a controller finds when it starts', Number, 100_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: QuorumOptions) => report(options, quorumColumns, (onRound) => benchQuorum(options, onRound)))
-  command(program, 'cluster', 'three brokers: what replicas cost, and how soon others take over')
+  command(program, 'cluster', 'replication cost and failover time with three brokers')
     .option('--bytes <size>', 'values to move in each round', parseBytes, 1e9)
     .option('--batch-bytes <size>', 'size of a batch', parseBytes, 1_000_000)
     .option('--partitions <count>', 'partitions that change their leader at once', Number, 10_000)
@@ -157,7 +155,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action((options: DatabasesOptions) =>
       report(options, databasesColumns, (onRound) => benchDatabases(options, onRound)),
     )
-  command(program, 'connectors', 'the CSV source and the S3 sink beside their bare libraries').action(
+  command(program, 'connectors', 'the CSV source and the S3 sink against their libraries').action(
     (options: CommonOptions) => report(options, connectorColumns, (onRound) => benchConnectors(options, onRound)),
   )
   command(program, 'http', 'the REST proxy: produce, consume and streams, against the same work with the client')

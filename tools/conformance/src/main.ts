@@ -50,7 +50,7 @@ interface BrokerChoice {
 export async function main(argv: readonly string[]): Promise<number> {
   let exitCode = 0
   const program = new Command('conformance')
-    .description('Real clients and golden bytes as judges of a broker')
+    .description('Test a broker with real clients and with recordings of Apache Kafka')
     .configureHelp({ sortSubcommands: false })
 
   const withBroker = (name: string, kafkaVersion: string, options?: CommandOptions) =>
@@ -77,7 +77,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     })
 
   withBroker('client', '4.3.1')
-    .description('everything that our client can do, with those of Java, librdkafka and KafkaJS beside it')
+    .description('test the Ottla client alongside the Java, librdkafka and KafkaJS clients')
     .option('--only <scenario...>', 'only scenarios whose name contains one of these, and nothing of the admin')
     .action(async (options: BrokerChoice & { only?: string[] }) => {
       const adminCode = options.only === undefined ? await judgeAdminOf(options) : 0
@@ -86,7 +86,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     })
 
   withBroker('share', '4.3.1')
-    .description('share consumers of Java, librdkafka and our own, alone and in one group; Maven and pip bring them')
+    .description('test Java, librdkafka and Ottla share consumers, alone and in one group; needs Maven and pip')
     .option('--only <scenario...>', 'only scenarios whose name contains one of these')
     .option('--client <name...>', 'only clients whose name contains one of these')
     .addOption(
@@ -97,7 +97,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     })
 
   withBroker('http', '4.3.1')
-    .description('let REST, event stream and WebSocket clients of others work with ottla rest; pip brings them')
+    .description('test ottla rest with third-party REST, event stream and WebSocket clients; needs pip')
     .action(async ({ broker, kafkaVersion, bootstrap }: BrokerChoice) => {
       if (bootstrap !== undefined) throw new ToolError('this command starts its broker itself and takes no --bootstrap')
       const chosen = await (broker === 'ottla' ? ottla() : apacheKafka(kafkaVersion))
@@ -105,7 +105,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     })
 
   withBroker('admin', '4.3.1')
-    .description('ask a broker for everything that the admin client can do')
+    .description('run every admin client operation against a broker')
     .action(async (options: BrokerChoice) => {
       exitCode = await judgeAdminOf(options)
     })
@@ -136,7 +136,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .command('folder')
     .argument('<folder>', 'a data folder, or an archive of one (.tar.gz); a copy of it is opened')
     .argument('<expected>', 'what clients must see: lines of JSON, which may be packed with gzip')
-    .description('open a data folder and hold what clients see against what they must see')
+    .description('open a data directory and compare what clients see with an expectation file')
     .option('--kafka <version>', 'open it with this version of Apache Kafka instead')
     .option('--clock-now', "at today's clock, with the largest expiry settings, not at that of the newest record")
     .action(async (folder: string, expected: string, options: FolderOptions) => {
@@ -169,7 +169,7 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   program
     .command('handover')
-    .description('let Apache Kafka take over a folder of Ottla and give it back; needs Java and Maven')
+    .description('hand a data directory from Ottla to Apache Kafka and back; needs Java and Maven')
     .option('--only <handover>', 'only handovers whose name contains this')
     .action(async ({ only }: { only?: string }) => {
       exitCode = await judgeSteps((onStep) =>
@@ -213,7 +213,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('golden')
     .argument('<dir>', 'a folder that holds a messages.jsonl')
-    .description('bytes as Kafka wrote them: each line must decode to its JSON and encode back to its bytes')
+    .description('check that recorded Kafka messages decode to their JSON and encode back to their bytes')
     .action(async (dir: string) => {
       exitCode = printGolden(await runGolden(fromHere(dir)))
     })
@@ -221,7 +221,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('batches')
     .argument('<file>', 'record batches as they stand in a log, one a line')
-    .description('the same for record batches; a compressed one must encode to something that decodes alike')
+    .description('check recorded record batches; compressed ones must re-encode to the same records')
     .action(async (file: string) => {
       exitCode = printGolden(await runBatches(fromHere(file)))
     })
@@ -244,7 +244,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('connect')
     .argument('<folder>', 'a folder with a converters.jsonl and a transforms.jsonl')
-    .description('data as other converters and transforms of Kafka Connect made them, to hold against ours')
+    .description('compare converters and transforms with recorded results of Kafka Connect')
     .action(async (folder: string) => {
       exitCode = (await replayConnect(fromHere(folder), (line) => process.stdout.write(`${line}\n`))) ? 0 : 1
     })
@@ -273,7 +273,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .argument('<folder>', 'recorded programs of Kafka Streams')
     .option('--only <program>', 'only programs whose file or name contains this')
     .option('--verbose', 'print every difference')
-    .description('build and run recorded programs of Kafka Streams, and hold every record against theirs')
+    .description('run recorded Kafka Streams programs and compare every record')
     .action(async (folder: string, { only, verbose }: { only?: string; verbose?: boolean }) => {
       const tell = (line: string) => process.stdout.write(`${line}\n`)
       exitCode = (await replayStreams(fromHere(folder), { only, isVerbose: verbose, tell })) ? 0 : 1

@@ -29,7 +29,7 @@ interface EosOptions {
 export async function main(argv: readonly string[]): Promise<number> {
   let exitCode = 0
   const program = new Command('end-to-end')
-    .description('Real processes on real disks: killed, out of room, with damaged files')
+    .description('Fault tests with real processes: kills, full disks and corrupted files')
     .configureHelp({ sortSubcommands: false })
 
   program
@@ -62,7 +62,7 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   program
     .command('grow')
-    .description('one node becomes a cluster of brokers and controllers, and hands its own controller over')
+    .description('grow one node into a cluster and hand over its controller role')
     .action(async () => {
       await growFromOne(say)
     })
@@ -150,7 +150,7 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   program
     .command('full-disk')
-    .description('let a directory run full under load; mounts a small disk, which needs the right to')
+    .description('fill a log directory under load; needs permission to mount a small disk')
     .action(async () => {
       const reason = await fillTheDisk(say)
       if (reason !== undefined) say(`skipped: no small disk can be mounted here: ${reason}`)
@@ -158,7 +158,7 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   program
     .command('lost-disk')
-    .description('take a data folder away from a running broker, and then that of the metadata log')
+    .description('remove a log directory from a running broker, and then the metadata log directory')
     .action(() => loseDisks(say))
 
   program
@@ -174,7 +174,7 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   program
     .command('console-pictures')
-    .description('take the pictures of the console for the manual')
+    .description('take screenshots of the console for the manual')
     .option('--seconds <seconds>', 'how long the shop works before, so that the charts have a past', Number, 180)
     .option('--into <folder>', 'where the pictures go', 'docs/pictures')
     .action((options: { seconds: number; into: string }) => takePictures(options, say))
