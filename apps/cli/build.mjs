@@ -1,6 +1,7 @@
 /**
  * Bundles the `ottla` program: `dist/ottla.js` has the commands, with chunks in `dist/ottla`, and `dist/broker/script.js` has the broker.
  */
+// @boundaries-ignore By path, because npm builds a clone in which the workspace is not installed.
 import { brokerSupport, bundleApp } from '../../packages/app-kit/bundle.mjs'
 
 // They share their chunks with the commands, so that the connectors are bundled once.

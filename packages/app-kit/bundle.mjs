@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
+const PAGE_BUNDLER = new URL('../console-page/bundle.mjs', import.meta.url)
 
 // Bundled CommonJS is loaded by `require`, which an ES module has to make itself.
 const banner =
@@ -53,7 +54,7 @@ export async function bundleApp(folderUrl, bundles) {
   const inputs = []
   const outputs = new Map()
   for (const { format, entries, chunks = 'app', withConsolePage } of bundles) {
-    const page = withConsolePage ? await (await import('../console-page/bundle.mjs')).bundlePage() : undefined
+    const page = withConsolePage ? await (await import(PAGE_BUNDLER.href)).bundlePage() : undefined
     const { define, ...form } = formats[format]
     const { metafile, outputFiles } = await build({
       absWorkingDir: folder,
