@@ -79,3 +79,37 @@ it('are not used while they are being rebuilt', async () => {
     await segment.close()
   })
 })
+
+it('are not evicted while missing ones are rebuilt, even if the segment is already in the cache', async () => {
+  const world = new World(3)
+  const node = world.node('a')
+  await world.run(async () => {
+    const environment = testEnvironment(node.platform, { loadedIndexBytesMax: 10_000_000 })
+    const log = await openTestLog(environment, { config: { segmentSizeBytes: 3_000_000 } })
+    for (let index = 0; index < 40; index += 1) await log.append(testBatch(10, { valueBytes: 10_000 }), fromClient)
+    await log.close()
+    const { disk, files, loadedIndexes } = environment
+    await disk.remove(`${log.path}/00000000000000000000.index`)
+    const segment = new Segment({
+      disk,
+      files,
+      loadedIndexes,
+      folder: log.path,
+      baseOffset: 0,
+      createdMs: 0,
+      jitterMs: 0,
+      sizeBytes: (await disk.stat(`${log.path}/00000000000000000000.log`))!.sizeBytes,
+      indexIntervalBytes: 4096,
+    })
+    // Loading the transaction index puts a segment into the cache like this.
+    loadedIndexes.touch(segment)
+    const scan = segment.scan.bind(segment)
+    segment.scan = (options, visit) => {
+      loadedIndexes.touch({ indexHeldBytes: 20_000_000, dropIndexes() {} })
+      return scan(options, visit)
+    }
+    const lastOffset = log.segmentAt(0).endOffset - 1
+    expect(await segment.withIndexes(() => segment.positionFor(lastOffset))).toBeGreaterThan(2_000_000)
+    await segment.close()
+  })
+})

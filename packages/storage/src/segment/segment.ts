@@ -536,13 +536,14 @@ export class Segment implements IndexHolder {
   }
 
   #touch(): void {
+    if (this.#loading !== undefined) return
     if (this.areIndexesWritten && !this.#isActive && !this.#isDetached) this.#loadedIndexes.touch(this)
   }
 
   async #load(): Promise<void> {
+    // The transaction index may have put the segment into the cache, and an eviction must not interrupt the load.
+    this.#loadedIndexes.forget(this)
     if (await this.#readIndexes()) {
-      // Those of a finished segment may be dropped as they are: they read the same again.
-      this.#indexes.areWritten = true
       this.#max.setEntry(this.#indexes.lastTimeEntry)
       this.#loadedIndexes.touch(this)
     } else {
@@ -553,6 +554,8 @@ export class Segment implements IndexHolder {
   /** False where the files are not what they should be. */
   async #readIndexes(): Promise<boolean> {
     if (!(await this.#indexes.read(this.sizeBytes))) return false
+    // The index files of a rolled segment need no rewrite, even if they end in preallocated zeros.
+    this.#indexes.areWritten = true
     if (this.#indexes.lastPosition > 0 || this.sizeBytes <= UNINDEXED_BYTES_MAX) return true
     const header = new Uint8Array(BATCH_HEADER_BYTES)
     await this.withLog((file) => file.read(header, 0))
