@@ -48,6 +48,8 @@ export class SchemasTopic {
       isolationLevel: 'read_uncommitted',
       apply,
       logger,
+      // The leader would assign ids from an incomplete state.
+      stopsAtInvalidRecord: true,
     })
   }
 

@@ -12,6 +12,8 @@ export interface CompactedTopicReaderOptions {
   /** Receives the records of each partition in order. If it throws, the record is logged and skipped. */
   readonly apply: (record: ConsumedRecord) => void
   readonly logger: Logger | undefined
+  /** Stops reading for good if `apply` throws, for state that would be wrong without one of its records. */
+  readonly stopsAtInvalidRecord?: boolean
 }
 
 interface Waiter {
@@ -45,6 +47,7 @@ export class CompactedTopicReader {
   /** By partition: all records before these offsets have been applied. */
   #positions: readonly number[] = []
   #nextRead: Promise<void> | undefined
+  #failure: Error | undefined
 
   constructor(client: Client, options: CompactedTopicReaderOptions) {
     const { topic, partitionCount, isolationLevel } = options
@@ -95,7 +98,7 @@ export class CompactedTopicReader {
   /** Rejects if the reader is closed, or meets an error that is not retriable. */
   async #waitUntil(isDone: () => boolean, timeoutMs: number): Promise<boolean> {
     if (isDone()) return true
-    if (this.#stopping.signal.aborted) throw this.#closedError()
+    if (this.#stopping.signal.aborted) throw this.#failure ?? this.#closedError()
     let waiter!: Waiter
     const waiting = new Promise<void>((resolve, reject) => {
       waiter = { isDone, resolve, reject }
@@ -114,7 +117,7 @@ export class CompactedTopicReader {
         if (consumer.assigned.length === 0) await consumer.assign(this.#partitions)
         // A poll that does not wait moves the positions past the marker that may follow the records.
         records = await consumer.poll({ timeoutMs: records.length > 0 ? 0 : POLL_MS })
-        for (const record of records) this.#applyOrSkip(record)
+        if (!records.every((record) => this.#apply(record))) break
         this.#positions = await Promise.all(this.#partitions.map((partition) => consumer.position(partition)))
         failureCount = 0
         for (const { isDone, resolve } of this.#waiters) if (isDone()) resolve()
@@ -127,21 +130,31 @@ export class CompactedTopicReader {
       }
     }
     this.#stopping.abort()
-    for (const { reject } of this.#waiters) reject(this.#closedError())
+    for (const { reject } of this.#waiters) reject(this.#failure ?? this.#closedError())
   }
 
-  #applyOrSkip(record: ConsumedRecord): void {
+  /** Returns whether to continue reading. */
+  #apply(record: ConsumedRecord): boolean {
     try {
       this.#options.apply(record)
     } catch (error) {
       const { topic, partition, offset } = record
       // Only the kind of error is logged: a parser's message quotes the value, which may hold a password.
       const reason = (error as Error).name
+      if (this.#options.stopsAtInvalidRecord) {
+        this.#options.logger?.error(
+          { topic, partition, offset, reason },
+          'stopped reading an internal topic at an invalid record',
+        )
+        this.#failure = new Error(`cannot apply the record at offset ${offset} of ${topic}-${partition}: ${reason}`)
+        return false
+      }
       this.#options.logger?.error(
         { topic, partition, offset, reason },
         'skipped an invalid record of an internal topic',
       )
     }
+    return true
   }
 
   #closedError(): ClientError {

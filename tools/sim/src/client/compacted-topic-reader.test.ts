@@ -3,7 +3,7 @@ import { CompactedTopicReader } from '@ottla/client/parts'
 import { expect, it } from 'vitest'
 import { play, type Stage } from './stage.ts'
 
-function follow(stage: Stage, topic: 'a' | 'b') {
+function follow(stage: Stage, topic: 'a' | 'b', stopsAtInvalidRecord = false) {
   const client = stage.client()
   const seen: (string | null)[] = []
   const reader = new CompactedTopicReader(client, {
@@ -11,6 +11,7 @@ function follow(stage: Stage, topic: 'a' | 'b') {
     partitionCount: topic === 'a' ? 1 : 2,
     isolationLevel: 'read_committed',
     logger: client.cluster.logger,
+    stopsAtInvalidRecord,
     apply(record) {
       if (valueAsString(record) === 'secret') throw new SyntaxError('cannot parse "secret"')
       seen.push(valueAsString(record))
@@ -52,6 +53,17 @@ it('skips a record that cannot be applied, without logging its value', () =>
     expect(stage.warnings.map(({ fields }) => fields)).toEqual([
       { topic: 'a', partition: 0, offset: 1, reason: 'SyntaxError' },
     ])
+  }))
+
+it('stops at a record that cannot be applied if it is told to, and fails every wait', () =>
+  play(async (stage, client) => {
+    await write(client, '1', 'secret', '2')
+    const { reader, seen } = follow(stage, 'a', true)
+    const message = 'cannot apply the record at offset 1 of a-0: SyntaxError'
+    await expect(reader.readToEnd()).rejects.toThrow(message)
+    await expect(reader.waitForRecord(0, 2, 1_000)).rejects.toThrow(message)
+    expect(seen).toEqual(['1'])
+    await reader.close()
   }))
 
 it('waits for the outcome of an open transaction, because committed records may follow it', () =>
