@@ -12,6 +12,7 @@ import { type TokenOptions, tokenLoginOf } from './token-login.ts'
 export interface SchemaRegistryPlace extends TokenOptions {
   readonly listen: string
   readonly topic: string
+  readonly replicationFactor?: number
   readonly fetchSchemasFrom?: readonly string[]
   readonly group: string
   readonly compatProfile: '7' | '8'
@@ -46,6 +47,7 @@ export async function openRegistry(
     client,
     listeners,
     topic,
+    replicationFactor: options.replicationFactor,
     fetchSchema: fetchSchemaFrom(fetchSchemasFrom),
     groupId: group,
     profile,

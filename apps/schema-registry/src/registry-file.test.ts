@@ -22,6 +22,7 @@ it("takes the file of Confluent's registry, with its login to Kafka", () => {
     'host.name=registry-1.example',
     'kafkastore.bootstrap.servers=SASL_SSL://a.example:9093,SASL_SSL://b.example:9093',
     'kafkastore.topic=schemas',
+    'kafkastore.topic.replication.factor=3',
     'kafkastore.security.protocol=SASL_SSL',
     'kafkastore.sasl.mechanism=PLAIN',
     'schema.registry.group.id=registries',
@@ -31,6 +32,7 @@ it("takes the file of Confluent's registry, with its login to Kafka", () => {
   expect(found).toEqual({
     listen: '0.0.0.0:18081',
     topic: 'schemas',
+    replicationFactor: 3,
     group: 'registries',
     advertise: 'registry-1.example:18081',
     isEligible: false,

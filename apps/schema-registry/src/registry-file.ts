@@ -8,6 +8,7 @@ import { type ClientOptions, settingsByOwner } from '@ottla/client'
 export interface RegistryFile {
   readonly listen?: string
   readonly topic?: string
+  readonly replicationFactor?: number
   readonly group?: string
   readonly advertise?: string
   readonly isEligible?: boolean
@@ -19,11 +20,13 @@ export interface RegistryFile {
 }
 
 const FOR_KAFKA = 'kafkastore.'
+const REPLICATION_FACTOR = 'kafkastore.topic.replication.factor'
 /** Settings of the registry itself that begin like those for its client. */
-const own = new Set(['kafkastore.topic', 'kafkastore.timeout.ms', 'kafkastore.init.timeout.ms'])
+const own = new Set(['kafkastore.topic', REPLICATION_FACTOR, 'kafkastore.timeout.ms', 'kafkastore.init.timeout.ms'])
 const taken = [
   'listeners',
   'kafkastore.topic',
+  REPLICATION_FACTOR,
   'schema.registry.group.id',
   'host.name',
   'leader.eligibility',
@@ -51,6 +54,9 @@ export function parseRegistrySettings(entries: ReadonlyMap<string, string>, path
   return {
     ...(listen !== undefined && { listen }),
     ...(topic !== undefined && { topic }),
+    ...(entries.has(REPLICATION_FACTOR) && {
+      replicationFactor: parseReplicationFactor(entries.get(REPLICATION_FACTOR)!),
+    }),
     ...(group !== undefined && { group }),
     ...(host !== undefined && { advertise: `${host}:${port}` }),
     ...(eligibility !== undefined && { isEligible: eligibility.trim() !== 'false' }),
@@ -59,6 +65,11 @@ export function parseRegistrySettings(entries: ReadonlyMap<string, string>, path
     client: { ...others, ...(servers !== undefined && { bootstrapServers: servers.replaceAll(/\w+:\/\//g, '') }) },
     ignored: [...named, ...unknown.map(({ name }) => `${FOR_KAFKA}${name}`)],
   }
+}
+
+function parseReplicationFactor(value: string): number {
+  if (/^[1-9]\d*$/.test(value.trim())) return Number(value)
+  throw new UsageError(`${REPLICATION_FACTOR}=${value} is not a positive integer`)
 }
 
 function listenerOf(listeners: string | undefined, path: string | undefined): string | undefined {

@@ -12,6 +12,7 @@ import { TopicStore } from './topic-store.ts'
 
 export interface SchemaRegistryOptions {
   readonly client: Client
+  readonly replicationFactor?: number | undefined
   /** Where the schemas are. */
   readonly topic: string
   /** Where the keys are that data are encrypted with. */
@@ -95,7 +96,8 @@ export class SchemaRegistry {
   }
 
   #open<State extends RegistryState | KeyState>(topic: string, state: State, first: typeof noop) {
-    const { client, clock, logger } = this.#options
-    return TopicStore.open({ client, topic, state, noop: first, leadership: () => this.#leadership, clock, logger })
+    const { client, replicationFactor, clock, logger } = this.#options
+    const leadership = () => this.#leadership
+    return TopicStore.open({ client, topic, replicationFactor, state, noop: first, leadership, clock, logger })
   }
 }

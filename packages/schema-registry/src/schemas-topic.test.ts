@@ -75,3 +75,29 @@ it('reports once that its topic was replaced, and applies nothing from the new o
   expect(keys).toEqual(['old'])
   expect(errors).toEqual([expect.stringContaining('The topic replaced was deleted under the registry')])
 })
+
+it.each([
+  { brokerCounts: [1, 1, 2, 4], created: 3, warnings: 0 },
+  { brokerCounts: [1, 2], created: 2, warnings: 1 },
+])('waits for the brokers of the replication factor: %o', async ({ brokerCounts, created, warnings }) => {
+  const counts = [...brokerCounts]
+  const seen = { created: 0, warnings: 0 }
+  const admin = {
+    cluster: { describe: async () => ({ brokers: Array(counts.length > 1 ? counts.shift() : counts[0]) }) },
+    topics: {
+      async create([topic]: { replicationFactor: number }[]) {
+        seen.created = topic!.replicationFactor
+        return [{ error: new KafkaError('TOPIC_AUTHORIZATION_FAILED') }]
+      },
+    },
+  }
+  const starting = {
+    admin,
+    clock: { sleep: async () => undefined },
+    topic: client.topic.bind(client),
+  } as unknown as Client
+  const logger = { warn: () => void seen.warnings++ } as unknown as Logger
+  const opening = SchemasTopic.open({ client: starting, topic: 'replicated', replicationFactor: 3, logger, apply() {} })
+  await expect(opening).rejects.toThrow('TOPIC_AUTHORIZATION_FAILED')
+  expect(seen).toEqual({ created, warnings })
+})

@@ -8,11 +8,13 @@ import { RegistryError } from './registry/registry-error.ts'
 export interface SchemasTopicOptions {
   readonly client: Client
   readonly topic: string
+  readonly replicationFactor?: number | undefined
   readonly logger: Logger
   /** Hears of each record, in order, those that this registry has written among them. */
   readonly apply: (record: TopicRecord, offset: number) => void
 }
 
+const WAIT_FOR_BROKERS_MS = 30_000
 const READ_BACK_WITHIN_MS = 30_000
 const GO_ON = 'The registry still answers what it has read, and takes no changes. Restart it to begin anew'
 
@@ -122,14 +124,37 @@ async function prepareTopic(options: SchemasTopicOptions): Promise<Uuid | undefi
 }
 
 /** Whether the topic is made by this. Otherwise another registry was faster. */
-async function createTopic({ client, topic }: SchemasTopicOptions): Promise<boolean> {
-  const brokers = (await client.admin.cluster.describe()).brokers.length
-  const wanted = { name: topic, partitions: 1, replicationFactor: Math.min(brokers, 3) }
+async function createTopic(options: SchemasTopicOptions): Promise<boolean> {
+  const { client, topic } = options
+  const wanted = { name: topic, partitions: 1, replicationFactor: await chooseReplicationFactor(options) }
   const [created] = await client.admin.topics.create([{ ...wanted, configs: { 'cleanup.policy': 'compact' } }])
   if (created?.error === undefined) return true
   if (isNamed(created.error, 'TOPIC_ALREADY_EXISTS')) return false
   const advice = 'give this login the right Create on it, or make it with one partition and cleanup.policy=compact'
   throw refusal(created.error, `There is no topic ${topic}, and it cannot be made; ${advice}`)
+}
+
+/** If a whole platform starts at once, the first broker responds before the others have registered. */
+async function chooseReplicationFactor({
+  client,
+  topic,
+  replicationFactor,
+  logger,
+}: SchemasTopicOptions): Promise<number> {
+  const countBrokers = async () => (await client.admin.cluster.describe()).brokers.length
+  let brokers = await countBrokers()
+  if (replicationFactor === undefined) return Math.min(brokers, 3)
+  for (let waitedMs = 0; brokers < replicationFactor && waitedMs < WAIT_FOR_BROKERS_MS; waitedMs += 500) {
+    await client.clock.sleep(500)
+    brokers = await countBrokers()
+  }
+  if (brokers < replicationFactor) {
+    logger.warn(
+      { topic, replicationFactor, brokers },
+      'too few brokers are running; the topic gets fewer replicas than configured',
+    )
+  }
+  return Math.min(brokers, replicationFactor)
 }
 
 async function checkPolicy({ client, topic, logger }: SchemasTopicOptions): Promise<void> {

@@ -18,6 +18,11 @@ export interface SchemaRegistryServerOptions {
   /** Where the schemas are; `_schemas` where it is left out. */
   readonly topic?: string
   /**
+   * The replication factor of the topics that the registry creates. It waits up to 30 seconds for that many brokers, and then uses
+   * those that run and logs a warning. Without it, the registry does not wait, and uses up to three brokers.
+   */
+  readonly replicationFactor?: number | undefined
+  /**
    * Resolves to the JSON Schema at an address that another one refers to, or to nothing where the host is not to be trusted. Without
    * it, all that a schema refers to has to be in its references.
    */

@@ -14,6 +14,7 @@ export interface TopicState {
 export interface TopicStoreOptions<State> {
   readonly client: Client
   readonly topic: string
+  readonly replicationFactor?: number | undefined
   readonly state: State
   /** A record that changes nothing on any node. */
   readonly noop: TopicRecord
@@ -51,6 +52,7 @@ export class TopicStore<State extends TopicState> {
     store.#topic = await SchemasTopic.open({
       client,
       topic,
+      replicationFactor: options.replicationFactor,
       logger,
       apply: (record, offset) => {
         const problem = state.apply(record)

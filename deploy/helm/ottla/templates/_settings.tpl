@@ -142,6 +142,7 @@ metrics.listen: ':9404'
 {{- if eq (last .) "schema-registry" }}
 host.name: '%{podIp}'
 kafkastore.bootstrap.servers: {{ $bootstrap }}
+kafkastore.topic.replication.factor: {{ $replicas }}
 {{- include "ottla.clientSettings" (list $root "kafkastore." $values.schemaRegistry.user) }}
 {{- else if eq (last .) "connect" }}
 bootstrap.servers: {{ $bootstrap }}
