@@ -8,12 +8,12 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
   return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
 }
 
-/** The settings and metrics of a Connect worker. */
+/** Renders the reference page for the settings and metrics of a Connect worker. */
 export function connectPage(): string {
   return page(workerReference, [
     '<!-- Generated from packages/connect/src/settings and worker/metric-tables.ts; do not edit. -->',
     '# Connect worker: settings and metrics',
-    'A worker also takes the connection settings of [a client](client-config.md). [Run Connect](../operating/connect.md) shows how they fit together.',
+    'A worker also takes the connection settings of [a client](client-config.md). [Run Connect](../operate/connect.md) shows how they fit together.',
   ])
 }
 
@@ -21,7 +21,7 @@ export function mirrorPage(): string {
   return page(mirrorReference, [
     '<!-- Generated from settings.ts and metrics.ts in packages/connect-mirror/src; do not edit. -->',
     '# MirrorMaker 2: settings and metrics',
-    '[Replicate between clusters](../operating/mirror-maker.md) shows how they fit together, and how to set up the clients.',
+    '[Replicate between clusters](../operate/mirror-maker.md) shows how they fit together, and how to set up the clients.',
   ])
 }
 
@@ -47,7 +47,7 @@ function page(reference: typeof workerReference, opening: readonly string[]): st
     ...opening,
     ...settings,
     '## Metrics',
-    "`GET /metrics` serves them for Prometheus. Kafka's rates are totals here. Averages and maxima count from the start of the task.",
+    '`GET /metrics` serves these metrics in Prometheus format. Metrics that Kafka reports as rates are totals here. Averages and maxima cover the time since the task started.',
     table(['metric', 'labels', 'meaning', 'in Kafka'], metrics),
   ]
   return `${parts.join('\n\n')}\n`

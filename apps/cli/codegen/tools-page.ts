@@ -1,7 +1,7 @@
 import { KAFKA_VERSION } from '../src/kafka-tools/runner/tool-main.ts'
 import { toolList } from '../src/kafka-tools/tool-list.ts'
 
-/** docs/reference/kafka-tools.md */
+/** Renders `docs/reference/kafka-tools.md`. */
 export function toolsPage(): string {
   const tools = [...toolList].map(([name, { note, load }]) => ({
     name,
@@ -16,7 +16,7 @@ export function toolsPage(): string {
     "# Apache Kafka's tools",
     '',
     `Ottla has ${rows(true).length} of the ${tools.length} tools of Apache Kafka ${KAFKA_VERSION}, under the same names and with the same flags.`,
-    '[Scripts for Kafka](../operating/kafka-scripts.md) explains how to install them and where they differ.',
+    '[Scripts for Kafka](../migrate/kafka-scripts.md) explains how to install them and where they differ.',
     '',
     '| tool | what is covered |',
     '|---|---|',

@@ -1,0 +1,108 @@
+import { type Clock, nextTurn } from '@ottla/platform'
+import { recoveryOf } from '../errors.ts'
+import { isPromise } from './record-decoder.ts'
+
+/** The longest time to deliver buffered records without yielding to the event loop. */
+const TURN_MS = 10
+
+/** Makes the application wait until records arrive, the consumer ends, or a failure occurs. */
+export class RecordWaiter {
+  readonly #clock: Clock
+  readonly #waiting = new Set<() => void>()
+  #turnedMs = 0
+  #idleMs = 0
+  #idleSinceMs: number | undefined
+  #isEnding = false
+  #failure: { readonly error: unknown } | undefined
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  /** The total time that the application has waited for records. */
+  get idleMs(): number {
+    return this.#idleMs + (this.#idleSinceMs === undefined ? 0 : this.#clock.monotonicMs() - this.#idleSinceMs)
+  }
+
+  /** Whether the consumer is closing, so that no more records are delivered. */
+  get isEnding(): boolean {
+    return this.#isEnding
+  }
+
+  /** Whether the consumer is closing or has failed fatally. */
+  get isOver(): boolean {
+    return this.#isEnding || (this.#failure !== undefined && recoveryOf(this.#failure.error) === 'fatal')
+  }
+
+  /** Whether the fast path may deliver a buffered record: there is no failure, no close, and no yield is due. */
+  isFlowing(nowMs: number): boolean {
+    return nowMs - this.#turnedMs < TURN_MS && this.#failure === undefined && !this.#isEnding
+  }
+
+  /** Waits until `take` returns an item. Resolves with `undefined` when the consumer ends or the deadline passes. */
+  async next<Item>(
+    take: () => Item | undefined | Promise<Item | undefined>,
+    deadlineMs?: number,
+  ): Promise<Item | undefined> {
+    for (;;) {
+      this.throwIfFailed()
+      if (this.#isEnding) return undefined
+      const taken = take()
+      if (isPromise(taken)) {
+        const later = await taken
+        if (later !== undefined) return later
+        continue
+      }
+      if (taken !== undefined) return taken
+      const leftMs = deadlineMs === undefined ? undefined : deadlineMs - this.#clock.monotonicMs()
+      if (leftMs !== undefined && leftMs <= 0) return undefined
+      await this.#waitForWake(leftMs)
+    }
+  }
+
+  /** Makes all pending `next` calls try again. */
+  wake(): void {
+    if (this.#waiting.size === 0) return
+    const waiting = [...this.#waiting]
+    this.#waiting.clear()
+    for (const resolve of waiting) resolve()
+  }
+
+  end(): void {
+    this.#isEnding = true
+    this.wake()
+  }
+
+  fail(error: unknown): void {
+    this.#failure ??= { error }
+    this.wake()
+  }
+
+  /** Throws the pending failure. A fatal error is thrown on every call, and any other error only once. */
+  throwIfFailed(): void {
+    const failure = this.#failure
+    if (failure === undefined) return
+    if (recoveryOf(failure.error) !== 'fatal') this.#failure = undefined
+    throw failure.error
+  }
+
+  /** Yields to the event loop, because a stream of buffered records would otherwise starve timers and sockets. */
+  async turn(): Promise<undefined> {
+    await nextTurn(this.#clock)
+    this.#turnedMs = this.#clock.monotonicMs()
+    return undefined
+  }
+
+  #waitForWake(timeoutMs: number | undefined): Promise<void> {
+    this.#idleSinceMs = this.#clock.monotonicMs()
+    return new Promise((resolve) => {
+      const timer = timeoutMs === undefined ? undefined : this.#clock.setTimer(timeoutMs, () => this.wake())
+      this.#waiting.add(() => {
+        timer?.cancel()
+        this.#idleMs = this.idleMs
+        this.#idleSinceMs = undefined
+        resolve()
+      })
+    })
+  }
+}

@@ -1,0 +1,219 @@
+import { sequenceAfter } from '@ottla/protocol/record'
+import type { Connection } from '../connection/connection.ts'
+import { type Identity, NO_IDENTITY } from './identity.ts'
+import type { ProducerBatch } from './producer-batch.ts'
+
+export type QueuedBatch = ProducerBatch<PartitionQueue>
+
+/** A broker may have expired the state of a producer that has been idle for this long. */
+const FORGOTTEN_AFTER_MS = 60_000
+
+/**
+ * The ordered batches of one partition. It decides which batch may be sent next, and preserves the sequence through
+ * failures:
+ *
+ * - After a failure, nothing is sent until all batches in flight complete. Then the failed ones go first, in order.
+ * - The first batch to a new leader, under a new epoch, or after a failure or idle period is sent alone. A broker
+ *   accepts any sequence from an unknown producer, so if it accepted the second batch, it would reject the first.
+ * - A batch keeps its epoch and sequence until it is certain that the broker does not have it.
+ */
+export class PartitionQueue {
+  readonly topic: string
+  readonly partition: number
+  readonly waiting: QueuedBatch[] = []
+  readonly inFlight: QueuedBatch[] = []
+  /** The batches that failed with a retriable error or without a response. */
+  readonly failed: QueuedBatch[] = []
+  /** The connection of the batches in flight. */
+  connection: Connection | undefined
+  identity: Identity | undefined
+  /** The earliest time of the next send. */
+  retryAtMs = 0
+  failureCount = 0
+  /** Why no request could be sent since the last one: no connection, no leader or no producer id. */
+  obstacle: unknown
+  /** Whether sending is blocked while a batch is split or the broker's last sequence is looked up. */
+  isHeld = false
+  /**
+   * Whether the broker rejected a batch that it may have written. Its last sequence is looked up once nothing is in
+   * flight.
+   */
+  isInDoubt = false
+  #nextSequence = 0
+  /** Whether the broker has accepted a batch with this identity on this connection, so that pipelining is safe. */
+  #isProven = false
+  #lastTakenMs = 0
+  /** Whether a batch has failed permanently and left a gap in the sequence. */
+  #isBroken = false
+
+  constructor(topic: string, partition: number) {
+    this.topic = topic
+    this.partition = partition
+  }
+
+  get name(): string {
+    return `${this.topic}-${this.partition}`
+  }
+
+  /** The number of unacknowledged batches, which adaptive partitioning uses. */
+  get queuedCount(): number {
+    return this.waiting.length + this.inFlight.length
+  }
+
+  get openBatch(): QueuedBatch | undefined {
+    const last = this.waiting[this.waiting.length - 1]
+    return last?.isOpen ? last : undefined
+  }
+
+  /** Returns the batch that may be sent on `connection` now, if any. */
+  next(connection: Connection, nowMs: number, isIdempotent: boolean): QueuedBatch | undefined {
+    const [head] = this.waiting
+    if (head === undefined || !head.isDue || head.isCompressing || this.isHeld) return undefined
+    if (this.failed.length > 0 || this.retryAtMs > nowMs) return undefined
+    if (this.inFlight.length === 0) {
+      if (this.connection !== connection || nowMs - this.#lastTakenMs > FORGOTTEN_AFTER_MS) this.#isProven = false
+      return head
+    }
+    return this.connection === connection && (this.#isProven || !isIdempotent) ? head : undefined
+  }
+
+  /**
+   * Whether the first batch may be sent under the identity `current`. Batches of two epochs are never in flight
+   * together.
+   */
+  canAdopt(current: Identity): boolean {
+    return this.waiting[0]?.identity !== undefined || this.identity === current || this.inFlight.length === 0
+  }
+
+  /** Moves the first batch into flight, and assigns its sequence on the first attempt. */
+  send(batch: QueuedBatch, connection: Connection, current: Identity): void {
+    if (batch.identity === undefined) {
+      if (this.identity !== current) {
+        this.identity = current
+        this.#nextSequence = 0
+        this.#isProven = false
+      }
+      batch.identity = current
+      if (current !== NO_IDENTITY) {
+        batch.baseSequence = this.#nextSequence
+        this.#nextSequence = sequenceAfter(this.#nextSequence, batch.recordCount)
+      }
+    }
+    this.obstacle = undefined
+    this.waiting.shift()
+    this.inFlight.push(batch)
+    this.connection = connection
+    batch.attemptCount += 1
+  }
+
+  /**
+   * Records an acknowledged batch. Returns the earlier batches of unknown outcome, which the broker must have written
+   * too.
+   */
+  taken(batch: QueuedBatch, nowMs: number): QueuedBatch[] {
+    this.#return(batch)
+    this.#isProven = this.failed.length === 0
+    this.#lastTakenMs = nowMs
+    this.failureCount = 0
+    if (this.#isProven || batch.baseSequence < 0) return []
+    const written = this.failed.filter((before) => before.hasUnknownOutcome && before.identity === batch.identity)
+    for (const before of written) this.failed.splice(this.failed.indexOf(before), 1)
+    return written
+  }
+
+  /** Makes the next batch travel alone, because the leader may not know this producer. */
+  distrust(): void {
+    this.#isProven = false
+  }
+
+  /** Queues a batch for a retry ahead of all later batches. */
+  again(batch: QueuedBatch): void {
+    this.#return(batch)
+    this.#isProven = false
+    this.failed.push(batch)
+  }
+
+  /**
+   * Removes a batch permanently. `isRefused` means that the broker does not have it, which leaves a gap in the
+   * sequence.
+   */
+  drop(batch: QueuedBatch, isRefused: boolean): void {
+    this.#return(batch)
+    this.#isProven = false
+    if (isRefused && batch.identity !== undefined && batch.identity !== NO_IDENTITY) this.#isBroken = true
+  }
+
+  /** Replaces a rejected batch with smaller ones that take over its sequence numbers. */
+  split(batch: QueuedBatch, parts: readonly QueuedBatch[]): void {
+    this.#return(batch)
+    this.#isProven = false
+    let sequence = batch.baseSequence
+    for (const part of parts) {
+      part.identity = batch.identity
+      part.baseSequence = sequence
+      if (sequence >= 0) sequence = sequenceAfter(sequence, part.recordCount)
+    }
+    this.failed.push(...parts)
+  }
+
+  /** Removes an expired batch. Returns false if it is in flight, in which case its response removes it. */
+  expire(batch: QueuedBatch): boolean {
+    if (this.inFlight.includes(batch)) return false
+    for (const queue of [this.waiting, this.failed]) {
+      const index = queue.indexOf(batch)
+      if (index >= 0) queue.splice(index, 1)
+    }
+    // If the outcome is unknown, the next batch settles it: the broker accepts that one only if it has this one.
+    this.drop(batch, !batch.hasUnknownOutcome)
+    return true
+  }
+
+  /** Removes and returns the batches that the broker has written, up to the one that ends at `lastSequence`. */
+  takeWritten(lastSequence: number | undefined): QueuedBatch[] {
+    this.waiting.unshift(...this.failed.splice(0))
+    const isLast = ({ baseSequence, recordCount }: QueuedBatch) =>
+      baseSequence >= 0 && sequenceAfter(baseSequence, recordCount - 1) === lastSequence
+    return this.waiting.splice(0, this.waiting.findIndex(isLast) + 1)
+  }
+
+  /** Removes and returns the batches whose outcome is unknown. */
+  takeDoubtful(): QueuedBatch[] {
+    const all = [...this.failed.splice(0), ...this.waiting.splice(0)]
+    this.waiting.push(...all.filter(({ hasUnknownOutcome }) => !hasUnknownOutcome))
+    return all.filter(({ hasUnknownOutcome }) => hasUnknownOutcome)
+  }
+
+  /** Marks a gap in the sequence: the broker rejected the oldest batch's sequence and does not have that batch. */
+  break(): void {
+    this.#isBroken = true
+  }
+
+  /**
+   * Requeues the failed batches once nothing is in flight. If the sequence has a gap, clears the batches' sequences and
+   * returns the identity whose epoch must be bumped.
+   */
+  recover(): Identity | undefined {
+    if (this.inFlight.length > 0 || this.isHeld) return undefined
+    this.waiting.unshift(...this.failed.splice(0))
+    if (!this.#isBroken) return undefined
+    this.#isBroken = false
+    const left = this.identity
+    this.identity = undefined
+    for (const batch of this.waiting) {
+      batch.identity = undefined
+      batch.baseSequence = -1
+      batch.hasUnknownOutcome = false
+    }
+    return left
+  }
+
+  /** Removes and returns all queued batches. The sequence continues in the next transaction of the same identity. */
+  clear(): QueuedBatch[] {
+    return [...this.failed.splice(0), ...this.waiting.splice(0)]
+  }
+
+  #return(batch: QueuedBatch): void {
+    const index = this.inFlight.indexOf(batch)
+    if (index >= 0) this.inFlight.splice(index, 1)
+  }
+}
