@@ -1,3 +1,6 @@
+/** Java's clients ignore a listener name, as in `PLAINTEXT://host:9092`. A web address is still a mistake. */
+const LISTENER_NAME = /^(?!https?:)[\w.-]+:\/\//i
+
 /**
  * Parses `host:port` entries from an array or a comma-separated string. IPv6 addresses go in brackets. Throws a
  * `RangeError` that names an invalid entry.
@@ -14,7 +17,7 @@ export function parseBootstrapServers(servers: string | readonly string[]): { ho
 }
 
 function parseServer(entry: string): { host: string; port: number } {
-  const match = /^(?:\[([^\]]+)\]|([^:[\]]+)):(\d{1,5})$/.exec(entry)
+  const match = /^(?:\[([^\]]+)\]|([^:[\]]+)):(\d{1,5})$/.exec(entry.replace(LISTENER_NAME, ''))
   const host = match?.[1] ?? match?.[2]
   const port = Number(match?.[3])
   if (host === undefined || port < 1 || port > 65_535) {
