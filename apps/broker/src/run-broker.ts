@@ -81,7 +81,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
   exitOnBugs(logger)
   const level = process.env.OTTLA_LOG_LEVEL
   if (level !== undefined && !logLevels.includes(level)) {
-    logger.warn({ level, expected: logLevels }, 'OTTLA_LOG_LEVEL is not a valid level; using info')
+    logger.warn({ value: level, expected: logLevels }, 'OTTLA_LOG_LEVEL is not a valid level; using info')
   }
   const locks: FolderLock[] = []
   try {

@@ -6,6 +6,7 @@ import { JAAS_PROPERTY, readSystemProperties } from '@ottla/app-kit/jvm-variable
 import type { StartContext } from '@ottla/app-kit/serve-app'
 import { readTextFile } from '@ottla/app-kit/text-file'
 import type { Properties } from '@ottla/connect'
+import { findUnknownSettings } from '@ottla/connect/worker'
 import { defaultConverters, defaultGroup } from './default-settings.ts'
 
 /**
@@ -41,6 +42,8 @@ export function completeWorkerSettings({ settings, env, logger }: Omit<StartCont
     if (removeItems(settings, name, (item) => item.startsWith(MONITORING_INTERCEPTOR)).length > 0) ignored.push(name)
   }
   if (ignored.length > 0) logger.warn({ settings: ignored }, 'settings have no effect here')
+  const unknown = findUnknownSettings(settings)
+  if (unknown.length > 0) logger.warn({ settings: unknown }, 'unknown settings are ignored; check their spelling')
   const paths = removeItems(settings, 'plugin.path', (path) => !existsSync(path))
   if (paths.length > 0) logger.warn({ paths }, 'entries of plugin.path do not exist; the built-in plug-ins need none')
   return withUsersFile(Object.fromEntries(settings), env)

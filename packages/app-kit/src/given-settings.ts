@@ -18,8 +18,8 @@ export function mergeSettings(
 ): GivenSettings {
   const inFile = file === undefined ? { entries: [], repeated: [], ambiguous: [] } : readSettingsFile(file)
   const entries = new Map([
-    [METRICS_SETTING, env.OTTLA_METRICS_LISTEN ?? ''],
     ...inFile.entries,
+    ...(env.OTTLA_METRICS_LISTEN === undefined ? [] : [[METRICS_SETTING, env.OTTLA_METRICS_LISTEN] as const]),
     ...variables,
     ...overrides,
   ])

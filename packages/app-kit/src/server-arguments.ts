@@ -41,8 +41,14 @@ export function parseServerArguments(
 
 function parseOverride(text: string): [name: string, value: string] {
   const [name, value] = splitPair(text)
-  if (!name || value === undefined) throw new UsageError(`--override takes name=value, not ${JSON.stringify(text)}`)
+  if (!name || value === undefined)
+    throw new UsageError(`--override takes name=value, not ${JSON.stringify(withoutValue(text))}`)
   return [name.trim(), value]
+}
+
+/** The value may be a password that was joined to its name with the wrong character. */
+function withoutValue(text: string): string {
+  return text.replace(/([^\w.-]).+/s, '$1...')
 }
 
 function splitPair(text: string): string[] {

@@ -22,6 +22,8 @@ export interface Surroundings {
 
 type Settings = Map<string, string>
 
+const QUORUM_SETTINGS = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers']
+
 const NO_ZOOKEEPER = `zookeeper.connect is set, but Ottla keeps its metadata itself, as Kafka 4 does.
 For one broker, remove KAFKA_ZOOKEEPER_CONNECT (or KAFKA_CFG_ZOOKEEPER_CONNECT) and the ZooKeeper service.
 For several, also set KAFKA_PROCESS_ROLES=broker,controller and KAFKA_CONTROLLER_QUORUM_VOTERS=1@host1:9093,2@host2:9093,3@host3:9093.
@@ -31,6 +33,7 @@ Data from a ZooKeeper cluster must first be migrated to KRaft with Kafka 3.9.`
 export function planBroker(given: GivenSettings, { env, logger, root = '/' }: Surroundings): BrokerPlan {
   const settings = new Map(given.entries)
   if (settings.get('zookeeper.connect')?.trim()) throw new UsageError(NO_ZOOKEEPER)
+  requireQuorum(settings, given.file)
   const ofConfluent = Object.keys(env).filter((name) => name.startsWith('CONFLUENT_'))
   if (ofConfluent.length > 0) logger.info({ variables: ofConfluent }, 'variables of Confluent Server are ignored')
   const defaults = new Map(given.file === undefined ? nodeDefaults(settings, env) : [])
@@ -56,14 +59,25 @@ export function planBroker(given: GivenSettings, { env, logger, root = '/' }: Su
   }
 }
 
+/** Without this check, each node of a cluster with a misspelt quorum setting would accept writes as a cluster of its own. */
+function requireQuorum(settings: Settings, file: string | undefined): void {
+  if (QUORUM_SETTINGS.some((name) => settings.get(name)?.trim())) return
+  const misspelt = [...settings.keys()].find(
+    (name) => /^controllers?\.quorum\.(vot|boot)/.test(name) && !QUORUM_SETTINGS.includes(name),
+  )
+  if (misspelt === undefined && (file !== undefined || !settings.has('process.roles'))) return
+  const cause = misspelt === undefined ? 'process.roles is set' : `${misspelt} is not a setting`
+  throw new UsageError(
+    `${cause}, and no quorum is named. Set ${QUORUM_SETTINGS.join(' or ')}, for example KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:9093.`,
+  )
+}
+
 /**
  * Returns single-node defaults if neither roles nor a quorum are set. Other nodes keep Kafka's defaults, which
  * replicate internal topics.
  */
 function nodeDefaults(settings: Settings, env: Environment): [string, string][] {
-  const isAlone = !['process.roles', 'controller.quorum.voters', 'controller.quorum.bootstrap.servers'].some((name) =>
-    settings.has(name),
-  )
+  const isAlone = !['process.roles', ...QUORUM_SETTINGS].some((name) => settings.has(name))
   // Bitnami's image starts from Kafka's sample server.properties, which sets every replication factor to 1.
   if (isAlone || isBitnami(env)) {
     return singleNodeDefaults(settings).filter(([name]) => isAlone || (name !== 'node.id' && name !== 'process.roles'))
