@@ -126,6 +126,18 @@ describe('the cleaner', () => {
       expect(failures).toHaveLength(1)
     }))
 
+  test('waits for the backoff before it retries on a full disk', () =>
+    withCleaner({ backoffMs: 10_000 }, async ({ cleaner, newLog, world, node }) => {
+      const log = await newLog('unlucky', 3)
+      node.disk.faults.add({ operations: ['write'], path: /cleaned/, kind: 'full', times: 1 })
+      cleaner.start()
+      await world.sleep(9_000)
+      expect(offsetsOf(log)).toHaveLength(9)
+      await world.sleep(2_000)
+      expect(offsetsOf(log)).toHaveLength(6)
+      await cleaner.stop()
+    }))
+
   test('aborts a round when the log is paused', () =>
     withCleaner({ ioMaxBytesPerSecond: 100 }, async ({ cleaner, newLog, world, node }) => {
       const log = await newLog('wanted', 10)

@@ -75,6 +75,7 @@ export class LogCleaner {
   #lastRunMs: number
   #maxDirtyRatio = 0
   #maxOverdueMs = 0
+  #diskErrorCount = 0
   #last: RoundResult | undefined
   #lastDurationMs = 0
 
@@ -166,8 +167,10 @@ export class LogCleaner {
         await this.#sleep(Number.POSITIVE_INFINITY)
         continue
       }
+      const diskErrorCount = this.#diskErrorCount
       const hasCleaned = await this.cleanOnce()
-      if (hasCleaned || this.#isStopped) continue
+      // After a disk error, such as a full disk, an immediate retry would fail in a busy loop.
+      if ((hasCleaned && this.#diskErrorCount === diskErrorCount) || this.#isStopped) continue
       this.#mapMemory.trim()
       await this.#sleep(this.#config.backoffMs)
     }
@@ -307,6 +310,7 @@ export class LogCleaner {
       logger.error({ topic, partition, error }, 'log cannot be compacted')
       return
     }
+    this.#diskErrorCount += 1
     const failure = storageErrorOf(error, `compact ${path}`)
     logger.warn({ topic, partition, kind: failure.kind, error: failure }, 'compaction failed')
     if (failure.kind === 'io') onFailure(log.directory, failure)
