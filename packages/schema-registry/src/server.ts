@@ -22,6 +22,7 @@ export interface SchemaRegistryServerOptions {
    * those that run and logs a warning. Without it, the registry does not wait, and uses up to three brokers.
    */
   readonly replicationFactor?: number | undefined
+  /**
    * Fetches a JSON Schema that is referenced by URL, or resolves to undefined if the host is not trusted. Without it, a
    * schema must list everything that it refers to in its references.
    */
