@@ -7,7 +7,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "A node does not answer Prometheus."
+          summary: "A node does not respond to Prometheus."
           runbook: docs/operate/runbooks.md#ottlanodedown
       - alert: OttlaNoActiveController
         expr: "sum by (job) (kafka_controller_active_controllers) < 1"
@@ -28,7 +28,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "Partitions refuse acks=all, because too few replicas are in sync."
+          summary: "Partitions reject acks=all writes because too few replicas are in sync."
           runbook: docs/operate/runbooks.md#ottlaunderminisr
       - alert: OttlaUnderReplicated
         expr: "kafka_server_under_replicated_partitions - kafka_server_reassigning_partitions > 0"
@@ -42,21 +42,21 @@ groups:
         for: 0m
         labels: { severity: critical }
         annotations:
-          summary: "A replica that was not in sync became leader. Acknowledged records may be lost."
+          summary: "An out-of-sync replica became leader. Acknowledged records may be lost."
           runbook: docs/operate/runbooks.md#ottlauncleanelection
       - alert: OttlaDiskFailed
         expr: "kafka_log_directory_offline > 0"
         for: 0m
         labels: { severity: critical }
         annotations:
-          summary: "A data folder has failed, and its replicas are offline."
+          summary: "A log directory has failed, and its replicas are offline."
           runbook: docs/operate/runbooks.md#ottladiskfailed
       - alert: OttlaDiskAlmostFull
         expr: "kafka_log_directory_usable_bytes / kafka_log_directory_total_bytes < 0.1"
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "A disk has less than a tenth free. Writes fail when it is full."
+          summary: "A disk has less than 10% free space. Writes fail when it is full."
           runbook: docs/operate/runbooks.md#ottladiskalmostfull
       - alert: OttlaBrokerOverloaded
         expr: "rate(kafka_server_request_handler_idle_seconds_total[5m]) < 0.1"
@@ -70,14 +70,14 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Requests and unsent responses hold about half of the memory for them. Reading from clients pauses at the limit."
+          summary: "Requests and unsent responses use about half of the request memory. At the limit, the broker stops reading from clients."
           runbook: docs/operate/runbooks.md#ottlarequestmemoryfull
       - alert: OttlaMetadataErrors
         expr: "increase(kafka_server_metadata_apply_errors_total[15m]) > 0 or increase(kafka_controller_metadata_errors_total[15m]) > 0"
         for: 0m
         labels: { severity: warning }
         annotations:
-          summary: "A node failed to make or apply a change of metadata."
+          summary: "A node failed to make or apply a metadata change."
           runbook: docs/operate/runbooks.md#ottlametadataerrors
       - alert: OttlaCompactionFails
         expr: "kafka_log_cleaner_uncleanable_partitions > 0"
@@ -91,14 +91,14 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "A transaction is open beyond its timeout. read_committed consumers cannot pass it."
+          summary: "A transaction is open beyond its timeout and blocks read_committed consumers."
           runbook: docs/operate/runbooks.md#ottlahangingtransaction
       - alert: OttlaConsumerStalled
         expr: "max by (job, consumergroup, topic) (kafka_consumergroup_stalled_seconds) > 300 and on (job, consumergroup) kafka_consumergroup_members > 0"
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "A group has members and waiting records, and an offset of it has not moved for five minutes."
+          summary: "A group has members and unread records, but one of its offsets has not advanced for five minutes."
           runbook: docs/operate/runbooks.md#ottlaconsumerstalled
       - alert: OttlaConsumerStopped
         expr: "max by (job, consumergroup) (kafka_consumergroup_stalled_seconds) > 900 and on (job, consumergroup) kafka_consumergroup_members == 0"

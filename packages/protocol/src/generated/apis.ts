@@ -359,7 +359,7 @@ const loaders: { readonly [Key in ApiKey]: () => Promise<ApiSpecs[Key]> } = {
   92: async () => (await import('./messages/92-delete-share-group-offsets.ts')).deleteShareGroupOffsetsApi,
 }
 
-/** Loads an API's codec; its module is read the first time. Undefined for a key that no API has. */
+/** Loads an API's codec on first use. Returns undefined for an unknown API key. */
 export function loadApi<Key extends ApiKey>(key: Key): Promise<ApiSpecs[Key]>
 export function loadApi(key: number): Promise<ApiSpec<unknown, unknown>> | undefined
 export function loadApi(key: number): Promise<unknown> | undefined {

@@ -2,27 +2,26 @@
 
 export const errorTable = {
   UNKNOWN_SERVER_ERROR:
-    { code: -1, retriable: false, text: 'Something failed in the server that no other error describes.' },
+    { code: -1, retriable: false, text: 'The server failed for a reason that no other error describes.' },
   NONE: { code: 0, retriable: false, text: 'It worked.' },
   OFFSET_OUT_OF_RANGE:
     { code: 1, retriable: false, text: 'The partition has no such offset: it is before the start or after the end.' },
   CORRUPT_MESSAGE:
-    { code: 2, retriable: true, text: 'The records are damaged: the checksum, the size or the form is wrong.' },
+    { code: 2, retriable: true, text: 'The records are corrupt: the checksum, size or format is invalid.' },
   UNKNOWN_TOPIC_OR_PARTITION: { code: 3, retriable: true, text: 'This server does not have the topic or partition.' },
-  INVALID_FETCH_SIZE: { code: 4, retriable: false, text: 'The wanted number of bytes is not a possible one.' },
+  INVALID_FETCH_SIZE: { code: 4, retriable: false, text: 'The requested fetch size is invalid.' },
   LEADER_NOT_AVAILABLE:
-    { code: 5, retriable: true, text: 'The partition has no leader at the moment; an election is under way.' },
+    { code: 5, retriable: true, text: 'The partition has no leader at the moment; an election is in progress.' },
   NOT_LEADER_OR_FOLLOWER:
     { code: 6, retriable: true, text: 'This broker neither leads nor follows the partition, or no longer does.' },
-  REQUEST_TIMED_OUT: { code: 7, retriable: true, text: 'The time that the request allowed is over.' },
+  REQUEST_TIMED_OUT: { code: 7, retriable: true, text: 'The request timed out.' },
   BROKER_NOT_AVAILABLE: { code: 8, retriable: false, text: 'The broker cannot be reached.' },
-  REPLICA_NOT_AVAILABLE: { code: 9, retriable: true, text: 'The wanted replica of the partition is not there.' },
+  REPLICA_NOT_AVAILABLE: { code: 9, retriable: true, text: 'The requested replica of the partition is not available.' },
   MESSAGE_TOO_LARGE: { code: 10, retriable: false, text: 'The batch is larger than the topic allows.' },
   STALE_CONTROLLER_EPOCH:
     { code: 11, retriable: false, text: 'The request comes from a controller that has been replaced.' },
-  OFFSET_METADATA_TOO_LARGE:
-    { code: 12, retriable: false, text: 'The text that goes with the committed offset is longer than allowed.' },
-  NETWORK_EXCEPTION: { code: 13, retriable: true, text: 'The connection ended before the response came.' },
+  OFFSET_METADATA_TOO_LARGE: { code: 12, retriable: false, text: 'The metadata of the committed offset is too long.' },
+  NETWORK_EXCEPTION: { code: 13, retriable: true, text: 'The connection closed before the response arrived.' },
   COORDINATOR_LOAD_IN_PROGRESS:
     { code: 14, retriable: true, text: 'The coordinator is still reading its state from the log.' },
   COORDINATOR_NOT_AVAILABLE: { code: 15, retriable: true, text: 'There is no coordinator at the moment.' },
@@ -32,21 +31,22 @@ export const errorTable = {
     { code: 17, retriable: false, text: 'The topic name is not allowed, or the topic may not be used for this.' },
   RECORD_LIST_TOO_LARGE: { code: 18, retriable: false, text: 'The records together are larger than a segment may be.' },
   NOT_ENOUGH_REPLICAS:
-    { code: 19, retriable: true, text: 'Fewer replicas are in sync than `min.insync.replicas` demands; nothing was written.' },
+    { code: 19, retriable: true, text: 'Fewer replicas are in sync than `min.insync.replicas` requires; nothing was written.' },
   NOT_ENOUGH_REPLICAS_AFTER_APPEND:
-    { code: 20, retriable: true, text: 'The records were written, but fewer replicas are in sync than `min.insync.replicas` demands.' },
-  INVALID_REQUIRED_ACKS: { code: 21, retriable: false, text: 'acks is none of -1, 0 and 1.' },
-  ILLEGAL_GENERATION: { code: 22, retriable: false, text: 'The group is in another generation than the request says.' },
+    { code: 20, retriable: true, text: 'The records were written, but fewer replicas are in sync than `min.insync.replicas` requires.' },
+  INVALID_REQUIRED_ACKS: { code: 21, retriable: false, text: 'acks must be -1, 0 or 1.' },
+  ILLEGAL_GENERATION:
+    { code: 22, retriable: false, text: 'The generation in the request is not the current generation of the group.' },
   INCONSISTENT_GROUP_PROTOCOL:
     { code: 23, retriable: false, text: 'The member shares no protocol with the rest of the group.' },
   INVALID_GROUP_ID: { code: 24, retriable: false, text: 'The group id is not allowed.' },
   UNKNOWN_MEMBER_ID: { code: 25, retriable: false, text: 'The group has no such member.' },
   INVALID_SESSION_TIMEOUT:
-    { code: 26, retriable: false, text: 'The session timeout lies outside the range that the broker allows.' },
+    { code: 26, retriable: false, text: 'The session timeout is outside the range that the broker allows.' },
   REBALANCE_IN_PROGRESS:
     { code: 27, retriable: false, text: 'The group is rebalancing; the member has to join again.' },
   INVALID_COMMIT_OFFSET_SIZE:
-    { code: 28, retriable: false, text: 'The committed offset with its text does not fit into a record.' },
+    { code: 28, retriable: false, text: 'The committed offset and its metadata do not fit into a record.' },
   TOPIC_AUTHORIZATION_FAILED: { code: 29, retriable: false, text: 'The principal may not do this with the topic.' },
   GROUP_AUTHORIZATION_FAILED: { code: 30, retriable: false, text: 'The principal may not do this with the group.' },
   CLUSTER_AUTHORIZATION_FAILED: { code: 31, retriable: false, text: 'The principal may not do this with the cluster.' },
@@ -54,24 +54,23 @@ export const errorTable = {
     { code: 32, retriable: false, text: 'The timestamp of a record is further from now than the topic allows.' },
   UNSUPPORTED_SASL_MECHANISM: { code: 33, retriable: false, text: 'The listener does not offer the SASL mechanism.' },
   ILLEGAL_SASL_STATE:
-    { code: 34, retriable: false, text: 'The request has no place at this point of the SASL exchange.' },
+    { code: 34, retriable: false, text: 'The request is not valid at this point of the SASL exchange.' },
   UNSUPPORTED_VERSION: { code: 35, retriable: false, text: 'The server does not offer this version of the API.' },
   TOPIC_ALREADY_EXISTS: { code: 36, retriable: false, text: 'A topic of this name exists.' },
-  INVALID_PARTITIONS: { code: 37, retriable: false, text: 'The number of partitions is not a possible one.' },
+  INVALID_PARTITIONS: { code: 37, retriable: false, text: 'The number of partitions is invalid.' },
   INVALID_REPLICATION_FACTOR:
     { code: 38, retriable: false, text: 'The replication factor is below 1 or above the number of usable brokers.' },
-  INVALID_REPLICA_ASSIGNMENT:
-    { code: 39, retriable: false, text: 'The replicas are assigned in a way that is not possible.' },
+  INVALID_REPLICA_ASSIGNMENT: { code: 39, retriable: false, text: 'The replica assignment is invalid.' },
   INVALID_CONFIG: { code: 40, retriable: false, text: 'A setting has a value that is not allowed.' },
   NOT_CONTROLLER: { code: 41, retriable: true, text: 'This node is not the active controller.' },
-  INVALID_REQUEST: { code: 42, retriable: false, text: 'The request contradicts itself or lacks something.' },
+  INVALID_REQUEST: { code: 42, retriable: false, text: 'The request is malformed or inconsistent.' },
   UNSUPPORTED_FOR_MESSAGE_FORMAT:
     { code: 43, retriable: false, text: 'The record format of the partition is too old for this.' },
-  POLICY_VIOLATION: { code: 44, retriable: false, text: 'A policy of the cluster forbids it.' },
+  POLICY_VIOLATION: { code: 44, retriable: false, text: 'The request violates a policy of the cluster.' },
   OUT_OF_ORDER_SEQUENCE_NUMBER:
-    { code: 45, retriable: false, text: 'The batch does not follow the last one of its producer.' },
+    { code: 45, retriable: false, text: 'The sequence number of the batch does not follow that of the previous batch of its producer.' },
   DUPLICATE_SEQUENCE_NUMBER:
-    { code: 46, retriable: false, text: 'The batch was written before, too long ago to say where.' },
+    { code: 46, retriable: false, text: 'The batch is a duplicate, but its original offset is no longer known.' },
   INVALID_PRODUCER_EPOCH:
     { code: 47, retriable: false, text: 'The producer has an older epoch than the partition has seen.' },
   INVALID_TXN_STATE: { code: 48, retriable: false, text: 'The transaction is in a state that does not allow this.' },
@@ -88,18 +87,18 @@ export const errorTable = {
   SECURITY_DISABLED:
     { code: 54, retriable: false, text: 'The cluster has no authorizer, or the feature is switched off.' },
   OPERATION_NOT_ATTEMPTED:
-    { code: 55, retriable: false, text: 'It was not tried, because another part of the request failed.' },
+    { code: 55, retriable: false, text: 'The operation was not attempted, because another part of the request failed.' },
   KAFKA_STORAGE_ERROR: { code: 56, retriable: true, text: 'The disk failed while the log was read or written.' },
   LOG_DIR_NOT_FOUND: { code: 57, retriable: false, text: 'The broker has no such log directory.' },
   SASL_AUTHENTICATION_FAILED: { code: 58, retriable: false, text: 'The credentials are wrong.' },
-  UNKNOWN_PRODUCER_ID: { code: 59, retriable: false, text: 'The partition remembers nothing of the producer.' },
+  UNKNOWN_PRODUCER_ID: { code: 59, retriable: false, text: 'The partition has no state for the producer.' },
   REASSIGNMENT_IN_PROGRESS: { code: 60, retriable: false, text: 'The partition is being moved.' },
   DELEGATION_TOKEN_AUTH_DISABLED: { code: 61, retriable: false, text: 'Delegation tokens are switched off.' },
   DELEGATION_TOKEN_NOT_FOUND: { code: 62, retriable: false, text: 'There is no such delegation token.' },
   DELEGATION_TOKEN_OWNER_MISMATCH:
     { code: 63, retriable: false, text: 'The principal is neither owner nor renewer of the delegation token.' },
   DELEGATION_TOKEN_REQUEST_NOT_ALLOWED:
-    { code: 64, retriable: false, text: 'Delegation tokens are not given out over this kind of connection.' },
+    { code: 64, retriable: false, text: 'Delegation token requests are not allowed on this connection.' },
   DELEGATION_TOKEN_AUTHORIZATION_FAILED:
     { code: 65, retriable: false, text: 'The principal may not do this with the delegation token.' },
   DELEGATION_TOKEN_EXPIRED: { code: 66, retriable: false, text: 'The delegation token has expired.' },
@@ -110,26 +109,27 @@ export const errorTable = {
   INVALID_FETCH_SESSION_EPOCH:
     { code: 71, retriable: true, text: 'The epoch of the fetch session is not the expected one.' },
   LISTENER_NOT_FOUND:
-    { code: 72, retriable: true, text: 'The leader has no listener of the name that the request came by.' },
+    { code: 72, retriable: true, text: 'The leader has no listener with the name of the one that received the request.' },
   TOPIC_DELETION_DISABLED: { code: 73, retriable: false, text: 'Deleting topics is switched off.' },
   FENCED_LEADER_EPOCH:
     { code: 74, retriable: true, text: 'The leader epoch in the request is older than that of the broker.' },
   UNKNOWN_LEADER_EPOCH:
     { code: 75, retriable: true, text: 'The leader epoch in the request is newer than that of the broker.' },
   UNSUPPORTED_COMPRESSION_TYPE:
-    { code: 76, retriable: false, text: 'The version of the request does not know the codec of the records.' },
-  STALE_BROKER_EPOCH: { code: 77, retriable: false, text: 'The broker has registered again since it sent this.' },
+    { code: 76, retriable: false, text: 'The request version does not support the compression codec of the records.' },
+  STALE_BROKER_EPOCH:
+    { code: 77, retriable: false, text: 'The broker epoch is stale, because the broker has registered again.' },
   OFFSET_NOT_AVAILABLE: { code: 78, retriable: true, text: 'A new leader does not know its high watermark yet.' },
   MEMBER_ID_REQUIRED:
     { code: 79, retriable: false, text: 'The member has to join again with the id that it was given.' },
   PREFERRED_LEADER_NOT_AVAILABLE:
     { code: 80, retriable: true, text: 'The preferred leader cannot lead at the moment.' },
-  GROUP_MAX_SIZE_REACHED: { code: 81, retriable: false, text: 'The group has as many members as it may have.' },
+  GROUP_MAX_SIZE_REACHED: { code: 81, retriable: false, text: 'The group has reached its maximum size.' },
   FENCED_INSTANCE_ID: { code: 82, retriable: false, text: 'Another member has taken over the group instance id.' },
   ELIGIBLE_LEADERS_NOT_AVAILABLE: { code: 83, retriable: true, text: 'No replica that may lead is available.' },
   ELECTION_NOT_NEEDED:
-    { code: 84, retriable: true, text: 'The partition has the leader that the election would bring.' },
-  NO_REASSIGNMENT_IN_PROGRESS: { code: 85, retriable: false, text: 'The partition is not being moved.' },
+    { code: 84, retriable: true, text: 'The election would not change the leader of the partition.' },
+  NO_REASSIGNMENT_IN_PROGRESS: { code: 85, retriable: false, text: 'No reassignment of the partition is in progress.' },
   GROUP_SUBSCRIBED_TO_TOPIC: { code: 86, retriable: false, text: 'The group is still subscribed to the topic.' },
   INVALID_RECORD: { code: 87, retriable: false, text: 'A record breaks a rule of the topic.' },
   UNSTABLE_OFFSET_COMMIT:
@@ -138,14 +138,14 @@ export const errorTable = {
   PRODUCER_FENCED: { code: 90, retriable: false, text: 'Another producer has taken over the transactional id.' },
   RESOURCE_NOT_FOUND: { code: 91, retriable: false, text: 'There is no such resource.' },
   DUPLICATE_RESOURCE: { code: 92, retriable: false, text: 'The request names the same resource twice.' },
-  UNACCEPTABLE_CREDENTIAL: { code: 93, retriable: false, text: 'The credential does not meet the demands.' },
+  UNACCEPTABLE_CREDENTIAL: { code: 93, retriable: false, text: 'The credential does not meet the requirements.' },
   INCONSISTENT_VOTER_SET: { code: 94, retriable: false, text: 'Sender and receiver disagree on who the voters are.' },
-  INVALID_UPDATE_VERSION: { code: 95, retriable: false, text: 'The given version is not the one that the state has.' },
+  INVALID_UPDATE_VERSION: { code: 95, retriable: false, text: 'The given update version is invalid.' },
   FEATURE_UPDATE_FAILED: { code: 96, retriable: false, text: 'The features could not be changed.' },
   PRINCIPAL_DESERIALIZATION_FAILURE:
     { code: 97, retriable: false, text: 'The principal in a forwarded request could not be read.' },
   SNAPSHOT_NOT_FOUND: { code: 98, retriable: false, text: 'There is no such snapshot.' },
-  POSITION_OUT_OF_RANGE: { code: 99, retriable: false, text: 'The position lies outside the snapshot.' },
+  POSITION_OUT_OF_RANGE: { code: 99, retriable: false, text: 'The position is outside the snapshot.' },
   UNKNOWN_TOPIC_ID: { code: 100, retriable: true, text: 'This server does not have a topic of that id.' },
   DUPLICATE_BROKER_REGISTRATION:
     { code: 101, retriable: false, text: 'A broker with this id is registered and alive.' },
@@ -156,14 +156,13 @@ export const errorTable = {
   TRANSACTIONAL_ID_NOT_FOUND: { code: 105, retriable: false, text: 'There is no such transactional id.' },
   FETCH_SESSION_TOPIC_ID_ERROR:
     { code: 106, retriable: true, text: 'The fetch session mixes requests with and without topic ids.' },
-  INELIGIBLE_REPLICA:
-    { code: 107, retriable: false, text: 'A replica in the new set of in-sync replicas may not be in it.' },
+  INELIGIBLE_REPLICA: { code: 107, retriable: false, text: 'A replica in the proposed ISR is not eligible.' },
   NEW_LEADER_ELECTED: { code: 108, retriable: false, text: 'The change was made, and it elected another leader.' },
   OFFSET_MOVED_TO_TIERED_STORAGE:
     { code: 109, retriable: false, text: 'The offset is no longer on local disk but in remote storage.' },
   FENCED_MEMBER_EPOCH:
     { code: 110, retriable: false, text: 'The member has been fenced by the coordinator; it has to join again.' },
-  UNRELEASED_INSTANCE_ID: { code: 111, retriable: false, text: 'A living member still holds the group instance id.' },
+  UNRELEASED_INSTANCE_ID: { code: 111, retriable: false, text: 'An active member still holds the group instance id.' },
   UNSUPPORTED_ASSIGNOR: { code: 112, retriable: false, text: 'The group supports no such assignor.' },
   STALE_MEMBER_EPOCH:
     { code: 113, retriable: false, text: 'The member epoch is not the one that the coordinator knows.' },
@@ -188,16 +187,15 @@ export const errorTable = {
     { code: 125, retriable: false, text: 'The voter id and its directory id are not those of the receiver.' },
   DUPLICATE_VOTER: { code: 126, retriable: false, text: 'The voter is in the set already.' },
   VOTER_NOT_FOUND: { code: 127, retriable: false, text: 'The voter is not in the set.' },
-  INVALID_REGULAR_EXPRESSION: { code: 128, retriable: false, text: 'The regular expression cannot be read.' },
+  INVALID_REGULAR_EXPRESSION: { code: 128, retriable: false, text: 'The regular expression is invalid.' },
   REBOOTSTRAP_REQUIRED:
-    { code: 129, retriable: false, text: 'What the client knows of the cluster is stale; it has to start from its bootstrap servers.' },
-  STREAMS_INVALID_TOPOLOGY:
-    { code: 130, retriable: false, text: 'The topology of the Streams group is not a possible one.' },
+    { code: 129, retriable: false, text: 'The cluster metadata of the client is stale; it must reconnect to its bootstrap servers.' },
+  STREAMS_INVALID_TOPOLOGY: { code: 130, retriable: false, text: 'The topology of the Streams group is invalid.' },
   STREAMS_INVALID_TOPOLOGY_EPOCH: { code: 131, retriable: false, text: 'The topology epoch is not the expected one.' },
   STREAMS_TOPOLOGY_FENCED:
     { code: 132, retriable: false, text: 'The member has an older topology than the Streams group.' },
   SHARE_SESSION_LIMIT_REACHED:
-    { code: 133, retriable: true, text: 'The broker has as many share sessions as it may have.' },
+    { code: 133, retriable: true, text: 'The broker has reached its limit of share sessions.' },
 } as const satisfies Record<string, { code: number; retriable: boolean; text: string }>
 
 export type ErrorName = keyof typeof errorTable

@@ -794,7 +794,7 @@ const transactionLogValueFields: StructFields = [
   { name: 'clientTransactionVersion', from: 1, to: 1, unless: 0 },
 ]
 
-/** By the name of the codec. */
+/** The fields of each record, by codec name. */
 export const recordFields: Readonly<Record<string, StructFields>> = {
   ConsumerGroupMetadataKey: consumerGroupMetadataKeyFields,
   ConsumerGroupMetadataValue: consumerGroupMetadataValueFields,

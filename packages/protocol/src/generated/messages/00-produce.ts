@@ -170,7 +170,7 @@ function createProduceRequestPartitionProduceData(
   return created
 }
 
-/** Answers Produce. */
+/** The response to Produce. */
 export interface ProduceResponse {
   responses: ProduceResponseTopicProduceResponse[]
   /** Versions 1+. */

@@ -476,7 +476,7 @@ function isDefaultFetchRequestReplicaState(value: MessageInput<FetchRequestRepli
   return replicaId === -1 && replicaEpoch === -1 && (unknownTags === undefined || unknownTags.length === 0)
 }
 
-/** Answers Fetch. */
+/** The response to Fetch. */
 export interface FetchResponse {
   /** Versions 1+. */
   throttleTimeMs: number

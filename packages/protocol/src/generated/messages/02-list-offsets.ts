@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { listOffsetsInfo } from '../api-table.ts'
 
-/** Finds the offset of a partition that belongs to a timestamp, or its earliest or latest one. */
+/** Finds a partition's offset for a timestamp, or its earliest or latest offset. */
 export interface ListOffsetsRequest {
   replicaId: number
   /** Versions 2+. int8. */
@@ -169,7 +169,7 @@ function createListOffsetsRequestListOffsetsPartition(
   return created
 }
 
-/** Answers ListOffsets. */
+/** The response to ListOffsets. */
 export interface ListOffsetsResponse {
   /** Versions 2+. */
   throttleTimeMs: number
@@ -368,7 +368,7 @@ function createListOffsetsResponseListOffsetsPartitionResponse(
   return created
 }
 
-/** Finds the offset of a partition that belongs to a timestamp, or its earliest or latest one. */
+/** Finds a partition's offset for a timestamp, or its earliest or latest offset. */
 export const listOffsetsApi: ApiSpec<ListOffsetsRequest, ListOffsetsResponse> = {
   ...listOffsetsInfo,
   request: listOffsetsRequest,

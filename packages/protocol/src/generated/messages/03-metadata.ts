@@ -8,7 +8,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { metadataInfo } from '../api-table.ts'
 
-/** Tells which brokers there are, and which of them lead the partitions of the wanted topics. */
+/** Returns the brokers of the cluster and the partition leaders of the requested topics. */
 export interface MetadataRequest {
   /** Null in 1+. */
   topics: MetadataRequestTopic[] | null
@@ -136,7 +136,7 @@ function createMetadataRequestTopic(value: MessageInput<MetadataRequestTopic> = 
   return created
 }
 
-/** Answers Metadata. */
+/** The response to Metadata. */
 export interface MetadataResponse {
   /** Versions 3+. */
   throttleTimeMs: number
@@ -477,7 +477,7 @@ function createMetadataResponseBroker(value: MessageInput<MetadataResponseBroker
   return created
 }
 
-/** Tells which brokers there are, and which of them lead the partitions of the wanted topics. */
+/** Returns the brokers of the cluster and the partition leaders of the requested topics. */
 export const metadataApi: ApiSpec<MetadataRequest, MetadataResponse> = {
   ...metadataInfo,
   request: metadataRequest,

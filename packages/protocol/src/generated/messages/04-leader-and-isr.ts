@@ -8,7 +8,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { leaderAndIsrInfo } from '../api-table.ts'
 
-/** The ZooKeeper controller told a broker which partitions it leads or follows. */
+/** ZooKeeper mode only: tells a broker which partitions it leads or follows. */
 export interface LeaderAndIsrRequest {
   controllerId: number
   /** Versions 7. */
@@ -393,7 +393,7 @@ function createLeaderAndIsrRequestLeaderAndIsrPartitionState(
   return created
 }
 
-/** Answers LeaderAndIsr. */
+/** The response to LeaderAndIsr. */
 export interface LeaderAndIsrResponse {
   /** int16. */
   errorCode: number
@@ -557,7 +557,7 @@ function createLeaderAndIsrResponseLeaderAndIsrPartitionError(
   return created
 }
 
-/** The ZooKeeper controller told a broker which partitions it leads or follows. */
+/** ZooKeeper mode only: tells a broker which partitions it leads or follows. */
 export const leaderAndIsrApi: ApiSpec<LeaderAndIsrRequest, LeaderAndIsrResponse> = {
   ...leaderAndIsrInfo,
   request: leaderAndIsrRequest,

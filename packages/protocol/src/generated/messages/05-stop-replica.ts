@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { stopReplicaInfo } from '../api-table.ts'
 
-/** The ZooKeeper controller told a broker to stop following partitions, or to delete them. */
+/** ZooKeeper mode only: tells a broker to stop following partitions, or to delete them. */
 export interface StopReplicaRequest {
   controllerId: number
   /** Versions 4. */
@@ -305,7 +305,7 @@ function createStopReplicaRequestStopReplicaPartitionV0(
   return { topicName, partitionIndex }
 }
 
-/** Answers StopReplica. */
+/** The response to StopReplica. */
 export interface StopReplicaResponse {
   /** int16. */
   errorCode: number
@@ -404,7 +404,7 @@ function createStopReplicaResponseStopReplicaPartitionError(
   return created
 }
 
-/** The ZooKeeper controller told a broker to stop following partitions, or to delete them. */
+/** ZooKeeper mode only: tells a broker to stop following partitions, or to delete them. */
 export const stopReplicaApi: ApiSpec<StopReplicaRequest, StopReplicaResponse> = {
   ...stopReplicaInfo,
   request: stopReplicaRequest,

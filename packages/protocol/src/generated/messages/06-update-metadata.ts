@@ -15,7 +15,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { updateMetadataInfo } from '../api-table.ts'
 
-/** The ZooKeeper controller told a broker the state of the cluster. */
+/** ZooKeeper mode only: sends the cluster metadata to a broker. */
 export interface UpdateMetadataRequest {
   controllerId: number
   /** Versions 8. */
@@ -463,7 +463,7 @@ function createUpdateMetadataRequestUpdateMetadataPartitionState(
   return created
 }
 
-/** Answers UpdateMetadata. */
+/** The response to UpdateMetadata. */
 export interface UpdateMetadataResponse {
   /** int16. */
   errorCode: number
@@ -511,7 +511,7 @@ function createUpdateMetadataResponse(value: MessageInput<UpdateMetadataResponse
   return created
 }
 
-/** The ZooKeeper controller told a broker the state of the cluster. */
+/** ZooKeeper mode only: sends the cluster metadata to a broker. */
 export const updateMetadataApi: ApiSpec<UpdateMetadataRequest, UpdateMetadataResponse> = {
   ...updateMetadataInfo,
   request: updateMetadataRequest,

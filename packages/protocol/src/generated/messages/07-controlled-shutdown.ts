@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { controlledShutdownInfo } from '../api-table.ts'
 
-/** A broker asked the ZooKeeper controller to move leadership away before it stops. */
+/** ZooKeeper mode only: asks the controller to move leadership away from a broker that is stopping. */
 export interface ControlledShutdownRequest {
   brokerId: number
   /** Versions 2+. Default -1. int64. */
@@ -60,7 +60,7 @@ function createControlledShutdownRequest(
   return created
 }
 
-/** Answers ControlledShutdown. */
+/** The response to ControlledShutdown. */
 export interface ControlledShutdownResponse {
   /** int16. */
   errorCode: number
@@ -161,7 +161,7 @@ function createControlledShutdownResponseRemainingPartition(
   return created
 }
 
-/** A broker asked the ZooKeeper controller to move leadership away before it stops. */
+/** ZooKeeper mode only: asks the controller to move leadership away from a broker that is stopping. */
 export const controlledShutdownApi: ApiSpec<ControlledShutdownRequest, ControlledShutdownResponse> = {
   ...controlledShutdownInfo,
   request: controlledShutdownRequest,

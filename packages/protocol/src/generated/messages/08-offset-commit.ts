@@ -8,7 +8,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { offsetCommitInfo } from '../api-table.ts'
 
-/** Stores the offsets up to which a group has consumed. */
+/** Commits the offsets of a consumer group. */
 export interface OffsetCommitRequest {
   groupId: string
   /** Versions 1+. Default -1. */
@@ -233,7 +233,7 @@ function createOffsetCommitRequestPartition(
   return created
 }
 
-/** Answers OffsetCommit. */
+/** The response to OffsetCommit. */
 export interface OffsetCommitResponse {
   /** Versions 3+. */
   throttleTimeMs: number
@@ -377,7 +377,7 @@ function createOffsetCommitResponsePartition(
   return created
 }
 
-/** Stores the offsets up to which a group has consumed. */
+/** Commits the offsets of a consumer group. */
 export const offsetCommitApi: ApiSpec<OffsetCommitRequest, OffsetCommitResponse> = {
   ...offsetCommitInfo,
   request: offsetCommitRequest,

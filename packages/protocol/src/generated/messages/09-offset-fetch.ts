@@ -226,7 +226,7 @@ function createOffsetFetchRequestTopic(value: MessageInput<OffsetFetchRequestTop
   return created
 }
 
-/** Answers OffsetFetch. */
+/** The response to OffsetFetch. */
 export interface OffsetFetchResponse {
   /** Versions 3+. */
   throttleTimeMs: number

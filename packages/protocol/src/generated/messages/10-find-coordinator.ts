@@ -74,7 +74,7 @@ function createFindCoordinatorRequest(value: MessageInput<FindCoordinatorRequest
   return created
 }
 
-/** Answers FindCoordinator. */
+/** The response to FindCoordinator. */
 export interface FindCoordinatorResponse {
   /** Versions 1+. */
   throttleTimeMs: number

@@ -8,7 +8,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { joinGroupInfo } from '../api-table.ts'
 
-/** Joins a classic group and waits until the round of joining is complete. */
+/** Joins a classic group and waits for the join phase of the rebalance to complete. */
 export interface JoinGroupRequest {
   groupId: string
   sessionTimeoutMs: number
@@ -155,7 +155,7 @@ function createJoinGroupRequestProtocol(value: MessageInput<JoinGroupRequestProt
   return created
 }
 
-/** Answers JoinGroup. */
+/** The response to JoinGroup. */
 export interface JoinGroupResponse {
   /** Versions 2+. */
   throttleTimeMs: number
@@ -319,7 +319,7 @@ function createJoinGroupResponseMember(value: MessageInput<JoinGroupResponseMemb
   return created
 }
 
-/** Joins a classic group and waits until the round of joining is complete. */
+/** Joins a classic group and waits for the join phase of the rebalance to complete. */
 export const joinGroupApi: ApiSpec<JoinGroupRequest, JoinGroupResponse> = {
   ...joinGroupInfo,
   request: joinGroupRequest,

@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { heartbeatInfo } from '../api-table.ts'
 
-/** Keeps a member of a classic group alive and tells it of rebalances. */
+/** Keeps a member of a classic group alive and notifies it of rebalances. */
 export interface HeartbeatRequest {
   groupId: string
   generationId: number
@@ -62,7 +62,7 @@ function createHeartbeatRequest(value: MessageInput<HeartbeatRequest> = {}): Hea
   return created
 }
 
-/** Answers Heartbeat. */
+/** The response to Heartbeat. */
 export interface HeartbeatResponse {
   /** Versions 1+. */
   throttleTimeMs: number
@@ -110,7 +110,7 @@ function createHeartbeatResponse(value: MessageInput<HeartbeatResponse> = {}): H
   return created
 }
 
-/** Keeps a member of a classic group alive and tells it of rebalances. */
+/** Keeps a member of a classic group alive and notifies it of rebalances. */
 export const heartbeatApi: ApiSpec<HeartbeatRequest, HeartbeatResponse> = {
   ...heartbeatInfo,
   request: heartbeatRequest,

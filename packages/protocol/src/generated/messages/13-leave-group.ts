@@ -114,7 +114,7 @@ function createLeaveGroupRequestMemberIdentity(
   return created
 }
 
-/** Answers LeaveGroup. */
+/** The response to LeaveGroup. */
 export interface LeaveGroupResponse {
   /** Versions 1+. */
   throttleTimeMs: number

@@ -8,7 +8,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { syncGroupInfo } from '../api-table.ts'
 
-/** Hands out the assignment that the leader of a classic group has made. */
+/** Distributes the assignment that the leader of a classic group has computed. */
 export interface SyncGroupRequest {
   groupId: string
   generationId: number
@@ -150,7 +150,7 @@ function createSyncGroupRequestAssignment(
   return created
 }
 
-/** Answers SyncGroup. */
+/** The response to SyncGroup. */
 export interface SyncGroupResponse {
   /** Versions 1+. */
   throttleTimeMs: number
@@ -229,7 +229,7 @@ function createSyncGroupResponse(value: MessageInput<SyncGroupResponse> = {}): S
   return created
 }
 
-/** Hands out the assignment that the leader of a classic group has made. */
+/** Distributes the assignment that the leader of a classic group has computed. */
 export const syncGroupApi: ApiSpec<SyncGroupRequest, SyncGroupResponse> = {
   ...syncGroupInfo,
   request: syncGroupRequest,

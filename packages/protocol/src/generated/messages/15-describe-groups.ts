@@ -8,7 +8,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { describeGroupsInfo } from '../api-table.ts'
 
-/** Shows the state and the members of classic groups. */
+/** Describes the state and the members of classic groups. */
 export interface DescribeGroupsRequest {
   groups: string[]
   /** Versions 3+. */
@@ -61,7 +61,7 @@ function createDescribeGroupsRequest(value: MessageInput<DescribeGroupsRequest> 
   return created
 }
 
-/** Answers DescribeGroups. */
+/** The response to DescribeGroups. */
 export interface DescribeGroupsResponse {
   /** Versions 1+. */
   throttleTimeMs: number
@@ -312,7 +312,7 @@ function createDescribeGroupsResponseDescribedGroupMember(
   return created
 }
 
-/** Shows the state and the members of classic groups. */
+/** Describes the state and the members of classic groups. */
 export const describeGroupsApi: ApiSpec<DescribeGroupsRequest, DescribeGroupsResponse> = {
   ...describeGroupsInfo,
   request: describeGroupsRequest,

@@ -71,7 +71,7 @@ function createListGroupsRequest(value: MessageInput<ListGroupsRequest> = {}): L
   return created
 }
 
-/** Answers ListGroups. */
+/** The response to ListGroups. */
 export interface ListGroupsResponse {
   /** Versions 1+. */
   throttleTimeMs: number

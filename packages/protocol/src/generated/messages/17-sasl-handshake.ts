@@ -39,7 +39,7 @@ function createSaslHandshakeRequest(value: MessageInput<SaslHandshakeRequest> = 
   return { mechanism }
 }
 
-/** Answers SaslHandshake. */
+/** The response to SaslHandshake. */
 export interface SaslHandshakeResponse {
   /** int16. */
   errorCode: number

@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { apiVersionsInfo } from '../api-table.ts'
 
-/** Tells which APIs and versions the server speaks, and the features of the cluster. */
+/** Returns the APIs and versions that the server supports, and the features of the cluster. */
 export interface ApiVersionsRequest {
   /** Versions 3+. */
   clientSoftwareName: string
@@ -55,7 +55,7 @@ function createApiVersionsRequest(value: MessageInput<ApiVersionsRequest> = {}):
   return created
 }
 
-/** Answers ApiVersions. */
+/** The response to ApiVersions. */
 export interface ApiVersionsResponse {
   /** int16. */
   errorCode: number
@@ -348,7 +348,7 @@ function createApiVersionsResponseApiVersion(
   return created
 }
 
-/** Tells which APIs and versions the server speaks, and the features of the cluster. */
+/** Returns the APIs and versions that the server supports, and the features of the cluster. */
 export const apiVersionsApi: ApiSpec<ApiVersionsRequest, ApiVersionsResponse> = {
   ...apiVersionsInfo,
   request: apiVersionsRequest,

@@ -237,7 +237,7 @@ function createCreateTopicsRequestCreatableReplicaAssignment(
   return created
 }
 
-/** Answers CreateTopics. */
+/** The response to CreateTopics. */
 export interface CreateTopicsResponse {
   /** Versions 2+. */
   throttleTimeMs: number

@@ -118,7 +118,7 @@ function createDeleteTopicsRequestDeleteTopicState(
   return created
 }
 
-/** Answers DeleteTopics. */
+/** The response to DeleteTopics. */
 export interface DeleteTopicsResponse {
   /** Versions 1+. */
   throttleTimeMs: number

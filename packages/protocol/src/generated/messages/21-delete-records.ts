@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { deleteRecordsInfo } from '../api-table.ts'
 
-/** Moves the start of partitions forward, so that older records may be removed. */
+/** Advances the log start offset of partitions, so that older records can be deleted. */
 export interface DeleteRecordsRequest {
   topics: DeleteRecordsRequestDeleteRecordsTopic[]
   timeoutMs: number
@@ -150,7 +150,7 @@ function createDeleteRecordsRequestDeleteRecordsPartition(
   return created
 }
 
-/** Answers DeleteRecords. */
+/** The response to DeleteRecords. */
 export interface DeleteRecordsResponse {
   throttleTimeMs: number
   topics: DeleteRecordsResponseDeleteRecordsTopicResult[]
@@ -297,7 +297,7 @@ function createDeleteRecordsResponseDeleteRecordsPartitionResult(
   return created
 }
 
-/** Moves the start of partitions forward, so that older records may be removed. */
+/** Advances the log start offset of partitions, so that older records can be deleted. */
 export const deleteRecordsApi: ApiSpec<DeleteRecordsRequest, DeleteRecordsResponse> = {
   ...deleteRecordsInfo,
   request: deleteRecordsRequest,

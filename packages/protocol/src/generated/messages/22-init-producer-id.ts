@@ -103,7 +103,7 @@ function createInitProducerIdRequest(value: MessageInput<InitProducerIdRequest> 
   return created
 }
 
-/** Answers InitProducerId. */
+/** The response to InitProducerId. */
 export interface InitProducerIdResponse {
   throttleTimeMs: number
   /** int16. */

@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { offsetForLeaderEpochInfo } from '../api-table.ts'
 
-/** Tells where a leader epoch ends in the log, so that a reader can detect truncation. */
+/** Returns the end offset of a leader epoch, so that a reader can detect truncation. */
 export interface OffsetForLeaderEpochRequest {
   /** Versions 3+. Default -2. */
   replicaId: number
@@ -160,7 +160,7 @@ function createOffsetForLeaderEpochRequestOffsetForLeaderPartition(
   return created
 }
 
-/** Answers OffsetForLeaderEpoch. */
+/** The response to OffsetForLeaderEpoch. */
 export interface OffsetForLeaderEpochResponse {
   /** Versions 2+. */
   throttleTimeMs: number
@@ -318,7 +318,7 @@ function createOffsetForLeaderEpochResponseEpochEndOffset(
   return created
 }
 
-/** Tells where a leader epoch ends in the log, so that a reader can detect truncation. */
+/** Returns the end offset of a leader epoch, so that a reader can detect truncation. */
 export const offsetForLeaderEpochApi: ApiSpec<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse> = {
   ...offsetForLeaderEpochInfo,
   request: offsetForLeaderEpochRequest,

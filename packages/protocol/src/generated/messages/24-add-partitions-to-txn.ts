@@ -243,7 +243,7 @@ function createAddPartitionsToTxnRequestAddPartitionsToTxnTopic(
   return created
 }
 
-/** Answers AddPartitionsToTxn. */
+/** The response to AddPartitionsToTxn. */
 export interface AddPartitionsToTxnResponse {
   throttleTimeMs: number
   /** Versions 4+. int16. */

@@ -65,7 +65,7 @@ function createAddOffsetsToTxnRequest(value: MessageInput<AddOffsetsToTxnRequest
   return created
 }
 
-/** Answers AddOffsetsToTxn. */
+/** The response to AddOffsetsToTxn. */
 export interface AddOffsetsToTxnResponse {
   throttleTimeMs: number
   /** int16. */

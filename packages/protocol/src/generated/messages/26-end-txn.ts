@@ -61,7 +61,7 @@ function createEndTxnRequest(value: MessageInput<EndTxnRequest> = {}): EndTxnReq
   return created
 }
 
-/** Answers EndTxn. */
+/** The response to EndTxn. */
 export interface EndTxnResponse {
   throttleTimeMs: number
   /** int16. */

@@ -195,7 +195,7 @@ function createWriteTxnMarkersRequestWritableTxnMarkerTopic(
   return created
 }
 
-/** Answers WriteTxnMarkers. */
+/** The response to WriteTxnMarkers. */
 export interface WriteTxnMarkersResponse {
   markers: WriteTxnMarkersResponseWritableTxnMarkerResult[]
   unknownTags?: UnknownTag[]

@@ -231,7 +231,7 @@ function createTxnOffsetCommitRequestPartition(
   return created
 }
 
-/** Answers TxnOffsetCommit. */
+/** The response to TxnOffsetCommit. */
 export interface TxnOffsetCommitResponse {
   throttleTimeMs: number
   topics: TxnOffsetCommitResponseTopic[]

@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { describeAclsInfo } from '../api-table.ts'
 
-/** Lists the access rules that match a filter. */
+/** Lists the ACLs that match a filter. */
 export interface DescribeAclsRequest {
   /** int8. */
   resourceTypeFilter: number
@@ -107,7 +107,7 @@ function createDescribeAclsRequest(value: MessageInput<DescribeAclsRequest> = {}
   return created
 }
 
-/** Answers DescribeAcls. */
+/** The response to DescribeAcls. */
 export interface DescribeAclsResponse {
   throttleTimeMs: number
   /** int16. */
@@ -275,7 +275,7 @@ function createDescribeAclsResponseAclDescription(
   return created
 }
 
-/** Lists the access rules that match a filter. */
+/** Lists the ACLs that match a filter. */
 export const describeAclsApi: ApiSpec<DescribeAclsRequest, DescribeAclsResponse> = {
   ...describeAclsInfo,
   request: describeAclsRequest,

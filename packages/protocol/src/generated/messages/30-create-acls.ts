@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { createAclsInfo } from '../api-table.ts'
 
-/** Adds access rules. */
+/** Creates ACLs. */
 export interface CreateAclsRequest {
   creations: CreateAclsRequestAclCreation[]
   unknownTags?: UnknownTag[]
@@ -147,7 +147,7 @@ function createCreateAclsRequestAclCreation(
   return created
 }
 
-/** Answers CreateAcls. */
+/** The response to CreateAcls. */
 export interface CreateAclsResponse {
   throttleTimeMs: number
   results: CreateAclsResponseAclCreationResult[]
@@ -239,7 +239,7 @@ function createCreateAclsResponseAclCreationResult(
   return created
 }
 
-/** Adds access rules. */
+/** Creates ACLs. */
 export const createAclsApi: ApiSpec<CreateAclsRequest, CreateAclsResponse> = {
   ...createAclsInfo,
   request: createAclsRequest,

@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { deleteAclsInfo } from '../api-table.ts'
 
-/** Removes the access rules that match filters. */
+/** Deletes the ACLs that match filters. */
 export interface DeleteAclsRequest {
   filters: DeleteAclsRequestDeleteAclsFilter[]
   unknownTags?: UnknownTag[]
@@ -149,7 +149,7 @@ function createDeleteAclsRequestDeleteAclsFilter(
   return created
 }
 
-/** Answers DeleteAcls. */
+/** The response to DeleteAcls. */
 export interface DeleteAclsResponse {
   throttleTimeMs: number
   filterResults: DeleteAclsResponseDeleteAclsFilterResult[]
@@ -366,7 +366,7 @@ function createDeleteAclsResponseDeleteAclsMatchingAcl(
   return created
 }
 
-/** Removes the access rules that match filters. */
+/** Deletes the ACLs that match filters. */
 export const deleteAclsApi: ApiSpec<DeleteAclsRequest, DeleteAclsResponse> = {
   ...deleteAclsInfo,
   request: deleteAclsRequest,

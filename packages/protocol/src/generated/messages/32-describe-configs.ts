@@ -130,7 +130,7 @@ function createDescribeConfigsRequestDescribeConfigsResource(
   return created
 }
 
-/** Answers DescribeConfigs. */
+/** The response to DescribeConfigs. */
 export interface DescribeConfigsResponse {
   throttleTimeMs: number
   results: DescribeConfigsResponseDescribeConfigsResult[]

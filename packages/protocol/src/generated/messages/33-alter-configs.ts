@@ -151,7 +151,7 @@ function createAlterConfigsRequestAlterableConfig(
   return created
 }
 
-/** Answers AlterConfigs. */
+/** The response to AlterConfigs. */
 export interface AlterConfigsResponse {
   throttleTimeMs: number
   responses: AlterConfigsResponseAlterConfigsResourceResponse[]

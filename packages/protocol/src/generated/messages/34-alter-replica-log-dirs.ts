@@ -155,7 +155,7 @@ function createAlterReplicaLogDirsRequestAlterReplicaLogDirTopic(
   return created
 }
 
-/** Answers AlterReplicaLogDirs. */
+/** The response to AlterReplicaLogDirs. */
 export interface AlterReplicaLogDirsResponse {
   throttleTimeMs: number
   results: AlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult[]

@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { describeLogDirsInfo } from '../api-table.ts'
 
-/** Shows the log directories of a broker, and how large the replicas in them are. */
+/** Describes the log directories of a broker, and how large the replicas in them are. */
 export interface DescribeLogDirsRequest {
   topics: DescribeLogDirsRequestDescribableLogDirTopic[] | null
   unknownTags?: UnknownTag[]
@@ -107,7 +107,7 @@ function createDescribeLogDirsRequestDescribableLogDirTopic(
   return created
 }
 
-/** Answers DescribeLogDirs. */
+/** The response to DescribeLogDirs. */
 export interface DescribeLogDirsResponse {
   throttleTimeMs: number
   /** Versions 3+. int16. */
@@ -353,7 +353,7 @@ function createDescribeLogDirsResponseDescribeLogDirsPartition(
   return created
 }
 
-/** Shows the log directories of a broker, and how large the replicas in them are. */
+/** Describes the log directories of a broker, and how large the replicas in them are. */
 export const describeLogDirsApi: ApiSpec<DescribeLogDirsRequest, DescribeLogDirsResponse> = {
   ...describeLogDirsInfo,
   request: describeLogDirsRequest,

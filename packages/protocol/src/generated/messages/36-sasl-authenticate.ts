@@ -55,7 +55,7 @@ function createSaslAuthenticateRequest(value: MessageInput<SaslAuthenticateReque
   return created
 }
 
-/** Answers SaslAuthenticate. */
+/** The response to SaslAuthenticate. */
 export interface SaslAuthenticateResponse {
   /** int16. */
   errorCode: number

@@ -164,7 +164,7 @@ function createCreatePartitionsRequestCreatePartitionsAssignment(
   return created
 }
 
-/** Answers CreatePartitions. */
+/** The response to CreatePartitions. */
 export interface CreatePartitionsResponse {
   throttleTimeMs: number
   results: CreatePartitionsResponseCreatePartitionsTopicResult[]

@@ -135,7 +135,7 @@ function createCreateDelegationTokenRequestCreatableRenewers(
   return created
 }
 
-/** Answers CreateDelegationToken. */
+/** The response to CreateDelegationToken. */
 export interface CreateDelegationTokenResponse {
   /** int16. */
   errorCode: number

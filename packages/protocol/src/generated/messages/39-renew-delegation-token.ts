@@ -8,7 +8,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { renewDelegationTokenInfo } from '../api-table.ts'
 
-/** Makes a delegation token live longer. */
+/** Extends the lifetime of a delegation token. */
 export interface RenewDelegationTokenRequest {
   hmac: Uint8Array
   /** int64. */
@@ -61,7 +61,7 @@ function createRenewDelegationTokenRequest(
   return created
 }
 
-/** Answers RenewDelegationToken. */
+/** The response to RenewDelegationToken. */
 export interface RenewDelegationTokenResponse {
   /** int16. */
   errorCode: number
@@ -118,7 +118,7 @@ function createRenewDelegationTokenResponse(
   return created
 }
 
-/** Makes a delegation token live longer. */
+/** Extends the lifetime of a delegation token. */
 export const renewDelegationTokenApi: ApiSpec<RenewDelegationTokenRequest, RenewDelegationTokenResponse> = {
   ...renewDelegationTokenInfo,
   request: renewDelegationTokenRequest,

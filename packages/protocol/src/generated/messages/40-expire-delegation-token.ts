@@ -61,7 +61,7 @@ function createExpireDelegationTokenRequest(
   return created
 }
 
-/** Answers ExpireDelegationToken. */
+/** The response to ExpireDelegationToken. */
 export interface ExpireDelegationTokenResponse {
   /** int16. */
   errorCode: number

@@ -107,7 +107,7 @@ function createDescribeDelegationTokenRequestDescribeDelegationTokenOwner(
   return created
 }
 
-/** Answers DescribeDelegationToken. */
+/** The response to DescribeDelegationToken. */
 export interface DescribeDelegationTokenResponse {
   /** int16. */
   errorCode: number

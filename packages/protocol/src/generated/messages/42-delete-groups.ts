@@ -54,7 +54,7 @@ function createDeleteGroupsRequest(value: MessageInput<DeleteGroupsRequest> = {}
   return created
 }
 
-/** Answers DeleteGroups. */
+/** The response to DeleteGroups. */
 export interface DeleteGroupsResponse {
   throttleTimeMs: number
   results: DeleteGroupsResponseDeletableGroupResult[]

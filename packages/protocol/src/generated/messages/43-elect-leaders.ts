@@ -113,7 +113,7 @@ function createElectLeadersRequestTopicPartitions(
   return created
 }
 
-/** Answers ElectLeaders. */
+/** The response to ElectLeaders. */
 export interface ElectLeadersResponse {
   throttleTimeMs: number
   /** Versions 1+. int16. */

@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { incrementalAlterConfigsInfo } from '../api-table.ts'
 
-/** Sets, removes, appends to or subtracts from single settings of resources. */
+/** Sets, deletes, appends to or subtracts from individual settings of resources. */
 export interface IncrementalAlterConfigsRequest {
   resources: IncrementalAlterConfigsRequestAlterConfigsResource[]
   validateOnly: boolean
@@ -164,7 +164,7 @@ function createIncrementalAlterConfigsRequestAlterableConfig(
   return created
 }
 
-/** Answers IncrementalAlterConfigs. */
+/** The response to IncrementalAlterConfigs. */
 export interface IncrementalAlterConfigsResponse {
   throttleTimeMs: number
   responses: IncrementalAlterConfigsResponseAlterConfigsResourceResponse[]
@@ -274,7 +274,7 @@ function createIncrementalAlterConfigsResponseAlterConfigsResourceResponse(
   return created
 }
 
-/** Sets, removes, appends to or subtracts from single settings of resources. */
+/** Sets, deletes, appends to or subtracts from individual settings of resources. */
 export const incrementalAlterConfigsApi: ApiSpec<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> = {
   ...incrementalAlterConfigsInfo,
   request: incrementalAlterConfigsRequest,

@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { alterPartitionReassignmentsInfo } from '../api-table.ts'
 
-/** Starts or cancels the move of partitions to other replicas. */
+/** Starts or cancels partition reassignments. */
 export interface AlterPartitionReassignmentsRequest {
   /** Default 60000. */
   timeoutMs: number
@@ -162,7 +162,7 @@ function createAlterPartitionReassignmentsRequestReassignablePartition(
   return created
 }
 
-/** Answers AlterPartitionReassignments. */
+/** The response to AlterPartitionReassignments. */
 export interface AlterPartitionReassignmentsResponse {
   throttleTimeMs: number
   /** Versions 1. Default true. */
@@ -342,7 +342,7 @@ function createAlterPartitionReassignmentsResponseReassignablePartitionResponse(
   return created
 }
 
-/** Starts or cancels the move of partitions to other replicas. */
+/** Starts or cancels partition reassignments. */
 export const alterPartitionReassignmentsApi: ApiSpec<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse> = {
   ...alterPartitionReassignmentsInfo,
   request: alterPartitionReassignmentsRequest,

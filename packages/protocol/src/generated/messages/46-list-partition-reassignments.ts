@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { listPartitionReassignmentsInfo } from '../api-table.ts'
 
-/** Lists the moves of partitions that are under way. */
+/** Lists the partition reassignments in progress. */
 export interface ListPartitionReassignmentsRequest {
   /** Default 60000. */
   timeoutMs: number
@@ -112,7 +112,7 @@ function createListPartitionReassignmentsRequestListPartitionReassignmentsTopics
   return created
 }
 
-/** Answers ListPartitionReassignments. */
+/** The response to ListPartitionReassignments. */
 export interface ListPartitionReassignmentsResponse {
   throttleTimeMs: number
   /** int16. */
@@ -285,7 +285,7 @@ function createListPartitionReassignmentsResponseOngoingPartitionReassignment(
   return created
 }
 
-/** Lists the moves of partitions that are under way. */
+/** Lists the partition reassignments in progress. */
 export const listPartitionReassignmentsApi: ApiSpec<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse> = {
   ...listPartitionReassignmentsInfo,
   request: listPartitionReassignmentsRequest,

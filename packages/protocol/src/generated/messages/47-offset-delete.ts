@@ -104,7 +104,7 @@ function createOffsetDeleteRequestPartition(
   return { partitionIndex }
 }
 
-/** Answers OffsetDelete. */
+/** The response to OffsetDelete. */
 export interface OffsetDeleteResponse {
   /** int16. */
   errorCode: number

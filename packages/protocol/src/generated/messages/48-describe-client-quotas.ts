@@ -111,7 +111,7 @@ function createDescribeClientQuotasRequestComponentData(
   return created
 }
 
-/** Answers DescribeClientQuotas. */
+/** The response to DescribeClientQuotas. */
 export interface DescribeClientQuotasResponse {
   throttleTimeMs: number
   /** int16. */

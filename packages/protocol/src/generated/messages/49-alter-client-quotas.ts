@@ -192,7 +192,7 @@ function createAlterClientQuotasRequestEntityData(
   return created
 }
 
-/** Answers AlterClientQuotas. */
+/** The response to AlterClientQuotas. */
 export interface AlterClientQuotasResponse {
   throttleTimeMs: number
   entries: AlterClientQuotasResponseEntryData[]

@@ -96,7 +96,7 @@ function createDescribeUserScramCredentialsRequestUserName(
   return created
 }
 
-/** Answers DescribeUserScramCredentials. */
+/** The response to DescribeUserScramCredentials. */
 export interface DescribeUserScramCredentialsResponse {
   throttleTimeMs: number
   /** int16. */

@@ -176,7 +176,7 @@ function createAlterUserScramCredentialsRequestScramCredentialDeletion(
   return created
 }
 
-/** Answers AlterUserScramCredentials. */
+/** The response to AlterUserScramCredentials. */
 export interface AlterUserScramCredentialsResponse {
   throttleTimeMs: number
   results: AlterUserScramCredentialsResponseAlterUserScramCredentialsResult[]

@@ -8,7 +8,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { voteInfo } from '../api-table.ts'
 
-/** A candidate of the metadata quorum asks for a vote, or asks whether it would get one. */
+/** Requests a vote or a pre-vote for a candidate of the metadata quorum. */
 export interface VoteRequest {
   /** Default null. */
   clusterId: string | null
@@ -194,7 +194,7 @@ function createVoteRequestPartitionData(value: MessageInput<VoteRequestPartition
   return created
 }
 
-/** Answers Vote. */
+/** The response to Vote. */
 export interface VoteResponse {
   /** int16. */
   errorCode: number
@@ -406,7 +406,7 @@ function createVoteResponsePartitionData(
   return created
 }
 
-/** A candidate of the metadata quorum asks for a vote, or asks whether it would get one. */
+/** Requests a vote or a pre-vote for a candidate of the metadata quorum. */
 export const voteApi: ApiSpec<VoteRequest, VoteResponse> = {
   ...voteInfo,
   request: voteRequest,

@@ -238,7 +238,7 @@ function createBeginQuorumEpochRequestPartitionData(
   return created
 }
 
-/** Answers BeginQuorumEpoch. */
+/** The response to BeginQuorumEpoch. */
 export interface BeginQuorumEpochResponse {
   /** int16. */
   errorCode: number

@@ -15,7 +15,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { endQuorumEpochInfo } from '../api-table.ts'
 
-/** The leader of the metadata quorum gives up its epoch. */
+/** The leader of the metadata quorum resigns. */
 export interface EndQuorumEpochRequest {
   /** Default null. */
   clusterId: string | null
@@ -295,7 +295,7 @@ function createEndQuorumEpochRequestReplicaInfo(
   return created
 }
 
-/** Answers EndQuorumEpoch. */
+/** The response to EndQuorumEpoch. */
 export interface EndQuorumEpochResponse {
   /** int16. */
   errorCode: number
@@ -513,7 +513,7 @@ function createEndQuorumEpochResponsePartitionData(
   return created
 }
 
-/** The leader of the metadata quorum gives up its epoch. */
+/** The leader of the metadata quorum resigns. */
 export const endQuorumEpochApi: ApiSpec<EndQuorumEpochRequest, EndQuorumEpochResponse> = {
   ...endQuorumEpochInfo,
   request: endQuorumEpochRequest,

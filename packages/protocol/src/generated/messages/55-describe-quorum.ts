@@ -8,7 +8,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { describeQuorumInfo } from '../api-table.ts'
 
-/** Shows the voters and observers of the metadata quorum and how far each has come. */
+/** Describes the voters and observers of the metadata quorum, with their log end offsets. */
 export interface DescribeQuorumRequest {
   topics: DescribeQuorumRequestTopicData[]
   unknownTags?: UnknownTag[]
@@ -126,7 +126,7 @@ function createDescribeQuorumRequestPartitionData(
   return created
 }
 
-/** Answers DescribeQuorum. */
+/** The response to DescribeQuorum. */
 export interface DescribeQuorumResponse {
   /** int16. */
   errorCode: number
@@ -500,7 +500,7 @@ function createDescribeQuorumResponseReplicaState(
   return created
 }
 
-/** Shows the voters and observers of the metadata quorum and how far each has come. */
+/** Describes the voters and observers of the metadata quorum, with their log end offsets. */
 export const describeQuorumApi: ApiSpec<DescribeQuorumRequest, DescribeQuorumResponse> = {
   ...describeQuorumInfo,
   request: describeQuorumRequest,

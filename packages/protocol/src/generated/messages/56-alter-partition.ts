@@ -247,7 +247,7 @@ function createAlterPartitionRequestBrokerState(
   return created
 }
 
-/** Answers AlterPartition. */
+/** The response to AlterPartition. */
 export interface AlterPartitionResponse {
   throttleTimeMs: number
   /** int16. */

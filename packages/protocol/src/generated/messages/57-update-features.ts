@@ -115,7 +115,7 @@ function createUpdateFeaturesRequestFeatureUpdateKey(
   return created
 }
 
-/** Answers UpdateFeatures. */
+/** The response to UpdateFeatures. */
 export interface UpdateFeaturesResponse {
   throttleTimeMs: number
   /** int16. */

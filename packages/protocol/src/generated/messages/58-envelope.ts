@@ -68,7 +68,7 @@ function createEnvelopeRequest(value: MessageInput<EnvelopeRequest> = {}): Envel
   return created
 }
 
-/** Answers Envelope. */
+/** The response to Envelope. */
 export interface EnvelopeResponse {
   /** Default null. */
   responseData: Uint8Array | null

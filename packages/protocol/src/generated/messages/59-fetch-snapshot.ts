@@ -252,7 +252,7 @@ function createFetchSnapshotRequestSnapshotId(
   return created
 }
 
-/** Answers FetchSnapshot. */
+/** The response to FetchSnapshot. */
 export interface FetchSnapshotResponse {
   throttleTimeMs: number
   /** int16. */

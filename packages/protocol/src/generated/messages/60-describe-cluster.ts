@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { describeClusterInfo } from '../api-table.ts'
 
-/** Tells the id, the controller and the nodes of the cluster. */
+/** Returns the id, the controller and the nodes of the cluster. */
 export interface DescribeClusterRequest {
   includeClusterAuthorizedOperations: boolean
   /** Versions 1+. Default 1. int8. */
@@ -72,7 +72,7 @@ function createDescribeClusterRequest(value: MessageInput<DescribeClusterRequest
   return created
 }
 
-/** Answers DescribeCluster. */
+/** The response to DescribeCluster. */
 export interface DescribeClusterResponse {
   throttleTimeMs: number
   /** int16. */
@@ -236,7 +236,7 @@ function createDescribeClusterResponseDescribeClusterBroker(
   return created
 }
 
-/** Tells the id, the controller and the nodes of the cluster. */
+/** Returns the id, the controller and the nodes of the cluster. */
 export const describeClusterApi: ApiSpec<DescribeClusterRequest, DescribeClusterResponse> = {
   ...describeClusterInfo,
   request: describeClusterRequest,

@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { describeProducersInfo } from '../api-table.ts'
 
-/** Shows the producers that a partition remembers. */
+/** Describes the active producers of partitions. */
 export interface DescribeProducersRequest {
   topics: DescribeProducersRequestTopicRequest[]
   unknownTags?: UnknownTag[]
@@ -99,7 +99,7 @@ function createDescribeProducersRequestTopicRequest(
   return created
 }
 
-/** Answers DescribeProducers. */
+/** The response to DescribeProducers. */
 export interface DescribeProducersResponse {
   throttleTimeMs: number
   topics: DescribeProducersResponseTopicResponse[]
@@ -339,7 +339,7 @@ function createDescribeProducersResponseProducerState(
   return created
 }
 
-/** Shows the producers that a partition remembers. */
+/** Describes the active producers of partitions. */
 export const describeProducersApi: ApiSpec<DescribeProducersRequest, DescribeProducersResponse> = {
   ...describeProducersInfo,
   request: describeProducersRequest,

@@ -224,7 +224,7 @@ function createBrokerRegistrationRequestListener(
   return created
 }
 
-/** Answers BrokerRegistration. */
+/** The response to BrokerRegistration. */
 export interface BrokerRegistrationResponse {
   throttleTimeMs: number
   /** int16. */

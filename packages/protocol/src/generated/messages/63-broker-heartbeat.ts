@@ -149,7 +149,7 @@ function createBrokerHeartbeatRequest(value: MessageInput<BrokerHeartbeatRequest
   return created
 }
 
-/** Answers BrokerHeartbeat. */
+/** The response to BrokerHeartbeat. */
 export interface BrokerHeartbeatResponse {
   throttleTimeMs: number
   /** int16. */

@@ -51,7 +51,7 @@ function createUnregisterBrokerRequest(value: MessageInput<UnregisterBrokerReque
   return created
 }
 
-/** Answers UnregisterBroker. */
+/** The response to UnregisterBroker. */
 export interface UnregisterBrokerResponse {
   throttleTimeMs: number
   /** int16. */

@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { describeTransactionsInfo } from '../api-table.ts'
 
-/** Shows the state of transactional ids. */
+/** Describes the state of transactional ids. */
 export interface DescribeTransactionsRequest {
   transactionalIds: string[]
   unknownTags?: UnknownTag[]
@@ -57,7 +57,7 @@ function createDescribeTransactionsRequest(
   return created
 }
 
-/** Answers DescribeTransactions. */
+/** The response to DescribeTransactions. */
 export interface DescribeTransactionsResponse {
   throttleTimeMs: number
   transactionStates: DescribeTransactionsResponseTransactionState[]
@@ -257,7 +257,7 @@ function createDescribeTransactionsResponseTopicData(
   return created
 }
 
-/** Shows the state of transactional ids. */
+/** Describes the state of transactional ids. */
 export const describeTransactionsApi: ApiSpec<DescribeTransactionsRequest, DescribeTransactionsResponse> = {
   ...describeTransactionsInfo,
   request: describeTransactionsRequest,

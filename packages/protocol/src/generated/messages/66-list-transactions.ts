@@ -91,7 +91,7 @@ function createListTransactionsRequest(value: MessageInput<ListTransactionsReque
   return created
 }
 
-/** Answers ListTransactions. */
+/** The response to ListTransactions. */
 export interface ListTransactionsResponse {
   throttleTimeMs: number
   /** int16. */

@@ -57,7 +57,7 @@ function createAllocateProducerIdsRequest(
   return created
 }
 
-/** Answers AllocateProducerIds. */
+/** The response to AllocateProducerIds. */
 export interface AllocateProducerIdsResponse {
   throttleTimeMs: number
   /** int16. */

@@ -8,7 +8,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { consumerGroupHeartbeatInfo } from '../api-table.ts'
 
-/** Joins, keeps alive and leaves a group of the consumer protocol, and carries its assignment. */
+/** Joins, stays in or leaves a group of the consumer protocol, and returns the assignment. */
 export interface ConsumerGroupHeartbeatRequest {
   groupId: string
   memberId: string
@@ -190,7 +190,7 @@ function createConsumerGroupHeartbeatRequestTopicPartitions(
   return created
 }
 
-/** Answers ConsumerGroupHeartbeat. */
+/** The response to ConsumerGroupHeartbeat. */
 export interface ConsumerGroupHeartbeatResponse {
   throttleTimeMs: number
   /** int16. */
@@ -376,7 +376,7 @@ function createConsumerGroupHeartbeatResponseTopicPartitions(
   return created
 }
 
-/** Joins, keeps alive and leaves a group of the consumer protocol, and carries its assignment. */
+/** Joins, stays in or leaves a group of the consumer protocol, and returns the assignment. */
 export const consumerGroupHeartbeatApi: ApiSpec<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> = {
   ...consumerGroupHeartbeatInfo,
   request: consumerGroupHeartbeatRequest,

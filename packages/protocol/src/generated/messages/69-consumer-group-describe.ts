@@ -8,7 +8,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { consumerGroupDescribeInfo } from '../api-table.ts'
 
-/** Shows the state and the members of groups of the consumer protocol. */
+/** Describes the state and the members of groups of the consumer protocol. */
 export interface ConsumerGroupDescribeRequest {
   groupIds: string[]
   includeAuthorizedOperations: boolean
@@ -61,7 +61,7 @@ function createConsumerGroupDescribeRequest(
   return created
 }
 
-/** Answers ConsumerGroupDescribe. */
+/** The response to ConsumerGroupDescribe. */
 export interface ConsumerGroupDescribeResponse {
   throttleTimeMs: number
   groups: ConsumerGroupDescribeResponseDescribedGroup[]
@@ -431,7 +431,7 @@ function createConsumerGroupDescribeResponseTopicPartitions(
   return created
 }
 
-/** Shows the state and the members of groups of the consumer protocol. */
+/** Describes the state and the members of groups of the consumer protocol. */
 export const consumerGroupDescribeApi: ApiSpec<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse> = {
   ...consumerGroupDescribeInfo,
   request: consumerGroupDescribeRequest,

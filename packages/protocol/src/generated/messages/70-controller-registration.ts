@@ -183,7 +183,7 @@ function createControllerRegistrationRequestListener(
   return created
 }
 
-/** Answers ControllerRegistration. */
+/** The response to ControllerRegistration. */
 export interface ControllerRegistrationResponse {
   throttleTimeMs: number
   /** int16. */

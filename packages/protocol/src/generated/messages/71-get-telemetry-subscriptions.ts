@@ -8,7 +8,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { getTelemetrySubscriptionsInfo } from '../api-table.ts'
 
-/** Tells a client which metrics to push, and how often. */
+/** Returns which metrics a client should push, and how often. */
 export interface GetTelemetrySubscriptionsRequest {
   clientInstanceId: Uuid
   unknownTags?: UnknownTag[]
@@ -54,7 +54,7 @@ function createGetTelemetrySubscriptionsRequest(
   return created
 }
 
-/** Answers GetTelemetrySubscriptions. */
+/** The response to GetTelemetrySubscriptions. */
 export interface GetTelemetrySubscriptionsResponse {
   throttleTimeMs: number
   /** int16. */
@@ -176,7 +176,7 @@ function createGetTelemetrySubscriptionsResponse(
   return created
 }
 
-/** Tells a client which metrics to push, and how often. */
+/** Returns which metrics a client should push, and how often. */
 export const getTelemetrySubscriptionsApi: ApiSpec<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse> = {
   ...getTelemetrySubscriptionsInfo,
   request: getTelemetrySubscriptionsRequest,

@@ -82,7 +82,7 @@ function createPushTelemetryRequest(value: MessageInput<PushTelemetryRequest> = 
   return created
 }
 
-/** Answers PushTelemetry. */
+/** The response to PushTelemetry. */
 export interface PushTelemetryResponse {
   throttleTimeMs: number
   /** int16. */

@@ -8,7 +8,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { assignReplicasToDirsInfo } from '../api-table.ts'
 
-/** A broker tells the controller in which log directories its replicas lie. */
+/** A broker reports the log directory of each of its replicas to the controller. */
 export interface AssignReplicasToDirsRequest {
   brokerId: number
   /** Default -1. int64. */
@@ -194,7 +194,7 @@ function createAssignReplicasToDirsRequestPartitionData(
   return created
 }
 
-/** Answers AssignReplicasToDirs. */
+/** The response to AssignReplicasToDirs. */
 export interface AssignReplicasToDirsResponse {
   throttleTimeMs: number
   /** int16. */
@@ -384,7 +384,7 @@ function createAssignReplicasToDirsResponsePartitionData(
   return created
 }
 
-/** A broker tells the controller in which log directories its replicas lie. */
+/** A broker reports the log directory of each of its replicas to the controller. */
 export const assignReplicasToDirsApi: ApiSpec<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse> = {
   ...assignReplicasToDirsInfo,
   request: assignReplicasToDirsRequest,

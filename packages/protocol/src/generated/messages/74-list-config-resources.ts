@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { listConfigResourcesInfo } from '../api-table.ts'
 
-/** Lists resources that have settings, of the wanted kinds. */
+/** Lists the configurable resources of the requested types. */
 export interface ListConfigResourcesRequest {
   /** Versions 1. int8. */
   resourceTypes: number[]
@@ -63,7 +63,7 @@ function createListConfigResourcesRequest(
   return created
 }
 
-/** Answers ListConfigResources. */
+/** The response to ListConfigResources. */
 export interface ListConfigResourcesResponse {
   throttleTimeMs: number
   /** int16. */
@@ -163,7 +163,7 @@ function createListConfigResourcesResponseConfigResource(
   return created
 }
 
-/** Lists resources that have settings, of the wanted kinds. */
+/** Lists the configurable resources of the requested types. */
 export const listConfigResourcesApi: ApiSpec<ListConfigResourcesRequest, ListConfigResourcesResponse> = {
   ...listConfigResourcesInfo,
   request: listConfigResourcesRequest,

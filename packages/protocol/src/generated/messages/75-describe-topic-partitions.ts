@@ -8,7 +8,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { describeTopicPartitionsInfo } from '../api-table.ts'
 
-/** Shows topics and their partitions page by page. */
+/** Describes topics and their partitions page by page. */
 export interface DescribeTopicPartitionsRequest {
   topics: DescribeTopicPartitionsRequestTopicRequest[]
   /** Default 2000. */
@@ -144,7 +144,7 @@ function createDescribeTopicPartitionsRequestTopicRequest(
   return created
 }
 
-/** Answers DescribeTopicPartitions. */
+/** The response to DescribeTopicPartitions. */
 export interface DescribeTopicPartitionsResponse {
   throttleTimeMs: number
   topics: DescribeTopicPartitionsResponseTopic[]
@@ -453,7 +453,7 @@ function createDescribeTopicPartitionsResponsePartition(
   return created
 }
 
-/** Shows topics and their partitions page by page. */
+/** Describes topics and their partitions page by page. */
 export const describeTopicPartitionsApi: ApiSpec<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse> = {
   ...describeTopicPartitionsInfo,
   request: describeTopicPartitionsRequest,

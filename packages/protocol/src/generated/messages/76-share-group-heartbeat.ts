@@ -8,7 +8,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { shareGroupHeartbeatInfo } from '../api-table.ts'
 
-/** Joins, keeps alive and leaves a share group, and carries its assignment. */
+/** Joins, stays in or leaves a share group, and returns the assignment. */
 export interface ShareGroupHeartbeatRequest {
   groupId: string
   memberId: string
@@ -94,7 +94,7 @@ function createShareGroupHeartbeatRequest(
   return created
 }
 
-/** Answers ShareGroupHeartbeat. */
+/** The response to ShareGroupHeartbeat. */
 export interface ShareGroupHeartbeatResponse {
   throttleTimeMs: number
   /** int16. */
@@ -280,7 +280,7 @@ function createShareGroupHeartbeatResponseTopicPartitions(
   return created
 }
 
-/** Joins, keeps alive and leaves a share group, and carries its assignment. */
+/** Joins, stays in or leaves a share group, and returns the assignment. */
 export const shareGroupHeartbeatApi: ApiSpec<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse> = {
   ...shareGroupHeartbeatInfo,
   request: shareGroupHeartbeatRequest,

@@ -8,7 +8,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { shareGroupDescribeInfo } from '../api-table.ts'
 
-/** Shows the state and the members of share groups. */
+/** Describes the state and the members of share groups. */
 export interface ShareGroupDescribeRequest {
   groupIds: string[]
   includeAuthorizedOperations: boolean
@@ -61,7 +61,7 @@ function createShareGroupDescribeRequest(
   return created
 }
 
-/** Answers ShareGroupDescribe. */
+/** The response to ShareGroupDescribe. */
 export interface ShareGroupDescribeResponse {
   throttleTimeMs: number
   groups: ShareGroupDescribeResponseDescribedGroup[]
@@ -400,7 +400,7 @@ function createShareGroupDescribeResponseTopicPartitions(
   return created
 }
 
-/** Shows the state and the members of share groups. */
+/** Describes the state and the members of share groups. */
 export const shareGroupDescribeApi: ApiSpec<ShareGroupDescribeRequest, ShareGroupDescribeResponse> = {
   ...shareGroupDescribeInfo,
   request: shareGroupDescribeRequest,

@@ -332,7 +332,7 @@ function createShareFetchRequestAcknowledgementBatch(
   return created
 }
 
-/** Answers ShareFetch. */
+/** The response to ShareFetch. */
 export interface ShareFetchResponse {
   throttleTimeMs: number
   /** int16. */

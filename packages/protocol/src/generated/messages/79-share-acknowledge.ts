@@ -231,7 +231,7 @@ function createShareAcknowledgeRequestAcknowledgementBatch(
   return created
 }
 
-/** Answers ShareAcknowledge. */
+/** The response to ShareAcknowledge. */
 export interface ShareAcknowledgeResponse {
   throttleTimeMs: number
   /** int16. */

@@ -131,7 +131,7 @@ function createAddRaftVoterRequestListener(
   return created
 }
 
-/** Answers AddRaftVoter. */
+/** The response to AddRaftVoter. */
 export interface AddRaftVoterResponse {
   throttleTimeMs: number
   /** int16. */

@@ -58,7 +58,7 @@ function createRemoveRaftVoterRequest(value: MessageInput<RemoveRaftVoterRequest
   return created
 }
 
-/** Answers RemoveRaftVoter. */
+/** The response to RemoveRaftVoter. */
 export interface RemoveRaftVoterResponse {
   throttleTimeMs: number
   /** int16. */

@@ -180,7 +180,7 @@ function createUpdateRaftVoterRequestListener(
   return created
 }
 
-/** Answers UpdateRaftVoter. */
+/** The response to UpdateRaftVoter. */
 export interface UpdateRaftVoterResponse {
   throttleTimeMs: number
   /** int16. */

@@ -151,7 +151,7 @@ function createInitializeShareGroupStateRequestPartitionData(
   return created
 }
 
-/** Answers InitializeShareGroupState. */
+/** The response to InitializeShareGroupState. */
 export interface InitializeShareGroupStateResponse {
   results: InitializeShareGroupStateResponseInitializeStateResult[]
   unknownTags?: UnknownTag[]

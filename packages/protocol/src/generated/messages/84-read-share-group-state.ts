@@ -147,7 +147,7 @@ function createReadShareGroupStateRequestPartitionData(
   return created
 }
 
-/** Answers ReadShareGroupState. */
+/** The response to ReadShareGroupState. */
 export interface ReadShareGroupStateResponse {
   results: ReadShareGroupStateResponseReadStateResult[]
   unknownTags?: UnknownTag[]

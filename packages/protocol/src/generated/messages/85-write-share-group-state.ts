@@ -243,7 +243,7 @@ function createWriteShareGroupStateRequestStateBatch(
   return created
 }
 
-/** Answers WriteShareGroupState. */
+/** The response to WriteShareGroupState. */
 export interface WriteShareGroupStateResponse {
   results: WriteShareGroupStateResponseWriteStateResult[]
   unknownTags?: UnknownTag[]

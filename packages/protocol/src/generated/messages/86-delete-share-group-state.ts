@@ -144,7 +144,7 @@ function createDeleteShareGroupStateRequestPartitionData(
   return created
 }
 
-/** Answers DeleteShareGroupState. */
+/** The response to DeleteShareGroupState. */
 export interface DeleteShareGroupStateResponse {
   results: DeleteShareGroupStateResponseDeleteStateResult[]
   unknownTags?: UnknownTag[]

@@ -147,7 +147,7 @@ function createReadShareGroupStateSummaryRequestPartitionData(
   return created
 }
 
-/** Answers ReadShareGroupStateSummary. */
+/** The response to ReadShareGroupStateSummary. */
 export interface ReadShareGroupStateSummaryResponse {
   results: ReadShareGroupStateSummaryResponseReadStateSummaryResult[]
   unknownTags?: UnknownTag[]
@@ -335,7 +335,7 @@ function createReadShareGroupStateSummaryResponsePartitionResult(
   return created
 }
 
-/** What 3.9.1 answered to ReadShareGroupStateSummary. */
+/** The ReadShareGroupStateSummary response of Kafka 3.9.1. */
 export interface ReadShareGroupStateSummaryResponse391 {
   results: ReadShareGroupStateSummaryResponse391ReadStateSummaryResult[]
   unknownTags?: UnknownTag[]

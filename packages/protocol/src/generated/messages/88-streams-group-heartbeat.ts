@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { streamsGroupHeartbeatInfo } from '../api-table.ts'
 
-/** Joins, keeps alive and leaves a Streams group, and carries its topology and its tasks. */
+/** Joins, stays in or leaves a Streams group, and exchanges its topology and tasks. */
 export interface StreamsGroupHeartbeatRequest {
   groupId: string
   memberId: string
@@ -657,7 +657,7 @@ function createStreamsGroupHeartbeatRequestKeyValue(
   return created
 }
 
-/** Answers StreamsGroupHeartbeat. */
+/** The response to StreamsGroupHeartbeat. */
 export interface StreamsGroupHeartbeatResponse {
   throttleTimeMs: number
   /** int16. */
@@ -1057,7 +1057,7 @@ function createStreamsGroupHeartbeatResponseStatus(
   return created
 }
 
-/** Joins, keeps alive and leaves a Streams group, and carries its topology and its tasks. */
+/** Joins, stays in or leaves a Streams group, and exchanges its topology and tasks. */
 export const streamsGroupHeartbeatApi: ApiSpec<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> = {
   ...streamsGroupHeartbeatInfo,
   request: streamsGroupHeartbeatRequest,

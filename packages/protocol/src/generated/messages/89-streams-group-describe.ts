@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 import { streamsGroupDescribeInfo } from '../api-table.ts'
 
-/** Shows the state, the topology and the members of Streams groups. */
+/** Describes the state, the topology and the members of Streams groups. */
 export interface StreamsGroupDescribeRequest {
   groupIds: string[]
   includeAuthorizedOperations: boolean
@@ -60,7 +60,7 @@ function createStreamsGroupDescribeRequest(
   return created
 }
 
-/** Answers StreamsGroupDescribe. */
+/** The response to StreamsGroupDescribe. */
 export interface StreamsGroupDescribeResponse {
   throttleTimeMs: number
   groups: StreamsGroupDescribeResponseDescribedGroup[]
@@ -791,7 +791,7 @@ function createStreamsGroupDescribeResponseKeyValue(
   return created
 }
 
-/** Shows the state, the topology and the members of Streams groups. */
+/** Describes the state, the topology and the members of Streams groups. */
 export const streamsGroupDescribeApi: ApiSpec<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse> = {
   ...streamsGroupDescribeInfo,
   request: streamsGroupDescribeRequest,

@@ -8,7 +8,7 @@ import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 import { describeShareGroupOffsetsInfo } from '../api-table.ts'
 
-/** Shows the start offsets of share groups. */
+/** Describes the start offsets of share groups. */
 export interface DescribeShareGroupOffsetsRequest {
   groups: DescribeShareGroupOffsetsRequestGroup[]
   unknownTags?: UnknownTag[]
@@ -149,7 +149,7 @@ function createDescribeShareGroupOffsetsRequestTopic(
   return created
 }
 
-/** Answers DescribeShareGroupOffsets. */
+/** The response to DescribeShareGroupOffsets. */
 export interface DescribeShareGroupOffsetsResponse {
   throttleTimeMs: number
   groups: DescribeShareGroupOffsetsResponseGroup[]
@@ -381,7 +381,7 @@ function createDescribeShareGroupOffsetsResponsePartition(
   return created
 }
 
-/** Shows the start offsets of share groups. */
+/** Describes the start offsets of share groups. */
 export const describeShareGroupOffsetsApi: ApiSpec<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse> = {
   ...describeShareGroupOffsetsInfo,
   request: describeShareGroupOffsetsRequest,

@@ -145,7 +145,7 @@ function createAlterShareGroupOffsetsRequestPartition(
   return created
 }
 
-/** Answers AlterShareGroupOffsets. */
+/** The response to AlterShareGroupOffsets. */
 export interface AlterShareGroupOffsetsResponse {
   throttleTimeMs: number
   /** int16. */

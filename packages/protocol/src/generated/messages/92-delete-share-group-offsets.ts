@@ -99,7 +99,7 @@ function createDeleteShareGroupOffsetsRequestTopic(
   return created
 }
 
-/** Answers DeleteShareGroupOffsets. */
+/** The response to DeleteShareGroupOffsets. */
 export interface DeleteShareGroupOffsetsResponse {
   throttleTimeMs: number
   /** int16. */

@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 
-/** Names a group of the consumer protocol. */
+/** The key for a group of the consumer protocol. */
 export interface ConsumerGroupMetadataKey {
   groupId: string
 }
@@ -110,7 +110,7 @@ function createConsumerGroupMetadataValue(
   return created
 }
 
-/** Names a group whose subscribed topics are remembered. */
+/** The key for a group whose subscribed topics are stored. */
 export interface ConsumerGroupPartitionMetadataKey {
   groupId: string
 }
@@ -149,7 +149,7 @@ function createConsumerGroupPartitionMetadataKey(
   return { groupId }
 }
 
-/** The partition counts that the last assignment of a group was made from. */
+/** The partition counts from which the last assignment of a group was computed. */
 export interface ConsumerGroupPartitionMetadataValue {
   topics: ConsumerGroupPartitionMetadataValueTopicMetadata[]
   unknownTags?: UnknownTag[]
@@ -310,7 +310,7 @@ function createConsumerGroupPartitionMetadataValuePartitionMetadata(
   return created
 }
 
-/** Names a member of a group of the consumer protocol. */
+/** The key for a member of a group of the consumer protocol. */
 export interface ConsumerGroupMemberMetadataKey {
   groupId: string
   memberId: string
@@ -352,7 +352,7 @@ function createConsumerGroupMemberMetadataKey(
   return { groupId, memberId }
 }
 
-/** What a member of a group of the consumer protocol has subscribed to. */
+/** The subscription of a member of a consumer protocol group. */
 export interface ConsumerGroupMemberMetadataValue {
   instanceId: string | null
   rackId: string | null
@@ -584,7 +584,7 @@ function isDefaultConsumerGroupMemberMetadataValueClassicMemberMetadata(
     (unknownTags === undefined || unknownTags.length === 0)
 }
 
-/** Names a group that has a target assignment. */
+/** The key for a group that has a target assignment. */
 export interface ConsumerGroupTargetAssignmentMetadataKey {
   groupId: string
 }
@@ -695,7 +695,7 @@ function createConsumerGroupTargetAssignmentMetadataValue(
   return created
 }
 
-/** Names a member that has a target assignment. */
+/** The key for a member that has a target assignment. */
 export interface ConsumerGroupTargetAssignmentMemberKey {
   groupId: string
   memberId: string
@@ -740,7 +740,7 @@ function createConsumerGroupTargetAssignmentMemberKey(
   return { groupId, memberId }
 }
 
-/** The partitions that a member shall own. */
+/** The target assignment of a member. */
 export interface ConsumerGroupTargetAssignmentMemberValue {
   topicPartitions: ConsumerGroupTargetAssignmentMemberValueTopicPartition[]
   unknownTags?: UnknownTag[]
@@ -837,7 +837,7 @@ function createConsumerGroupTargetAssignmentMemberValueTopicPartition(
   return created
 }
 
-/** Names a member that owns partitions. */
+/** The key for a member that owns partitions. */
 export interface ConsumerGroupCurrentMemberAssignmentKey {
   groupId: string
   memberId: string
@@ -882,7 +882,7 @@ function createConsumerGroupCurrentMemberAssignmentKey(
   return { groupId, memberId }
 }
 
-/** The partitions that a member owns now or has to give up. */
+/** The partitions that a member owns or must revoke. */
 export interface ConsumerGroupCurrentMemberAssignmentValue {
   memberEpoch: number
   previousMemberEpoch: number
@@ -1053,7 +1053,7 @@ function createConsumerGroupCurrentMemberAssignmentValueTopicPartitions(
   return created
 }
 
-/** Names a regular expression that members of a group have subscribed to. */
+/** The key for a regular expression that members of a group have subscribed to. */
 export interface ConsumerGroupRegularExpressionKey {
   groupId: string
   regularExpression: string

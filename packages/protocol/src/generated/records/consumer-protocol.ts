@@ -5,7 +5,7 @@ import { checkVersion, type MessageCodec, type MessageInput } from '../../messag
 import type { Reader } from '../../reader.ts'
 import type { Writer } from '../../writer.ts'
 
-/** The partitions that a member of a classic consumer group gets. */
+/** The assignment of a member of a classic consumer group. */
 export interface ConsumerProtocolAssignment {
   assignedPartitions: ConsumerProtocolAssignmentTopicPartition[]
   /** Default null. */
@@ -89,7 +89,7 @@ function createConsumerProtocolAssignmentTopicPartition(
   return { topic, partitions: partitions.slice() }
 }
 
-/** What a member of a classic consumer group subscribes to. */
+/** The subscription of a member of a classic consumer group. */
 export interface ConsumerProtocolSubscription {
   topics: string[]
   /** Default null. */

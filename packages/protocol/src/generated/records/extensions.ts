@@ -44,7 +44,7 @@ function createDeliveryFailure(value: MessageInput<DeliveryFailure> = {}): Deliv
   return created
 }
 
-/** Ottla only, in a ShareFetch response: how often the group delivers a record at most. */
+/** Ottla only, in a ShareFetch response: the maximum number of delivery attempts per record. */
 export interface DeliveryLimit {
   count: number
   unknownTags?: UnknownTag[]
@@ -119,7 +119,7 @@ function createDeliveryLimitQuery(value: MessageInput<DeliveryLimitQuery> = {}):
   return created
 }
 
-/** Ottla only, in a DescribeGroups response: lag over time, one line for each group of the query. */
+/** Ottla only, in a DescribeGroups response: one lag series for each group of the query. */
 export interface LagHistoryAnswer {
   /** int16. */
   errorCode: number
@@ -200,7 +200,7 @@ function createLagHistoryAnswerLagLine(value: MessageInput<LagHistoryAnswerLagLi
   return created
 }
 
-/** Ottla only, in a DescribeGroups request: asks a broker for the lag that it has recorded. */
+/** Ottla only, in a DescribeGroups request: asks a broker for its recorded lag history. */
 export interface LagHistoryQuery {
   groupIds: string[] | null
   seconds: number
@@ -251,7 +251,7 @@ function createLagHistoryQuery(value: MessageInput<LagHistoryQuery> = {}): LagHi
   return created
 }
 
-/** Ottla only, in a setting of a DescribeConfigs response: when it got its value. */
+/** Ottla only, in a setting of a DescribeConfigs response: when the setting was last changed. */
 export interface SettingTime {
   /** int64. */
   timeMs: number
@@ -294,7 +294,7 @@ function createSettingTime(value: MessageInput<SettingTime> = {}): SettingTime {
   return created
 }
 
-/** Ottla only, in a DescribeConfigs request: asks since when settings have their values. */
+/** Ottla only, in a DescribeConfigs request: asks when each setting was last changed. */
 export interface SettingTimeQuery {
   unknownTags?: UnknownTag[]
 }

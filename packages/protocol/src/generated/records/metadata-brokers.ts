@@ -267,7 +267,7 @@ function createRegisterBrokerRecordBrokerEndpoint(
   return created
 }
 
-/** The registration of a broker is gone. */
+/** A broker was unregistered. */
 export interface UnregisterBrokerRecord {
   brokerId: number
   /** int64. */
@@ -403,7 +403,7 @@ function createUnfenceBrokerRecord(value: MessageInput<UnfenceBrokerRecord> = {}
   return created
 }
 
-/** Something about a registered broker has changed. */
+/** A change to the registration of a broker. */
 export interface BrokerRegistrationChangeRecord {
   brokerId: number
   /** int64. */

@@ -5,7 +5,7 @@ import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 
-/** Nothing; written so that the log moves on. */
+/** A no-op, written to advance the metadata log. */
 export interface NoOpRecord {
   unknownTags?: UnknownTag[]
 }
@@ -42,7 +42,7 @@ function createNoOpRecord(value: MessageInput<NoOpRecord> = {}): NoOpRecord {
   return created
 }
 
-/** How far the migration from ZooKeeper has come. */
+/** The state of the migration from ZooKeeper. */
 export interface ZkMigrationStateRecord {
   /** int8. */
   zkMigrationState: number
@@ -87,7 +87,7 @@ function createZkMigrationStateRecord(value: MessageInput<ZkMigrationStateRecord
   return created
 }
 
-/** Records up to the end or the abort belong together. */
+/** Begins a metadata transaction. */
 export interface BeginTransactionRecord {
   /** Tag 0. Default null. */
   name: string | null
@@ -148,7 +148,7 @@ function createBeginTransactionRecord(value: MessageInput<BeginTransactionRecord
   return created
 }
 
-/** The records since the begin take effect. */
+/** Commits a metadata transaction. */
 export interface EndTransactionRecord {
   unknownTags?: UnknownTag[]
 }
@@ -185,7 +185,7 @@ function createEndTransactionRecord(value: MessageInput<EndTransactionRecord> = 
   return created
 }
 
-/** The records since the begin are void. */
+/** Aborts a metadata transaction. */
 export interface AbortTransactionRecord {
   /** Tag 0. Default null. */
   reason: string | null

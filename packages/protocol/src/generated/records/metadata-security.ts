@@ -191,7 +191,7 @@ function createUserScramCredentialRecord(
   return created
 }
 
-/** An access rule. */
+/** An ACL. */
 export interface AccessControlEntryRecord {
   id: Uuid
   /** int8. */
@@ -298,7 +298,7 @@ function createAccessControlEntryRecord(value: MessageInput<AccessControlEntryRe
   return created
 }
 
-/** An access rule is gone. */
+/** An ACL was removed. */
 export interface RemoveAccessControlEntryRecord {
   id: Uuid
   unknownTags?: UnknownTag[]
@@ -344,7 +344,7 @@ function createRemoveAccessControlEntryRecord(
   return created
 }
 
-/** A SCRAM credential of a user is gone. */
+/** A SCRAM credential was removed. */
 export interface RemoveUserScramCredentialRecord {
   name: string
   /** int8. */
@@ -394,7 +394,7 @@ function createRemoveUserScramCredentialRecord(
   return created
 }
 
-/** A delegation token is gone. */
+/** A delegation token was removed. */
 export interface RemoveDelegationTokenRecord {
   tokenId: string
   unknownTags?: UnknownTag[]

@@ -192,7 +192,7 @@ function createClientQuotaRecordEntityData(
   return created
 }
 
-/** Producer ids below this one have been given to brokers. */
+/** Producer ids below this one have been allocated to brokers. */
 export interface ProducerIdsRecord {
   brokerId: number
   /** Default -1. int64. */

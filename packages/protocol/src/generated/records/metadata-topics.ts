@@ -6,7 +6,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 
-/** A topic exists. */
+/** A topic was created. */
 export interface TopicRecord {
   name: string
   topicId: Uuid
@@ -266,7 +266,7 @@ function createPartitionRecord(value: MessageInput<PartitionRecord> = {}): Parti
   return created
 }
 
-/** Something about a partition has changed. Fields that are absent stay as they were. */
+/** A change to a partition. Absent fields are unchanged. */
 export interface PartitionChangeRecord {
   /** Default -1. */
   partitionId: number
@@ -529,7 +529,7 @@ function createPartitionChangeRecord(value: MessageInput<PartitionChangeRecord> 
   return created
 }
 
-/** A topic is gone. */
+/** A topic was deleted. */
 export interface RemoveTopicRecord {
   topicId: Uuid
   unknownTags?: UnknownTag[]
@@ -569,7 +569,7 @@ function createRemoveTopicRecord(value: MessageInput<RemoveTopicRecord> = {}): R
   return created
 }
 
-/** The eligible leader replicas of one topic, or of all, are forgotten. */
+/** Clears the eligible leader replicas of one topic, or of all topics. */
 export interface ClearElrRecord {
   topicName: string
   unknownTags?: UnknownTag[]

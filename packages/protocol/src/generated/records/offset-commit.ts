@@ -7,7 +7,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 
-/** The oldest key of a committed offset, record type 0. */
+/** The legacy key of a committed offset, record type 0. */
 export interface LegacyOffsetCommitKey {
   group: string
   topic: string
@@ -46,7 +46,7 @@ function createLegacyOffsetCommitKey(value: MessageInput<LegacyOffsetCommitKey> 
   return { group, topic, partition }
 }
 
-/** The value that belonged to the oldest key of a committed offset. */
+/** The legacy value of a committed offset. */
 export interface LegacyOffsetCommitValue {
   /** int64. */
   offset: number
@@ -91,7 +91,7 @@ function createLegacyOffsetCommitValue(value: MessageInput<LegacyOffsetCommitVal
   return { offset, metadata, commitTimestamp }
 }
 
-/** Names the partition whose offset a group has committed. */
+/** The key for the partition whose offset a group has committed. */
 export interface OffsetCommitKey {
   group: string
   topic: string
@@ -230,7 +230,7 @@ function createOffsetCommitValue(value: MessageInput<OffsetCommitValue> = {}): O
   return created
 }
 
-/** Names a classic group. */
+/** The key for a classic group. */
 export interface GroupMetadataKey {
   group: string
 }

@@ -6,7 +6,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 
-/** What a node knows of the election. Kafka keeps it as JSON in the file `quorum-state`. */
+/** The election state of a node. Kafka stores it as JSON in the file `quorum-state`. */
 export interface QuorumStateData {
   /** Versions 0. */
   clusterId: string

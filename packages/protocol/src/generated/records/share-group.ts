@@ -51,7 +51,7 @@ function createShareGroupMetadataValue391(
   return created
 }
 
-/** Names a share group whose subscribed topics are remembered. Only 3.9 writes it. */
+/** The key for a share group whose subscribed topics are stored. Only 3.9 writes it. */
 export interface ShareGroupPartitionMetadataKey {
   groupId: string
 }
@@ -90,7 +90,7 @@ function createShareGroupPartitionMetadataKey(
   return { groupId }
 }
 
-/** The partition counts that the last assignment of a share group was made from. Only 3.9 writes it. */
+/** The partition counts from which the last assignment of a share group was computed. Only 3.9 writes it. */
 export interface ShareGroupPartitionMetadataValue {
   initializedTopics: ShareGroupPartitionMetadataValueTopicPartitionsInfo[]
   deletingTopics: ShareGroupPartitionMetadataValueTopicInfo[]
@@ -234,7 +234,7 @@ function createShareGroupPartitionMetadataValueTopicPartitionsInfo(
   return created
 }
 
-/** Names a member of a share group. */
+/** The key for a member of a share group. */
 export interface ShareGroupMemberMetadataKey {
   groupId: string
   memberId: string
@@ -276,7 +276,7 @@ function createShareGroupMemberMetadataKey(
   return { groupId, memberId }
 }
 
-/** What a member of a share group has subscribed to. */
+/** The subscription of a member of a share group. */
 export interface ShareGroupMemberMetadataValue {
   rackId: string | null
   clientId: string
@@ -340,7 +340,7 @@ function createShareGroupMemberMetadataValue(
   return created
 }
 
-/** Names a share group. */
+/** The key for a share group. */
 export interface ShareGroupMetadataKey {
   groupId: string
 }
@@ -421,7 +421,7 @@ function createShareGroupMetadataValue(value: MessageInput<ShareGroupMetadataVal
   return created
 }
 
-/** Names a share group that has a target assignment. */
+/** The key for a share group that has a target assignment. */
 export interface ShareGroupTargetAssignmentMetadataKey {
   groupId: string
 }
@@ -532,7 +532,7 @@ function createShareGroupTargetAssignmentMetadataValue(
   return created
 }
 
-/** Names a member of a share group that has a target assignment. */
+/** The key for a member of a share group that has a target assignment. */
 export interface ShareGroupTargetAssignmentMemberKey {
   groupId: string
   memberId: string
@@ -574,7 +574,7 @@ function createShareGroupTargetAssignmentMemberKey(
   return { groupId, memberId }
 }
 
-/** The partitions that a member of a share group shall read. */
+/** The target assignment of a member of a share group. */
 export interface ShareGroupTargetAssignmentMemberValue {
   topicPartitions: ShareGroupTargetAssignmentMemberValueTopicPartition[]
   unknownTags?: UnknownTag[]
@@ -671,7 +671,7 @@ function createShareGroupTargetAssignmentMemberValueTopicPartition(
   return created
 }
 
-/** Names a member of a share group that reads partitions. */
+/** The key for a member of a share group that reads partitions. */
 export interface ShareGroupCurrentMemberAssignmentKey {
   groupId: string
   memberId: string
@@ -716,7 +716,7 @@ function createShareGroupCurrentMemberAssignmentKey(
   return { groupId, memberId }
 }
 
-/** The partitions that a member of a share group reads now. */
+/** The current assignment of a member of a share group. */
 export interface ShareGroupCurrentMemberAssignmentValue {
   memberEpoch: number
   previousMemberEpoch: number
@@ -828,7 +828,7 @@ function createShareGroupCurrentMemberAssignmentValueTopicPartitions(
   return created
 }
 
-/** Names a share group whose state is being created or deleted. */
+/** The key for a share group whose state is being created or deleted. */
 export interface ShareGroupStatePartitionMetadataKey {
   groupId: string
 }

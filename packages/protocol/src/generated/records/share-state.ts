@@ -6,7 +6,7 @@ import type { UnknownTag } from '../../unknown-tag.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 
-/** Names a share partition, for a whole picture of its state. */
+/** The key of a snapshot of the state of a share partition. */
 export interface ShareSnapshotKey {
   groupId: string
   topicId: Uuid
@@ -45,7 +45,7 @@ function createShareSnapshotKey(value: MessageInput<ShareSnapshotKey> = {}): Sha
   return { groupId, topicId, partition }
 }
 
-/** The whole state of a share partition. */
+/** A snapshot of the state of a share partition. */
 export interface ShareSnapshotValue {
   snapshotEpoch: number
   stateEpoch: number
@@ -213,7 +213,7 @@ function createShareSnapshotValueStateBatch(
   return created
 }
 
-/** Names a share partition, for a change of its state. */
+/** The key of an update to the state of a share partition. */
 export interface ShareUpdateKey {
   groupId: string
   topicId: Uuid
@@ -252,7 +252,7 @@ function createShareUpdateKey(value: MessageInput<ShareUpdateKey> = {}): ShareUp
   return { groupId, topicId, partition }
 }
 
-/** A change of the state of a share partition. */
+/** An update to the state of a share partition. */
 export interface ShareUpdateValue {
   snapshotEpoch: number
   leaderEpoch: number

@@ -5,7 +5,7 @@ import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 
-/** Names a Streams group. */
+/** The key for a Streams group. */
 export interface StreamsGroupMetadataKey {
   groupId: string
 }
@@ -189,7 +189,7 @@ function createStreamsGroupMetadataValueLastAssignmentConfig(
   return created
 }
 
-/** Names a member of a Streams group. */
+/** The key for a member of a Streams group. */
 export interface StreamsGroupMemberMetadataKey {
   groupId: string
   memberId: string
@@ -231,7 +231,7 @@ function createStreamsGroupMemberMetadataKey(
   return { groupId, memberId }
 }
 
-/** What a member of a Streams group has told of itself. */
+/** The metadata of a member of a Streams group. */
 export interface StreamsGroupMemberMetadataValue {
   instanceId: string | null
   rackId: string | null
@@ -427,7 +427,7 @@ function createStreamsGroupMemberMetadataValueEndpoint(
   return created
 }
 
-/** Names a Streams group that has a target assignment. */
+/** The key for a Streams group that has a target assignment. */
 export interface StreamsGroupTargetAssignmentMetadataKey {
   groupId: string
 }
@@ -538,7 +538,7 @@ function createStreamsGroupTargetAssignmentMetadataValue(
   return created
 }
 
-/** Names a member of a Streams group that has a target assignment. */
+/** The key for a member of a Streams group that has a target assignment. */
 export interface StreamsGroupTargetAssignmentMemberKey {
   groupId: string
   memberId: string
@@ -583,7 +583,7 @@ function createStreamsGroupTargetAssignmentMemberKey(
   return { groupId, memberId }
 }
 
-/** The tasks that a member of a Streams group shall own. */
+/** The target tasks of a member of a Streams group. */
 export interface StreamsGroupTargetAssignmentMemberValue {
   activeTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[]
   standbyTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[]
@@ -696,7 +696,7 @@ function createStreamsGroupTargetAssignmentMemberValueTaskIds(
   return created
 }
 
-/** Names a member of a Streams group that owns tasks. */
+/** The key for a member of a Streams group that owns tasks. */
 export interface StreamsGroupCurrentMemberAssignmentKey {
   groupId: string
   memberId: string
@@ -741,7 +741,7 @@ function createStreamsGroupCurrentMemberAssignmentKey(
   return { groupId, memberId }
 }
 
-/** The tasks that a member of a Streams group owns now or has to give up. */
+/** The tasks that a member of a Streams group owns or must revoke. */
 export interface StreamsGroupCurrentMemberAssignmentValue {
   memberEpoch: number
   previousMemberEpoch: number
@@ -958,7 +958,7 @@ function createStreamsGroupCurrentMemberAssignmentValueTaskIds(
   return created
 }
 
-/** Names a Streams group that has a topology. */
+/** The key for a Streams group that has a topology. */
 export interface StreamsGroupTopologyKey {
   groupId: string
 }

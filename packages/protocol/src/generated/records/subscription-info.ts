@@ -6,7 +6,7 @@ import type { Reader } from '../../reader.ts'
 import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
 
-/** What a Streams client tells the leader of its classic group. */
+/** The subscription data that a Streams client sends to the leader of its classic group. */
 export interface SubscriptionInfoData {
   version: number
   /** Versions 3+. Default -1. */

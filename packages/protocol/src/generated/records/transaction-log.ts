@@ -12,7 +12,7 @@ import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 
-/** Names a transactional id. */
+/** The key for a transactional id. */
 export interface TransactionLogKey {
   transactionalId: string
 }
