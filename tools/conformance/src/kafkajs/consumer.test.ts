@@ -224,6 +224,22 @@ describe('eachBatch', () => {
     await until(async () => expect(await committedOf(topic)).toEqual([4]))
   })
 
+  it('delivers no empty batch after a handler resolves everything and then throws', async () => {
+    const topic = await topicOf(['a', 'b'])
+    const consumer = await consumerOf(topic)
+    const sizes: number[] = []
+    await consumer.run({
+      async eachBatch({ batch, resolveOffset }) {
+        sizes.push(batch.messages.length)
+        resolveOffset(batch.lastOffset())
+        if (sizes.length === 1) throw new Error('once')
+      },
+    })
+    await until(async () => expect(await committedOf(topic)).toEqual([2]))
+    consumer.seek({ topic, partition: 0, offset: '1' })
+    await until(() => expect(sizes).toEqual([2, 1]))
+  })
+
   it('tells a handler of a rebalance by heartbeat, and loses nothing that it has left', async () => {
     const topic = await topicOf(['a', 'b', 'c', 'd'], 2)
     const seen: string[] = []

@@ -128,6 +128,8 @@ export class BatchRunner {
         await this.#commit(handling)
         if (!this.#mayContinue(handling)) return
         await this.#wait(handling, backoff.next())
+        // A handler that threw after it resolved its last message has nothing left to retry.
+        if (handling.isWhole) return
       }
     }
   }
