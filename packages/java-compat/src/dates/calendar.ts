@@ -11,6 +11,7 @@ export interface CalendarDay {
   readonly day: number
 }
 
+/** The milliseconds in one day. */
 export const DAY_MS = 86_400_000
 /** 1970-01-01 as a Julian day number. */
 const EPOCH = 2_440_588
@@ -61,6 +62,7 @@ export function weekdayOf(epochDay: number): number {
   return (((epochDay + 4) % 7) + 7) % 7
 }
 
+/** The English names of the months, starting with January. */
 export const monthNames = [
   'January',
   'February',

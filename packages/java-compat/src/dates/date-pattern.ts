@@ -3,6 +3,7 @@ import { JavaFormatError } from '../format-error.ts'
 /** A part of a pattern: text that stands for itself, or a field such as `yyyy`. */
 export type PatternPart = { readonly text: string } | PatternField
 
+/** A field of a date pattern: a letter and how often it is repeated, such as `y` four times in `yyyy`. */
 export interface PatternField {
   readonly letter: string
   readonly count: number

@@ -5,6 +5,7 @@ import { oauthBearerMechanism } from './oauth-bearer.ts'
 import type { SaslMechanism } from './sasl-mechanism.ts'
 import { cachedTokens, type ExpiringToken, type TokenCacheWorld } from './token-cache.ts'
 
+/** AWS credentials that sign the login to Amazon MSK. */
 export interface AwsCredentials {
   readonly accessKeyId: string
   readonly secretAccessKey: string

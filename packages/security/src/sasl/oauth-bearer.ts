@@ -2,6 +2,7 @@ import { KafkaError } from '@ottla/protocol'
 import { SecurityConfigError } from '../security-config-error.ts'
 import type { SaslMechanism } from './sasl-mechanism.ts'
 
+/** An OAuth bearer token, as a token provider returns it. */
 export interface AccessToken {
   readonly value: string
   /** SASL extensions to send to the broker (KIP-342). */

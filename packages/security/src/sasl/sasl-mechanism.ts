@@ -22,6 +22,7 @@ export interface SaslMechanism {
   readonly advice?: string | undefined
 }
 
+/** The connection over which a SASL mechanism exchanges its messages with one broker. */
 export interface SaslExchange {
   readonly host: string
   readonly port: number
