@@ -17,7 +17,7 @@ function retriable(code: number, name: string, text: string): ErrorSchema {
 
 export const errors: readonly ErrorSchema[] = [
   final(-1, 'UNKNOWN_SERVER_ERROR', 'The server failed for a reason that no other error describes.'),
-  final(0, 'NONE', 'It worked.'),
+  final(0, 'NONE', 'The request succeeded.'),
   final(1, 'OFFSET_OUT_OF_RANGE', 'The partition has no such offset: it is before the start or after the end.'),
   retriable(2, 'CORRUPT_MESSAGE', 'The records are corrupt: the checksum, size or format is invalid.'),
   retriable(3, 'UNKNOWN_TOPIC_OR_PARTITION', 'This server does not have the topic or partition.'),
@@ -93,8 +93,8 @@ export const errors: readonly ErrorSchema[] = [
   final(57, 'LOG_DIR_NOT_FOUND', 'The broker has no such log directory.'),
   final(58, 'SASL_AUTHENTICATION_FAILED', 'The credentials are wrong.'),
   final(59, 'UNKNOWN_PRODUCER_ID', 'The partition has no state for the producer.'),
-  final(60, 'REASSIGNMENT_IN_PROGRESS', 'The partition is being moved.'),
-  final(61, 'DELEGATION_TOKEN_AUTH_DISABLED', 'Delegation tokens are switched off.'),
+  final(60, 'REASSIGNMENT_IN_PROGRESS', 'A reassignment of the partition is in progress.'),
+  final(61, 'DELEGATION_TOKEN_AUTH_DISABLED', 'Delegation tokens are disabled.'),
   final(62, 'DELEGATION_TOKEN_NOT_FOUND', 'There is no such delegation token.'),
   final(63, 'DELEGATION_TOKEN_OWNER_MISMATCH', 'The principal is neither owner nor renewer of the delegation token.'),
   final(64, 'DELEGATION_TOKEN_REQUEST_NOT_ALLOWED', 'Delegation token requests are not allowed on this connection.'),

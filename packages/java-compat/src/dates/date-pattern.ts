@@ -1,13 +1,13 @@
 import { JavaFormatError } from '../format-error.ts'
 
-/** A part of a pattern: text that stands for itself, or a field such as `yyyy`. */
+/** A part of a pattern: literal text, or a field such as `yyyy`. */
 export type PatternPart = { readonly text: string } | PatternField
 
 /** A field of a date pattern: a letter and how often it is repeated, such as `y` four times in `yyyy`. */
 export interface PatternField {
   readonly letter: string
   readonly count: number
-  /** Whether another number follows at once, so that this one ends after `count` digits. */
+  /** Whether another number follows directly, so that this one ends after `count` digits. */
   readonly isAbutting: boolean
 }
 
