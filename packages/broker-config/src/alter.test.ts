@@ -67,11 +67,11 @@ describe('applyIncremental', () => {
     [[['set', 'retention.m', '1']], 'INVALID_CONFIG: Unknown topic setting: retention.m (nearest known: retention.ms)'],
     [
       [['set', 'retention.ms', 'abc']],
-      'INVALID_CONFIG: Invalid value abc for the setting retention.ms: expected a whole number of at least -1',
+      'INVALID_CONFIG: Invalid value abc for the setting retention.ms: expected an integer of at least -1',
     ],
     [
       [['set', 'retention.ms', '']],
-      'INVALID_CONFIG: Invalid value  for the setting retention.ms: expected a whole number of at least -1',
+      'INVALID_CONFIG: Invalid value  for the setting retention.ms: expected an integer of at least -1',
     ],
     [
       [['set', 'cleanup.policy', 'shred']],
@@ -92,7 +92,7 @@ describe('applyIncremental', () => {
     ],
     [
       [['set', 'segment.bytes', '100']],
-      'INVALID_CONFIG: Invalid value 100 for the setting segment.bytes: expected a whole number of at least 1048576',
+      'INVALID_CONFIG: Invalid value 100 for the setting segment.bytes: expected an integer of at least 1048576',
     ],
     [
       [['set', 'leader.replication.throttled.replicas', 'abc']],
@@ -143,7 +143,7 @@ describe('applyIncremental', () => {
     [
       'all-brokers',
       ['set', 'background.threads', '0'],
-      'INVALID_REQUEST: Invalid value 0 for the setting background.threads: expected a whole number of at least 1',
+      'INVALID_REQUEST: Invalid value 0 for the setting background.threads: expected an integer of at least 1',
     ],
     [
       'broker',
@@ -228,7 +228,7 @@ describe('applyIncremental', () => {
   it.each<[Operation, string]>([
     [
       ['set', 'interval.ms', '5'],
-      'INVALID_REQUEST: Invalid value 5 for the setting interval.ms: expected a whole number from 100 to 3600000',
+      'INVALID_REQUEST: Invalid value 5 for the setting interval.ms: expected an integer from 100 to 3600000',
     ],
     [
       ['set', 'match', 'foo=x'],
@@ -273,7 +273,7 @@ it('checks the settings of a new topic', () => {
     errorName: 'INVALID_CONFIG',
     errorMessage: 'Unknown topic setting: no.such',
   })
-  expect(problemOf('min.insync.replicas', '0')?.errorMessage).toContain('expected a whole number of at least 1')
+  expect(problemOf('min.insync.replicas', '0')?.errorMessage).toContain('expected an integer of at least 1')
 })
 
 describe('broker settings with validation beyond their type', () => {

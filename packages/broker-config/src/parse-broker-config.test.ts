@@ -76,8 +76,8 @@ describe('parseBrokerConfig', () => {
     expect(
       parse({ 'num.partitions': '0', 'log.dirs': '', 'log.segment.bytes': '5', 'compression.type': 'zip' }).problems,
     ).toEqual([
-      'num.partitions=0: expected a whole number of at least 1',
-      'log.segment.bytes=5: expected a whole number of at least 1048576',
+      'num.partitions=0: expected an integer of at least 1',
+      'log.segment.bytes=5: expected an integer of at least 1048576',
       'compression.type=zip: expected one of uncompressed, zstd, lz4, snappy, gzip, producer',
       'log.dirs=: expected at least one folder and no empty name',
     ])
@@ -88,9 +88,9 @@ describe('parseBrokerConfig', () => {
   })
 
   it.each([
-    [{ 'node.id': 'x' }, 'node.id=x: expected a whole number of at least 0'],
-    [{ 'broker.id': 'x' }, 'broker.id=x: expected a whole number of at least 0'],
-    [{ 'broker.id': '-1' }, 'broker.id=-1: expected a whole number of at least 0'],
+    [{ 'node.id': 'x' }, 'node.id=x: expected an integer of at least 0'],
+    [{ 'broker.id': 'x' }, 'broker.id=x: expected an integer of at least 0'],
+    [{ 'broker.id': '-1' }, 'broker.id=-1: expected an integer of at least 0'],
   ])('reports an invalid node id once, under the configured name: %j', (id, problem) => {
     const { 'node.id': _, ...rest } = minimal
     expect(parseBrokerConfig(new Map(Object.entries({ ...rest, ...id }))).problems).toEqual([problem])
@@ -99,11 +99,11 @@ describe('parseBrokerConfig', () => {
   it('states the range if a number is too large for its type', () => {
     const settings = { 'num.partitions': '2147483648', 'log.retention.bytes': '9223372036854775808' }
     expect(parse(settings).problems).toEqual([
-      'num.partitions=2147483648: expected a whole number from 1 to 2147483647',
-      'log.retention.bytes=9223372036854775808: expected a whole number from -9223372036854775808 to 9223372036854775807',
+      'num.partitions=2147483648: expected an integer from 1 to 2147483647',
+      'log.retention.bytes=9223372036854775808: expected an integer from -9223372036854775808 to 9223372036854775807',
     ])
     expect(parse({ 'node.id': '99999999999' }).problems).toEqual([
-      'node.id=99999999999: expected a whole number from 0 to 2147483647',
+      'node.id=99999999999: expected an integer from 0 to 2147483647',
     ])
   })
 
@@ -137,7 +137,7 @@ describe('parseBrokerConfig', () => {
     expect(parseBrokerConfig(new Map()).problems).toContain(
       'process.roles is missing: expected a comma-separated list of broker, controller',
     )
-    expect(parseBrokerConfig(new Map()).problems).toContain('node.id is missing: expected a whole number of at least 0')
+    expect(parseBrokerConfig(new Map()).problems).toContain('node.id is missing: expected an integer of at least 0')
   })
 
   it('accepts a controller-only node only with controller listeners', () => {
@@ -232,7 +232,7 @@ describe('parseBrokerConfig', () => {
 
   it('validates a setting with a listener prefix like its base setting', () => {
     expect(parse({ 'listener.name.plaintext.max.connections': 'many' }).problems).toEqual([
-      'listener.name.plaintext.max.connections=many: expected a whole number of at least 0',
+      'listener.name.plaintext.max.connections=many: expected an integer of at least 0',
     ])
     expect(parse({ 'listener.name.plaintext.max.connections': '5' }).warnings).toEqual([])
     expect(parse({ 'listener.name.plaintext.connections.max.idle.ms': '5' }).warnings).toEqual([
@@ -389,7 +389,7 @@ describe('withDynamicConfigs', () => {
       thisBroker: new Map(),
     })
     expect(config.maxConnections).toBe(2147483647)
-    expect(problems).toEqual([{ name: 'max.connections', value: 'many', expected: 'a whole number of at least 0' }])
+    expect(problems).toEqual([{ name: 'max.connections', value: 'many', expected: 'an integer of at least 0' }])
   })
 })
 

@@ -272,9 +272,9 @@ function* checkLogs(resolved: ResolvedSettings, texts: SettingTexts): Generator<
   for (const name of ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours']) {
     if (Number(texts.get(name)) === 0 && texts.has(name)) yield `${name}=0: expected at least 1, or -1 for no limit`
   }
-  if (resolved.logRollMs < 1) yield `log.roll.ms=${resolved.logRollMs}: expected a whole number of at least 1`
+  if (resolved.logRollMs < 1) yield `log.roll.ms=${resolved.logRollMs}: expected an integer of at least 1`
   if (resolved.logRollJitterMs < 0) {
-    yield `log.roll.jitter.ms=${resolved.logRollJitterMs}: expected a whole number of at least 0`
+    yield `log.roll.jitter.ms=${resolved.logRollJitterMs}: expected an integer of at least 0`
   }
 }
 

@@ -14,7 +14,7 @@ there.
 - *Flexible* versions use compact lengths and tagged fields.
 - *Unstable* versions are served only with \`unstable.api.versions.enable=true\`.
 - *Forwarded* means that a broker passes the request on to the controller.
-- *Cluster action* means that brokers and controllers send the request, not clients.
+- *Cluster action* marks requests that are mainly sent between nodes. Admin clients also send DescribeQuorum, UpdateFeatures and WriteTxnMarkers.
 - GetTelemetrySubscriptions and PushTelemetry are advertised only if client metrics have a receiver, such as \`otlp.endpoint\`.
 - SaslHandshake and SaslAuthenticate succeed only during a login on a SASL listener.`
 

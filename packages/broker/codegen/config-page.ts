@@ -30,7 +30,7 @@ names, defaults and limits of Apache Kafka 4.3. Settings that exist only in Kafk
 - An unknown name is ignored, with a warning that suggests the closest known name.
 - *Not yet* means that the setting is validated but not implemented. The broker logs this at startup and after a change.
 - *No effect* means that the setting tunes something that Ottla does not have.
-- *Refused* means that some values ask for a protection that Ottla cannot provide yet. Such a value prevents the broker
+- *Rejected* means that some values ask for a protection that Ottla cannot provide yet. Such a value prevents the broker
   from starting, and the error names the setting.
 - A long above 2^53 counts as unlimited. DescribeConfigs returns the string as it was written.
 - *Update mode* says whether a setting can change while the broker runs: not at all (read-only), for one broker, or also
@@ -102,7 +102,7 @@ function describe(setting: Setting): string {
   const notes = []
   if (setting.support === 'not-yet') notes.push('*Not yet.*')
   if (setting.support === 'no-effect') notes.push('*No effect.*')
-  if (setting.refusal !== undefined) notes.push(`*Refused: ${setting.refusal.because}.*`)
+  if (setting.refusal !== undefined) notes.push(`*Rejected: ${setting.refusal.because}.*`)
   if (setting.isInternal) notes.push('*Internal.*')
   if (setting.isLegacy) notes.push('*Kafka 3.9 alone.*')
   return [setting.text, ...notes].join(' ')

@@ -9,9 +9,9 @@ const rowOf = (page: string, name: string) => page.split('\n').find((line) => li
 it('has a row for every setting', () => {
   const page = configPage()
   expect(rowOf(page, 'log.index.interval.bytes')).toBe(
-    '| `log.index.interval.bytes` | The number of appended bytes after which an entry is added to the offset index. | `4096` | a whole number of at least 0 | cluster-wide | medium |',
+    '| `log.index.interval.bytes` | The number of appended bytes after which an entry is added to the offset index. | `4096` | an integer of at least 0 | cluster-wide | medium |',
   )
-  expect(rowOf(page, 'authorizer.class.name')).toContain('*Refused: settings load no code')
+  expect(rowOf(page, 'authorizer.class.name')).toContain('*Rejected: settings load no code')
   expect(rowOf(page, 'node.id')).toContain('| required |')
   expect(rowOf(page, 'segment.ms')).toContain('| `log.roll.ms` |')
 })

@@ -25,7 +25,7 @@ it.each<[ClientOptions, string]>([
 
 it('does not print an invalid secret', async () => {
   const said = await problemOf({ saslJaasConfig: ['secret'] as unknown as string })
-  expect(said).toBe('invalid-config: saslJaasConfig: expected text that is not empty')
+  expect(said).toBe('invalid-config: saslJaasConfig: expected a non-empty string')
 })
 
 const mechanism = 'SCRAM-SHA-512'

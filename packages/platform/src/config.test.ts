@@ -63,12 +63,12 @@ describe('defineConfig', () => {
       }),
     )
     expect(problems.map(describeProblem)).toEqual([
-      'num.partitions=0: expected a whole number of at least 1',
-      'log.retention.ms=99999999999999999999: expected a whole number from -1 to 9223372036854775807',
+      'num.partitions=0: expected an integer of at least 1',
+      'log.retention.ms=99999999999999999999: expected an integer from -1 to 9223372036854775807',
       'cleanup.policy=compact,shred: expected a comma-separated list of compact, delete',
       'timestamp.type=createtime: expected one of CreateTime, LogAppendTime',
       'min.ratio=1.5: expected a number from 0 to 1',
-      'node.id is missing: expected a whole number of at least 0',
+      'node.id is missing: expected an integer of at least 0',
       'auto.create=yes: expected true or false',
     ])
   })
@@ -93,18 +93,18 @@ describe('setting types', () => {
   })
 
   it.each(['', '1.0', '0x10', '1e3'])('rejects the long %j', (text) => {
-    expect(int64().parse(text)).toEqual({ expected: 'a whole number' })
+    expect(int64().parse(text)).toEqual({ expected: 'an integer' })
   })
 
   it.each(['9223372036854775808', '-9223372036854775809'])('reports the range of a long for %j', (text) => {
-    const expected = 'a whole number from -9223372036854775808 to 9223372036854775807'
+    const expected = 'an integer from -9223372036854775808 to 9223372036854775807'
     expect(int64().parse(text)).toEqual({ expected })
   })
 
   it('enforces the range of each integer type', () => {
-    expect(int32().parse('2147483648')).toEqual({ expected: 'a whole number from -2147483648 to 2147483647' })
+    expect(int32().parse('2147483648')).toEqual({ expected: 'an integer from -2147483648 to 2147483647' })
     expect(int32().parse('-2147483648')).toEqual({ value: -2147483648 })
-    expect(int16().parse('32768')).toEqual({ expected: 'a whole number from -32768 to 32767' })
+    expect(int16().parse('32768')).toEqual({ expected: 'an integer from -32768 to 32767' })
     expect(Object.is((int32().parse('-0') as { value: number }).value, 0)).toBe(true)
   })
 

@@ -113,7 +113,7 @@ export interface ConfigProblem {
   readonly name: string
   /** The invalid value: `undefined` if a required setting is missing, and `[redacted]` for a secret. */
   readonly value: string | undefined
-  /** A description of the valid values, such as "a whole number of at least 1". */
+  /** A description of the valid values, such as "an integer of at least 1". */
   readonly expected: string
 }
 

@@ -20,7 +20,7 @@ export type ParseOutcome<Value> = { readonly value: Value } | { readonly expecte
 interface Shape<Value> {
   readonly type: ConfigType
   readonly read: (text: string) => Value | typeof UNREADABLE
-  /** The start of the `expected` phrase, such as "a whole number". */
+  /** The start of the `expected` phrase, such as "an integer". */
   readonly noun: string
   readonly checks: readonly ((value: never) => boolean)[]
   readonly min?: number | undefined
@@ -54,7 +54,7 @@ export class SettingType<Value> {
     return this.#shape.choices
   }
 
-  /** A description of the valid values, such as "a whole number of at least 1". */
+  /** A description of the valid values, such as "an integer of at least 1". */
   get expected(): string {
     const { expected, noun, min, max, choices } = this.#shape
     if (expected !== undefined) return expected
@@ -163,7 +163,7 @@ export function boolean(): SettingType<boolean> {
 }
 
 export function string(): SettingType<string> {
-  return shape('string', 'text', (text) => text)
+  return shape('string', 'a string', (text) => text)
 }
 
 /** A Java class name. Ottla loads no classes and treats it as a plain string. */
@@ -181,7 +181,7 @@ export function int32(): SettingType<number> {
 
 function integer(type: ConfigType, lowest: number, highest: number): SettingType<number> {
   const read = (text: string) => readInteger(text, lowest, highest)
-  return shape(type, 'a whole number', read, [String(lowest), String(highest)])
+  return shape(type, 'an integer', read, [String(lowest), String(highest)])
 }
 
 /**
@@ -189,7 +189,7 @@ function integer(type: ConfigType, lowest: number, highest: number): SettingType
  * clients still see the exact number.
  */
 export function int64(): SettingType<number> {
-  return shape('long', 'a whole number', readLong, ['-9223372036854775808', '9223372036854775807'])
+  return shape('long', 'an integer', readLong, ['-9223372036854775808', '9223372036854775807'])
 }
 
 export function double(): SettingType<number> {

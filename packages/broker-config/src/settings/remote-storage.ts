@@ -13,7 +13,7 @@ export const remoteStorageSettings = {
     },
   ),
   'remote.log.storage.manager.class.name': setting(
-    string().refine('text that is not empty', isNamed).unset(),
+    string().refine('a non-empty string', isNamed).unset(),
     'read-only',
     'The class that accesses remote storage.',
     { support: 'not-yet' },
@@ -25,14 +25,14 @@ export const remoteStorageSettings = {
     { support: 'no-effect' },
   ),
   'remote.log.storage.manager.impl.prefix': setting(
-    string().refine('text that is not empty', isNamed).default('rsm.config.'),
+    string().refine('a non-empty string', isNamed).default('rsm.config.'),
     'read-only',
     'The prefix of the settings that are passed to the remote storage manager.',
     { support: 'not-yet' },
   ),
   'remote.log.metadata.manager.class.name': setting(
     string()
-      .refine('text that is not empty', isNamed)
+      .refine('a non-empty string', isNamed)
       .default('org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager'),
     'read-only',
     'The class that stores the metadata of remote segments.',
@@ -45,13 +45,13 @@ export const remoteStorageSettings = {
     { support: 'no-effect' },
   ),
   'remote.log.metadata.manager.impl.prefix': setting(
-    string().refine('text that is not empty', isNamed).default('rlmm.config.'),
+    string().refine('a non-empty string', isNamed).default('rlmm.config.'),
     'read-only',
     'The prefix of the settings that are passed to the remote log metadata manager.',
     { support: 'not-yet' },
   ),
   'remote.log.metadata.manager.listener.name': setting(
-    string().refine('text that is not empty', isNamed).unset(),
+    string().refine('a non-empty string', isNamed).unset(),
     'read-only',
     'The listener used to access the topic that holds the metadata of remote segments.',
     { support: 'not-yet' },

@@ -20,7 +20,7 @@ it('reports all problems at once, and suggests the closest name for an unknown s
   const options = { lingerMs: -1, compressionType: 'brotli', bacthSize: 1, 'linger.ms': 3 }
   expect(() => parse(options)).toThrow(
     [
-      'lingerMs=-1: expected a whole number of at least 0',
+      'lingerMs=-1: expected an integer of at least 0',
       'compressionType="brotli": expected one of none, gzip, snappy, lz4, zstd',
       'bacthSize is not a producer setting; did you mean batchSize?',
       'lingerMs and linger.ms are the same setting: give one of them',

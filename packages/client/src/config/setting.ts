@@ -28,7 +28,7 @@ export interface Limits {
 export function whole(defaultValue: number, limits: Limits, text: string): Setting<number> {
   const { min = Number.MIN_SAFE_INTEGER, max = Number.MAX_SAFE_INTEGER, or } = limits
   return {
-    expected: `a whole number${boundsText(limits)}`,
+    expected: `an integer${boundsText(limits)}`,
     text,
     defaultValue,
     read(input) {
@@ -73,7 +73,7 @@ export function choice<const Choice extends string>(
 /** Defines an optional non-empty string setting. */
 export function optionalText(text: string): Setting<string | undefined> {
   return {
-    expected: 'text that is not empty',
+    expected: 'a non-empty string',
     text,
     defaultValue: undefined,
     read: (input) => (typeof input === 'string' && input !== '' ? input : undefined),
@@ -106,7 +106,7 @@ export function list(defaultValue: readonly string[], text: string): Setting<rea
 
 export function plainText(defaultValue: string, text: string): Setting<string> {
   return {
-    expected: 'text',
+    expected: 'a string',
     text,
     defaultValue,
     read: (input) => (typeof input === 'string' ? input : undefined),

@@ -265,7 +265,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     const assigned = assignment.get(partition)
     if (typeof position === 'number') {
       if (!Number.isSafeInteger(position) || position < 0) {
-        throw new ClientError('invalid-argument', `${position} is not an offset: expected a whole number of at least 0`)
+        throw new ClientError('invalid-argument', `${position} is not an offset: expected an integer of at least 0`)
       }
       assigned.moveTo(position)
     } else {

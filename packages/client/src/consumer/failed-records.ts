@@ -74,7 +74,7 @@ export class FailedRecords {
       }
     }
     if (!Number.isInteger(attempts) || attempts < 1) {
-      throw new ClientError('invalid-argument', `attempts=${attempts}: expected a whole number of at least 1`)
+      throw new ClientError('invalid-argument', `attempts=${attempts}: expected an integer of at least 1`)
     }
     if (new Set(retryTopics.map(({ topic }) => topic)).size < retryTopics.length) {
       throw new ClientError('invalid-argument', 'a retry topic is named twice: records would never leave it')

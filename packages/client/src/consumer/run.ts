@@ -89,7 +89,7 @@ export async function runHandlers<R, B>(options: RunOptions<R, B>, reader: RunRe
     throw new ClientError('invalid-argument', 'the handler of run is not a function')
   }
   if (!Number.isInteger(concurrency) || concurrency < 1) {
-    throw new ClientError('invalid-argument', `concurrency=${concurrency}: expected a whole number of at least 1`)
+    throw new ClientError('invalid-argument', `concurrency=${concurrency}: expected an integer of at least 1`)
   }
   if (eachBatch !== undefined) {
     if (by === 'key') throw new ClientError('invalid-argument', "by: 'key' is for eachRecord: a batch has many keys")

@@ -18,7 +18,7 @@ it.each([
 })
 
 it('rejects out-of-range values and wrong lengths', () => {
-  expect(() => int16().serialize(40_000, context, [])).toThrow('40000 is not a whole number of 16 bits')
+  expect(() => int16().serialize(40_000, context, [])).toThrow('40000 is not an integer of 16 bits')
   expect(() => int64().deserialize(Buffer.alloc(4), context, [])).toThrow('4 bytes')
   expect(written(bigint64(), 2n ** 62n)).toBe('4000000000000000')
 })

@@ -2,7 +2,7 @@ import type { Serde } from './serde.ts'
 
 /** A serde for 16-bit integers, compatible with Kafka's ShortSerializer. */
 export function int16(): Serde<number> {
-  return fixed<number>(2, 'a whole number of 16 bits', {
+  return fixed<number>(2, 'an integer of 16 bits', {
     holds: (value) => value === (value << 16) >> 16,
     write: (view, value) => view.setInt16(0, value),
     read: (view) => view.getInt16(0),
@@ -11,7 +11,7 @@ export function int16(): Serde<number> {
 
 /** A serde for 32-bit integers, compatible with Kafka's IntegerSerializer. */
 export function int32(): Serde<number> {
-  return fixed<number>(4, 'a whole number of 32 bits', {
+  return fixed<number>(4, 'an integer of 32 bits', {
     holds: (value) => value === (value | 0),
     write: (view, value) => view.setInt32(0, value),
     read: (view) => view.getInt32(0),
@@ -23,7 +23,7 @@ export function int32(): Serde<number> {
  * values.
  */
 export function int64(): Serde<number> {
-  return fixed<number>(8, 'a whole number below 2^53', {
+  return fixed<number>(8, 'an integer below 2^53', {
     holds: Number.isSafeInteger,
     write: (view, value) => {
       view.setInt32(0, Math.floor(value / 2 ** 32))

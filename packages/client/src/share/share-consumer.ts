@@ -150,7 +150,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
    */
   async poll({ timeoutMs = 1_000, recordsMax = this.#config.maxPollRecords }: PollOptions = {}): Promise<R[]> {
     if (!Number.isInteger(recordsMax) || recordsMax < 1) {
-      throw new ClientError('invalid-argument', `recordsMax=${recordsMax}: expected a whole number of at least 1`)
+      throw new ClientError('invalid-argument', `recordsMax=${recordsMax}: expected an integer of at least 1`)
     }
     const reader = this.#beginReading(SHORT_CLOSE_MS)
     this.#isPolled = true

@@ -69,7 +69,7 @@ export function checkRunOptions<R, B>(options: ShareRunOptions<R, B>) {
     throw new ClientError('invalid-argument', 'run takes one of eachRecord and eachBatch')
   }
   if (!Number.isInteger(concurrency) || concurrency < 1) {
-    throw new ClientError('invalid-argument', `concurrency=${concurrency}: expected a whole number of at least 1`)
+    throw new ClientError('invalid-argument', `concurrency=${concurrency}: expected an integer of at least 1`)
   }
   if (onFailure !== undefined && typeof onFailure !== 'function') checkVerdict(onFailure)
 }

@@ -132,9 +132,6 @@ function checkValue(key: string, value: number, isIp: boolean): void {
   const { integerMax } = kind
   if (integerMax === undefined) return
   if (value - Math.min(Math.trunc(value), integerMax) > ROUNDING) {
-    throw new KafkaError(
-      'INVALID_REQUEST',
-      `the quota ${key} is ${value} and must be a whole number up to ${integerMax}`,
-    )
+    throw new KafkaError('INVALID_REQUEST', `the quota ${key} is ${value} and must be an integer up to ${integerMax}`)
   }
 }

@@ -3,7 +3,7 @@
 export const errorTable = {
   UNKNOWN_SERVER_ERROR:
     { code: -1, retriable: false, text: 'The server failed for a reason that no other error describes.' },
-  NONE: { code: 0, retriable: false, text: 'It worked.' },
+  NONE: { code: 0, retriable: false, text: 'The request succeeded.' },
   OFFSET_OUT_OF_RANGE:
     { code: 1, retriable: false, text: 'The partition has no such offset: it is before the start or after the end.' },
   CORRUPT_MESSAGE:
@@ -92,8 +92,8 @@ export const errorTable = {
   LOG_DIR_NOT_FOUND: { code: 57, retriable: false, text: 'The broker has no such log directory.' },
   SASL_AUTHENTICATION_FAILED: { code: 58, retriable: false, text: 'The credentials are wrong.' },
   UNKNOWN_PRODUCER_ID: { code: 59, retriable: false, text: 'The partition has no state for the producer.' },
-  REASSIGNMENT_IN_PROGRESS: { code: 60, retriable: false, text: 'The partition is being moved.' },
-  DELEGATION_TOKEN_AUTH_DISABLED: { code: 61, retriable: false, text: 'Delegation tokens are switched off.' },
+  REASSIGNMENT_IN_PROGRESS: { code: 60, retriable: false, text: 'A reassignment of the partition is in progress.' },
+  DELEGATION_TOKEN_AUTH_DISABLED: { code: 61, retriable: false, text: 'Delegation tokens are disabled.' },
   DELEGATION_TOKEN_NOT_FOUND: { code: 62, retriable: false, text: 'There is no such delegation token.' },
   DELEGATION_TOKEN_OWNER_MISMATCH:
     { code: 63, retriable: false, text: 'The principal is neither owner nor renewer of the delegation token.' },

@@ -19,7 +19,7 @@ export const instant = z
 
 function wholeNumber(max: number) {
   const inQuotes = z.string().regex(/^\d+$/).transform(Number)
-  return z.union([z.number(), inQuotes], 'expected a whole number').pipe(z.int().min(0).max(max))
+  return z.union([z.number(), inQuotes], 'expected an integer').pipe(z.int().min(0).max(max))
 }
 
 /** Parses a JSON body, or returns `undefined` for an empty one. */

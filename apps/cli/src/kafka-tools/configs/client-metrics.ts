@@ -31,7 +31,7 @@ export const main = flagTool({
     else flags.exclude(action, ['generate-name', ...Object.keys(SETTINGS), ...(action === 'list' ? ['name'] : [])])
     if (action === 'delete') flags.required('name')
     if (!/^-?\d*$/.test(flags.text('interval') ?? ''))
-      throw new UsageError('--interval takes a whole number, or nothing to reset it')
+      throw new UsageError('--interval takes an integer, or nothing to reset it')
     await withToolClient(accessOf(flags), ({ admin }) => actions[action](admin, flags))
   },
 })

@@ -86,7 +86,7 @@ export class Flags {
 
 export function integerOf(text: string, what: string): number {
   if (/^[-+]?\d+$/.test(text.trim()) && Number.isSafeInteger(Number(text))) return Number(text)
-  throw new FlagValueError(`${what}: '${text}' is not a whole number`)
+  throw new FlagValueError(`${what}: '${text}' is not an integer`)
 }
 
 function listed(names: readonly string[]): string {
