@@ -9,7 +9,6 @@
  * once. .pnpmfile.cjs writes the matching `exports`.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { dirname, join, posix } from 'node:path'
 import { build, transform } from 'esbuild'
 import { root, run } from './workspace.mjs'
@@ -46,14 +45,6 @@ const fewerModules = {
     onResolve({ filter: /^@ottla\/java-compat/ }, ({ path }) => {
       const entry = inlinedEntry(path)
       return entry && { path: join(javaCompatFolder, entry.source), sideEffects: false }
-    })
-    // zod has about a hundred modules, mostly translations, so inline the few functions that settings use.
-    onResolve({ filter: /^zod\/mini$/ }, ({ importer }) => {
-      const zod = dirname(createRequire(importer).resolve('zod/package.json'))
-      // Avoid "license" in this file's name, or pnpm would omit the workspace's LICENSE from the package.
-      for (const format of ['esm', 'cjs'])
-        write(join(dist, format, 'zod-notice.txt'), readFileSync(join(zod, 'LICENSE')))
-      return { path: join(zod, 'mini/index.js'), sideEffects: false }
     })
   },
 }

@@ -114,7 +114,7 @@ function sourcesAt(path: string): string[] {
 }
 
 function parseCount(text: string): number {
-  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('not a whole number')
+  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('not an integer')
   return Number(text)
 }
 

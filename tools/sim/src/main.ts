@@ -113,12 +113,12 @@ function print(text: string): void {
 }
 
 function parseSeed(text: string): number {
-  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('not a whole number')
+  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('not an integer')
   return Number(text)
 }
 
 function parseRange(text: string): { first: number; last: number } {
   const match = /^(\d{1,15})-(\d{1,15})$/.exec(text)
-  if (match === null) throw new InvalidArgumentError('not two whole numbers with a dash between them')
+  if (match === null) throw new InvalidArgumentError('not two integers with a dash between them')
   return { first: Number(match[1]), last: Number(match[2]) }
 }

@@ -49,8 +49,7 @@ async function run(program: string, args: readonly string[]) {
 const everyCodec = { code: 0, stdout: 'none gzip snappy lz4 zstd\n', stderr: '' }
 
 test('the packages contain only code and type declarations', () => {
-  const expected =
-    /^(package\.json|README\.md|LICENSE|dist\/cjs\/package\.json|dist\/(esm|cjs)\/(.*\.(js|d\.ts)|zod-notice\.txt))$/
+  const expected = /^(package\.json|README\.md|LICENSE|dist\/cjs\/package\.json|dist\/(esm|cjs)\/.*\.(js|d\.ts))$/
   for (const name of published()) {
     const files = readdirSync(join(project, 'node_modules', name), { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())

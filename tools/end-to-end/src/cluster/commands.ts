@@ -87,6 +87,6 @@ function releaseAt(revision: string): OldRelease {
 }
 
 function wholeNumber(text: string): number {
-  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('It must be a whole number.')
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('It must be an integer.')
   return Number(text)
 }
