@@ -12,6 +12,7 @@ import { TopicStore } from './topic-store.ts'
 
 export interface SchemaRegistryOptions {
   readonly client: Client
+  readonly replicationFactor?: number | undefined
   /** The topic that stores the schemas. */
   readonly topic: string
   /** The topic that stores the encryption keys. */
@@ -98,7 +99,8 @@ export class SchemaRegistry {
   }
 
   #open<State extends RegistryState | KeyState>(topic: string, state: State, first: typeof noop) {
-    const { client, clock, logger } = this.#options
-    return TopicStore.open({ client, topic, state, noop: first, leadership: () => this.#leadership, clock, logger })
+    const { client, replicationFactor, clock, logger } = this.#options
+    const leadership = () => this.#leadership
+    return TopicStore.open({ client, topic, replicationFactor, state, noop: first, leadership, clock, logger })
   }
 }

@@ -18,6 +18,11 @@ export interface SchemaRegistryServerOptions {
   /** The topic that stores the schemas. Defaults to `_schemas`. */
   readonly topic?: string
   /**
+   * The replication factor of the topics that the registry creates. It waits up to 30 seconds for that many brokers, and then uses
+   * those that run and logs a warning. Without it, the registry does not wait, and uses up to three brokers.
+   */
+  readonly replicationFactor?: number | undefined
+  /**
    * Fetches a JSON Schema that is referenced by URL, or resolves to undefined if the host is not trusted. Without it, a
    * schema must list everything that it refers to in its references.
    */

@@ -170,6 +170,7 @@ it("lets Bitnami's client users log in with PLAIN and SCRAM, and has no default 
     KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=CONTROLLER:SASL_PLAINTEXT,CLIENT:SASL_PLAINTEXT
     KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL=PLAIN
     KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL=PLAIN
+    KAFKA_CFG_CONTROLLER_QUORUM_VOTERS=0@127.0.0.1:0
     KAFKA_CLIENT_USERS=ann,bob
     KAFKA_CLIENT_PASSWORDS=one,t"wo
     KAFKA_INTER_BROKER_PASSWORD=three`
@@ -194,4 +195,13 @@ it("lets Bitnami's client users log in with PLAIN and SCRAM, and has no default 
   } finally {
     await broker.stop()
   }
+})
+
+it('rejects a node of a cluster that names no quorum, instead of running it alone', () => {
+  expect(() => plan('KAFKA_NODE_ID=2\nKAFKA_PROCESS_ROLES=broker,controller')).toThrow(
+    'process.roles is set, and no quorum is named',
+  )
+  expect(() => plan('KAFKA_CONTROLLER_QUORUM_VOTER=1@a:9093,2@b:9093,3@c:9093')).toThrow(
+    'controller.quorum.voter is not a setting',
+  )
 })

@@ -544,13 +544,14 @@ export class Segment implements IndexHolder {
   }
 
   #touch(): void {
+    if (this.#loading !== undefined) return
     if (this.areIndexesWritten && !this.#isActive && !this.#isDetached) this.#loadedIndexes.touch(this)
   }
 
   async #load(): Promise<void> {
+    // The transaction index may have put the segment into the cache, and an eviction must not interrupt the load.
+    this.#loadedIndexes.forget(this)
     if (await this.#readIndexes()) {
-      // An inactive segment's indexes can be evicted without rewriting, because they reload identically.
-      this.#indexes.areWritten = true
       this.#max.setEntry(this.#indexes.lastTimeEntry)
       this.#loadedIndexes.touch(this)
     } else {
@@ -561,6 +562,8 @@ export class Segment implements IndexHolder {
   /** Loads the index files, and returns false if they must be rebuilt. */
   async #readIndexes(): Promise<boolean> {
     if (!(await this.#indexes.read(this.sizeBytes))) return false
+    // The index files of a rolled segment need no rewrite, even if they end in preallocated zeros.
+    this.#indexes.areWritten = true
     if (this.#indexes.lastPosition > 0 || this.sizeBytes <= UNINDEXED_BYTES_MAX) return true
     const header = new Uint8Array(BATCH_HEADER_BYTES)
     await this.withLog((file) => file.read(header, 0))
