@@ -212,7 +212,7 @@ overrides:
   light-my-request: 6.6.0
   file-type: 21.3.4
 
-pnpmfileChecksum: sha256-DGPZj1weW8FBMPTPbTMJoj8j5aGk37zfTgSceNCuRg8=
+pnpmfileChecksum: sha256-hIopKVS2YAUpuAOnApek/feXA41lGxxlJULmKDhi4Rs=
 
 importers:
 
