@@ -39,14 +39,14 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.AppInfoParser;
 
 /**
- * Driver for Kafka's own Java clients, run from its source. One JSON request a line on standard input, one JSON
- * answer a line on standard output; the words are described in ../README.md.
+ * Driver for Kafka's own Java clients, run as a source file. It reads JSON request lines from standard input and writes
+ * JSON response lines to standard output. The protocol is described in ../README.md.
  */
 public class Driver {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private String bootstrap;
-    /** How long a client goes on trying while brokers are gone; 0 for the short times of most scenarios. */
+    /** How long clients retry while brokers are down. 0 selects the short default timeouts. */
     private int patienceMs;
     private Admin admin;
     private final Map<String, KafkaConsumer<byte[], byte[]>> readers = new HashMap<>();
@@ -54,7 +54,7 @@ public class Driver {
     private final Map<String, KafkaProducer<byte[], byte[]>> producers = new HashMap<>();
 
     public static void main(String[] arguments) throws Exception {
-        // The protocol needs standard output for itself: whatever a library prints goes to standard error.
+        // Standard output is reserved for responses, so library output goes to standard error.
         PrintStream answers = System.out;
         System.setOut(System.err);
         answers.println(JSON.writeValueAsString(Map.of("version", AppInfoParser.getVersion(), "cannot", limits())));
@@ -67,7 +67,7 @@ public class Driver {
     }
 
     private static Map<String, String> limits() {
-        // In 3.9 the new protocol was a preview, which no broker serves by its defaults.
+        // In 3.9 the consumer group protocol is a preview that brokers disable by default.
         return AppInfoParser.getVersion().startsWith("3.")
             ? Map.of("consumer protocol", "what this client speaks of it is a preview")
             : Map.of();
@@ -81,7 +81,7 @@ public class Driver {
             Throwable error = thrown instanceof ExecutionException ? thrown.getCause() : thrown;
             error.printStackTrace();
             Errors known = error instanceof OffsetOutOfRangeException
-                ? Errors.OFFSET_OUT_OF_RANGE // the consumer has an exception of its own for it
+                ? Errors.OFFSET_OUT_OF_RANGE // the consumer throws its own exception class for this error
                 : Errors.forException(error);
             Map<String, Object> description = new LinkedHashMap<>();
             boolean hasCode = known != Errors.UNKNOWN_SERVER_ERROR;

@@ -4,7 +4,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Writes one record with the settings of a file, and prints "ok" or why it could not. One line for each file. */
+/** Produces one record with each given settings file, and prints a line per file: "ok" or the error. */
 public class SecureWrite {
     public static void main(String[] files) throws Exception {
         for (String file : files) {

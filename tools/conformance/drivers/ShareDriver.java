@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.AppInfoParser;
 
-/** Driver for Kafka's own share consumer. The words are described in ../README.md. */
+/** Driver for Kafka's own share consumer. The protocol is described in ../README.md. */
 public class ShareDriver {
   private static final ObjectMapper JSON = new ObjectMapper();
   private final Map<String, ConsumerRecord<String, String>> held = new HashMap<>();

@@ -1,4 +1,4 @@
-// One instance of the application of `conformance streams-mixed`, on Kafka's own library.
+// A Kafka Streams instance of the `conformance streams-mixed` application.
 // streams-instance.mjs has the same topology. Arguments: bootstrap server, state directory, group protocol, endpoint.
 
 import java.time.Duration;

@@ -1,4 +1,4 @@
-"""Driver for confluent-kafka: librdkafka, as most languages use it."""
+"""Driver for confluent-kafka: the Python binding of librdkafka."""
 
 from driver import Refused, absent, commits, decode_record, encode, serve
 
@@ -13,7 +13,7 @@ import time
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions, NewTopic
 
-# What librdkafka finds out by itself, in the words of the protocol.
+# Maps librdkafka's client-side errors to Kafka error codes.
 LOCAL_CODES = {
     KafkaError._UNKNOWN_TOPIC: 3,
     KafkaError._UNKNOWN_PARTITION: 3,
@@ -23,7 +23,7 @@ LOCAL_CODES = {
 
 
 def refuse(error):
-    # What ends a client for good has one code of the library's, and what it was stands in the sentence.
+    # librdkafka uses one code for all fatal errors, so only the message identifies the cause.
     if error.code() == KafkaError._FATAL and "Static consumer fenced" in error.str():
         return Refused(82, error.str())
     return Refused(LOCAL_CODES.get(error.code(), error.code()), error.str())
@@ -32,7 +32,7 @@ def refuse(error):
 class Verbs:
     def __init__(self):
         self.bootstrap = None
-        # How long a client goes on trying while brokers are gone; without it, the short times of most scenarios.
+        # How long clients retry while brokers are down. None selects the short default timeouts.
         self.patience_ms = None
         self.clients = {}
         self.members = {}
@@ -46,7 +46,7 @@ class Verbs:
     def close(self):
         for client in [*self.clients.values(), *self.members.values(), *self.transactional.values()]:
             if isinstance(client, Consumer):
-                # librdkafka 2.0 never comes back from closing a consumer whose topic has been deleted.
+                # librdkafka 2.0 hangs when closing a consumer whose topic has been deleted.
                 threading.Thread(target=client.close, daemon=True).start()
             if isinstance(client, Producer):
                 client.purge()
@@ -86,7 +86,7 @@ class Verbs:
                 "message.max.bytes": request_bytes_max,
                 "acks": acks,
                 "linger.ms": 5,
-                # An idempotent message that fails for good is a fatal error: leave room for a broker's restart.
+                # A failed delivery is fatal for an idempotent producer, so allow time for a broker restart.
                 "message.timeout.ms": self.patience_ms or 90_000,
                 "retry.backoff.ms": 50,
                 "topic.metadata.propagation.max.ms": 3_000,
@@ -222,7 +222,7 @@ class Verbs:
             if commits(end):
                 sender.commit_transaction(patience)
             else:
-                # Records that were never sent cannot be told from records that were aborted.
+                # Flush first, because unsent records would be indistinguishable from aborted ones.
                 sender.flush(patience)
                 sender.abort_transaction(patience)
         except KafkaException as error:
@@ -238,7 +238,7 @@ class Verbs:
         return self.client(AdminClient)
 
     def consumer(self, isolation="read_uncommitted"):
-        # This binding wants a group id for every consumer. With `assign` and without commits it is never used.
+        # confluent-kafka requires a group ID, although a consumer that uses `assign` and never commits does not use it.
         return self.client(
             Consumer,
             **{
@@ -273,7 +273,7 @@ def as_answer(message):
 library = confluent_kafka.libversion()[0]
 version = f"{confluent_kafka.version()[0]} on librdkafka {library}"
 cannot = {"delete records": "confluent-kafka has no call for it"}
-# The first librdkafka in which the new protocol was more than a preview.
+# Before librdkafka 2.10, the consumer group protocol was only a preview.
 if confluent_kafka.libversion()[1] < 0x020A00FF:
     cannot["consumer protocol"] = f"librdkafka {library} does not speak it"
 serve({"version": version, "cannot": cannot}, Verbs())

@@ -1,6 +1,6 @@
-"""What the Python drivers share: one JSON request a line on standard input, one JSON answer a line on standard output.
+"""The request loop of the Python drivers: JSON request lines on standard input, JSON response lines on standard output.
 
-The words are described in ../README.md. Bytes travel as base64; null stays null.
+The protocol is described in ../README.md. Bytes travel as base64; null stays null.
 """
 
 import base64
@@ -10,7 +10,7 @@ import traceback
 
 
 class Refused(Exception):
-    """The broker, or the client in its name, said no: `code` is Kafka's error code where there is one."""
+    """A request that the broker or the client rejected. `code` is Kafka's error code, if there is one."""
 
     def __init__(self, code, message):
         super().__init__(message)
@@ -36,20 +36,20 @@ def decode_record(record):
 
 
 def commits(end):
-    """Whether a transaction is to be committed; the scenarios have just these two words."""
+    """Returns whether to commit a transaction. `end` must be 'commit' or 'abort'."""
     if end not in ("commit", "abort"):
         raise ValueError(f"a transaction ends by commit or abort, not by {end}")
     return end == "commit"
 
 
 def absent(reason):
-    """The client is not on this machine: say so and end."""
+    """Reports that the client is not installed, and exits."""
     print(json.dumps({"absent": reason}), flush=True)
     sys.exit(0)
 
 
 def serve(hello, verbs):
-    # The protocol needs standard output for itself: whatever a library prints goes to standard error.
+    # Standard output is reserved for responses, so library output goes to standard error.
     answers, sys.stdout = sys.stdout, sys.stderr
     print(json.dumps(hello), file=answers, flush=True)
     for line in sys.stdin:

@@ -1,4 +1,4 @@
-"""Driver for kafka-python: a client in plain Python with a protocol implementation of its own."""
+"""Driver for kafka-python: a pure Python client with its own protocol implementation."""
 
 from driver import Refused, absent, decode_record, encode, serve
 
@@ -30,7 +30,7 @@ SLOW_START = {"api_version_auto_timeout_ms": 60_000}
 
 
 class Member:
-    """A member of a group with a thread of its own: its poll does not come back while the group waits for others."""
+    """A group member that runs in its own thread, because poll blocks while a rebalance waits for other members."""
 
     def __init__(self, topics, settings):
         self.consumer = KafkaConsumer(*topics, **settings, **SLOW_START)
@@ -64,7 +64,7 @@ class Member:
     def poll(self):
         if self.failure:
             raise self.failure
-        # Taking from the front leaves what the thread adds meanwhile.
+        # Pop from the front, so that records which the polling thread appends concurrently are kept.
         taken = [self.records.pop(0) for _ in range(len(self.records))]
         for record in taken:
             self.given[TopicPartition(record["topic"], record["partition"])] = OffsetAndMetadata(record["offset"] + 1, "")

@@ -1,4 +1,4 @@
-"""Driver for the registry client of confluent-kafka. The Python that runs it has the packages in an environment of their own."""
+"""Driver for the registry client of confluent-kafka. It runs in a virtual environment that has the packages."""
 
 import driver
 
@@ -19,7 +19,7 @@ CURRENT_FORM = {"use.deprecated.format": False}
 
 
 def message_class(message):
-    """The class of a message, with each message in a file of its own, as ../src/registry/order-schemas.ts has them."""
+    """Builds a Protobuf message class, with one file per message as in ../src/registry/order-schemas.ts."""
     pool = descriptor_pool.DescriptorPool()
     add_file(pool, **message)
     return message_factory.GetMessageClass(pool.FindMessageTypeByName(message["name"]))
@@ -40,7 +40,7 @@ def add_file(pool, name, fields, imports):
 class Verbs:
     def open(self, url):
         self.client = SchemaRegistryClient({"url": url})
-        # As a consumer has: this client would take the text that it once registered for a descriptor.
+        # Read with a separate client. The writing client would mistake its cached schema text for a descriptor.
         self.reader = SchemaRegistryClient({"url": url})
 
     def write(self, topic, type, schema, references, message, value):

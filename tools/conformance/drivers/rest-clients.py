@@ -1,4 +1,4 @@
-"""Works with the REST proxy at the given URL through clients of other projects, and prints a line for each check."""
+"""Tests the REST proxy at the given URL with third-party clients, and prints a line for each check."""
 import asyncio
 import base64
 import json
@@ -23,7 +23,7 @@ api = KafkaApi(URL)
 
 
 def soon(ask):
-    """The first answer that is not empty. Changes take a moment to reach the broker's metadata."""
+    """Returns the first non-empty response. Changes take a moment to reach the broker's metadata."""
     deadline = time.monotonic() + 60
     while True:
         try:

@@ -1,4 +1,4 @@
-"""Driver for librdkafka's share consumer, through confluent-kafka. The words are described in ../README.md."""
+"""Driver for librdkafka's share consumer, through confluent-kafka. The protocol is described in ../README.md."""
 import json
 import sys
 

@@ -4,7 +4,7 @@ import { cacheFolder, lastLines, runProgram } from '@ottla/rig'
 
 type Tell = (line: string) => void
 
-/** Installs packages into the cache folder, once, and resolves to the folder that has them. */
+/** Installs npm packages into the cache on first use, and returns the installation folder. */
 export function bringWithNpm(packages: readonly string[], tell: Tell): Promise<string> {
   return bring('npm', packages, tell, async (folder) => {
     const quiet = ['--no-audit', '--no-fund', '--ignore-scripts', '--loglevel=error']

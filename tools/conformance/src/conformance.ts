@@ -27,11 +27,11 @@ export interface ConformanceOptions {
   /** The number of clients tested in parallel. */
   readonly parallel: number
   /**
-   * Other clients that verify the tested client's results, in order of preference. Defaults to as many as are needed to
+   * The clients that verify the tested client's results, in order of preference. Defaults to as many as are needed to
    * read all data.
    */
   readonly witnesses?: readonly string[]
-  /** Whether a failed scenario runs again; asked with the number of attempts so far. */
+  /** Decides whether to retry a failed scenario, given the number of attempts so far. */
   readonly isRetried?: (failed: Omit<Cell, 'ms'>, attempts: number) => boolean
   readonly onCell?: (cell: Cell) => void
 }
@@ -171,7 +171,7 @@ async function inTime(run: Promise<void>): Promise<void> {
 function verdictOf(error: unknown): Verdict {
   if (!(error instanceof Error)) return { verdict: 'fail', reason: String(error) }
   if (error instanceof NotHere) return { verdict: 'not here', reason: error.message }
-  // Include the line in the scenario, which is more useful than the client's message.
+  // Include the scenario's file and line, which say more than the client's message.
   const place = /scenarios\/[\w-]+\.ts:\d+/.exec(error.stack ?? '')?.[0]
   const code = error instanceof ClientError && error.code !== null ? [errorNameOf(error.code)] : []
   const details = [...code, ...(place === undefined ? [] : [place])]

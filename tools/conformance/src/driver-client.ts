@@ -44,7 +44,7 @@ export class DriverClient implements ForeignClient {
   readonly #cannot: Record<string, string>
   #driver: Driver | undefined
 
-  /** Throws NotHere when the client is not on this machine. */
+  /** Starts the driver. Throws `NotHere` if the client is not installed. */
   static async start(command: DriverCommand): Promise<DriverClient> {
     const driver = new Driver(command)
     const hello = await driver.hello

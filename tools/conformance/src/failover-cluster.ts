@@ -72,7 +72,7 @@ export class FailoverCluster implements BrokerTarget {
     return this.#kill(async () => (await this.#client.cluster.coordinator(kind, key)).nodeId)
   }
 
-  /** Starts the node that was killed, and waits until it is in sync. */
+  /** Restarts the killed node and waits until all replicas are in sync. */
   async heal(): Promise<void> {
     if (this.nodes.all.every(({ isRunning }) => isRunning)) return
     await this.nodes.startAll()

@@ -17,7 +17,7 @@ export interface ForeignClient {
    * down; kcat uses its own timeouts.
    */
   open(bootstrap: string, patienceMs?: number): Promise<void>
-  /** Ends the client, whatever it is doing. */
+  /** Stops the client, even if operations are in progress. */
   end(): Promise<void>
 
   cluster(): Promise<ClusterView>
@@ -30,7 +30,7 @@ export interface ForeignClient {
 
   /** Produces records and returns their offsets, if the client reports them. */
   produce(topic: string, records: readonly OutgoingRecord[], options?: ProduceOptions): Promise<number[] | undefined>
-  /** Reads without a group from `offset` on, until `count` records are there or the time is over. */
+  /** Consumes from `offset` without a group, until `count` records have arrived or the timeout expires. */
   fetch(
     place: Place,
     offset: number,
@@ -39,7 +39,7 @@ export interface ForeignClient {
     isolation?: Isolation,
   ): Promise<IncomingRecord[]>
   offsets(place: Place): Promise<{ earliest: number; latest: number }>
-  /** The first offset whose timestamp is not before `timestamp`; null when there is none. */
+  /** Returns the first offset whose timestamp is at or after `timestamp`, or null if there is none. */
   offsetForTime(place: Place, timestamp: number): Promise<number | null>
 
   /** Adds a named consumer to a group. It makes progress when it is polled. */
@@ -52,7 +52,7 @@ export interface ForeignClient {
   leave(member: string): Promise<void>
   /** Runs one transaction with the named producer, which is created on first use. */
   transact(producer: string, transaction: Transaction): Promise<void>
-  /** What a group has committed of a topic: partition to offset. */
+  /** Returns a group's committed offsets for a topic, by partition. */
   committed(group: string, topic: string): Promise<Record<string, number>>
 }
 
@@ -64,7 +64,7 @@ export interface JoinOptions {
   protocol: 'classic' | 'consumer'
   assignor: 'range' | 'roundrobin' | 'cooperative-sticky'
   instanceId?: string
-  /** Where to begin without a committed offset. */
+  /** The `auto.offset.reset` policy. */
   reset: 'earliest' | 'latest'
 }
 
@@ -77,7 +77,7 @@ export interface Transaction {
   transactionalId: string
   topic: string
   records: readonly OutgoingRecord[]
-  /** The member whose positions are committed with it. */
+  /** The group member whose positions are committed in the transaction. */
   offsetsOf?: string
   end: 'commit' | 'abort'
 }

@@ -14,7 +14,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-it('counts the lines that decode and encode, and says what is wrong with the others', async () => {
+it('counts the lines that decode and encode, and reports why the others fail', async () => {
   const right = { message: 'EndTxnMarker', version: 0, hex: '00000005', json: { coordinatorEpoch: 5 } }
   const wrong = { ...right, json: { coordinatorEpoch: 6 } }
   writeFileSync(join(folder, 'messages.jsonl'), `${JSON.stringify(right)}\n${JSON.stringify(wrong)}\n`)
@@ -26,6 +26,6 @@ it('counts the lines that decode and encode, and says what is wrong with the oth
   })
 })
 
-it('rejects a folder without golden bytes', async () => {
+it('rejects a folder without messages.jsonl', async () => {
   await expect(runGolden(folder)).rejects.toThrow('ENOENT')
 })

@@ -5,9 +5,9 @@ import { checkGolden, type GoldenLine } from '@ottla/protocol/testing'
 
 export interface GoldenReport {
   readonly lines: number
-  /** Lines whose bytes decode to their JSON. */
+  /** The number of lines whose bytes decode to the recorded JSON. */
   readonly decoded: number
-  /** Lines that encode back to their bytes. */
+  /** The number of lines that encode back to the recorded bytes. */
   readonly encoded: number
   /** A description of each line that failed. */
   readonly failures: readonly string[]

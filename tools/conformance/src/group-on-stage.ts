@@ -8,7 +8,7 @@ import { type Stage, until } from './stage.ts'
 interface Member {
   readonly client: ForeignClient
   owned: Place[]
-  /** The number of times that the member's whole assignment was revoked or assigned. */
+  /** The number of polls in which the member lost at least one partition. */
   moves: number
 }
 

@@ -36,7 +36,7 @@ const cannot: Partial<Record<Ability, string>> = {
 const keyDelimiter = '\x1f'
 const messageDelimiter = '\x1e'
 
-/** kcat, the command line on librdkafka: a new process for each request. */
+/** Adapts kcat, the librdkafka command-line client. Each operation starts a new process. */
 export class KcatClient implements ForeignClient {
   readonly name = 'kcat'
   readonly version: string
@@ -220,7 +220,7 @@ function asLine({ key, value }: OutgoingRecord): string {
   return `${key?.toString() ?? ''}${keyDelimiter}${value?.toString() ?? ''}`
 }
 
-/** A line with the sizes, then key and value. */
+/** kcat's output format: a line with the record's metadata and sizes, followed by the key and value. */
 const format = '%t %p %o %T %K %S %h\n%k%s'
 
 /** Parses the complete messages at the start of `output`, which may end with a partial one. */

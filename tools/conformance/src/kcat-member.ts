@@ -55,7 +55,10 @@ export class KcatMember {
     await closed
   }
 
-  /** "% Group g rebalanced (memberid m): assigned: t [0], t [1]", and "revoked:" before the next one. */
+  /**
+   * Tracks the assignment from kcat's log lines, such as "% Group g rebalanced (memberid m): assigned: t [0], t [1]". A
+   * "revoked:" line clears it.
+   */
   #listen(text: string): void {
     this.#told += text
     const rebalances = [...this.#told.matchAll(/rebalanced \(memberid \S+\): (assigned|revoked): (.*)\n/g)]

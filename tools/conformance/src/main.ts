@@ -46,7 +46,7 @@ interface BrokerChoice {
   bootstrap?: string
 }
 
-/** Resolves to the exit code. */
+/** Runs the command line and returns the exit code. */
 export async function main(argv: readonly string[]): Promise<number> {
   let exitCode = 0
   const program = new Command('conformance')
@@ -57,19 +57,19 @@ export async function main(argv: readonly string[]): Promise<number> {
     program
       .command(name, options)
       .addOption(new Option('--broker <program>', 'which broker to start').choices(['ottla', 'kafka']).default('ottla'))
-      .option('--kafka-version <version>', 'which Apache Kafka, with --broker kafka', kafkaVersion)
-      .option('--bootstrap <host:port>', 'use a broker that runs already, and leave out what stops and kills it')
+      .option('--kafka-version <version>', 'the Apache Kafka version, with --broker kafka', kafkaVersion)
+      .option('--bootstrap <host:port>', 'use a running broker, and skip scenarios that stop or kill it')
 
   withBroker('clients', '3.9.1', { isDefault: true })
-    .description('run real clients through every scenario, against a broker that is started for it')
+    .description('start a broker and run every scenario with real clients')
     .option('--only <scenario...>', 'only scenarios whose name contains one of these')
     .option('--client <name...>', 'only clients whose name contains one of these')
-    .option('--no-java', 'leave the Java clients out')
-    .option('--parallel <count>', 'how many clients are judged side by side', Number, 2)
+    .option('--no-java', 'skip the Java clients')
+    .option('--parallel <count>', 'how many clients to test in parallel', Number, 2)
     .addOption(
       new Option(
         '--failover',
-        'against three nodes, with a leader and coordinators killed; one client at a time',
+        'test three nodes while a leader and coordinators are killed; one client at a time',
       ).conflicts('bootstrap'),
     )
     .action(async (options: ClientsOptions) => {
@@ -78,7 +78,7 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   withBroker('client', '4.3.1')
     .description('test the Ottla client alongside the Java, librdkafka and KafkaJS clients')
-    .option('--only <scenario...>', 'only scenarios whose name contains one of these, and nothing of the admin')
+    .option('--only <scenario...>', 'only scenarios whose name contains one of these; skips the admin checks')
     .action(async (options: BrokerChoice & { only?: string[] }) => {
       const adminCode = options.only === undefined ? await judgeAdminOf(options) : 0
       const rows = scenarios.filter(({ needs }) => !needs.includes('console tools'))
@@ -90,7 +90,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--only <scenario...>', 'only scenarios whose name contains one of these')
     .option('--client <name...>', 'only clients whose name contains one of these')
     .addOption(
-      new Option('--failover', 'against three nodes, with leaders and the coordinator killed').conflicts('bootstrap'),
+      new Option('--failover', 'test three nodes while leaders and the coordinator are killed').conflicts('bootstrap'),
     )
     .action(async (options: ShareOptions) => {
       exitCode = await judgeSteps((onStep) => judgeShareGroups(options, onStep))
@@ -113,13 +113,13 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('compare')
     .description('send the same requests to Ottla and to Apache Kafka, and print the fields that differ')
-    .option('--ottla <host:port>', 'an Ottla that runs already; cases that restart it are stuck then')
+    .option('--ottla <host:port>', 'use a running Ottla broker; cases that restart it cannot finish')
     .option(
       '--peer <peer...>',
-      'HOST:PORT or a version of Apache Kafka to start; the first that serves a version judges',
+      'HOST:PORT, or an Apache Kafka version to start; the first peer that supports a request version is the reference',
     )
     .option('--only <case...>', 'only cases whose name contains one of these')
-    .option('--verbose', 'print every step with its answer')
+    .option('--verbose', 'print every step with its response')
     .action(async (options: CompareOptions) => {
       exitCode = await compareBrokers(options)
     })
@@ -127,18 +127,21 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('compare-deletes')
     .description('send the same DeleteRecords to a leader and a follower of Ottla and of Apache Kafka; needs Java')
-    .option('--kafka-version <version>', 'which Apache Kafka', '4.3.1')
+    .option('--kafka-version <version>', 'the Apache Kafka version', '4.3.1')
     .action(async ({ kafkaVersion }: { kafkaVersion: string }) => {
       exitCode = await compareReplicatedDeletes(kafkaVersion, (line) => process.stdout.write(`${line}\n`))
     })
 
   program
     .command('folder')
-    .argument('<folder>', 'a data folder, or an archive of one (.tar.gz); a copy of it is opened')
-    .argument('<expected>', 'what clients must see: lines of JSON, which may be packed with gzip')
+    .argument('<folder>', 'a data directory, or a .tar.gz archive of one; the broker opens a copy')
+    .argument('<expected>', 'the data that clients must see, as JSON lines, optionally gzipped')
     .description('open a data directory and compare what clients see with an expectation file')
     .option('--kafka <version>', 'open it with this version of Apache Kafka instead')
-    .option('--clock-now', "at today's clock, with the largest expiry settings, not at that of the newest record")
+    .option(
+      '--clock-now',
+      'use the real clock and the largest expiry settings, instead of the time of the newest record',
+    )
     .action(async (folder: string, expected: string, options: FolderOptions) => {
       const rounds = await judgeFolder(fromHere(folder), fromHere(expected), options)
       for (const round of rounds) process.stdout.write(`${renderRound(round)}\n`)
@@ -151,10 +154,10 @@ export async function main(argv: readonly string[]): Promise<number> {
     .command('tools')
     .argument('<folder>', 'a recording: tool-runs.jsonl, setups.json and files/')
     .description("replay recorded runs of Apache Kafka's tools with Ottla's tools of the same names")
-    .option('--setup <name...>', 'only the runs of these prepared states')
-    .option('--kafka <version>', 'against this version of Apache Kafka, not against Ottla; needs Java and Maven')
-    .option('--quick', 'leave out the runs that wait for a client timeout or report at intervals')
-    .option('--in-process', 'call the tools in this process where that is possible, which is much faster')
+    .option('--setup <name...>', 'only the runs that use these setups')
+    .option('--kafka <version>', 'run against this Apache Kafka version instead of Ottla; needs Java and Maven')
+    .option('--quick', 'skip the runs that wait for a client timeout or report at intervals')
+    .option('--in-process', 'call the tools in this process if possible, which is much faster')
     .action(async (folder: string, options: ReplayOptions) => {
       exitCode = (await replayTools(fromHere(folder), options)) ? 0 : 1
     })
@@ -182,7 +185,7 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   program
     .command('quorum')
-    .description('controllers and brokers of Ottla and of Apache Kafka in one cluster; needs Java and Maven')
+    .description('run Ottla and Apache Kafka controllers and brokers in one cluster; needs Java and Maven')
     .option('--only <scenario>', 'only scenarios whose name contains this, such as "2 kafka 4.3.1"')
     .action(async ({ only }: { only?: string }) => {
       exitCode = await judgeSteps((onStep) =>
@@ -195,7 +198,7 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   program
     .command('cluster')
-    .description('brokers of Ottla and of Apache Kafka with replicas of the same partitions; needs Java and Maven')
+    .description('replicate partitions between Ottla and Apache Kafka brokers; needs Java and Maven')
     .option('--only <scenario>', 'only scenarios whose name contains this, such as "2 kafka 4.3.1"')
     .addOption(
       new Option('--broker <id>', 'fail over only this broker; Kafka has the lowest ids').choices(['1', '2', '3']),
@@ -220,7 +223,7 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   program
     .command('batches')
-    .argument('<file>', 'record batches as they stand in a log, one a line')
+    .argument('<file>', 'a file with one recorded batch per line')
     .description('check recorded record batches; compressed ones must re-encode to the same records')
     .action(async (file: string) => {
       exitCode = printGolden(await runBatches(fromHere(file)))
@@ -228,11 +231,9 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   program
     .command('registry')
-    .argument('[folder]', 'recorded verdicts of another registry, to hold against ours instead')
-    .option('--url <url>', 'a registry that runs already')
-    .description(
-      'let the registry clients of Confluent and KafkaJS work with a Schema Registry; npm and pip bring them',
-    )
+    .argument('[folder]', 'replay the compatibility results recorded from another registry instead')
+    .option('--url <url>', 'use a running registry')
+    .description('test a Schema Registry with the Confluent and KafkaJS registry clients; needs npm and pip')
     .action(async (folder: string | undefined, { url }: { url?: string }) => {
       const tell = (line: string) => process.stdout.write(`${line}\n`)
       const isGood = folder === undefined ? await judgeRegistry(url, tell) : replayRecorded(fromHere(folder), tell)
@@ -285,17 +286,17 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--shrink <count>', 'reduce and print this many of the programs that differ', Number, 3)
     .option('--save <file>', "append the reduced programs with Kafka's results to this file", fromHere)
     .option('--kafka-version <version>', "the version of Kafka's Streams library", '4.3.1')
-    .description("run random programs in Kafka's TopologyTestDriver and in ours, and compare every record")
+    .description("run random programs in Kafka's TopologyTestDriver and in Ottla's, and compare every record")
     .action(async (options: FuzzOptions) => {
       exitCode = (await fuzzStreams(options, (line) => process.stdout.write(`${line}\n`))) ? 0 : 1
     })
 
   program
     .command('streams-mixed')
-    .option('--kafka-version <version>', "which Kafka's Streams library takes part", '4.3.1')
+    .option('--kafka-version <version>', "the version of Kafka's Streams library", '4.3.1')
     .addOption(new Option('--protocol <name>', 'the group protocol').choices(['classic', 'streams']).default('classic'))
-    .addOption(new Option('--broker <name>', 'whose broker runs').choices(['ottla', 'kafka']).default('ottla'))
-    .description('one Streams application on Java and TypeScript instances, which hand their state to each other')
+    .addOption(new Option('--broker <name>', 'which broker to start').choices(['ottla', 'kafka']).default('ottla'))
+    .description("run one Streams application on Java and TypeScript instances that take over each other's state")
     .action((options: MixedOptions) => runMixedApplication(options, (line) => process.stdout.write(`${line}\n`)))
 
   program
@@ -367,7 +368,7 @@ const ownClientOnly = {
 async function judgeThroughFailover(options: ClientsOptions): Promise<number> {
   const cluster = await FailoverCluster.launch(options.broker === 'ottla' ? undefined : options.kafkaVersion)
   try {
-    // The tools' scenarios expect the output for one broker.
+    // The console tool scenarios expect the output of a single-broker cluster.
     const others = scenarios.filter(({ needs }) => !needs.includes('console tools'))
     return await judgeClients({ ...options, parallel: 1 }, [...failoverScenarios, ...others], cluster)
   } finally {

@@ -1,9 +1,12 @@
 import { availableParallelism, loadavg } from 'node:os'
 
 const ATTEMPTS_MAX = 3
-/** Runnable processes for each core. A run of the test suite alone stays below it. */
+/**
+ * The number of runnable processes per core at which the machine counts as overloaded. The test suite alone stays below
+ * it.
+ */
 const OVERLOAD = 3
-/** How clients, drivers and scenarios word a timeout. */
+/** Matches the timeout messages of clients, drivers and scenarios. */
 const TIMEOUT = /time[d_ ]*out|not within|not over after|did not \w+ .*within|NoBrokersAvailable/i
 
 export function isOverloaded(loadPerCore = loadavg()[0]! / availableParallelism()): boolean {
@@ -11,8 +14,9 @@ export function isOverloaded(loadPerCore = loadavg()[0]! / availableParallelism(
 }
 
 /**
- * Group sessions and retry budgets cannot be made arbitrarily long, because some scenarios wait for their end. So a scenario that
- * times out on an overloaded machine runs again. A wrong result never does, and a hang fails every attempt.
+ * Decides whether to retry a scenario: only after a timeout on an overloaded machine. Longer session and retry timeouts
+ * are not an option, because some scenarios wait for them to expire. A wrong result is never retried, and a real hang
+ * fails every attempt.
  */
 export function isRetriedUnderLoad(reason: string, attempts: number, loadPerCore?: number): boolean {
   const [ownReason = ''] = reason.split('\nits broker said:')
