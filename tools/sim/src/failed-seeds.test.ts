@@ -9,7 +9,7 @@ it('parses a workload, a seed and a remark from each non-comment line', () => {
   expect(() => parseFailedSeeds('# why\nproduce twelve')).toThrow('line 2')
 })
 
-it('names only existing workloads', () => {
+it('seeds.txt lists only existing workloads', () => {
   const names = workloads.map(({ name }) => name)
   for (const { workload } of failedSeeds()) expect(names).toContain(workload)
 })

@@ -13,7 +13,7 @@ export function failedSeeds(): FailedSeed[] {
   return parseFailedSeeds(readFileSync(join(import.meta.dirname, '..', 'seeds.txt'), 'utf8'))
 }
 
-/** A line holds a workload, a seed and a remark; `#` begins a comment. */
+/** Parses `seeds.txt`. Each line has a workload, a seed and a remark. Lines that start with `#` are comments. */
 export function parseFailedSeeds(text: string): FailedSeed[] {
   const seeds: FailedSeed[] = []
   for (const [index, line] of text.split('\n').entries()) {

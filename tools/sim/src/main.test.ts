@@ -8,9 +8,10 @@ import { streamsWorkload } from './workload/streams.ts'
 
 const SIM = join(import.meta.dirname, '..', 'bin', 'sim.js')
 
-// The command runs the seed first in a new process, from a bundle. Here it runs after another seed, and vitest loads the modules.
+// The command runs the seed from a bundle, as the first seed of a new process. This test runs it under vitest, after
+// another seed. Both runs must have the same trace.
 it.each([shareWorkload, streamsWorkload])(
-  'replays a seed of $name as it ran under the test runner',
+  'the command replays a $name seed exactly as it ran under the test runner',
   async (workload) => {
     await runSeed(workload, 2)
     const { traceHash } = await runSeed(workload, 0)

@@ -19,7 +19,7 @@ interface SimOptions {
 /** The interval between progress reports if seeds are slow. */
 const PROGRESS_MS = 10_000
 
-/** Resolves to the exit code. */
+/** Runs the `sim` command and resolves to its exit code. */
 export async function main(argv: readonly string[]): Promise<number> {
   let exitCode = 0
   const program = new Command('sim').description('Run complete brokers in a deterministic simulation, one run per seed')
@@ -32,11 +32,15 @@ export async function main(argv: readonly string[]): Promise<number> {
     program
       .command(workload.name)
       .description(workload.description)
-      .option('--seed <n>', 'run this one seed and tell what it has decided', parseSeed)
-      .option('--seeds <a-b>', 'run these seeds; without either, seeds are run for ever', parseRange)
-      .option('--twice', 'run each seed twice and compare the runs')
+      .option('--seed <n>', 'run one seed and print its plan and result', parseSeed)
+      .option(
+        '--seeds <a-b>',
+        'run a range of seeds; without --seed or --seeds, run new seeds until stopped',
+        parseRange,
+      )
+      .option('--twice', 'run each seed twice and check that the runs are identical')
       .addOption(
-        new Option('--log <level>', 'print what the nodes log, with --seed').choices([
+        new Option('--log <level>', 'with --seed, print the logs of the nodes at this level').choices([
           'error',
           'warn',
           'info',

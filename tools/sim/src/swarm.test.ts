@@ -4,7 +4,9 @@ import { runSeed, runTwice, seedsBetween, swarm } from './swarm.ts'
 import type { Workload } from './workload.ts'
 import { workloads } from './workloads.ts'
 
-/** Seeds to run per workload. `storage`, `groups` and `transactions` have their own test files. */
+/**
+ * The number of seeds to run here per workload. Workloads with 0 or no entry run their seeds in their own test files.
+ */
 const SEED_COUNTS: Readonly<Record<string, number>> = {
   produce: 80,
   storage: 0,
@@ -30,11 +32,11 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
   })
 
   const failed = failedSeeds().filter(({ workload: name }) => name === workload.name)
-  it.each(failed)('seed $seed, which has shown: $remark', async ({ seed }) => {
+  it.each(failed)('regression seed $seed: $remark', async ({ seed }) => {
     await runSeed(workload, seed)
   })
 
-  it.each([1, 2, 3])('gives the same run for the same seed (%i)', async (seed) => {
+  it.each([1, 2, 3])('produces the same run for the same seed (%i)', async (seed) => {
     const { traceHash } = await runTwice(workload, seed)
     expect((await runSeed(workload, seed + 1)).traceHash).not.toBe(traceHash)
   })

@@ -10,7 +10,7 @@ interface Looked {
   readonly start: number
   readonly end: number
   readonly nowMs: number
-  /** Start offsets of the consumers whose key-value tables are checked. */
+  /** The offsets from which simulated consumers start reading. Each consumer's resulting key-value table is checked. */
   readonly from: readonly number[]
 }
 

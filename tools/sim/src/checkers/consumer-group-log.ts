@@ -20,7 +20,7 @@ export interface LoggedConsumerGroup {
   readonly members: Map<string, LoggedConsumerMember>
   /** Each member's assigned partitions and partitions pending revocation. */
   readonly current: Map<string, LoggedAssignment>
-  /** Topics by regular expression. */
+  /** The topics that each subscription pattern resolves to. */
   readonly resolved: Map<string, readonly string[]>
 }
 

@@ -131,7 +131,7 @@ export class GroupAnswers {
 
 const NO_OFFSET = -1
 
-/** Errors of a coordinator that is unavailable, loading or unable to write. */
+/** Errors that a coordinator returns while it is unavailable, loading or unable to write. */
 export const COORDINATOR_ERRORS: ReadonlySet<ErrorName> = new Set([
   'COORDINATOR_NOT_AVAILABLE',
   'COORDINATOR_LOAD_IN_PROGRESS',

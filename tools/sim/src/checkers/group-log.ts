@@ -38,7 +38,10 @@ export interface OffsetChange {
   readonly value: LoggedOffset | null
 }
 
-/** Deletions that an operator has requested. Each may take effect at any later time. */
+/**
+ * The deletions and topic changes that explain why offsets or groups disappear. A requested deletion may take effect at
+ * any later time.
+ */
 export interface Orders {
   mayDeleteGroup(groupId: string): boolean
   mayDeleteOffset(groupId: string, topic: string): boolean
@@ -50,9 +53,9 @@ export interface Orders {
 
 export interface GroupLogOptions {
   readonly orders: Orders
-  /** Virtual time of the world. */
+  /** Returns the simulation's virtual time. */
   readonly nowMs: () => number
-  /** Wall clock of the coordinator. */
+  /** Returns the time on the coordinator's wall clock. */
   readonly wallMs: () => number
   readonly offsetsRetentionMs: number
 }
@@ -84,7 +87,8 @@ export class GroupLog {
   readonly #generations = new Map<string, Map<number, LoggedGroup[]>>()
   readonly #offsets = new Map<string, OffsetChange[]>()
   /**
-   * Member counts of groups with a tombstone in the current batch. The tombstone may be part of a protocol conversion.
+   * The groups that have a tombstone in the current batch, with their member counts. They are checked at the end of the
+   * batch, because a conversion between group protocols also writes a tombstone.
    */
   readonly #ended = new Map<string, number>()
 

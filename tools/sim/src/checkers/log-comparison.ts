@@ -144,17 +144,19 @@ function demandStable(model: LogModel, log: PartitionLog): void {
       const first = open.get(producerId)
       if (first !== undefined && baseOffset >= log.highWatermark) {
         unstable = Math.min(unstable, first)
-        // Producer snapshots do not record completed transactions.
+        // Producer snapshots do not record completed transactions, so after a restart the log may not know that this
+        // transaction's marker is above the high watermark.
         if (batch.number < model.firstOfLife) isEndForgotten = true
       }
       open.delete(producerId)
     } else if (!open.has(producerId)) open.set(producerId, baseOffset)
   }
   const first = Math.min(unstable, ...open.values())
-  // The log may have lost the start of a transaction, or the whole transaction and its producer state.
+  // Skip the check if the log may have lost the start of a transaction, or a whole transaction and its producer state.
   if (first < log.logStartOffset || model.hasForgotten) return
   const expected = Math.min(log.highWatermark, first)
-  // A kill may move the high watermark back to before a transaction that has been partly compacted.
+  // After a kill, the high watermark may move back to before the marker of a transaction whose first records were
+  // compacted away. The last stable offset is then higher than the model expects.
   const isAbove = model.wasCompacted && log.lastStableOffset > expected && log.lastStableOffset <= log.highWatermark
   const withoutEnded = Math.min(log.highWatermark, ...open.values())
   demand(

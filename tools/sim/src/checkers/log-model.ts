@@ -11,7 +11,7 @@ export interface ModelRecord {
 
 /** A batch that a caller has asked a log to append. */
 export interface ModelBatch {
-  /** Sequence number of the append call. */
+  /** Numbers the append calls of a log in call order. Unrelated to the producer's sequence number. */
   readonly number: number
   readonly records: readonly ModelRecord[]
   readonly producerId: number
@@ -99,7 +99,10 @@ export class LogModel {
   hasForgotten = false
   /** The number of truncations so far. */
   cutCount = 0
-  /** Compaction must not have touched this offset or later ones, which were unstable or not yet flushed. */
+  /**
+   * The offset from which compaction must not have removed anything, because these records were never both stable and
+   * flushed.
+   */
   cleanLimit = 0
   /** The lowest `min.compaction.lag.ms` and `delete.retention.ms` ever configured. */
   compactionLagMs = Number.POSITIVE_INFINITY
@@ -112,7 +115,7 @@ export class LogModel {
   state: 'creating' | 'there' | 'deleting' = 'creating'
   /** Producers whose state in the log the model cannot predict. */
   readonly forgetful = new Set<number>()
-  /** Batches with lower numbers were sent before the last restart. */
+  /** The number of the first batch that was sent after the last restart. */
   firstOfLife = 0
   #nextNumber = 0
 
@@ -317,8 +320,8 @@ export class LogModel {
   }
 
   /**
-   * Compaction may already have removed records aborted by a lost marker. That is safe: the coordinator will abort them
-   * again.
+   * Marks the keys of transactions whose markers were lost as uncertain, because compaction may already have removed
+   * their aborted records. That is safe in a real cluster, where the coordinator writes the markers again.
    */
   #doubtEnded(lost: readonly KnownBatch[]): void {
     const ended = new Set(lost.filter(isControl).map(({ producerId }) => producerId))

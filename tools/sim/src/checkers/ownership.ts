@@ -62,7 +62,10 @@ export class Ownership {
     return [...this.#owners].filter((owner) => owner.groupId === groupId)
   }
 
-  /** Records that `owner` takes partitions assigned by the group leader. */
+  /**
+   * Checks that `owner` takes partitions from a rebalance of its own generation, and that no other member still owns
+   * them.
+   */
   takes(owner: Owner, roundId: string, partitions: readonly string[]): void {
     const round = this.#rounds.get(roundId)
     demand(
@@ -80,8 +83,9 @@ export class Ownership {
   }
 
   /**
-   * Records that `owner` takes partitions assigned by the coordinator, and checks that no other member owns them.
-   * `isMember` checks membership and optionally the member's epoch, because a member may act on an outdated assignment.
+   * Checks that no other member still owns the partitions that the coordinator has assigned to `owner`. `isMember`
+   * tests membership and, optionally, that the member's epoch is current, because a member may act on an outdated
+   * assignment.
    */
   takesOfCoordinator(
     owner: Owner,

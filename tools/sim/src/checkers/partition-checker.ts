@@ -8,7 +8,7 @@ interface Entry {
   readonly lastOffset: number
 }
 
-/** Lower bounds for a response, captured when the request is sent. */
+/** The lowest high watermark and log start offset that a response may report, captured when the request is sent. */
 export interface Floor {
   readonly machineLife: number
   readonly highWatermark: number
@@ -32,7 +32,8 @@ export class PartitionChecker {
   /** Records below this offset must survive a power loss. */
   #syncedEnd = 0
   /**
-   * The highest offset requested in DeleteRecords, and the log start offset that the current broker process reported.
+   * Bounds of the log start offset: at most the highest offset requested in DeleteRecords, and at least the low
+   * watermark that a DeleteRecords response reported since the last unclean restart.
    */
   #startOffsetMax = 0
   #startOffset = 0
@@ -156,7 +157,8 @@ export class PartitionChecker {
       return `${this.name} ends at ${endOffset} after a loss of power, though all up to ${this.#syncedEnd} was synced`
     })
     for (const [baseOffset, { batch, lastOffset }] of this.#entries) {
-      // Below a requested deletion offset, the checker cannot tell which batches were lost.
+      // Keep the batches below the new log end offset. If that offset is not above a requested deletion, forget them
+      // all, because the checker cannot tell which ones were lost.
       if (lastOffset < endOffset && endOffset > this.#startOffsetMax) continue
       this.#entries.delete(baseOffset)
       batch.offsets.delete(baseOffset)

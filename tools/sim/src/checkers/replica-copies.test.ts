@@ -16,7 +16,7 @@ async function write(machine: SimulatedNode, path: string, parts: readonly Uint8
   })
 }
 
-/** A batch with one record, at its offset. */
+/** Builds a batch with one record at the given offset. */
 function batchOf(offset: number, key: string, value: string | null): Uint8Array {
   const builder = new RecordBatchBuilder({ baseOffset: offset })
   builder.append(1_000, Buffer.from(key), value === null ? null : Buffer.from(value))

@@ -7,11 +7,14 @@ import { demand } from './violation.ts'
 /** The offsets that every replica of a partition must have. */
 export interface KeptRange {
   /**
-   * The leader's log start offset. Copies may differ below it, where no client reads: the leader has forgotten those epochs, so it
-   * cannot tell a follower that has been away to truncate there.
+   * The leader's log start offset. Replicas may differ below it, where no client reads: the leader has forgotten those
+   * epochs, so it cannot tell a returning follower to truncate there.
    */
   readonly start: number
-  /** The highest offset below which records were to be deleted. A leader that was killed may have forgotten that deletion. */
+  /**
+   * The highest offset requested in DeleteRecords. It may be above the log start offset, because a kill can undo a
+   * deletion.
+   */
   readonly deletedBelow: number
   /** The high watermark before the brokers were stopped. */
   readonly end: number

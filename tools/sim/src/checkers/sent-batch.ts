@@ -16,7 +16,7 @@ export class SentBatch {
   /** The checker of the destination partition. */
   readonly partition: { readonly name: string }
   readonly guarantee: Guarantee
-  /** The batch's producer and sequence number, used to check ordering. */
+  /** The batch's producer and its position in that producer's send order. `undefined` if the order is not checked. */
   readonly writer: { readonly name: string; readonly number: number } | undefined
   readonly records: readonly SentRecord[]
   /** The number of send attempts. Any of them may have reached the broker. */

@@ -3,7 +3,10 @@ import { demand } from './violation.ts'
 /** One share session of a worker, with its connection. */
 export interface Stay {
   readonly worker: string
-  /** Violations that count once the broker shows that this session was still open. */
+  /**
+   * Suspected violations: this session's locked records were delivered to another worker. They fail the run if a later
+   * response shows that the session was still open.
+   */
   readonly doubts: string[]
 }
 

@@ -7,7 +7,10 @@ import { demand } from './violation.ts'
 type Entry = Pick<InputRecord, 'key' | 'value'>
 export type StreamsResults = Readonly<Record<(typeof outputTopics)[number], readonly Entry[]>>
 
-/** With `exactly_once_v2` each input counts once. With `at_least_once` it counts once or more. */
+/**
+ * Compares the output topics with the input. Each input record must be processed exactly once with `exactly_once_v2`,
+ * and at least once with `at_least_once`.
+ */
 export function checkResults(plan: StreamsPlan, input: StreamsInput, results: StreamsResults): void {
   const isExact = plan.settings.processingGuarantee === 'exactly_once_v2'
   const compare = (what: string, found: readonly string[], wanted: readonly string[]) =>
@@ -34,7 +37,7 @@ export function checkResults(plan: StreamsPlan, input: StreamsInput, results: St
   compare('windows', results.windows.map(lineOf), closedWindows(input))
 }
 
-/** The last value of each key that is not deleted. */
+/** Returns the latest value of each key, omitting keys whose latest record is a tombstone. */
 export function latestOf(entries: readonly Entry[]): Map<string, string> {
   const latest = new Map<string, string>()
   for (const { key, value } of entries) {

@@ -1,6 +1,9 @@
 import { isControl, type KnownBatch } from './log-model.ts'
 
-/** How the transaction of a batch ended, and at which marker; `plain` for a batch without one. */
+/**
+ * The outcome of a batch's transaction, and the marker that ended it. `plain` means a non-transactional batch or a
+ * marker.
+ */
 export interface Fate {
   readonly kind: 'plain' | 'committed' | 'aborted' | 'open'
   readonly marker: KnownBatch | undefined

@@ -17,7 +17,7 @@ export interface LedgerEntry {
   /** Whether the transaction includes an offset commit. The offset equals `number`. */
   hasOffsets: boolean
   areOffsetsAcknowledged: boolean
-  /** Whether its producer has ever asked for a commit. */
+  /** Whether the producer has sent an EndTxn request to commit this transaction. */
   isCommitAsked: boolean
   outcome: 'open' | 'committed' | 'aborted' | 'unknown'
 }

@@ -55,7 +55,7 @@ it('skips a record that cannot be applied, without logging its value', () =>
     ])
   }))
 
-it('stops at a record that cannot be applied if it is told to, and fails every wait', () =>
+it('stops at a record that cannot be applied if configured to, and rejects every pending wait', () =>
   play(async (stage, client) => {
     await write(client, '1', 'secret', '2')
     const { reader, seen } = follow(stage, 'a', true)
@@ -79,7 +79,7 @@ it('waits for the outcome of an open transaction, because committed records may 
     expect(await reading).toEqual(['after'])
   }))
 
-it('does not create a deleted topic, and reads a new one from its beginning even if it is longer', () =>
+it('does not auto-create a deleted topic, and reads a recreated topic from its beginning even if it is longer', () =>
   play(async (stage, client) => {
     await write(client, '1')
     const { reader, seen } = follow(stage, 'a')
@@ -92,7 +92,7 @@ it('does not create a deleted topic, and reads a new one from its beginning even
     expect(seen).toEqual(['1', '2', '3'])
   }))
 
-it('stops waiting for an end offset that the topic no longer has', () =>
+it('stops waiting for the end offset of a topic that has been deleted', () =>
   play(async (stage, client) => {
     const producer = client.producer({ transactionalId: 't' })
     await producer.begin()
@@ -106,7 +106,7 @@ it('stops waiting for an end offset that the topic no longer has', () =>
     expect(seen).toEqual([])
   }))
 
-it.each(['reader', 'client'] as const)('rejects those who wait when the %s is closed', (closed) =>
+it.each(['reader', 'client'] as const)('rejects pending waits when the %s is closed', (closed) =>
   play(async (stage) => {
     const following = follow(stage, 'a')
     await following.reader.readToEnd()

@@ -7,7 +7,9 @@ const protocols = [{ groupProtocol: 'classic' }, { groupProtocol: 'consumer' }] 
 const committedIn = async (client: Client, topic: string) =>
   (await client.consumer({ groupId: 'g' }).committed([{ topic, partition: 0 }]))[0]?.offset ?? 0
 
-/** Runs a consumer; `seen` has the values and `failure` the error that ended it. */
+/**
+ * Runs a consumer in the background. `seen` collects the record values, and `failure` holds the error that stopped it.
+ */
 function collect(client: Client, options: ConsumerOptions) {
   const consumer = client.consumer({ ...inGroup, ...options })
   const state = { consumer, seen: [] as unknown[], failure: undefined as unknown }
@@ -18,7 +20,7 @@ function collect(client: Client, options: ConsumerOptions) {
 }
 
 describe('a deleted topic', () => {
-  it.each([...protocols, { groupId: undefined }, { topics: /^[ab]$/ }])('does not end a consumer with %o', (options) =>
+  it.each([...protocols, { groupId: undefined }, { topics: /^[ab]$/ }])('does not stop a consumer with %o', (options) =>
     play(async (stage, client) => {
       const state = collect(stage.client(), {
         topics: ['a', 'b'],
@@ -38,7 +40,7 @@ describe('a deleted topic', () => {
     }),
   )
 
-  it('does not fail the commit of the other topics, or delay their start', () =>
+  it('does not fail offset commits for other topics, or delay consuming them', () =>
     play(async (stage, client) => {
       await client.produce('b', [{ value: '1', partition: 0 }])
       await client.produce('a', [{ value: '1' }])
@@ -65,20 +67,22 @@ it('stays in the group after a commit whose metadata is too large', () =>
   }))
 
 describe('close', () => {
-  it.each(['records', 'batches'])('lets the body of a loop over %s finish with its producer', (way) =>
-    play(async ({ world, ...stage }, client) => {
-      await client.produce('a', [{ value: '1' }])
-      const producer = client.producer()
-      const consumer = client.consumer({ ...inGroup, topics: 'a' })
-      let closing: Promise<void> | undefined
-      for await (const _ of way === 'records' ? consumer : consumer.batches()) {
-        closing = client.close()
-        await world.sleep(10_000)
-        await producer.send('b', { value: 'bill' })
-      }
-      await closing
-      expect(stage.warnings).toEqual([])
-    }),
+  it.each(['records', 'batches'])(
+    'lets the body of a loop over %s finish, and keeps the producer usable until then',
+    (way) =>
+      play(async ({ world, ...stage }, client) => {
+        await client.produce('a', [{ value: '1' }])
+        const producer = client.producer()
+        const consumer = client.consumer({ ...inGroup, topics: 'a' })
+        let closing: Promise<void> | undefined
+        for await (const _ of way === 'records' ? consumer : consumer.batches()) {
+          closing = client.close()
+          await world.sleep(10_000)
+          await producer.send('b', { value: 'bill' })
+        }
+        await closing
+        expect(stage.warnings).toEqual([])
+      }),
   )
 
   it.each(['a slow loop body', 'a handler that awaits it'])('of a share consumer ends after %s', (way) =>
@@ -145,7 +149,7 @@ describe('close', () => {
     ['classic', 'SyncGroup', 1],
     ['consumer', 'FindCoordinator', 1],
     ['consumer', 'ConsumerGroupHeartbeat', 1],
-  ] as const)('does not block a %s group if it comes during %s number %i', (groupProtocol, api, number) =>
+  ] as const)('does not block a %s group if it is called during %s request number %i', (groupProtocol, api, number) =>
     play(async (stage, client) => {
       await committedIn(client, 'a')
       const first = collect(stage.client(), { topics: 'a', groupProtocol })
@@ -177,14 +181,14 @@ describe('close', () => {
   )
 })
 
-describe('a pause', () => {
+describe('pausing', () => {
   const both = [0, 1].map((partition) => ({ topic: 'b', partition }))
 
   it.each([
     ['of all partitions', undefined, false, 0],
     ['of named partitions', both, false, 1],
     ['that is sticky', both, true, 0],
-  ] as const)('%s outlasts rebalances', (_name, partitions, isSticky, deliveredCount) =>
+  ] as const)('%s survives rebalances', (_name, partitions, isSticky, deliveredCount) =>
     play(async (stage, client) => {
       const first = collect(client, { topics: 'b' })
       await stage.until(() => first.consumer.assigned.length === 2)
@@ -250,7 +254,7 @@ it.each(protocols)('warns of a handler that exceeds max.poll.interval.ms, and jo
   }),
 )
 
-it('warns of an outage once per interval, and continues after it', () =>
+it('warns of a broker outage once per interval, and resumes consuming afterwards', () =>
   play(async (stage, client) => {
     const state = collect(client, { topics: 'a' })
     await stage.until(() => state.consumer.assigned.length === 1)
@@ -263,7 +267,7 @@ it('warns of an outage once per interval, and continues after it', () =>
     await stage.until(() => state.seen.length === 1)
   }))
 
-it('reports mistakes in options', () =>
+it('rejects misspelled and invalid options', () =>
   play(async (stage, client) => {
     const eachRecord = () => undefined
     const run = (options: object) => client.consumer({ topics: 'a' }).run(options)

@@ -35,7 +35,7 @@ describe('a transaction', () => {
           },
         }),
     ],
-  ])('cannot commit after %s, and the next one can', (_name, fail) =>
+  ])('cannot commit after %s, but the next transaction can', (_name, fail) =>
     play(async ({ world }, client) => {
       const producer = client.producer({ transactionalId: 'billing' })
       await producer.begin()
@@ -77,7 +77,7 @@ describe('a transaction', () => {
 })
 
 describe('a send', () => {
-  it('fails at once with the cause when the login is rejected', () =>
+  it('fails immediately with the cause when authentication is rejected', () =>
     play(async (stage) => {
       let isRevoked = false
       const authenticate = async () => {
@@ -97,7 +97,7 @@ describe('a send', () => {
       expect(await producer.send('a', { value: '3' })).toMatchObject({ offset: 1 })
     }))
 
-  it('names the unreachable broker when it expires, and logs the outage', () =>
+  it('names the unreachable broker when it times out, and logs the outage', () =>
     play(async (stage, client) => {
       const producer = client.producer({ requestTimeoutMs: 1_000, deliveryTimeoutMs: 5_000 })
       await producer.send('a', { value: '1' })

@@ -21,14 +21,14 @@ async function warm(stage: Stage, options: ClientOptions = {}): Promise<Client> 
 }
 
 describe('client settings', () => {
-  it('client.id names the client in its group', () =>
+  it("client.id appears in the description of the consumer's group", () =>
     play(async (stage, client) => {
       const consumer = stage.client({ clientId: 'shop' }).consumer({ groupId: 'g', topics: 'a' })
       await stage.until(async () => (await consumer.poll()) && consumer.assigned.length > 0)
       expect(await client.admin.groups.describe('g')).toMatchObject({ members: [{ clientId: 'shop' }] })
     }))
 
-  it('request.timeout.ms ends a request, also one of a producer', () =>
+  it('request.timeout.ms times out a request, and is sent as the timeout of Produce requests', () =>
     play(async (stage) => {
       const client = await warm(stage, { requestTimeoutMs: 2_000 })
       await client.producer().send('a', { value: 'x' })
@@ -38,7 +38,7 @@ describe('client settings', () => {
       expect(stage.messages).toContain('a broker does not respond; reconnecting')
     }))
 
-  it('retry.backoff.ms and retry.backoff.max.ms space the attempts', () =>
+  it('retry.backoff.ms and retry.backoff.max.ms set the delays between retries', () =>
     play(async (stage) => {
       const client = await warm(stage, { retryBackoffMs: 1_000, retryBackoffMaxMs: 2_000, retryTimeoutMs: 6_500 })
       const attempts: SentRequest[] = []
@@ -50,7 +50,7 @@ describe('client settings', () => {
       expect(gapsOf(attempts).slice(0, 3)).toEqual([near(1_000), near(2_000), near(2_000)])
     }))
 
-  it('reconnect.backoff.ms and reconnect.backoff.max.ms space the connections', () =>
+  it('reconnect.backoff.ms and reconnect.backoff.max.ms set the delays between connection attempts', () =>
     play(async (stage) => {
       const client = stage.client({ reconnectBackoffMs: 1_000, reconnectBackoffMaxMs: 2_000 })
       stage.broker.kill()
@@ -59,7 +59,7 @@ describe('client settings', () => {
       expect(waits).toEqual([near(0), near(1_000), near(2_000), near(2_000)])
     }))
 
-  it('socket.connection.setup.timeout.ms ends a connect', () =>
+  it('socket.connection.setup.timeout.ms times out a connection attempt', () =>
     play(async (stage) => {
       stage.broker.crash()
       const client = stage.client({ socketConnectionSetupTimeoutMs: 700 })
@@ -69,7 +69,7 @@ describe('client settings', () => {
   it.each([
     [2_000, false],
     [-1, true],
-  ])('connections.max.idle.ms=%i', (connectionsMaxIdleMs, isOpen) =>
+  ])('connections.max.idle.ms=%i decides whether an idle connection is closed', (connectionsMaxIdleMs, isOpen) =>
     play(async (stage) => {
       const connection = await stage.client({ connectionsMaxIdleMs, enableMetricsPush: false }).anyConnection()
       await stage.world.sleep(4_000)
@@ -77,15 +77,17 @@ describe('client settings', () => {
     }),
   )
 
-  it.each([true, false])('enable.metrics.push=%s', (enableMetricsPush) =>
-    play(async (stage) => {
-      const client = await warm(stage, { enableMetricsPush })
-      await stage.world.sleep(5_000)
-      expect(client.clientInstanceId !== undefined).toBe(enableMetricsPush)
-    }),
+  it.each([true, false])(
+    'enable.metrics.push=%s decides whether the client gets a client instance ID',
+    (enableMetricsPush) =>
+      play(async (stage) => {
+        const client = await warm(stage, { enableMetricsPush })
+        await stage.world.sleep(5_000)
+        expect(client.clientInstanceId !== undefined).toBe(enableMetricsPush)
+      }),
   )
 
-  it.each(['client', 'consumer'])('metadata.max.age.ms of a %s finds a new topic', (owner) =>
+  it.each(['client', 'consumer'])('metadata.max.age.ms of a %s limits the time to discover a new topic', (owner) =>
     play(async (stage, admin) => {
       const age = { metadataMaxAgeMs: 2_000 }
       const consumer = stage
@@ -108,7 +110,7 @@ describe('producer settings', () => {
     ['all', -1, 0],
     ['1', 1, 0],
     ['0', 0, -1],
-  ] as const)('acks=%s', (acks, sent, offset) =>
+  ] as const)('acks=%s is sent to the broker and decides whether a send returns an offset', (acks, sent, offset) =>
     play(async (stage, client) => {
       expect(await sendAll(client, { acks }, 1)).toMatchObject([{ offset }])
       expect(stage.sent('Produce')).toMatchObject([{ request: { acks: sent } }])
@@ -123,7 +125,7 @@ describe('producer settings', () => {
       expect(await elapsedMs(stage, first!)).toBeLessThan(100)
     }))
 
-  it('buffer.memory blocks a send for max.block.ms, and delivery.timeout.ms ends the others', () =>
+  it('a send fails after max.block.ms if buffer.memory is full, and a buffered send fails after delivery.timeout.ms', () =>
     play(async (stage, client) => {
       const producer = client.producer({
         bufferMemory: 1_000,
@@ -138,14 +140,14 @@ describe('producer settings', () => {
       await expect(sends[1]).rejects.toThrow('buffer.memory')
     }))
 
-  it('max.request.size rejects a record and bounds requests', () =>
+  it('max.request.size rejects an oversized record and limits the size of requests', () =>
     play(async (stage, client) => {
       await expect(sendAll(client, { maxRequestSize: 300 }, 1)).rejects.toThrow('max.request.size')
       await sendAll(client, { maxRequestSize: 1_000 }, 8)
       expect(stage.sent('Produce').length).toBeGreaterThanOrEqual(4)
     }))
 
-  it.each([0, 2])('retries=%i bounds the attempts, and retry.backoff.ms spaces them', (retries) =>
+  it.each([0, 2])('retries=%i limits the attempts, and retry.backoff.ms sets the delay between them', (retries) =>
     play(async (stage, client) => {
       await client.admin.createTopic({ name: 'strict', partitions: 1 })
       const producer = client.producer({
@@ -165,7 +167,7 @@ describe('producer settings', () => {
     }),
   )
 
-  it.each([1, 3])('max.in.flight.requests.per.connection=%i', (count) =>
+  it.each([1, 3])('max.in.flight.requests.per.connection=%i limits the Produce requests in flight', (count) =>
     play(async (stage, client) => {
       const producer = client.producer({ maxInFlightRequestsPerConnection: count, batchSize: 0, lingerMs: 0 })
       await producer.send('a', { value: 'x' })
@@ -178,7 +180,7 @@ describe('producer settings', () => {
     }),
   )
 
-  it('enable.idempotence and compression.type show in the batches', () =>
+  it('enable.idempotence and compression.type set the producer ID and codec of stored batches', () =>
     play(async (_stage, client) => {
       const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
       for (const compressionType of codecs) {
@@ -193,7 +195,7 @@ describe('producer settings', () => {
   it.each([
     ['gzip', 1, 9],
     ['zstd', -20, 19],
-  ] as const)('compression.%s.level changes the size', (codec, low, high) =>
+  ] as const)('compression.%s.level changes the compressed size', (codec, low, high) =>
     play(async (stage, client) => {
       const sizes: number[] = []
       stage.onSent = ({ api, request }) => {
@@ -219,11 +221,13 @@ describe('producer settings', () => {
   it.each([
     [false, 1],
     [true, 2],
-  ])('partitioner.ignore.keys=%s', (partitionerIgnoreKeys, partitionCount) =>
-    play(async (_stage, client) => {
-      const places = await sendAll(client, { partitionerIgnoreKeys, batchSize: 500 }, 40, { key: 'ann' })
-      expect(new Set(places.map(({ partition }) => partition)).size).toBe(partitionCount)
-    }),
+  ])(
+    'partitioner.ignore.keys=%s decides whether records with the same key go to one partition',
+    (partitionerIgnoreKeys, partitionCount) =>
+      play(async (_stage, client) => {
+        const places = await sendAll(client, { partitionerIgnoreKeys, batchSize: 500 }, 40, { key: 'ann' })
+        expect(new Set(places.map(({ partition }) => partition)).size).toBe(partitionCount)
+      }),
   )
 
   it('transactional.id fences the previous producer, and transaction.timeout.ms reaches the broker', () =>
@@ -237,7 +241,7 @@ describe('producer settings', () => {
       expect(stage.sent('InitProducerId')[0]).toMatchObject({ request: { transactionTimeoutMs: 7_000 } })
     }))
 
-  it('metadata.max.idle.ms stops the refreshes of an unused topic', () =>
+  it('metadata.max.idle.ms stops metadata refreshes for an unused topic', () =>
     play(async (stage) => {
       await stage.client({ metadataMaxAgeMs: 1_000 }).producer({ metadataMaxIdleMs: 5_000 }).send('a', { value: 'x' })
       await stage.world.sleep(9_000)
@@ -300,7 +304,7 @@ describe('consumer settings', () => {
     { groupId: 'g', groupProtocol: 'consumer', heartbeatIntervalMs: 100 },
     { groupId: 'g', sessionTimeoutMs: 2_000 },
     { enableAutoCommit: true },
-  ])('the combination %o is reported', (options) =>
+  ])('warns about the combination %o', (options) =>
     play(async (stage, client) => {
       client.consumer(options)
       expect(stage.warnings).toHaveLength(1)
@@ -313,7 +317,7 @@ describe('consumer settings', () => {
       expect([stage.messages, gapsOf(stage.sent('Fetch'))]).toEqual([[], [near(2_000)]])
     }))
 
-  it('max.poll.records bounds a poll', () =>
+  it('max.poll.records limits the records that a poll returns', () =>
     play(async (_stage, client) => {
       await client.produce('a', Array(5).fill({ value: 'x' }))
       expect(
@@ -325,44 +329,50 @@ describe('consumer settings', () => {
     [true, 1_000, 1],
     [true, 60_000, 0],
     [false, 1_000, 0],
-  ])('enable.auto.commit=%s with auto.commit.interval.ms=%i', (enableAutoCommit, autoCommitIntervalMs, count) =>
-    play(async (stage, client) => {
-      await client.produce('a', [{ value: 'x' }])
-      const { consumer } = await join(stage, { enableAutoCommit, autoCommitIntervalMs })
-      expect(stage.sent('OffsetCommit')).toHaveLength(count)
-      await consumer.close()
-      expect(stage.sent('OffsetCommit')).toHaveLength(enableAutoCommit ? 1 : 0)
-    }),
+  ])(
+    'enable.auto.commit=%s and auto.commit.interval.ms=%i decide when offsets are committed',
+    (enableAutoCommit, autoCommitIntervalMs, count) =>
+      play(async (stage, client) => {
+        await client.produce('a', [{ value: 'x' }])
+        const { consumer } = await join(stage, { enableAutoCommit, autoCommitIntervalMs })
+        expect(stage.sent('OffsetCommit')).toHaveLength(count)
+        await consumer.close()
+        expect(stage.sent('OffsetCommit')).toHaveLength(enableAutoCommit ? 1 : 0)
+      }),
   )
 
   it.each([
     ['earliest', [0, 1]],
     ['latest', []],
     ['by_duration:PT1M', [1]],
-  ] as const)('auto.offset.reset=%s', (autoOffsetReset, expected) =>
+  ] as const)('auto.offset.reset=%s selects the offset at which a new group starts', (autoOffsetReset, expected) =>
     play(async (stage, client) => {
       await client.produce('a', [{ value: 'old', timestampMs: client.clock.now() - 120_000 }, { value: 'new' }])
       expect((await join(stage, { autoOffsetReset })).offsets).toEqual(expected)
     }),
   )
 
-  it.each([true, false])('allow.auto.create.topics=%s', (allowAutoCreateTopics) =>
-    play(async (_stage, client) => {
-      await client.consumer({ topics: 'new', allowAutoCreateTopics }).poll()
-      expect((await client.cluster.refresh({ topics: 'all' })).topic('new') !== undefined).toBe(allowAutoCreateTopics)
-    }),
+  it.each([true, false])(
+    'allow.auto.create.topics=%s decides whether subscribing creates a missing topic',
+    (allowAutoCreateTopics) =>
+      play(async (_stage, client) => {
+        await client.consumer({ topics: 'new', allowAutoCreateTopics }).poll()
+        expect((await client.cluster.refresh({ topics: 'all' })).topic('new') !== undefined).toBe(allowAutoCreateTopics)
+      }),
   )
 
-  it.each([true, false])('exclude.internal.topics=%s', (excludeInternalTopics) =>
-    play(async (stage, client) => {
-      await join(stage, {})
-      const consumer = client.consumer({ topics: /^__consumer/, excludeInternalTopics })
-      await consumer.poll()
-      expect(consumer.assigned).toHaveLength(excludeInternalTopics ? 0 : 1)
-    }),
+  it.each([true, false])(
+    'exclude.internal.topics=%s decides whether a pattern matches internal topics',
+    (excludeInternalTopics) =>
+      play(async (stage, client) => {
+        await join(stage, {})
+        const consumer = client.consumer({ topics: /^__consumer/, excludeInternalTopics })
+        await consumer.poll()
+        expect(consumer.assigned).toHaveLength(excludeInternalTopics ? 0 : 1)
+      }),
   )
 
-  it('default.api.timeout.ms ends calls to a broker that does not respond', () =>
+  it('default.api.timeout.ms times out calls to a broker that does not respond', () =>
     play(async (stage, client) => {
       const partition = { topic: 'a', partition: 0 }
       const consumer = client.consumer({ groupId: 'g', defaultApiTimeoutMs: 2_000 })

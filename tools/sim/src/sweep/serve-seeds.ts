@@ -6,9 +6,10 @@ import type { SeedRequest } from './worker-process.ts'
 
 /** The main function of a worker process: runs the seeds that the sweep sends, until the sweep disconnects. */
 export function serveSeeds(): void {
-  // A terminal signals the whole process group. The sweep lets the running seeds finish.
+  // Ignore signals, which a terminal sends to the whole process group, so that the sweep can let running seeds finish.
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined)
-  // Simulated faults create thousands of errors per seed. A replay with `--seed` shows the stack of a failure.
+  // Skip stack traces, because simulated faults create thousands of errors per seed. A replay with `--seed` shows the
+  // stack of a failure.
   Error.stackTraceLimit = 0
   let reportedMs = 0
   process.on('message', async ({ workload: name, seed }: SeedRequest) => {

@@ -18,7 +18,9 @@ interface SweepFlags {
 
 /** The bundle that `bin/sim.js` builds and runs. */
 const BUNDLE = join(import.meta.dirname, '..', '..', 'dist', 'main.bundle.js')
-/** Each core has a worker, so garbage collection on other threads only adds overhead. */
+/**
+ * Node flags for the workers. Every core already runs a worker, so parallel garbage collection would only add overhead.
+ */
 const WORKER_FLAGS = ['--single-threaded-gc', '--min-semi-space-size=32', '--max-semi-space-size=32']
 const PROGRESS_MS = 60_000
 const MS_PER_UNIT: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 }
@@ -27,12 +29,12 @@ export function sweepCommand(onDone: (exitCode: number) => void): Command {
   const names = workloads.map(({ name }) => name)
   return new Command('sweep')
     .description('run seeds of several workloads on all cores, and report the ranges and failures')
-    .addArgument(new Argument('[workloads...]', 'all by default').choices(names))
+    .addArgument(new Argument('[workloads...]', 'the workloads to run (default: all)').choices(names))
     .option('--for <duration>', 'stop after this time, such as 90s, 30m or 8h; Ctrl-C also stops', parseDuration)
     .option('--count <n>', 'stop after this many seeds of each workload', parseInteger(1))
     .option('--from <seed>', 'the first seed of each workload', parseInteger(0), Date.now() % 1_000_000_000)
-    .option('--jobs <n>', 'worker processes', parseInteger(1), availableCores())
-    .option('--low-priority', 'use only CPU time that other programs leave')
+    .option('--jobs <n>', 'the number of worker processes', parseInteger(1), availableCores())
+    .option('--low-priority', 'run at the lowest CPU priority')
     .action(async (chosen: string[], flags: SweepFlags) => {
       onDone(await runSweep(chosen.length > 0 ? [...new Set(chosen)] : names, flags))
     })
@@ -41,7 +43,7 @@ export function sweepCommand(onDone: (exitCode: number) => void): Command {
 async function runSweep(names: readonly string[], flags: SweepFlags): Promise<number> {
   // The workers inherit this process's priority.
   if (flags.lowPriority) setPriority(constants.priority.PRIORITY_LOW)
-  // With a copy, all seeds run the same code even if the sources change during the sweep.
+  // Run a copy of the bundle, so that all seeds use the same code even if the sources change during the sweep.
   const directory = mkdtempSync(join(tmpdir(), 'ottla-sweep-'))
   const copy = join(directory, 'sim.mjs')
   copyFileSync(BUNDLE, copy)

@@ -3,7 +3,7 @@ import { type SeedRunner, type SweepOptions, sweep } from './sweep.ts'
 
 const CPU_MS: Readonly<Record<string, number>> = { fast: 1, slow: 10 }
 
-/** Sweeps with three runners on which seed 102 of `slow` fails. */
+/** Runs a sweep with three fake runners, in which seed 102 of the workload `slow` fails. */
 async function runSweep(countMax: number, isStopped: (startedCount: number) => boolean) {
   const started: string[] = []
   const runner: SeedRunner = {

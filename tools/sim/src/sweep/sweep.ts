@@ -1,8 +1,8 @@
-/** How one seed ended. */
+/** The result of running one seed. */
 export interface SeedResult {
   /** CPU time of the whole worker process, including compilation and garbage collection. */
   readonly cpuMs: number
-  /** `undefined` if the seed passed. */
+  /** The failure report, or `undefined` if the seed passed. */
   readonly failure: string | undefined
 }
 
@@ -12,7 +12,10 @@ export interface SeedRunner {
   close(): void
 }
 
-/** What a sweep has done for one workload. When the sweep ends, it has run `count` consecutive seeds from its first seed. */
+/**
+ * A sweep's progress on one workload. When the sweep ends, it has run `count` consecutive seeds, starting at the first
+ * seed.
+ */
 export interface WorkloadProgress {
   readonly workload: string
   count: number

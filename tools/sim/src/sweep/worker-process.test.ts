@@ -6,7 +6,7 @@ const WORKER = `process.on('message', ({ seed }) => {
   process.send({ cpuMs: seed })
 })`
 
-it('fails a seed that ends the process, and runs the next one in a new process', async () => {
+it('reports a seed that crashes the worker process as failed, and runs the next seed in a new process', async () => {
   const worker = new WorkerProcess(['--eval', WORKER])
   onTestFinished(() => worker.close())
   expect(await worker.run('cluster', 1)).toEqual({ cpuMs: 1 })

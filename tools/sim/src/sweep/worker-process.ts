@@ -1,13 +1,16 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { SeedResult, SeedRunner } from './sweep.ts'
 
-/** What a sweep sends to a worker, which responds with a `SeedResult`. */
+/** The message that asks a worker process to run a seed. The worker responds with a `SeedResult`. */
 export interface SeedRequest {
   readonly workload: string
   readonly seed: number
 }
 
-/** A seed that runs this long is in an endless loop, even at low priority on a busy machine. */
+/**
+ * The time limit of a seed. A seed that runs this long is assumed to be in an endless loop, even at low priority on a
+ * busy machine.
+ */
 const SEED_MS_MAX = 30 * 60_000
 const STDERR_LENGTH_MAX = 10_000
 

@@ -54,8 +54,8 @@ export class ClientMachine {
           connectTimeoutMs: 500,
           requestTimeoutMs: this.#requestTimeoutMs,
         })
-        // A connection attempt from before a power loss may succeed afterwards, while clients must still wait at the
-        // gate.
+        // A connection attempt from before a power loss may succeed afterwards. Close that connection, because clients
+        // must wait until the inspector has checked which data survived.
         if (machineLife === lives.machine || !this.#waitsAtGate) return { connection, processLife, machineLife }
         connection.close()
       } catch (error) {

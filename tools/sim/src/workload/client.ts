@@ -13,7 +13,7 @@ import { createWorld } from './create-world.ts'
  */
 export const clientWorkload: Workload = {
   name: 'client',
-  description: 'producers of @ottla/client, with a broker that is killed and a network that fails',
+  description: 'producers of @ottla/client during broker restarts and network faults',
   run: runClient,
 }
 

@@ -7,7 +7,10 @@ import { ClusterStage } from './cluster/cluster-stage.ts'
 import { ClusterStory } from './cluster/cluster-story.ts'
 import { createWorld } from './create-world.ts'
 
-/** 3.9-IV0: no eligible leader replicas, no consumer group protocol, and transaction version 0. */
+/**
+ * The `metadata.version` level of Kafka 3.9 (3.9-IV0), which has no eligible leader replicas, no consumer group
+ * protocol, and transaction version 0.
+ */
 const METADATA_VERSION_3_9 = 21
 
 /**
@@ -18,7 +21,7 @@ const METADATA_VERSION_3_9 = 21
  */
 export const clusterWorkload: Workload = {
   name: 'cluster',
-  description: 'brokers that copy from each other and their controllers, while they crash and are cut off',
+  description: 'replicated brokers and their controllers during crashes, data loss and network partitions',
   run: (seed, options) =>
     runCluster(`cluster ${seed}`, seed, options, (random) => drawClusterPlan(random, ['3.9', 'newest', 'newest'])),
 }

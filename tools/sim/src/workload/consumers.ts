@@ -13,7 +13,7 @@ import { createWorld } from './create-world.ts'
  */
 export const consumersWorkload: Workload = {
   name: 'consumers',
-  description: 'consumers of @ottla/client in one group, which come and go',
+  description: 'a consumer group of @ottla/client whose members join, leave and crash during broker restarts',
   run: runConsumers,
 }
 

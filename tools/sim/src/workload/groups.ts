@@ -23,7 +23,7 @@ import { Troubles } from './groups/troubles.ts'
  */
 export const groupsWorkload: Workload = {
   name: 'groups',
-  description: 'members of groups that come and go, and a coordinator that is killed, moves and fails to write',
+  description: 'group members that join, leave and crash, with a coordinator that is killed, moves and fails to write',
   run: runGroups,
 }
 

@@ -11,7 +11,7 @@ import { drawMetadataPlan } from './metadata/plan.ts'
  */
 export const metadataWorkload: Workload = {
   name: 'metadata',
-  description: 'a controller whose log is trimmed behind snapshots, and which is killed and loses power',
+  description: 'a controller that writes snapshots and trims its log during kills and power losses',
   run: runMetadata,
 }
 

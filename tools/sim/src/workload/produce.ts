@@ -20,7 +20,7 @@ import { TopicKeeper } from './topic-keeper.ts'
  */
 export const produceWorkload: Workload = {
   name: 'produce',
-  description: 'producers and readers of a broker that is killed, loses power and is stopped',
+  description: 'producers, consumers and admin clients of one broker during kills, power losses and shutdowns',
   run: runProduce,
 }
 

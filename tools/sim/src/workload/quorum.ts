@@ -11,7 +11,7 @@ import { QuorumStory } from './quorum/quorum-story.ts'
  */
 export const quorumWorkload: Workload = {
   name: 'quorum',
-  description: 'nodes that elect a leader and copy its log, while they crash and are cut off from each other',
+  description: 'Raft elections and log replication during crashes and network partitions',
   run: runQuorum,
 }
 

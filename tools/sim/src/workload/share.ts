@@ -10,7 +10,7 @@ import { LOCK_MS } from './share/share-worker.ts'
  */
 export const shareWorkload: Workload = {
   name: 'share',
-  description: 'workers of a share group, while they, their leaders and their coordinators die',
+  description: 'share group workers that freeze and crash, under the faults of the cluster workload',
   run: (seed, options) =>
     runCluster(`share ${seed}`, seed, options, (random) => {
       const plan = drawClusterPlan(random, ['newest'])

@@ -14,14 +14,14 @@ import { StorageLives } from './storage/storage-lives.ts'
  */
 export const storageWorkload: Workload = {
   name: 'storage',
-  description: 'random operations on logs whose process is killed and loses power, and whose disk fails',
+  description: 'random log operations without a broker, during kills, power losses and disk faults',
   run: (seed, options) => runStorage(seed, { ...options, isCompacting: false }),
 }
 
 /** The storage workload on a few logs with continuous compaction and transactions. */
 export const compactionWorkload: Workload = {
   name: 'compaction',
-  description: 'the same on logs that are compacted all the time, under transactions',
+  description: 'the storage workload with continuous compaction and transactions',
   run: (seed, options) => runStorage(seed, { ...options, isCompacting: true }),
 }
 

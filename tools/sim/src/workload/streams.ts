@@ -20,7 +20,7 @@ import { inputTopics, outputTopics } from './streams/streams-program.ts'
  */
 export const streamsWorkload: Workload = {
   name: 'streams',
-  description: 'instances of a Streams application that die, pause, rebalance and lose their disks',
+  description: 'Streams instances that crash, freeze, rebalance and lose their disks',
   run: runStreams,
 }
 

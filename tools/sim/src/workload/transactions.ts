@@ -20,7 +20,10 @@ import {
   type TransactionsStage,
 } from './transactions/transactions-stage.ts'
 
-/** Longer than any transaction's timeout plus the time to complete it. */
+/**
+ * The time limit for all transactions to finish after the producers stop. It exceeds any transaction timeout plus the
+ * time to complete the transaction.
+ */
 const QUIET_MS_MAX = 60_000
 const LOOK_MS = 100
 
@@ -31,7 +34,7 @@ const LOOK_MS = 100
  */
 export const transactionsWorkload: Workload = {
   name: 'transactions',
-  description: 'producers that write in transactions, old requests that come late, and a coordinator that is killed',
+  description: 'transactional producers with delayed requests, during broker kills and restarts',
   run: runTransactions,
 }
 

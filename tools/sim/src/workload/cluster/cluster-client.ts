@@ -9,7 +9,10 @@ import { type ClusterStage, TOPIC } from './cluster-stage.ts'
 
 const REFRESH_PROBABILITY = 0.1
 
-/** A machine with a client on it, which keeps using a leader until a request fails or its metadata expires. */
+/**
+ * A client on its own simulated machine. It keeps using a partition's leader until a request fails or it randomly
+ * refreshes its metadata.
+ */
 export class ClusterClient {
   readonly #stage: ClusterStage
   readonly #name: string
@@ -29,7 +32,7 @@ export class ClusterClient {
     this.#platform = stage.world.node(name).platform
   }
 
-  /** Writes until the run is over. */
+  /** Produces records to random partitions until the run ends. */
   async produce(): Promise<void> {
     while (!this.#stage.isOver) {
       await this.#stage.world.sleep(this.#random.integer(40))
@@ -133,7 +136,10 @@ export class ClusterClient {
     return this.on(this.#random.pick(this.#stage.plan.brokerIds), act)
   }
 
-  /** Returns `undefined` if there is no leader, it cannot be reached, or `act` returns that for an error. */
+  /**
+   * Runs `act` on a connection to the partition's leader. Returns `undefined`, and drops the cached metadata, if there
+   * is no reachable leader or `act` returns `undefined`.
+   */
   async #atLeader<Result>(index: number, act: (leader: Connection) => Promise<Result>): Promise<Result | undefined> {
     if (this.#leaderIds.length === 0 || this.#random.chance(REFRESH_PROBABILITY)) {
       this.#leaderIds = (await this.partitions()).map(({ leaderId }) => leaderId)

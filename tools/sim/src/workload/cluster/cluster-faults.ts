@@ -22,7 +22,10 @@ const SETTINGS = [
   ['log.cleaner.threads', '2'],
 ] as const
 
-/** In a compacted log, the last valid batch before a flipped bit may end below the recovery point. */
+/**
+ * The error that recovery may log after a bit flip: in a compacted log, the last valid batch before the damage may end
+ * below the recovery point.
+ */
 const ROT_MESSAGE = 'log truncated at its last valid batch before damage'
 
 /** Injects the planned faults into randomly chosen nodes. */
@@ -36,7 +39,7 @@ export class ClusterFaults {
   readonly #full = new Set<number>()
   readonly #withDiskFault = new Set<string>()
   readonly #withRot = new Set<string>()
-  /** Restarts the broker whose second directory has failed, with that disk repaired or replaced. */
+  /** Restarts the broker whose second log directory has failed, after repairing or replacing that disk. */
   #repair: (() => Promise<void>) | undefined
   /** Functions that restore the latency of delayed links, newest first. */
   readonly #undoDelays: (() => void)[] = []
@@ -48,8 +51,9 @@ export class ClusterFaults {
   }
 
   /**
-   * Causes a turn's data loss or outage. The controller treats a killed process like one that lost data, and
-   * `min.insync.replicas=2` cannot tolerate two lost replicas, so a data loss happens first and on its own.
+   * Injects the data loss or outage that starts a round of faults. The controller treats a killed process like one that
+   * lost data, and `min.insync.replicas=2` cannot tolerate two lost replicas, so a data loss happens before the other
+   * faults.
    */
   async begin({ loss, outage }: ClusterTurn): Promise<void> {
     const { world, plan, machines } = this.#stage
@@ -76,12 +80,14 @@ export class ClusterFaults {
     }
   }
 
-  /** Whether a fault explains this error in the log of a node: a full or failed disk, or a flipped bit. */
+  /** Whether an injected fault (a full or failed disk, or a flipped bit) explains this error in a node's log. */
   explainsError(node: string, message: string): boolean {
     return this.#withDiskFault.has(node) || (this.#withRot.has(node) && message.startsWith(ROT_MESSAGE))
   }
 
-  /** Ends all faults except the outage of the stage. Resolves when all other nodes run. */
+  /**
+   * Repairs all faults except an ongoing outage. Resolves when all nodes that the outage does not affect are running.
+   */
   async end(): Promise<void> {
     const { outage } = this.#stage
     const staysDown = (id: number) => outage?.isOutOfService(id) ?? false

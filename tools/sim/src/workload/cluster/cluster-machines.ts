@@ -68,7 +68,7 @@ export class ClusterMachines {
     return starting
   }
 
-  /** Resolves when all nodes run, except those that are to stay down. */
+  /** Starts all stopped nodes except those for which `staysDown` returns true, and resolves when they are running. */
   async startAll(staysDown: (id: number) => boolean = () => false): Promise<void> {
     const ids = this.#idsDown().filter((id) => !staysDown(id))
     await Promise.all(ids.map((id) => this.start(id, 0)))

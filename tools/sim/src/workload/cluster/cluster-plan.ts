@@ -25,15 +25,18 @@ export type ClusterFault =
 export type ClusterLoss = 'power' | 'new disk' | 'rot' | 'failed directory'
 
 /**
- * A fault of one node that is not repaired: the cluster has to serve its clients without that node. With `loss`, the data loss of
- * the turn is that fault.
+ * A lasting fault of one node, during which the cluster must serve its clients without that node. `loss` means that the
+ * round's data loss is left unrepaired.
  */
 export type OutageKind = 'loss' | 'killed' | 'frozen' | 'isolated' | 'full disk' | 'controller without power'
 
 export interface ClusterTurn {
-  /** Begins before the other faults and outlasts them. `continued` keeps the outage of the previous turn. */
+  /**
+   * An outage that begins before the round's other faults and outlasts them. `continued` keeps the outage of the
+   * previous round.
+   */
   readonly outage?: OutageKind | 'continued'
-  /** A data loss on one broker at the start of the turn. No other process is killed until it is repaired. */
+  /** A data loss on one broker at the start of the round. No other broker is killed until it is repaired. */
   readonly loss: ClusterLoss | undefined
   readonly faults: readonly ClusterFault[]
 }
@@ -48,9 +51,12 @@ export interface ClusterPlan {
   readonly release: '3.9' | 'newest'
   /** The number of partitions that clients write to continuously. */
   readonly partitionCount: number
-  /** Further partitions, which get records only before and after all faults. No failed write reveals a fault there. */
+  /**
+   * The number of additional partitions that get records only before and after all faults, so that no failed write
+   * reveals a broken disk.
+   */
   readonly idlePartitionCount: number
-  /** When the run checks that nothing fails on a healthy cluster. */
+  /** When the run checks that no operation fails on a healthy cluster, or `undefined` to skip that check. */
   readonly healthCheck: 'before faults' | 'after faults' | undefined
   readonly replicationFactor: number
   /** Whether each broker has two log directories. */
@@ -100,7 +106,7 @@ export function drawClusterPlan(random: SeededRandom, releases: readonly Cluster
   let plan = drawPlainPlan(random)
   if (layout.chance(0.3)) plan = withCombinedNodes(plan)
   if (layout.chance(0.3)) plan = withTwoDirectories(plan, layout)
-  // Without time-based rolling, most logs would have only one segment.
+  // Roll segments by time in some runs, because most logs would otherwise have only one segment.
   if (layout.chance(0.3)) plan = { ...plan, settings: { ...plan.settings, 'log.roll.ms': '500' } }
   plan = { ...plan, release: random.fork('release').pick(releases) }
   return withHealthCheck(withOutages(plan, random.fork('outages')), random.fork('health'))
@@ -115,10 +121,11 @@ function withOutages(plan: ClusterPlan, random: SeededRandom): ClusterPlan {
     ...(hasSpareController && !isCombined ? (['controller without power'] as const) : []),
   ]
   const drawOutage = ({ loss }: ClusterTurn, previous: ClusterTurn | undefined): ClusterTurn['outage'] => {
-    // Without eligible leader replicas, other faults could leave the failed replica as the last one in sync.
+    // Without eligible leader replicas (Kafka 3.9), other faults could leave the failed replica as the last one in the
+    // ISR. Making the failure an outage delays those faults until the replica has left the ISR.
     if (loss === 'failed directory') return plan.release === '3.9' || random.chance(0.5) ? 'loss' : undefined
     if (loss !== undefined) return hasSpareBroker && random.chance(0.2) ? 'loss' : undefined
-    // A process that is killed during a data loss may count as a second loss.
+    // Do not continue an outage that was a data loss: a process killed in the next round could count as a second loss.
     const mayContinue = previous?.outage !== undefined && previous.outage !== 'loss'
     if (mayContinue && random.chance(0.5)) return 'continued'
     return kinds.length > 0 && random.chance(0.3) ? random.pick(kinds) : undefined
@@ -135,7 +142,8 @@ function withOutages(plan: ClusterPlan, random: SeededRandom): ClusterPlan {
 function withHealthCheck(plan: ClusterPlan, random: SeededRandom): ClusterPlan {
   if (Number(plan.settings['replica.lag.time.max.ms']) < HEALTHY_LAG_MS_MIN || random.chance(0.5)) return plan
   const isAfter = plan.work === 'exactly once' && random.chance(0.3)
-  // Over slow links, only a leader that waits longer than by default sees the previous transaction complete.
+  // Over slow links, the previous transaction may take longer to complete than a leader waits by default (100 ms), so
+  // most runs raise that limit.
   const settings = {
     ...plan.settings,
     'add.partitions.to.txn.retry.backoff.max.ms': random.pick(['100', '1500', '1500']),
@@ -212,7 +220,7 @@ function drawPlainPlan(random: SeededRandom): ClusterPlan {
     ),
     slowLinks: links.filter(() => random.chance(0.5)).map((link) => ({ ...link, slowestMs: 1 + random.integer(200) })),
     turns: Array.from({ length: 1 + random.integer(3) }, () => {
-      // The only copy of a record must not be lost.
+      // Inject data loss only if partitions have more than one replica.
       const mayLose = replicationFactor > 1 && random.chance(0.5)
       const loss = mayLose ? random.pick(['power', 'power', 'new disk', 'rot'] as const) : undefined
       const drawn = Array.from({ length: 2 + random.integer(5) }, () => random.pick(FAULTS))

@@ -24,7 +24,7 @@ export class ClusterStage {
   readonly deletedBelow = new Map<string, number>()
   /** The partition indexes of `TOPIC`, including idle partitions. */
   readonly partitionIndexes: readonly number[]
-  /** The fault that persists at the moment. */
+  /** The ongoing outage of a node, if any. */
   outage: Outage | undefined
   /** The first error of a client or checker that runs in the background. */
   violation: unknown
@@ -65,7 +65,10 @@ export class ClusterStage {
     return this.cluster.node(id).node.metric(metric) ?? -1
   }
 
-  /** Waits between two polls, longer after each attempt: polling would otherwise be most of a long wait's events. */
+  /**
+   * Waits between two polls, with exponential backoff, because polling would otherwise produce most of the events of a
+   * long wait.
+   */
   backOff(attempt: number): Promise<void> {
     return this.world.sleep(Math.min(POLL_MS_MAX, POLL_MS_MIN * 2 ** attempt))
   }

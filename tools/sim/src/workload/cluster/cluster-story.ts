@@ -16,7 +16,7 @@ import {
 import { watchInSyncReplicas } from './isr-watch.ts'
 import { OutageCheck } from './outage-check.ts'
 
-/** The numbers of plain producers and consumers. Fewer run alongside an application. */
+/** The numbers of plain producers and consumers. If an application also runs, there are only `FEW` of each. */
 const PRODUCERS = 3
 const CONSUMERS = 2
 const FEW = 1
@@ -32,7 +32,10 @@ const WORK_MS = 120_000
 
 type Topics = Awaited<ReturnType<ClusterClient['topics']>>
 
-/** Runs the turns of a plan. Each turn injects faults, repairs them, and waits for all replicas to be in sync. */
+/**
+ * Runs the rounds of faults (turns) of a plan. Each round injects faults, repairs them, and waits for all replicas to
+ * be in sync.
+ */
 export class ClusterStory {
   readonly #stage: ClusterStage
   readonly #faults: ClusterFaults
@@ -49,7 +52,7 @@ export class ClusterStory {
     if (plan.hasTwoDirectories) await Promise.all(plan.brokerIds.map((id) => cluster.node(id).format()))
     await this.#stage.within(PEACE_MS, () => 'the cluster starts', cluster.start())
     const work = workOf(this.#stage)
-    // Disable retention: the records have timestamp 0 and must all survive until the end.
+    // Disable retention: the records have timestamps in 1970 and must all survive until the end.
     this.#stage.topicId = await this.#createTopic(
       { name: TOPIC, configs: { 'retention.ms': '-1' } },
       this.#stage.partitionIndexes.length,
@@ -114,7 +117,8 @@ export class ClusterStory {
       await this.#faults.play(turn)
       if (outage !== undefined) {
         await this.#endFaults()
-        // With two replicas, the only one that may lead after further faults can be the broken one.
+        // Check again only with three replicas. With two, the other faults may leave the broken replica as the only
+        // eligible leader.
         if (replicationFactor > 2) await check!.run(outage, PEACE_MS)
         if (turns[index + 1]?.outage === 'continued') continue
         stage.noteFault(`outage of ${outage.nodeId} ends`)
@@ -148,7 +152,7 @@ export class ClusterStory {
         const folder = `${name}-${partitionIndex}`
         const start = await this.#offsetOf(name!, partitionIndex, 'earliest')
         const end = await this.#offsetOf(name!, partitionIndex, 'latest')
-        // The share coordinator deletes what its snapshots replace.
+        // The share coordinator deletes records that its snapshots have replaced, so its topic may start at any offset.
         const deletedBelow = name === SHARE_GROUP_STATE ? start : (this.#stage.deletedBelow.get(folder) ?? 0)
         demand(start <= deletedBelow, () => `${folder} begins at ${start}, and should have ${deletedBelow}`)
         ranges.set(folder, { start, end, deletedBelow })

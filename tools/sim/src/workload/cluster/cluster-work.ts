@@ -5,7 +5,7 @@ import type { ClusterStage } from './cluster-stage.ts'
 
 /** An application that runs alongside the plain clients and does its own checks. */
 export interface ClusterWork {
-  /** The topics that it needs, with their settings. */
+  /** The topics that the application needs, with their settings. */
   readonly topics: readonly { readonly name: string; readonly configs?: Readonly<Record<string, string>> }[]
   /** Runs until the faults end, finishes its pending work, and rejects if a check fails. */
   run(): Promise<void>

@@ -23,7 +23,8 @@ export class CompactionWork implements ClusterWork {
 
   constructor(stage: ClusterStage) {
     this.#stage = stage
-    // As in Kafka, a replica that is down for longer than tombstones are kept never learns of those deletions.
+    // Keep tombstones longer if the run has an outage. As in Kafka, a replica that is down for longer than
+    // `delete.retention.ms` never learns of the deletions.
     const hasOutage = stage.plan.turns.some(({ outage }) => outage !== undefined)
     const configs = {
       'cleanup.policy': 'compact',

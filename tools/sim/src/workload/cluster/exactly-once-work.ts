@@ -143,7 +143,7 @@ export class ExactlyOnceWork implements ClusterWork {
     })
     const producer = client.producer({ transactionalId: name, transactionTimeoutMs: 10_000, ...PATIENCE })
     while (!this.#isCopied) {
-      // After the faults, the backlog is copied in few transactions.
+      // After the faults have ended, poll more records at a time, to copy the backlog in few transactions.
       const { isOver } = this.#stage
       const records = await consumer.poll({ timeoutMs: 200, recordsMax: isOver ? 500 : 1 + random.integer(20) })
       if (records.length === 0) continue
@@ -156,7 +156,7 @@ export class ExactlyOnceWork implements ClusterWork {
   }
 
   async #readCopies(client: Client): Promise<void> {
-    // While nothing arrives, the reader asks less often.
+    // Back off while no records arrive.
     for (let emptyCount = 0; !this.#isCopied; emptyCount += 1) {
       await this.#stage.backOff(2 + emptyCount)
       for (const [partition, read] of this.#read.entries()) {

@@ -13,7 +13,10 @@ export function checksTransactions({ plan }: ClusterStage): boolean {
   return plan.healthCheck !== undefined && plan.work === 'exactly once'
 }
 
-/** Before the first fault, every write succeeds at its first attempt, no transaction fails, and no leader or ISR changes. */
+/**
+ * Checks a cluster before the first fault: every write must succeed at its first attempt, no transaction may fail, and
+ * no leader or ISR may change.
+ */
 export async function checkHealthyCluster(stage: ClusterStage): Promise<void> {
   const client = new ClusterClient(stage, 'healthy client')
   const describe = async () =>
@@ -30,7 +33,10 @@ export async function checkHealthyCluster(stage: ClusterStage): Promise<void> {
   demand(before === after, () => `the partitions of a healthy cluster changed from ${before} to ${after}`)
 }
 
-/** Commits transactions back to back, so that each overtakes the markers of the previous one. None may fail. */
+/**
+ * Commits transactions back to back, so that each may start before the markers of the previous one are written. None
+ * may fail.
+ */
 export async function checkHealthyTransactions(stage: ClusterStage): Promise<void> {
   const { world, plan } = stage
   const random = world.random.fork('healthy transactions')
@@ -47,7 +53,8 @@ export async function checkHealthyTransactions(stage: ClusterStage): Promise<voi
           )
         const sendOffsets = () =>
           transaction.sendOffsets([{ topic: TRANSACTIONS_TOPIC, partition: 0, offset: number }], 'payers')
-        // Only the first step of a transaction can meet a marker of the previous one.
+        // Vary which step comes first, because only the first step of a transaction can race with the previous
+        // transaction's markers.
         for (const step of hasOffsets ? random.shuffled([send, sendOffsets]) : [send]) await step()
       })
     } catch (error) {

@@ -8,7 +8,10 @@ import type { Outage } from './outage.ts'
 
 type Topics = Awaited<ReturnType<ClusterClient['topicsOn']>>
 
-/** A follower on a failed disk that kept fetching would be back in the ISR within this time. */
+/**
+ * How long to check that a replica on a failed disk stays out of the ISR. A follower that kept fetching would rejoin
+ * within this time.
+ */
 const REJOIN_MS = 2_500
 const WRITE_MS = 4_000
 const TOPIC_RESOURCE = 2
@@ -17,7 +20,7 @@ const TOPIC_RESOURCE = 2
 export class OutageCheck {
   readonly #stage: ClusterStage
   readonly #inspector: ClusterClient
-  /** Connects before the outage, so it has to find the new leaders by itself. */
+  /** A client that connects before the outage, and so has to discover the new leaders by itself. */
   readonly #application: Client
   #writtenCount = 0
 
@@ -27,12 +30,15 @@ export class OutageCheck {
     this.#application = clientOn(stage, 'application')
   }
 
-  /** Call before the outage begins. */
+  /** Connects the application's client by producing a record. Call it before the outage begins. */
   connect(limitMs: number): Promise<void> {
     return this.#stage.until(limitMs, () => this.#write(0))
   }
 
-  /** Within `limitMs`, all partitions have healthy leaders that every broker agrees on, and accept records again. */
+  /**
+   * Checks that, within `limitMs`, all partitions have healthy leaders that every broker agrees on, and that partitions
+   * with enough replicas accept records again.
+   */
   async run(outage: Outage, limitMs: number): Promise<void> {
     const { world, plan } = this.#stage
     const endMs = world.nowMs + limitMs
@@ -66,7 +72,10 @@ export class OutageCheck {
     }
   }
 
-  /** A broker notices that it cannot store metadata only when there is some to store. */
+  /**
+   * Changes a topic setting, because a broker with a full disk notices that it cannot store metadata only when new
+   * metadata arrives.
+   */
   async #changeMetadata(): Promise<string | undefined> {
     const { world, servingBrokerIds } = this.#stage
     const configs = [{ name: 'max.message.bytes', configOperation: 0, value: String(1e6 + Math.round(world.nowMs)) }]
@@ -77,7 +86,7 @@ export class OutageCheck {
     return response?.responses[0]?.errorCode === 0 ? undefined : 'a topic setting cannot be changed'
   }
 
-  /** Returns no topics while a serving broker lags behind the controllers. */
+  /** Returns the current topic metadata, or an empty list while a serving broker lags behind the controllers. */
   async #newestTopics(): Promise<Topics> {
     const { metadataEnd, servingBrokerIds } = this.#stage
     if (metadataEnd === undefined || !servingBrokerIds.every((id) => this.#stage.knowsMetadata(id, metadataEnd)))
@@ -85,7 +94,10 @@ export class OutageCheck {
     return this.#inspector.topicsOn(servingBrokerIds[0]!)
   }
 
-  /** Every broker that clients can reach names the current leaders, or fails its readiness probe and does not respond. */
+  /**
+   * Looks for a reachable broker that reports stale leaders or the wrong readiness. The broken broker may instead not
+   * respond, if it also fails its readiness probe.
+   */
   async #findStaleLeader(outage: Outage, topics: Topics): Promise<string | undefined> {
     const { plan, cluster, machines } = this.#stage
     const expected = describeLeaders(topics)

@@ -14,12 +14,15 @@ export class Outage {
     this.#node = node
   }
 
-  /** A broker with one failed log directory keeps serving the other one. */
+  /**
+   * Whether the outage takes this node out of service. A broker with one failed log directory keeps serving from the
+   * other one.
+   */
   isOutOfService(id: number): boolean {
     return id === this.nodeId && this.kind !== 'failed directory'
   }
 
-  /** Whether the outage prevents that broker from storing the partition with this folder name. */
+  /** Whether the outage prevents broker `id` from storing the partition with this directory name. */
   affectsReplica(id: number, folder: string): boolean {
     if (id !== this.nodeId) return false
     if (this.kind !== 'failed directory') return true

@@ -20,7 +20,7 @@ class Failure extends Error {}
 export class GroupReader {
   readonly #options: GroupReaderOptions
   readonly #random: SeededRandom
-  /** Limit injected failures, or a large batch might never be processed. */
+  /** The number of handler errors still to inject. Without a limit, a large batch might never be processed. */
   #failuresLeft = 5
 
   constructor(options: GroupReaderOptions) {

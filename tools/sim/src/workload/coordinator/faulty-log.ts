@@ -23,7 +23,7 @@ export const LOG_AT_EASE: Readonly<LogConditions> = {
 
 /** Errors after which none of the appended batches are in the log. */
 const REFUSALS: readonly ErrorName[] = ['NOT_LEADER_OR_FOLLOWER', 'KAFKA_STORAGE_ERROR', 'NOT_ENOUGH_REPLICAS']
-/** Errors after which all appended batches are in the log, although the caller cannot know that. */
+/** Errors after which the appended batches are in the log anyway, although the caller cannot know that. */
 const DOUBTS: readonly ErrorName[] = ['NOT_ENOUGH_REPLICAS_AFTER_APPEND', 'REQUEST_TIMED_OUT']
 const BATCHES_PER_READ = 20
 const BATCH_BYTES_MAX = 1_048_588
@@ -97,7 +97,7 @@ export class FaultyLog {
     this.#underWay.clear()
   }
 
-  /** Keeps the last record of each key, as the cleaner does; tombstones may go too. */
+  /** Compacts the log: keeps only the last record of each key, and randomly also removes tombstones. */
   compact(): void {
     const lastOffsets = new Map<string, number>()
     for (const { key, offset } of this.#records()) lastOffsets.set(key, offset)

@@ -19,7 +19,10 @@ import { type Held, Work } from './work.ts'
 
 const NO_GENERATION = -1
 const COOPERATIVE = 'cooperative-sticky'
-/** Long enough for the slowest member's join. A shorter timeout would cause retries that delay the rebalance. */
+/**
+ * The timeout of JoinGroup and SyncGroup requests. It covers the slowest member's join, because retries would delay the
+ * rebalance.
+ */
 const JOIN_TIMEOUT_MS = 30_000
 
 /**

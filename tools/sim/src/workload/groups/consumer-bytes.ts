@@ -42,7 +42,7 @@ export function writeAssignment({ round, memberId, instanceId, partitions }: Giv
   return Uint8Array.from(writer.finish())
 }
 
-/** Decodes an assignment. Returns `undefined` if no group leader wrote these bytes. */
+/** Decodes an assignment. Returns `undefined` if the bytes are empty. */
 export function readAssignment(bytes: Uint8Array): GivenAssignment | undefined {
   if (bytes.length === 0) return undefined
   const reader = new Reader(bytes)

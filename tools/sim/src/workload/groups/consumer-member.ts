@@ -205,7 +205,7 @@ export class ConsumerMember implements Member {
         return
       case 'UNRELEASED_INSTANCE_ID':
       case 'GROUP_MAX_SIZE_REACHED':
-        // The group is full, so retry later as a new member.
+        // The group is full, or another process still holds the instance ID. Retry later as a new member.
         this.#stage.counts.refused += 1
         if (this.generation !== JOIN_EPOCH) this.#forget()
         await this.#client.sleep(1_000)
@@ -276,7 +276,7 @@ export class ConsumerMember implements Member {
 
   async #commit(partitions: Iterable<PartitionName>): Promise<void> {
     const answer = (await this.#work.commit(this, partitions)) as ErrorName | 'NONE'
-    // Membership errors need no handling here, because the next heartbeat reports them too.
+    // Membership errors in a commit response need no handling here, because the next heartbeat reports them too.
     demand(
       answer === 'NONE' || COMMIT_ERRORS.has(answer),
       () => `OffsetCommit of ${this.name} was answered with ${answer}`,

@@ -9,9 +9,14 @@ import type { GroupPlan } from './groups-plan.ts'
 import type { Member } from './member.ts'
 import type { MemberHost } from './member-host.ts'
 
-/** Much longer than any pause, request delay, session timeout or rebalance. */
+/**
+ * The time limit for a group to converge after the faults. It is much longer than any pause, request delay, session
+ * timeout or rebalance.
+ */
 const SETTLES_MS = 240_000
-/** Long enough for a final rebalance and the session timeouts of the last members. */
+/**
+ * The time limit for a group to become empty. It covers a final rebalance and the session timeouts of the last members.
+ */
 const EMPTIES_MS = 120_000
 /** The time after which all delayed requests have arrived. */
 const LATE_MS = 10_000

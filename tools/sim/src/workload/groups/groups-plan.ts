@@ -75,7 +75,10 @@ export type Trouble =
 
 export interface GroupsPlan {
   readonly config: GroupConfig
-  /** Whether the run has no faults, in which case no member may be removed from its group. */
+  /**
+   * Whether the run has no faults other than log compaction and topic changes, in which case no member may be removed
+   * from its group.
+   */
   readonly isGentle: boolean
   readonly topics: readonly { readonly name: string; readonly partitionCount: number }[]
   readonly groups: readonly GroupPlan[]
@@ -198,12 +201,14 @@ interface GroupDraw {
 
 function drawGroup(random: SeededRandom, draw: GroupDraw): GroupPlan {
   const drawn = random.pick(ALL_STYLES)
-  // A protocol switch costs a member its membership, and is rejected for a group above the size limit.
+  // Avoid mixed protocols in fault-free and size-limited runs: a member loses its membership when it switches
+  // protocols, and a group above the size limit rejects the switch.
   const style = (draw.isGentle || draw.isLimited) && drawn === 'mixed' ? 'consumer' : drawn
   const names = draw.topics.map(({ name }) => name)
   const topics = names.filter(() => random.chance(0.7))
   if (topics.length === 0) topics.push(random.pick(names))
-  // A returning static member would find the group full, because its old entry counts, as in Kafka.
+  // Use no static members in a size-limited group. A returning one would find the group full, because its old entry
+  // counts, as in Kafka.
   const staticShare = draw.isLimited ? 0 : random.pick([0, 0, 0.5, 1])
   const restlessness = draw.isGentle ? 0 : random.pick([0, 0.5, 1, 3])
   const groupId = `group-${draw.index}`

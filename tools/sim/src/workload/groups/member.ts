@@ -5,7 +5,7 @@ import type { Held } from './work.ts'
 
 /** One incarnation of a group member, of either protocol. */
 export interface Member extends Owner {
-  /** The existing topics that the member subscribes to. */
+  /** The topics that the member subscribes to, by name or by pattern. */
   readonly topics: readonly string[]
   readonly held: ReadonlyMap<PartitionName, Held>
   /** Whether the member was permanently fenced. */

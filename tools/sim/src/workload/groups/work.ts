@@ -24,7 +24,7 @@ export interface Held extends Possession {
   position: number | undefined
 }
 
-/** Errors that a consumer-protocol member gets if its epoch is out of date. */
+/** Errors that a consumer-protocol member gets if its epoch is out of date or it was removed from the group. */
 const NO_MEMBER_ERRORS: ReadonlySet<ErrorName> = new Set(['STALE_MEMBER_EPOCH', 'UNKNOWN_MEMBER_ID'])
 
 /** A member's partitions and its position in each. */
@@ -41,7 +41,7 @@ export class Work {
     this.#versions = versions
   }
 
-  /** Takes ownership of partitions. `idOf` returns topic IDs if the coordinator provided them. */
+  /** Takes ownership of partitions. `idOf` returns a partition's topic ID, if it is known. */
   take(partitions: readonly PartitionName[], lostJoinsBefore: number, idOf: IdOf = () => undefined): void {
     const sinceMs = this.#stage.world.nowMs
     for (const partition of partitions) {

@@ -27,7 +27,7 @@ interface Run {
 const CONTEXT = { apiVersion: 0, principal: 'User:ANONYMOUS' }
 const CLUSTER_WIDE = { resourceType: 4, resourceName: '' }
 const SETTINGS = ['log.retention.ms', 'log.flush.interval.messages', 'log.roll.ms', 'message.max.bytes']
-/** Longer than the interval between the controller's retention checks. */
+/** The idle time at the end of a run, which is longer than the interval between the controller's retention checks. */
 const QUIET_MS = 200_000
 
 /** Repeatedly starts and ends the controller, and checks what each startup recovers. */

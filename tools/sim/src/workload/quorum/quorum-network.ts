@@ -6,7 +6,7 @@ export class QuorumNetwork {
   readonly #world: World
   readonly #random: SeededRandom
   readonly #transitMs: readonly [number, number]
-  /** Blocked one-way links, keyed by `from to`. */
+  /** The time until which each one-way link is blocked, keyed by `from to`. */
   readonly #cut = new Map<string, number>()
 
   constructor(world: World, random: SeededRandom, transitMs: readonly [number, number]) {

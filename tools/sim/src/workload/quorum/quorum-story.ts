@@ -5,7 +5,7 @@ import type { QuorumTrouble } from './quorum-plan.ts'
 import type { QuorumReplica } from './quorum-replica.ts'
 import type { QuorumStage } from './quorum-stage.ts'
 
-/** After the faults end, the longest time without progress before all nodes have the same records. */
+/** The time limit for progress after the faults end, while the run waits for all nodes to have the same records. */
 const PEACE_MS = 20_000
 
 /** Injects the planned faults and then waits for the quorum to converge. */
@@ -88,7 +88,8 @@ export class QuorumStory {
         victim.resign()
         return
       case 'new-disk': {
-        // Protect voters' disks: a quorum cannot survive a majority losing their data, even one at a time.
+        // Replace only the disks of observers: a quorum cannot survive a majority of its voters losing their data, even
+        // one at a time.
         const isVoter = replicas.some((replica) => replica.votersOnDisk().some(({ id }) => id === victim.id))
         if (isVoter || !this.#stage.plan.isDynamic) return
         victim.replaceDisk()

@@ -28,7 +28,7 @@ export interface StoragePlan {
   readonly config: StorageConfig
   readonly logCount: number
   readonly lives: readonly StorageLife[]
-  /** Whether all logs are compacted, with mostly transactional appends and frequent flushes. */
+  /** Whether all logs are compacted, with more transaction markers and more frequent flushes. */
   readonly isCompacting: boolean
   /** Whether rebuildable small files are damaged or deleted before each startup. */
   readonly losesFiles: boolean

@@ -22,7 +22,7 @@ export class StorageLives {
   readonly #operations: Operations
   readonly #random: SeededRandom
   readonly #losses: SeededRandom
-  /** Whether the machine has lost power since the last append. */
+  /** Whether the machine has lost power since the logs were last checked after a startup. */
   #hasCrashed = false
   #rotted = new Map<LogModel, number>()
   #errorsSeen = 0
@@ -108,7 +108,7 @@ export class StorageLives {
   async #open(): Promise<StorageRun> {
     const { node, plan, world, models } = this.#stage
     const { workers, ...platform } = node.restart()
-    // A lost index may not be rebuilt until a read needs it.
+    // Skip the index check in runs that damage files, because a lost index may not be rebuilt until a read needs it.
     if (plan.losesFiles) {
       const lost = await loseSomeFiles(platform.disk, node.disk.volume, this.#losses)
       tell(this.#stage, 'lose', undefined, Object.fromEntries(lost))

@@ -37,7 +37,7 @@ export function drawInput(world: World, { keyCount, eventCount }: StreamsPlan, s
   }
 }
 
-/** Spreads the input over `lengthMs`, so that faults meet work in progress. */
+/** Produces the input gradually over `lengthMs`, so that faults occur while records are being processed. */
 export async function writeInput(client: Client, input: StreamsInput, lengthMs: number): Promise<void> {
   const producer = client.producer()
   for (let round = 0; round < ROUNDS; round++) {

@@ -5,10 +5,10 @@ import type { StreamsPlan } from './streams-plan.ts'
 import { APPLICATION_ID, outputTopics } from './streams-program.ts'
 
 const keyValueStores = ['sequences', 'totals', 'owners']
-/** A key in the changelog of a window store ends with the window's start and a sequence number. */
+/** The length of the suffix of a window store's changelog key: the window's start time and a sequence number. */
 const WINDOW_SUFFIX_BYTES = 12
 
-/** Reads what the application has committed, and what its instances hold. */
+/** Reads the application's committed output and the contents of its instances' state stores. */
 export class StreamsInspector {
   readonly #client: Client
   readonly #plan: StreamsPlan
@@ -18,7 +18,7 @@ export class StreamsInspector {
     this.#plan = plan
   }
 
-  /** Whether every task runs, has committed all of its input, and every standby has caught up. */
+  /** Whether every active task is running and has committed all its input, and every standby task has caught up. */
   async isSettled(apps: readonly KafkaStreams[]): Promise<boolean> {
     if (apps.some(({ state }) => state !== 'running')) return false
     const tasks = apps.flatMap((app) => app.metadataForLocalThreads().flatMap((thread) => thread.tasks))

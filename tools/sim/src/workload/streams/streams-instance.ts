@@ -34,7 +34,7 @@ export class StreamsInstance {
     this.#random = parts.world.random.fork(name)
   }
 
-  /** Does not wait for the start, so that faults can hit it too. */
+  /** Starts the instance without waiting for its startup, so that faults can also occur during startup. */
   start(): void {
     const { plan, bootstrapServers, onViolation } = this.#parts
     const platform = this.node.restart()

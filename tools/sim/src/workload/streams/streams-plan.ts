@@ -36,7 +36,7 @@ export const SESSION_TIMEOUT_MS = 6_000
 export function drawStreamsPlan(random: SeededRandom): StreamsPlan {
   const instanceCount = 1 + random.integer(3)
   const all = [...instanceFaults, ...quietFaults, ...zombieFaults]
-  // A seed uses only some kinds, so that each kind also occurs several times in a row.
+  // Each seed uses a random subset of the fault kinds, so that the same kind often occurs several times in a row.
   const kinds = random.shuffled(all).slice(0, random.pick([2, 4, all.length]))
   const groupProtocol = random.fork('protocol').pick(['classic', 'streams'] as const)
   return {
@@ -76,7 +76,10 @@ export function drawStreamsPlan(random: SeededRandom): StreamsPlan {
   }
 }
 
-/** Without transactions, nothing fences a zombie's old values out of a changelog. Kafka has the same limit. */
+/**
+ * Whether the state stores must be correct. With `at_least_once`, nothing stops a zombie instance from writing stale
+ * values to a changelog. Kafka has the same limitation.
+ */
 export function hasReliableState({ settings, faults }: StreamsPlan): boolean {
   const hasZombies = faults.some(({ kind }) => zombieFaults.some((one) => one === kind))
   return settings.processingGuarantee === 'exactly_once_v2' || !hasZombies

@@ -67,7 +67,10 @@ export function streamsProgram(plan: StreamsPlan, onEvent: () => Promise<void> |
   return builder.build()
 }
 
-/** Numbers the events of each key. A gap or a repeated number shows a store that was ahead or behind. */
+/**
+ * Creates a processor that numbers the events of each key. A skipped or repeated number reveals a state store that was
+ * ahead of or behind the committed input.
+ */
 function numbering(): FixedKeyProcessor<string, string, string> {
   let context: FixedKeyProcessorContext<string, string>
   return {

@@ -18,7 +18,7 @@ export interface CallOptions {
 }
 
 const CONNECTIONS = 2
-/** Longer than any request that gets a response. */
+/** The connection's request timeout, which is longer than any request takes that eventually gets a response. */
 const CONNECTION_TIMEOUT_MS = 20_000
 
 /** A client machine that uses several connections, so that its requests can be reordered. */

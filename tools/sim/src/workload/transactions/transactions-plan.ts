@@ -20,9 +20,14 @@ export interface TransactionalClientPlan {
   readonly thinksMs: readonly [number, number]
   /** The probability of freezing for longer than the transaction timeout. */
   readonly dozes: number
-  /** The probability that a request is sent only after the client has abandoned it. */
+  /**
+   * The probability that a request is delayed by up to `LATE_MS_MAX`, possibly until after the client has abandoned it.
+   */
   readonly lateness: number
-  /** The producer's start time. A fenced producer also waits before it reclaims its ID. */
+  /**
+   * The delay before the producer starts. `returnMs` is the range of delays before a fenced producer reclaims its
+   * transactional ID.
+   */
   readonly startMs: number
   readonly returnMs: readonly [number, number]
 }
@@ -41,7 +46,7 @@ export interface TransactionsPlan {
   readonly lastLifeMs: number
   readonly network: 'calm' | 'slow' | 'reset'
   readonly disk: 'sound' | 'slow'
-  /** The client's request timeout. */
+  /** How long a client waits for a response before it abandons the request. */
   readonly patienceMs: number
   /** The one-way latency between partitions and the coordinator, or `undefined` if they are on the same broker. */
   readonly coordinatorMs: readonly [number, number] | undefined
