@@ -181,31 +181,33 @@ describe('close', () => {
   )
 })
 
-describe('pausing', () => {
+describe('a pause', () => {
   const both = [0, 1].map((partition) => ({ topic: 'b', partition }))
 
   it.each([
     ['of all partitions', undefined, false, 0],
     ['of named partitions', both, false, 1],
     ['that is sticky', both, true, 0],
-  ] as const)('%s survives rebalances', (_name, partitions, isSticky, deliveredCount) =>
-    play(async (stage, client) => {
-      const first = collect(client, { topics: 'b' })
-      await stage.until(() => first.consumer.assigned.length === 2)
-      first.consumer.pause(partitions, { isSticky })
-      const second = collect(stage.client(), { topics: 'b' })
-      await stage.until(() => second.consumer.assigned.length === 1 && first.consumer.assigned.length === 1)
-      await second.consumer.close()
-      await stage.until(() => first.consumer.assigned.length === 2)
-      await client.produce(
-        'b',
-        both.map(({ partition }) => ({ partition, value: 'x' })),
-      )
-      await stage.world.sleep(3_000)
-      expect(first.seen).toHaveLength(deliveredCount)
-      first.consumer.resume(partitions)
-      await stage.until(() => first.seen.length === 2)
-    }),
+  ] as const)(
+    '%s applies to a partition that returns after a rebalance only if it is sticky or covers all partitions',
+    (_name, partitions, isSticky, deliveredCount) =>
+      play(async (stage, client) => {
+        const first = collect(client, { topics: 'b' })
+        await stage.until(() => first.consumer.assigned.length === 2)
+        first.consumer.pause(partitions, { isSticky })
+        const second = collect(stage.client(), { topics: 'b' })
+        await stage.until(() => second.consumer.assigned.length === 1 && first.consumer.assigned.length === 1)
+        await second.consumer.close()
+        await stage.until(() => first.consumer.assigned.length === 2)
+        await client.produce(
+          'b',
+          both.map(({ partition }) => ({ partition, value: 'x' })),
+        )
+        await stage.world.sleep(3_000)
+        expect(first.seen).toHaveLength(deliveredCount)
+        first.consumer.resume(partitions)
+        await stage.until(() => first.seen.length === 2)
+      }),
   )
 })
 

@@ -276,7 +276,8 @@ function drawVersions(random: SeededRandom, style: GroupStyle): MemberVersions {
     commit: speaksConsumer ? 9 : of(7, 9),
     fetch: speaksConsumer ? 9 : of(5, 9),
     beat: of(0, 1),
-    // Before version 2, a removed member looks like a new one and keeps its partitions for a while.
+    // Subscriptions before version 2 have no generation, so a removed member cannot be told from a new one, and keeps its
+    // partitions for a while.
     subscription: style === 'mixed' ? of(2, 3) : isCooperative ? of(1, 3) : of(0, 3),
   }
 }

@@ -178,7 +178,7 @@ export class LogWrites {
     if (made === undefined) return
     const { batch } = made
     tell(this.#stage, 'mark', model, batch)
-    // The log may have forgotten the producer or lost its last batches.
+    // Expect the marker to be accepted, although a log that has lost the producer's state or last batches may reject it.
     batch.isExpected = true
     model.submit(batch)
     const { flushMessages } = model.config
