@@ -1,4 +1,7 @@
-/** Java's clients ignore a listener name, as in `PLAINTEXT://host:9092`. A web address is still a mistake. */
+/**
+ * Matches a listener name before an address, as in `PLAINTEXT://host:9092`, which Java's clients ignore. It does not
+ * match `http://` or `https://`, so a web address is still rejected.
+ */
 const LISTENER_NAME = /^(?!https?:)[\w.-]+:\/\//i
 
 /**

@@ -131,7 +131,8 @@ export class Client implements Router {
       reconnectBackoffMs: config.reconnectBackoffMs,
       reconnectBackoffMaxMs: config.reconnectBackoffMaxMs,
       ...(logger !== undefined && { logger }),
-      // Servers and the KafkaJS API pass a platform with a logger, and report outages themselves.
+      // Outages are logged only if the application passed `logger`. Ottla's servers and the KafkaJS API supply their
+      // logger through the platform, and report outages themselves.
       ...(options.logger !== undefined && { outageLogger: logger }),
       ...(config.connectionsMaxIdleMs >= 0 && { idleMsMax: config.connectionsMaxIdleMs }),
       ...connectionSecurity(config, options, { ...options.platform, ...(logger !== undefined && { logger }) }),

@@ -65,7 +65,7 @@ describe('Cluster', () => {
       const client = new Client({ bootstrapServers, platform: world.node('client').platform })
       await client.cluster.refresh({ topics: [] })
       const producing = await client.cluster.connection(1, 'produce')
-      // A machine that loses power closes neither this connection nor the one for metadata.
+      // The broker's machine loses power, which closes neither the producing connection nor the metadata connection.
       world.node('silent').crash()
       await expect(producing.send(metadataApi, { topics: [] })).rejects.toMatchObject({ kind: 'timeout' })
       expect((await client.cluster.refresh({ topics: [] })).brokers.get(1)?.host).toBe('other')

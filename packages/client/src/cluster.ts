@@ -123,8 +123,8 @@ export class Cluster {
   }
 
   /**
-   * Refreshes the topics that `topics` returns every `metadata.max.age.ms`, or every `maxAgeMs` if that is shorter. Returns a
-   * function that stops it.
+   * Refreshes the metadata of the topics that `topics` returns, every `metadata.max.age.ms` or every `maxAgeMs` if that
+   * is shorter. Returns a function that stops the refreshes.
    */
   keepFresh(topics: () => 'all' | Iterable<string>, maxAgeMs = Number.POSITIVE_INFINITY): () => void {
     if (maxAgeMs < this.#refreshIntervalMs) {
@@ -179,7 +179,10 @@ export class Cluster {
     return broker === undefined ? undefined : this.#pool.opened(broker.host, broker.port, purpose)
   }
 
-  /** Closes all connections of a purpose that belongs to a single consumer. */
+  /**
+   * Closes all connections that were opened for `purpose`. Use it for a purpose that belongs to a single consumer, such
+   * as `fetch:2`.
+   */
   closeConnections(purpose: ConnectionPurpose): void {
     this.#pool.closePurpose(purpose)
   }

@@ -30,7 +30,7 @@ export class MetadataRefresher {
   #failingSinceMs: number | undefined
   #next: Round | undefined
   #isRunning = false
-  /** The topics of the last request. Requesting only these again waits for the backoff. */
+  /** The topics of the last metadata request. A new request that adds no other topic waits for the backoff. */
   #lastTopics: ReadonlySet<string> = new Set()
   #lastAtMs = Number.NEGATIVE_INFINITY
 
@@ -64,7 +64,7 @@ export class MetadataRefresher {
     this.#isRunning = true
     while (this.#next !== undefined) {
       await this.#backOff(this.#next)
-      // Calls made during the backoff belong to this round; later calls start the next one.
+      // Calls made during the backoff share this request; later calls share the next request.
       const round = this.#next
       this.#next = undefined
       try {
@@ -79,7 +79,7 @@ export class MetadataRefresher {
     this.#isRunning = false
   }
 
-  /** Waits for the backoff, unless the round includes a topic that the last request did not. */
+  /** Waits for the backoff, unless the next metadata request includes a topic that the last request did not. */
   async #backOff({ topics, toCreate }: Round): Promise<void> {
     const delayMs = this.#lastAtMs + this.#backoffMs - this.#clock.monotonicMs()
     const isNew = (topic: string) => !this.#lastTopics.has(topic)

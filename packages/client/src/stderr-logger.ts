@@ -35,7 +35,8 @@ function formatField(name: string, value: unknown): string {
 }
 
 function toPrintable(this: Record<string, unknown>, key: string, value: unknown): unknown {
-  // `value` is the result of `toJSON`, which for the errors of HTTP clients includes the request headers.
+  // Use the original property, because `value` has already been through `toJSON`, and for the errors of HTTP clients
+  // that result includes the request headers.
   const original = this[key]
   if (original instanceof Error) return describeFailure(original)
   return typeof value === 'bigint' ? String(value) : value

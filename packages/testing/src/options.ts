@@ -34,7 +34,10 @@ export interface BrokerOptions {
   readonly host?: string
   /** The host that is advertised to clients, if it differs from `host`. Clients in containers need it. */
   readonly advertisedHost?: string
-  /** Requires TLS, and with `'mutual'` also a client certificate. Get both from `kafka.certificates()`. */
+  /**
+   * Requires TLS, and with `'mutual'` also a client certificate. `kafka.certificates()` returns the CA and client
+   * certificates.
+   */
   readonly tls?: boolean | 'mutual'
   /** Passwords by user name. Clients must authenticate as one of these users, with PLAIN or SCRAM. */
   readonly users?: Readonly<Record<string, string>>

@@ -1,4 +1,5 @@
-// The declaration file needs an import of vitest to extend its types, and keeps only this form of import.
+// The generated declaration file must import vitest to extend its types, and the compiler keeps only a side-effect
+// import there.
 import 'vitest'
 import { afterAll, beforeAll, expect } from 'vitest'
 import { type KafkaMatchers, matchers } from './matchers.ts'

@@ -29,7 +29,8 @@ const POLL_MAX_MS = 100
 export async function settle<Value>({ look, timeout }: Condition<Value>, wanted = true): Promise<Verdict<Value>> {
   const deadlineMs = realTime.monotonicMs() + millisecondsOf(timeout)
   for (let pauseMs = POLL_MS; ; pauseMs = Math.min(POLL_MAX_MS, pauseMs * 1.2)) {
-    // Decided before the check, so that a stalled machine still checks once after the deadline.
+    // Check the deadline before the condition, so that the condition is checked once more after the deadline even if
+    // the machine has stalled.
     const isLast = realTime.monotonicMs() >= deadlineMs
     const verdict = await look()
     if (verdict.holds === wanted || isLast) return verdict

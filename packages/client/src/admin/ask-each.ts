@@ -132,7 +132,8 @@ export function atController(router: Router): Asking<unknown, unknown>['place'] 
 }
 
 /**
- * A new topic takes a moment to reach every broker. After this many attempts, an unknown topic is reported as an error.
+ * How many attempts treat an unknown topic as transient, because a new topic takes a moment to reach every broker.
+ * After that, the error is reported.
  */
 const ATTEMPTS_UNKNOWN = 3
 

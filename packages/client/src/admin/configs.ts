@@ -77,7 +77,10 @@ export interface ConfigSetting {
   /** All sources that define this setting, in order of precedence. Requires `includeSynonyms`. */
   readonly synonyms: readonly { readonly name: string; readonly value: string | null; readonly source: ConfigSource }[]
   readonly documentation: string | undefined
-  /** When the value was set; requires `includeTimes`. If `isExact` is false, the value was set before this time. */
+  /**
+   * When the value was set; requires `includeTimes`. If `isExact` is false, the value was set at some point before
+   * `timeMs`.
+   */
   readonly since?: { readonly timeMs: number; readonly isExact: boolean }
 }
 

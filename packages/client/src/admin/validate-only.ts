@@ -3,8 +3,8 @@ import { ClientError } from '../errors.ts'
 const LOOKALIKE = /^(is)?[_-]?(dry[_-]?run|validate([_.-]?only)?)$/i
 
 /**
- * Reads `validateOnly`, and rejects other spellings of it, with which a call that was meant as a check would change the
- * cluster. Other unknown options are allowed, because callers may pass a larger object.
+ * Reads the `validateOnly` option and throws if it is misspelled, because the intended dry run would otherwise change
+ * the cluster. Other unknown options are allowed, because callers may pass a larger object.
  */
 export function readValidateOnly(options: { readonly validateOnly?: boolean }): boolean {
   if (options.validateOnly !== undefined) return options.validateOnly

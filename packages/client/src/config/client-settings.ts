@@ -61,7 +61,8 @@ export const withoutEffect: ReadonlySet<string> = new Set([
   'bootstrap.controllers',
   // The store type is detected from the file, and Node chooses the TLS protocol.
   ...['ssl.truststore.type', 'ssl.keystore.type', 'ssl.protocol'],
-  // TLS belongs to the client, but a producer that is given the same properties file must not reject these.
+  // Only the client uses the TLS store passwords, but a producer that is given the same properties file must not reject
+  // them.
   ...['ssl.truststore.password', 'ssl.keystore.password'],
   ...['ssl.provider', 'ssl.keymanager.algorithm', 'ssl.trustmanager.algorithm', 'ssl.secure.random.implementation'],
   // Tokens are refreshed on demand, and Java classes cannot be loaded.

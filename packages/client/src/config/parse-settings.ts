@@ -23,7 +23,7 @@ export interface ParseOptions {
   readonly owner: string
   /** The names of additional options that the caller parses itself. */
   readonly others?: readonly string[]
-  /** Maps other clients' option names to ours, for suggestions. */
+  /** Maps the option names of other Kafka clients to this client's names, for suggestions in error messages. */
   readonly elsewhere?: Readonly<Record<string, string>>
   /** Identifies Java client settings that are accepted but ignored, so that a properties file can be shared. */
   readonly withoutEffect?: (name: string) => boolean

@@ -18,7 +18,7 @@ export interface SettingsByOwner {
   readonly unknown: readonly { readonly name: string; readonly nearest: string | undefined }[]
 }
 
-/** Java client settings that an option replaces here, or that only other tools use. */
+/** Matches the Java client settings that this client replaces with an option, or that only other tools use. */
 const elsewhere = /^((key|value)\.(de)?serializer|partitioner\.class|interceptor\.classes|default\.api\.timeout\.ms)$/
 
 /**

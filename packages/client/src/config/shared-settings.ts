@@ -17,7 +17,8 @@ export function pickSharedSettings(options: object, config: Readonly<Record<stri
 
 /** Adds the client's settings to the options of a producer that does not set them itself. */
 export function inheritSettings<Options extends object>(options: Options, shared: SharedSettings): Options {
-  // The producer's own delivery timeout may be shorter than the client's request timeout, which is not a valid pair.
+  // A producer that sets its own `delivery.timeout.ms` does not inherit `request.timeout.ms`: the inherited value could
+  // exceed the delivery timeout, which is invalid.
   const hasDeadline = isSettingGiven(options, 'delivery.timeout.ms')
   const inherited = [...shared].filter(
     ([name]) => !isSettingGiven(options, name) && !(hasDeadline && name === 'request.timeout.ms'),

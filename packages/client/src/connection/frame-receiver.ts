@@ -105,7 +105,10 @@ export class FrameReceiver {
     this.#position = 0
   }
 
-  /** Returns the frame in `room` if it is complete. Otherwise grows the buffer if it is full. */
+  /**
+   * Returns the frame that is being assembled in the buffer `room`, if it is complete. Otherwise grows that buffer if
+   * it is full.
+   */
   #grown(room: Uint8Array): Uint8Array | undefined {
     const frameBytes = this.#frameBytes
     if (this.#roomBytes === frameBytes) {
@@ -151,6 +154,9 @@ export class FrameReceiver {
 }
 
 const NOTHING = new Uint8Array(0)
-/** A frame's initial buffer size, and the bytes allocated per byte received. Untouched memory is not resident. */
+/**
+ * A frame's buffer starts at `ROOM_BYTES_MIN`, and may grow to `ROOM_FACTOR` times the bytes received so far. The
+ * unused part costs little, because untouched memory is not resident.
+ */
 const ROOM_BYTES_MIN = 4 * 1024
 const ROOM_FACTOR = 16

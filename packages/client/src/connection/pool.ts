@@ -19,7 +19,10 @@ export interface PoolOptions extends Omit<ConnectionOptions, 'host' | 'port' | '
   readonly outageLogger?: Logger | undefined
 }
 
-/** A single failure is common, for example at a bootstrap server that is gone, and is handled by trying another broker. */
+/**
+ * The number of failures of one address before a warning is logged. A single failure is common, for example at a
+ * bootstrap server that is gone, and is handled by trying another broker.
+ */
 const WARN_AFTER_FAILURES = 3
 const WARN_INTERVAL_MS = 30_000
 

@@ -40,7 +40,10 @@ export class Session {
     this.#renewAtMs = this.#clock.monotonicMs() + renewAfterMs
   }
 
-  /** Whether the request must be passed to `hold`. Starts reauthentication if it is due. */
+  /**
+   * Whether a request of this API must wait for reauthentication, in which case the caller passes it to `hold`. Starts
+   * reauthentication if it is due.
+   */
   isHolding(apiKey: number): boolean {
     const isRenewing = this.#held !== undefined
     if (!isRenewing && this.#renewAtMs === Number.POSITIVE_INFINITY) return false

@@ -134,7 +134,8 @@ export class Assignment implements AssignmentOwner {
   stopAll(): void {
     for (const partition of this.#partitions.values()) {
       partition.isLeaving = true
-      // Records in processing no longer belong to this consumer, so nothing waits for them.
+      // The records that are still being processed no longer belong to this consumer. Resetting the position stops
+      // anything from waiting for them.
       partition.moveTo(undefined)
     }
     this.#options.handlers.onLeaving?.(this.partitions.map(plain))

@@ -3,7 +3,7 @@ import type { Clock, LogFields, Logger, Timer } from '@ottla/platform'
 export interface BlockWatchOptions {
   readonly clock: Clock
   readonly logger: Logger | undefined
-  /** The longest block that does not delay heartbeats. */
+  /** The longest time for which code may block the event loop without delaying heartbeats. */
   readonly limitMs: number
 }
 
@@ -38,7 +38,7 @@ export class BlockWatch {
   check(sinceMs: number, nowMs: number, describe: () => LogFields): void {
     const { limitMs, logger } = this.#options
     if (this.#timer === undefined || nowMs - sinceMs <= limitMs) return
-    // The timer runs twice per limit unless the event loop is blocked.
+    // The timer fires twice every `limitMs`, so a longer gap since its last run means that the event loop was blocked.
     const blockedMs = Math.round(nowMs - Math.max(this.#turnedMs, sinceMs))
     if (blockedMs <= limitMs) return
     this.#turnedMs = nowMs

@@ -5,8 +5,9 @@ import { OwnCaller } from './own-caller.ts'
 /** How long `close` waits by default for a handler or a loop body. */
 export const STEP_CLOSE_MS = 30_000
 /**
- * How long `close` waits by default for the records of `poll`, which nobody may be processing. It also applies to a
- * loop that awaits `close`, because the same function may be running the loop of another consumer.
+ * The shorter default timeout of `close`. It applies to records that `poll` returned, because the application may not
+ * be processing them at all. It also applies if a `for await` loop seems to be awaiting `close`: the same function may
+ * be running the loop of another consumer.
  */
 export const SHORT_CLOSE_MS = 1_000
 

@@ -22,10 +22,16 @@ interface Waiter {
   readonly reject: (error: unknown) => void
 }
 
-/** Transaction markers do not end a poll, so this bounds the wait for an offset that ends in a marker. */
+/**
+ * The timeout of each poll. A transaction marker does not make a poll return, so this limits how long the reader takes
+ * to notice that it has passed a marker at the end of the log.
+ */
 const POLL_MS = 250
 const RETRY_BACKOFF = { backoffMs: 1_000, backoffMaxMs: 5_000 }
-/** An end offset is never reached if the log is truncated, so a long wait fetches the end offsets again. */
+/**
+ * How often a waiting reader fetches the end offsets again. If the log was truncated, the earlier end offset would
+ * never be reached.
+ */
 const END_CHECK_MS = 5_000
 
 /**
@@ -73,7 +79,10 @@ export class CompactedTopicReader {
     this.#following = this.#follow()
   }
 
-  /** Resolves when every record that was written before the call has been applied. Calls in the same turn share one request. */
+  /**
+   * Resolves when every record that was written before the call has been applied. Calls in the same event loop turn
+   * share one lookup of the end offsets.
+   */
   readToEnd(): Promise<void> {
     this.#nextRead ??= nextTurn(this.#client.clock).then(() => {
       this.#nextRead = undefined
@@ -94,8 +103,8 @@ export class CompactedTopicReader {
   }
 
   async #readToEnd(): Promise<void> {
-    // These end offsets include open transactions. Committed records may follow one, so the reader waits for its
-    // outcome.
+    // These end offsets include open transactions. Committed records may follow an open transaction, so the reader
+    // waits until it ends.
     const listEnds = () => this.#client.admin.partitions.offsetsAt(this.#partitions, 'latest')
     let ends = await listEnds()
     const isRead = () => ends.every((end, partition) => (this.#positions[partition] ?? 0) >= end)
@@ -124,7 +133,8 @@ export class CompactedTopicReader {
     for (let failureCount = 0; !signal.aborted; ) {
       try {
         if (consumer.assigned.length === 0) await consumer.assign(this.#partitions)
-        // A poll that does not wait moves the positions past the marker that may follow the records.
+        // After receiving records, poll again without waiting. That moves the positions past a transaction marker that
+        // may follow them.
         records = await consumer.poll({ timeoutMs: records.length > 0 ? 0 : POLL_MS })
         if (!records.every((record) => this.#apply(record))) break
         this.#positions = await Promise.all(this.#partitions.map((partition) => consumer.position(partition)))

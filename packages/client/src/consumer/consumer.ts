@@ -269,8 +269,8 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       }
       assigned.moveTo(position)
     } else {
-      // Only another move overrides this seek. Compare `progress`, because `version` also changes when records are
-      // refetched.
+      // Abandon this seek only if the position was moved again during the lookup. That is detected with `progress`,
+      // because `version` also changes when records are merely refetched.
       const { progress } = assigned
       const offset = await this.#withinApiTimeout('seek', this.#offsetAt(partition, position))
       if (assigned.progress !== progress) return
@@ -359,8 +359,8 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    */
   get groupMember(): { readonly groupId: string } & Committer {
     const { group, membership, assignment } = this.#parts
-    // After a rejoin the broker would accept these offsets from the new membership, although the records will be
-    // delivered again.
+    // Reject if a partition of the delivered records has been lost. After the consumer rejoins, the broker would accept
+    // their offsets, although the records will be delivered again.
     const lost = this.#delivered.find(
       ({ partition }) => !assignment.has(partition) || assignment.get(partition) !== partition,
     )

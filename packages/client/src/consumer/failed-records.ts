@@ -49,7 +49,9 @@ export const failureHeaders = {
   due: 'x-due-ms',
 } as const
 
-/** How far ahead the clock of the member that wrote a retry record may be. */
+/**
+ * The tolerated clock skew: how far the clock of the member that wrote a retry record may be ahead of this member's.
+ */
 const CLOCK_SKEW_MS = 60_000
 
 /** The maximum length of the error header. */

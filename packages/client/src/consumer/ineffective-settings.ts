@@ -3,7 +3,10 @@ import type { ConfigOf } from '../config/parse-settings.ts'
 import { isSettingGiven } from '../config/shared-settings.ts'
 import type { consumerSettings } from './consumer-settings.ts'
 
-/** Warns of settings that other settings rule out. Java's consumer rejects these combinations. */
+/**
+ * Logs a warning for each consumer setting that has no effect because of another setting. Java's consumer rejects these
+ * combinations.
+ */
 export function warnOfIneffectiveSettings(
   logger: Logger | undefined,
   options: object,

@@ -2,7 +2,7 @@ import { type Clock, nextTurn } from '@ottla/platform'
 
 type CallSite = NodeJS.CallSite & { getEnclosingLineNumber?(): number; getEnclosingColumnNumber?(): number }
 
-/** More than any real chain of awaits. */
+/** The maximum number of stack frames to inspect. It exceeds the length of any real chain of awaits. */
 const FRAMES_MAX = 200
 
 let instanceCount = 0

@@ -10,7 +10,10 @@ export interface PauseOptions {
   readonly isSticky?: boolean | undefined
 }
 
-/** Remembers pauses across rebalances, which replace the state of every partition that they revoke. */
+/**
+ * Remembers which partitions are paused across rebalances, because a rebalance discards the state of every partition
+ * that it revokes.
+ */
 export class Pauses {
   #isAll = false
   readonly #places = new Map<string, { readonly isSticky: boolean }>()

@@ -114,7 +114,10 @@ export class RecordDecoder<K, V> {
     }
   }
 
-  /** While the key is pending, a throw becomes a rejection. Otherwise nothing would handle a later rejection of the key. */
+  /**
+   * Deserializes the value. While the key is still being deserialized asynchronously, an exception is returned as a
+   * rejected promise, because throwing would leave a later rejection of the key's promise unhandled.
+   */
   #deserializeValue(bytes: Uint8Array, headers: readonly RecordHeader[], isKeyPending: boolean): V | Promise<V> {
     if (!isKeyPending) return this.#value.deserialize(bytes, this.#valueContext, headers)
     return new Promise((resolve) => resolve(this.#value.deserialize(bytes, this.#valueContext, headers)))

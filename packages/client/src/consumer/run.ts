@@ -69,7 +69,9 @@ const optionNames: readonly (keyof RunOptions<unknown, unknown>)[] = [
   'onFailure',
 ]
 
-/** The limit on records queued behind an equal key, per unit of concurrency. */
+/**
+ * Limits the records that wait for an earlier record with the same key. The limit is this number times `concurrency`.
+ */
 const WAITING_PER_CALL = 32
 const TURN_MS = 10
 
@@ -190,8 +192,8 @@ class Run<Item> {
   }
 
   /**
-   * Blocks the partition until a retry record is due; later records are due even later. A rebalance does not wait for
-   * it.
+   * Blocks a retry topic's partition until this record is due; the records after it are due even later. A rebalance
+   * does not wait for the postponed record.
    */
   #postpone(taken: Taken<Item>, delayMs: number): void {
     const { partition, progress } = taken

@@ -5,7 +5,8 @@ import type { MetadataSnapshot } from '../metadata-snapshot.ts'
 export interface TopicLookupOptions {
   readonly cluster: Cluster
   /**
-   * The topics that the application named explicitly. A pattern never matches a topic that the user may not describe.
+   * Returns the topics that the application subscribed to by name. Patterns need no check, because they never match a
+   * topic that the user may not describe.
    */
   readonly topics: () => Iterable<string>
   readonly allowAutoTopicCreation: boolean
@@ -52,7 +53,8 @@ export class TopicLookup {
 
   #check(now: MetadataSnapshot, before: MetadataSnapshot): void {
     if (now.errors.size === 0 || this.#isConfirming) return
-    // An unchanged error object comes from an old response, and the permission may have been granted since.
+    // Consider only errors that are new in this snapshot. An unchanged error object comes from an old response, and the
+    // permission may have been granted since.
     const refused = [...this.#options.topics()].filter(
       (topic) => isRefusal(now.errors.get(topic)) && now.errors.get(topic) !== before.errors.get(topic),
     )

@@ -20,12 +20,18 @@ export interface CoreLinkOptions {
   readonly platform: ClientPlatform
   readonly logger: Logger
   readonly observer: ExchangeObserver
-  /** Whether OpenTelemetry's instrumentation of KafkaJS creates the spans. The core then creates none, or each would exist twice. */
+  /**
+   * Whether OpenTelemetry's instrumentation of KafkaJS creates the spans. The core client then creates none, so that
+   * spans are not duplicated.
+   */
   readonly isInstrumented?: boolean | undefined
   readonly metadataMaxAgeMs?: number | undefined
 }
 
-/** KafkaJS refreshes old metadata on demand. The core uses a timer, which must not spin. */
+/**
+ * The minimum metadata refresh interval. KafkaJS refreshes old metadata on demand, but the core client uses a timer,
+ * which must not run in a busy loop.
+ */
 const METADATA_AGE_MS_MIN = 100
 
 /**

@@ -1,5 +1,6 @@
 /**
- * What the deep imports of `@ottla/kafkajs` need beyond the public API of KafkaJS. Applications import those paths, not this entry.
+ * The internals that the deep import paths of `@ottla/kafkajs` need in addition to the public KafkaJS API. Applications
+ * import those paths, not this module.
  */
 import { NodeClock } from '@ottla/platform/node'
 import { KafkaError } from '@ottla/protocol'

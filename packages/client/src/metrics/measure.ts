@@ -24,7 +24,7 @@ export class Measure {
   #count = 0
   #sum = 0
   #max = Number.NEGATIVE_INFINITY
-  /** The maximum between the older and the newer mark. */
+  /** The largest sample of the previous window, which runs from `#older` to `#newer`. */
   #maxBefore = Number.NEGATIVE_INFINITY
   #older: Mark
   #newer: Mark

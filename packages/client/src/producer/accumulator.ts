@@ -32,7 +32,10 @@ interface QueueOptions {
 
 /** Keeps the process alive while a send is pending, even if no socket is open. */
 const KEEPS_PROCESS = { holdsProcess: true }
-/** The brokers' default batch size limit. A higher `max.request.size` only applies to single larger records. */
+/**
+ * The size up to which a batch is filled, which is the brokers' default batch size limit. A higher `max.request.size`
+ * only allows single records that are larger.
+ */
 const FILLED_BYTES_MAX = 1_048_576
 /** A compressed batch holds at most this multiple of `batch.size` in uncompressed records. */
 const COMPRESSED_FILL_MAX = 16
@@ -623,7 +626,10 @@ function levelOf(config: ProducerConfig, codec: CompressionType): number | undef
   }
 }
 
-/** Separate from `sendInBatches`, because a closure there would keep all records alive until the brokers respond. */
+/**
+ * Creates the `PendingSend` for `sendInBatches`. It is a separate function because a closure inside `sendInBatches`
+ * would keep all records in memory until the brokers respond.
+ */
 function sendForBatches(resolve: (batches: ProducedBatch[]) => void, reject: (error: unknown) => void): PendingSend {
   return new PendingSend((written) => resolve(written.batches), reject)
 }

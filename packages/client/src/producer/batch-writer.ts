@@ -43,8 +43,8 @@ export interface BatchOrigin {
 }
 
 /**
- * Five bytes each for length, offset delta, key size, value size and header count, ten for the timestamp, one for
- * attributes.
+ * The maximum encoding overhead of a record: five bytes each for length, offset delta, key size, value size and header
+ * count, ten for the timestamp, and one for attributes.
  */
 const RECORD_OVERHEAD_MAX = 5 * 5 + 10 + 1
 /** Shorter fields are copied byte by byte, which is cheaper than a native call. */

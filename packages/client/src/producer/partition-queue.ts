@@ -30,7 +30,7 @@ export class PartitionQueue {
   /** The earliest time of the next send. */
   retryAtMs = 0
   failureCount = 0
-  /** Why no request could be sent since the last one: no connection, no leader or no producer id. */
+  /** The error that has prevented sending since the last request: no connection, no leader or no producer id. */
   obstacle: unknown
   /** Whether sending is blocked while a batch is split or the broker's last sequence is looked up. */
   isHeld = false
@@ -163,7 +163,8 @@ export class PartitionQueue {
       const index = queue.indexOf(batch)
       if (index >= 0) queue.splice(index, 1)
     }
-    // If the outcome is unknown, the next batch settles it: the broker accepts that one only if it has this one.
+    // If the broker may have written this batch, the next batch reveals whether it did: the broker accepts the next
+    // sequence only if it has this batch.
     this.drop(batch, !batch.hasUnknownOutcome)
     return true
   }

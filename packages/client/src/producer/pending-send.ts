@@ -48,7 +48,10 @@ export class PendingSend {
   isWhole = false
   readonly #onWritten: (written: PendingSend) => void
   readonly #reject: (error: unknown) => void
-  /** Runs of consecutive records: `#batches` has each run's batch, and `#spans` its first offset delta and length. */
+  /**
+   * The records of this send, as groups of consecutive records in one batch. `#batches` has each group's batch, and
+   * `#spans` has its first offset delta and its length.
+   */
   readonly #batches: ProducerBatch[] = []
   readonly #spans: number[] = []
   #failure: unknown
@@ -115,7 +118,7 @@ export class PendingSend {
     return records
   }
 
-  /** The results per run of records, which avoids an object per record. */
+  /** One result for each group of consecutive records in a batch, which avoids an object per record. */
   get batches(): ProducedBatch[] {
     return this.#batches.map((batch, run) => {
       const { partition } = batch.queue

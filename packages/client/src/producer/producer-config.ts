@@ -9,7 +9,10 @@ export type ProducerSettingOptions = OptionsOf<typeof producerSettings>
 /** A broker remembers five batches per producer, so it could not detect duplicates with more in flight. */
 const IDEMPOTENT_IN_FLIGHT_MAX = 5
 
-/** The options that the producer parses itself, and the Java settings that they replace. */
+/**
+ * `others` lists the options that the producer parses itself, and `replaced` the Java settings that this client
+ * replaces with its own API.
+ */
 const others = ['partitioner', 'interceptors']
 const replaced = new Set(['key.serializer', 'value.serializer', 'partitioner.class', 'interceptor.classes'])
 

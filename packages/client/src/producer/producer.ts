@@ -74,7 +74,7 @@ export class Producer {
   readonly #topics = new Map<string, Topic<unknown, unknown>>()
   #closing: Promise<void> | undefined
 
-  /** `onClosed` is for the client that has made it. */
+  /** `onClosed` tells the client that created this producer that it has closed. */
   constructor(cluster: Cluster, options: ProducerOptions = {}, onClosed: () => void = () => undefined) {
     const config = parseProducerOptions(options)
     if (config.compressionLz4Level !== producerSettings['compression.lz4.level'].defaultValue) {
@@ -176,8 +176,8 @@ export class Producer {
   }
 
   /**
-   * Like `send`, but returns one result per run of records in a batch, which avoids an object per record. The first
-   * records may join a batch that an earlier send has started.
+   * Like `send`, but returns one result for each group of consecutive records in a batch, which avoids an object per
+   * record. The first records may join a batch that an earlier send has started.
    */
   async sendInBatches(
     topic: string,

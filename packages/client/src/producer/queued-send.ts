@@ -82,8 +82,8 @@ export class QueuedSend {
     const keyBytes = key === null ? null : this.#serialize(this.#topic.key, key, this.#keyContext, given)
     const valueBytes =
       record.value === null ? null : this.#serialize(this.#topic.value, record.value, this.#valueContext, given)
-    // Records without headers share one empty array. If a serializer adds to it, the record keeps it and a new one is
-    // made.
+    // Records without headers share one empty array. If a serializer adds a header to that array, this record keeps it,
+    // and later records share a new array.
     const headers = given.length === 0 ? null : given
     if (keyBytes instanceof Promise || valueBytes instanceof Promise) {
       if (given === spare) spare = []

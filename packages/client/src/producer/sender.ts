@@ -51,8 +51,8 @@ interface Node {
 /** The backoff for CONCURRENT_TRANSACTIONS. The previous transaction's markers are written quickly. */
 const CONCURRENT_BACKOFF_MS = 20
 /**
- * Retriable errors that occur before the append. After any other one the broker may have the batch: a leader that is
- * replaced during replication returns an error, but the batch may survive.
+ * The retriable errors that a broker returns before it appends the batch. After any other retriable error the broker
+ * may have the batch: a leader that is replaced during replication returns an error, but the batch may survive.
  */
 const beforeAppend: ReadonlySet<string> = new Set(['NOT_ENOUGH_REPLICAS', 'CORRUPT_MESSAGE', 'CONCURRENT_TRANSACTIONS'])
 /** Errors that mean that the broker expects another sequence or does not know the producer. */
@@ -337,7 +337,10 @@ export class Sender {
     gate?.onBatchFailed(error)
   }
 
-  /** Handles a sequence error. Later batches are simply retried; the oldest is either a gap or was already written. */
+  /**
+   * Handles a sequence error. If the batch is the oldest in flight, either the sequence has a gap or the batch was
+   * already written. Later batches are simply retried.
+   */
   #onSequenceLost(batch: QueuedBatch): void {
     const { queue } = batch
     const isOldest = queue.failed.length === 0 && queue.inFlight[0] === batch
@@ -408,7 +411,8 @@ export class Sender {
           if (written.length === 0) queue.break()
         },
         (error: unknown) => {
-          // The retry will be rejected again, which repeats this lookup.
+          // If the lookup fails with a retriable error, let the batch be retried. The broker will reject it again,
+          // which repeats the lookup.
           if (isRetriableError(error) && !oldest.isSettled) return
           const text = `the broker rejects records for ${queue.name} that it may have written, and did not report whether it has them`
           for (const batch of queue.failed.splice(0))

@@ -69,7 +69,10 @@ export class TransactionManager implements SendGate {
   readonly #partitions = new Set<PartitionQueue>()
   readonly #toAdd = new Set<PartitionQueue>()
   #isAdding = false
-  /** The unsettled calls of this transaction, and the promise that `commit` waits on. */
+  /**
+   * The number of unsettled calls, such as sends, in this transaction, and the promise with which `commit` waits for
+   * them.
+   */
   #calls: { count: number; settled?: Promise<void>; onSettled?: () => void } = { count: 0 }
 
   constructor(options: TransactionManagerOptions) {

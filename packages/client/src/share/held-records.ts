@@ -150,7 +150,8 @@ export class HeldRecords implements DeliveryOwner {
     for (const delivery of this.#held) {
       const isAging = nowMs - delivery.lockedMs >= delivery.lockDurationMs * RENEW_AFTER
       const isIdle = nowMs - delivery.touchedMs >= config.maxPollIntervalMs || (isParked() && !delivery.isInUse)
-      // The records of a delivery share one lock time, so a backoff keeps all of them locked.
+      // Records that were acquired together share one lock time, so they are all renewed while any of them waits for a
+      // retry.
       const isWanted = !isIdle || delivery.isBackingOff
       const isComplete = !delivery.isDecoding || delivery.stalled !== undefined
       if (isAging && isWanted && delivery.isRenewable && isComplete) this.#renewing.add(delivery)

@@ -117,8 +117,8 @@ export class ShareMember {
     }
     const { intervalMs } = this.#heartbeats
     if (this.#assignedTopicCount >= topics.length) return intervalMs
-    // The coordinator assigns a partition only after initializing its share state. Early heartbeats save a new group
-    // seconds.
+    // Send heartbeats sooner while some topics are unassigned, which saves a new group several seconds. The coordinator
+    // assigns a partition only after it has initialized the partition's share state.
     return backoffAfter(++this.#earlyBeatCount, { backoffMaxMs: intervalMs })
   }
 

@@ -30,7 +30,7 @@ const BUSY_WAIT_MS = 50
 const FETCH_MARGIN_MS = 30_000
 /** Kafka's default lock duration, for a broker that does not report it. */
 const LOCK_MS = 30_000
-/** The failures before a warning, about ten seconds with backoff. */
+/** The number of consecutive failures before a warning, which takes about ten seconds with backoff. */
 const WARN_AFTER = 15
 
 export interface ShareSessionOptions {

@@ -40,7 +40,9 @@ export const shareConsumerSettings = {
 export type ShareSettings = OptionsOf<typeof shareConsumerSettings>
 export type ShareConfig = ConfigOf<typeof shareConsumerSettings> & { readonly groupId: string }
 
-/** Settings of ordinary consumers that a share group keeps on the broker, for all its members. */
+/**
+ * Maps settings of ordinary consumers to their share group equivalents, which are set on the broker for all members.
+ */
 const groupSettings = {
   'auto.offset.reset': 'share.auto.offset.reset',
   'isolation.level': 'share.isolation.level',

@@ -30,7 +30,8 @@ export interface ApplicationResetOptions extends ResetOptions {
 export interface ResetResult {
   readonly deletedTopics: readonly string[]
   /**
-   * Topics that are named like this application's internal topics, but belong to a group whose id starts with this id.
+   * Topics that were not deleted: they are named like this application's internal topics, but belong to another group
+   * whose id starts with this application's id.
    */
   readonly keptTopics: readonly string[]
   readonly offsets: readonly (TopicPartition & { readonly offset: number })[]

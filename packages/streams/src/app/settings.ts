@@ -57,7 +57,10 @@ const otherOptionNames = [
   ...['applicationId', 'bootstrapServers', 'connection', 'client', 'consumer', 'producer'],
   ...['topicConfig', 'clientTags', 'disk', ...taskOptionNames, ...listenerNames],
 ]
-/** Consumer options that are not Kafka settings. Streams honours the first two and overrides the others. */
+/**
+ * The consumer options that are not Kafka settings. Streams honours `offsetResetOf` and `rebalanceTimeoutMs`, and
+ * overrides the others.
+ */
 const consumerOptionNames = [
   ...['offsetResetOf', 'rebalanceTimeoutMs', 'topics', 'key', 'value', 'undecodable', 'signal'],
   ...['onAssigned', 'onLeaving', 'onRevoked', 'onLost'],

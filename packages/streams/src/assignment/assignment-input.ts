@@ -53,7 +53,7 @@ export function lagOf({ id, endOffsetSum = 0 }: AssignableTask, holder: TaskHold
 export const COLD_MOVE_COST = 256
 /**
  * The base cost of moving a task to an instance that has some of its state. Even with the logarithm of the lag added,
- * two such moves cost less than a cold one.
+ * two such moves cost less than one move to an instance without any state.
  */
 const WARM_MOVE_COST = 64
 

@@ -35,7 +35,10 @@ interface Move {
   after: Move | undefined
 }
 
-/** Returns the last move of the chain, and raises the prices of the full bins that were nearer. */
+/**
+ * Finds the cheapest chain of moves that makes room for a new item, and returns its last move. Raises the prices of the
+ * full bins that were cheaper to reach than the chain's last bin.
+ */
 function cheapestChain(newItem: number, costs: readonly (readonly number[])[], bins: readonly Bin[]): Move {
   const pricedCost = (item: number, bin: Bin) => costs[item]![bin.index]! + bin.price
   const open = bins.map((to): Move => ({ to, item: newItem, distance: pricedCost(newItem, to), after: undefined }))

@@ -40,8 +40,8 @@ export interface GroupAssignment {
 }
 
 /**
- * The delay after which the new owner of a task rejoins. The old owner rejoins as soon as it has revoked the task, but
- * may have restarted instead.
+ * The delay after which the new owner of a moving task starts another rebalance. Normally the old owner starts it as
+ * soon as it has revoked the task, but the old owner may have restarted instead.
  */
 const HANDOVER_MS = 1000
 

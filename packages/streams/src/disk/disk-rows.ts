@@ -27,7 +27,10 @@ export class DiskRows implements RowTable {
   readonly #merging = new Set<SortedFile>()
   /** The exact row count, maintained once a caller has asked for it. */
   #count: number | undefined
-  /** A lower bound on all live keys. Without it, stores used as queues would scan all their tombstones on each read. */
+  /**
+   * A key that sorts at or before all live keys, at which scans start. Without it, a store that is used as a queue
+   * would scan all its tombstones on each read.
+   */
   #floor: RowKey = ''
 
   constructor(folder: TaskFiles, files: readonly SortedFile[] = [], marks: Readonly<Record<string, number>> = {}) {
@@ -108,7 +111,8 @@ export class DiskRows implements RowTable {
   drop(): void {
     this.isDropped = true
     this.#buffers[0]!.close()
-    // A checkpoint earlier in the queue still needs the files. A running merge releases its own.
+    // Release the files through the queue, because a checkpoint that was queued earlier still needs them. A running
+    // merge releases its input files itself.
     void this.#folder.enqueue(() => this.#folder.release(this.files.filter((file) => !this.#merging.has(file))))
   }
 

@@ -699,7 +699,8 @@ export class KTable<K, V> {
     value?: Serde<R> | undefined,
   ): KTable<K, R> {
     const { graph, node, key } = this.part
-    // An unnamed store is not created here, but Kafka Streams consumes a number for it.
+    // An unnamed store is not created here, but its generated name is still consumed, so that later names match those
+    // of Kafka Streams.
     if (options.store === undefined && isMaterialized(options)) graph.nameStore(prefix)
     const map = new TableMap<K, V, R>({
       before: this.part.operator,
@@ -803,7 +804,10 @@ export class KGroupedStream<K, V> {
   }
 }
 
-/** Consumes a node number, as Kafka Streams does for a count that has store options but no store name. */
+/**
+ * Skips one number in the generated node names, as Kafka Streams does for a count that has store options but no store
+ * name.
+ */
 function skipNameOfCount<K, V>({ part }: StreamGroup<K, V>, options: Materialized<K, number>): void {
   if (options.store === undefined && isMaterialized(options)) part.graph.nameStore('KSTREAM-AGGREGATE-')
 }

@@ -26,7 +26,9 @@ export function newRepartition(names: StepNames, name: string, options: Repartit
   return repartitionNode(topic, options, /^KSTREAM.*-\d{10}$/.test(name) ? numbered : undefined)
 }
 
-/** Generates names for the nodes of a repartition. This consumes their numbers even if the names are not used. */
+/**
+ * Generates the names for the nodes of a repartition. This advances the name counter even if the names are not used.
+ */
 export function useUpRepartitionNumbers(names: StepNames): RepartitionNames {
   const sink = names.nameStep('KSTREAM-SINK-')
   const filter = names.nameStep('KSTREAM-FILTER-')

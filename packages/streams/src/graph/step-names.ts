@@ -1,7 +1,7 @@
 import { checkName } from '../topology/names.ts'
 
 /**
- * Generates node and store names from one counter, as Kafka Streams does. An explicit name consumes its number too, so
+ * Generates node and store names from one counter, as Kafka Streams does. An explicit name advances the counter too, so
  * that naming one node does not rename the others.
  */
 export class StepNames {

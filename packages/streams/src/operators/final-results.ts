@@ -57,8 +57,9 @@ export class FinalResults<K, A> {
   }
 
   /**
-   * Wraps an operator's function so that no result expires while `emit` waits for the wall clock. A task that works
-   * through a backlog can pass hours of stream time in one emit interval.
+   * Wraps an operator's record function so that closed windows are emitted before they expire from the store. `emit` is
+   * throttled by wall-clock time, and a task that works through a backlog can advance stream time by hours in one emit
+   * interval.
    */
   beforeExpiry<V>(
     process: (record: StreamRecord<K, V>) => MaybePromise<void>,
@@ -67,8 +68,8 @@ export class FinalResults<K, A> {
     if (this.#intervalMs === 0) return process
     return (record) => {
       if (!store.expiresSegment(clock.time, record.timestamp)) return process(record)
-      // The expiring segment may also hold windows that only this record closes, so the record's own `emit` must not be
-      // throttled either.
+      // Lift the throttle for this record's own `emit` too, because the expiring store segment may also hold windows
+      // that only this record closes.
       this.#nextScanMs = 0
       return whenReady(this.#emitUntil(clock.time - closeDelayMs, record.headers), () => process(record))
     }

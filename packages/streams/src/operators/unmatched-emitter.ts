@@ -12,15 +12,18 @@ interface JoinSide<K> {
 
 type Headers = StreamRecord<unknown, unknown>['headers']
 
-/** Keeps the unmatched records of one side of a left or outer stream join, and emits those of both sides when they close. */
+/**
+ * Keeps the unmatched records of one side of a left or outer stream join, and emits the unmatched records of both sides
+ * when their join windows close.
+ */
 export class UnmatchedEmitter<K> {
   readonly store: UnmatchedRecords<K>
   readonly #context: OperatorContext<K, unknown>
   readonly #side: JoinSide<K>
   readonly #clock: StreamClock
   /**
-   * The timestamp whose window must close before the store is scanned again. As in Kafka, a scan sets it to that of the
-   * last record seen, which need not be the oldest.
+   * The store is not scanned again until the join window of this timestamp has closed. As in Kafka, each scan sets it
+   * to the timestamp of the last record that it saw, which need not be the oldest record.
    */
   readonly #awaited: StreamClock
   /** The wall-clock time of the next allowed scan. Undefined before the first record. */
@@ -72,8 +75,8 @@ export class UnmatchedEmitter<K> {
               context.forward(new StreamRecord(key, result, timestamp, headers)),
             ),
         )
-        // Each record is deleted only after the next one was sent, so a crash in between duplicates it instead of
-        // losing it.
+        // Each record is deleted from the store only after the next record was sent, so a crash in between duplicates
+        // the record instead of losing it.
         return whenReady(sentOne, () => deletePrevious())
       })
       return whenReady(sentAll, () => {

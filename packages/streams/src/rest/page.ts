@@ -30,8 +30,8 @@ export function takePage(all: Iterable<PageEntry>, limit: number, isStale: boole
 }
 
 /**
- * Merges two pages. The result has no gap: a truncated input fills a page by itself, so the result ends no later than
- * that input.
+ * Merges two pages of results. The merged page skips no entry: an input that was truncated fills a whole page by
+ * itself, so the merged page ends no later than that input does.
  */
 export function mergePages(a: Page, b: Page, { order, limit }: StoreRequest): Page {
   const sign = order === 'descending' ? -1 : 1

@@ -192,7 +192,8 @@ export class Task implements StoreContext, TaskWork {
 
   streamClock(name: string, lowerBound: number): StreamClock {
     const key = CLOCK_PREFIX + name
-    // After an offset reset the stream time is -1, and the stores must not close windows that are processed again.
+    // The lower bound is capped at the task's stream time. That is -1 after an offset reset, when old timestamps in the
+    // stores must not close windows whose records are processed again.
     const clock = this.#clocks.get(key) ?? {
       time: this.processorMetadata.get(key) ?? Math.min(lowerBound, this.streamTime),
     }
@@ -213,7 +214,7 @@ export class Task implements StoreContext, TaskWork {
       throw new RangeError(`${step}: a punctuation every ${schedule.every} ms is not possible`)
     const run = (timestamp: number) => {
       this.punctuationCount++
-      // Records that the punctuation forwards or stores get its timestamp.
+      // Any record that the punctuation forwards or stores gets the punctuation's timestamp.
       this.current = new StreamRecord(null, null, timestamp)
       this.metadata = undefined
       this.#source = undefined

@@ -17,8 +17,9 @@ export interface JoinTopics {
 }
 
 /**
- * Reads the keys of responses. The subscribing side wrote them without headers and under a subject of its own, so a
- * schema id in the headers of the response belongs to another record.
+ * Wraps the key serde for the response topic of a foreign-key join. The subscribing side serialized these keys without
+ * headers and under its own schema registry subject, so a schema id in the headers of a response belongs to another
+ * record.
  */
 export function responseKeySerde<K>(key: Serde<K>, registrations: string, responses: string): Serde<K> {
   if (key.prepare === undefined) return key

@@ -24,7 +24,10 @@ export interface BufferedRecord<K, V> {
 
 /** The key prefix of the time-ordered rows in Kafka's dual-index stores. */
 const PREFIX = '\0'
-/** Null markers for the prior and old values, which this buffer does not use. */
+/**
+ * Two null markers for the fields of Kafka's buffer format that hold the prior and old values. A join buffer does not
+ * use those fields.
+ */
 const NONE = Buffer.from('ffffffffffffffff', 'hex')
 
 /**

@@ -122,8 +122,8 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
     range: RowRange,
   ): Iterable<readonly [RowKey, Uint8Array]> {
     const [first, last] = keys.map((key) => (key === null ? undefined : this.rowKeyOf(key)))
-    // Timestamps start with a zero byte, so rows of a shorter key can sort after `last` only if `last` has a zero byte
-    // at that position.
+    // A row key is the key followed by a timestamp, which starts with a zero byte. So the rows of a prefix of `last`
+    // can sort after `last` only if `last` continues with a zero byte. The scan's upper bound allows for that.
     const to = last === undefined ? undefined : `${last.split('\0', 1)[0]}\x01`
     for (const row of this.rows.rows.range({ ...range, from: first, to })) {
       const key = keyOfRow(row[0])

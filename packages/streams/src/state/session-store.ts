@@ -153,7 +153,7 @@ export class SerdeSessionStore<K, E> extends SerdeStore<K, Windowed<K>, E> imple
       fromMs: earliestEndMs,
     }
     for (const [found, row] of this.rows.rows.range(range)) {
-      // Rows of a longer key with this key as its prefix can sort between this key's rows.
+      // Skip the rows of other keys: rows of a longer key that starts with this key can sort between this key's rows.
       if (found.length !== range.from.length || sessionStartOf(found) > latestStartMs) continue
       yield [this.placeOf(found), this.entryOf(row)]
     }

@@ -13,7 +13,7 @@ export interface StoreUsage {
   readonly timings?: Readonly<Record<string, Timing>>
   /** Current values by the name of their metric. */
   readonly gauges: Readonly<Record<string, number>>
-  /** Current values whose recent average and maximum are the metrics. */
+  /** Current values by name. Their metrics report the recent average and maximum of each value. */
   readonly samples?: Readonly<Record<string, number>>
   /** The number of key lookups and cache hits. Undefined for a store without a cache. */
   readonly cache?: { readonly readCount: number; readonly hitCount: number } | undefined

@@ -31,7 +31,7 @@ export function sequenceOf(row: Uint8Array): number {
   return readInt32(row, row.length - SEQUENCE_SIZE)
 }
 
-/** Advances the sequence in the marks of a store. */
+/** Increments and returns the store's sequence number, which is kept in `marks` so that it survives a restart. */
 export function nextSequence(marks: Record<string, number>): number {
   marks.sequence = ((marks.sequence ?? 0) + 1) & 0x7fffffff
   return marks.sequence

@@ -68,13 +68,17 @@ export function timestampedForm<V>(serde: Serde<V>): ValueForm<ValueAndTimestamp
   }
 }
 
-/** The row format that stores headers, timestamp and value. In the changelog, the first two are the record's. */
+/**
+ * The row format that stores headers, timestamp and value. In the changelog, the headers and timestamp are those of the
+ * changelog record.
+ */
 export function headersForm<V>(serde: Serde<V>): ValueForm<ValueTimestampHeaders<V>> {
   return {
     name: 'headers',
     serde,
     toRow: ({ value, timestamp, headers }, topic) => {
-      // A registry serde replaces the header that names the schema, and needs the result to read the value.
+      // A schema registry serde replaces the header that names the schema. The changed headers are stored, because the
+      // serde needs them to read the value.
       const written = [...headers]
       const bytes = serializeNow(serde, value, { topic, part: 'value' }, written)
       return bytes === null ? null : Buffer.concat([writeStoredHeaders(written), withTimestamp(bytes, timestamp)])

@@ -72,7 +72,8 @@ export class Versions {
   }
 
   /**
-   * Deletes the latest version. Some version must end at the deletion time, or a late value would become the latest.
+   * Deletes a key's latest version. It also makes sure that an older version ends at the deletion time, because a late
+   * value from before the deletion would otherwise become the latest version.
    */
   #deleteNewest(key: RowKey, timestamp: number): void {
     const boundary = olderKey(key, timestamp)

@@ -164,7 +164,7 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     }
     const size = range.from.length
     for (const [rowKey, row] of this.rows.rows.range(range)) {
-      // Rows of a longer key with this key as its prefix can sort between this key's rows.
+      // Skip the rows of other keys: rows of a longer key that starts with this key can sort between this key's rows.
       if (rowKey.length === size) yield [windowStartOf(rowKey), this.entryOf(row)]
     }
   }

@@ -42,7 +42,8 @@ function describeNode({ node, parents, children }: DescribedNode, topology: Topo
     }
     case 'processor': {
       const stores = [...topology.stores].filter(([, { users }]) => users.has(node.name)).map(([name]) => name)
-      // Names in the same bucket of Java's hash set appear in the order in which they were connected.
+      // Store names that fall into the same bucket of Java's hash set are listed in the order in which the stores were
+      // connected.
       const storeNames = inHashOrder([...new Set([...(topology.connectedStores?.get(node.name) ?? []), ...stores])])
       return `    Processor: ${node.name} (stores: [${storeNames.join(', ')}])\n${behind}${before}`
     }
@@ -55,8 +56,9 @@ function describeNode({ node, parents, children }: DescribedNode, topology: Topo
 }
 
 /**
- * Links the nodes as Java does, because that determines the order of names after the arrows: nodes are visited in hash
- * map order, and each is inserted by the subtree sizes known so far.
+ * Links the nodes to their parents and children as Java does, because that determines the order of the names after
+ * `-->` and `<--` in the description. Nodes are visited in hash map order, and each is inserted by the subtree sizes
+ * known so far.
  */
 function connectedNodes({ nodes }: Subtopology): DescribedNode[] {
   const byName = new Map<string, DescribedNode>()

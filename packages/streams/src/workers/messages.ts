@@ -1,4 +1,4 @@
-/** The data that a worker receives at startup. */
+/** The messages between the main thread and its workers, and the data that a worker receives at startup. */
 import type { CloseOptions } from '../app/kafka-streams.ts'
 import type { StreamsState } from '../app/listeners.ts'
 import type { StreamsOptions } from '../app/settings.ts'

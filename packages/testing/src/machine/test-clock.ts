@@ -24,7 +24,10 @@ export class MovableClock implements Clock, TestClock {
   readonly #pending = new Set<Pending>()
   #aheadMs = 0
 
-  /** A clock with the same date, but whose timers ignore jumps. Heartbeats between nodes use it. */
+  /**
+   * A clock that reports the same time as this one, but whose timers are not triggered when a test advances the time.
+   * Heartbeats between nodes use it.
+   */
   readonly steady: Clock = { ...realTime, now: () => this.now() }
 
   now(): number {

@@ -149,7 +149,10 @@ export class TestNode implements TestBroker {
 interface Run {
   readonly incarnation: NodeIncarnation
   readonly broker: Promise<Broker>
-  /** The promises of a killed broker never settle, so callers race them with this one. */
+  /**
+   * Resolves when the broker is killed. The promises of a killed broker never settle, so callers race them with this
+   * promise.
+   */
   readonly killed: Promise<Error>
   readonly onKilled: (cause: Error) => void
 }

@@ -159,8 +159,8 @@ async function describeStreamsAsConsumers(
 }
 
 /**
- * Maps tasks to input partitions. A subtopology's topics may differ in partition count, so a task may read only some of
- * them.
+ * Maps the tasks of a streams group to their input partitions. The topics of a subtopology may differ in partition
+ * count, so a task may read only some of those topics.
  */
 async function taskInputs(connection: Connection, { topology, members }: StreamsGroupDescribeResponseDescribedGroup) {
   const inputs = new Map(

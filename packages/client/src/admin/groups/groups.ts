@@ -287,7 +287,10 @@ export class GroupAdmin {
   }
 }
 
-/** A coordinator error applies to all partitions, so it is thrown to retry the whole request. */
+/**
+ * Throws a coordinator error and returns any other error. A coordinator error applies to all partitions, so throwing it
+ * retries the whole request.
+ */
 function throwIfMoved(error: KafkaError | undefined): KafkaError | undefined {
   if (error !== undefined && /COORDINATOR/.test(error.errorName)) throw error
   return error

@@ -80,8 +80,8 @@ function spanOf({ seconds = 86_400, points = 240 }: LagHistoryOptions): ChartSpa
 }
 
 /**
- * Queries all brokers, since any of them may have coordinated a group earlier. There are no retries: a chart with a gap
- * is better than a late one.
+ * Requests the lag history from all brokers, since any of them may have coordinated a group earlier. Requests are not
+ * retried: a chart with a gap is better than a late chart.
  */
 async function askAllBrokers(
   router: Router,
@@ -108,8 +108,8 @@ async function askAllBrokers(
 }
 
 /**
- * Fetches one broker's timelines, or `undefined` if it keeps no history. Apache Kafka treats the request as an empty
- * DescribeGroups.
+ * Fetches the lag timelines of one broker, or returns `undefined` if it keeps no lag history. An Apache Kafka broker
+ * treats the request as an empty DescribeGroups.
  */
 async function askBroker(router: Router, brokerId: number, groupIds: readonly string[] | null, span: ChartSpan) {
   const connection = await router.connectionTo(brokerId)
@@ -122,8 +122,8 @@ async function askBroker(router: Router, brokerId: number, groupIds: readonly st
 }
 
 /**
- * Extends each timeline's last value to a common end. Brokers sample at different times, so some would otherwise be
- * missing from the last point of a sum.
+ * Extends each lag timeline to a common end time by repeating its last value. Brokers sample at different times, so the
+ * last point of the summed lag would otherwise miss some timelines.
  */
 function endingTogether(lines: readonly Timeline[]): Timeline[] {
   const end = Math.max(...lines.map((line) => line.at(-POINT) ?? 0))

@@ -48,7 +48,7 @@ it('encodes and decodes owned partitions as Kafka does', () => {
   expect(hex('sticky', had, 7)).toBe('000000010001610000000300000000000000010000000200000007')
   expect(hex('cooperative-sticky', had, 7)).toBe('00000007')
   const userData = assignors.sticky.userData(had, 7)
-  // Version 0 ends before the generation, and another member may write anything.
+  // Version 0 of the user data has no generation, and another member may send malformed user data.
   for (const known of [userData, userData.subarray(0, -4)]) {
     const members = [member('x', ['a']), member('y', ['a'], { userData: known })]
     expect(share('sticky', [topic('a', 4)], members)).toEqual({ x: 'a0 a3', y: 'a1 a2' })

@@ -27,7 +27,9 @@ interface Partition {
   owner: Member | undefined
 }
 
-/** Topics with the same subscribers. Within a pool, any partition can move to any member. */
+/**
+ * A pool is a set of topics that have the same subscribers, so any of its partitions can move to any of those members.
+ */
 interface Pool {
   readonly members: readonly Member[]
   readonly partitions: Partition[]
@@ -120,7 +122,10 @@ function needsRacksIn(pool: Pool): boolean {
   )
 }
 
-/** Keeps partitions with their previous owners, except if only another member's rack has a replica. */
+/**
+ * Keeps each partition with its previous owner, unless the owner's rack has no replica of it and another member's rack
+ * has one.
+ */
 function keepOwned(pool: Pool, owners: Owners): void {
   const areRacksNeeded = needsRacksIn(pool)
   for (const partition of pool.partitions) {

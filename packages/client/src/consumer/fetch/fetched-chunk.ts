@@ -53,8 +53,8 @@ export class FetchedChunk {
   /** The offset after all batches that were opened or skipped. */
   nextOffset: number
   /**
-   * Whether part of the chunk was delivered separately. The application may still hold those bytes, so they cannot be
-   * reused.
+   * Whether some records of this chunk were delivered separately. The application may still hold their bytes, so the
+   * chunk's buffer cannot be reused.
    */
   isPartlyTaken = false
   readonly #options: ChunkOptions
@@ -67,7 +67,10 @@ export class FetchedChunk {
     this.#batches = new BatchCursor(bytes)
   }
 
-  /** The buffer reference that a reader of the entire chunk may release. */
+  /**
+   * The chunk's response buffer, which a reader that takes the entire chunk may release for reuse. `undefined` if some
+   * records were delivered separately.
+   */
   get memory(): SharedMemory | undefined {
     return this.isPartlyTaken ? undefined : this.#options.memory
   }

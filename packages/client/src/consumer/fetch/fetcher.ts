@@ -363,8 +363,8 @@ export class Fetcher {
         untilMs: cluster.clock.monotonicMs() + followerMaxAgeMs,
       }
       if (!cluster.metadata.brokers.has(preferredReadReplica)) {
-        // The replica was offline at the last metadata refresh. Without its address, the leader would be polled in a
-        // tight loop.
+        // The preferred read replica was offline at the last metadata refresh, so its address is unknown. Back off, or
+        // the consumer would fetch from the leader in a tight loop.
         this.#backOff(partition)
         this.#refresh(new Set([partition.topic]))
       }

@@ -222,7 +222,8 @@ export class RecordSource<K, V> {
     const hand = (decoded: readonly ConsumedRecord<K, V>[] | undefined): Taken<ConsumedBatch<K, V>> => {
       partition.reading = undefined
       partition.position = nextOffset
-      // A batch that was fetched again may end earlier than the first time.
+      // Forget only the skipped offsets that this batch covers, because a refetched batch may end earlier than it did
+      // the first time.
       for (const offset of partition.skippedOffsets) if (offset < nextOffset) partition.skippedOffsets.delete(offset)
       partition.positionEpoch = last!.leaderEpoch
       const batch = new ConsumedBatch({ ...options, opened, decoder, decoded, memory: chunk.memory })

@@ -4,7 +4,10 @@ import type { Connection } from '../../connection/connection.ts'
 import { ClientError } from '../../errors.ts'
 import type { CoordinatorLink } from './group-protocol.ts'
 
-/** Longer than most rebalances, so that they need no probe. */
+/**
+ * How often to check that the coordinator is alive while a join is waiting. Most rebalances finish sooner, and so need
+ * no check.
+ */
 const PROBE_INTERVAL_MS = 5_000
 
 /**
@@ -32,8 +35,9 @@ export function coordinatorLink(cluster: Cluster, groupId: string, name: string)
 }
 
 /**
- * A join may legitimately wait for minutes, and a machine that loses power closes no connections. This probes the
- * broker on another connection and closes the waiting one if the probe fails. Returns a function that stops probing.
+ * Detects a dead coordinator while a join is waiting. A join may legitimately wait for minutes, and a machine that
+ * loses power closes no connections. So this function probes the broker on another connection, and closes the waiting
+ * connection if the probe fails. Returns a function that stops probing.
  */
 function probeWhileWaiting(cluster: Cluster, nodeId: number, waiting: Connection): () => void {
   let isOver = false

@@ -54,11 +54,17 @@ const LEAVE_MANY_FROM = 3
 /** The maximum length of a join or leave reason, which the coordinator only logs. */
 const REASON_CHARACTERS_MAX = 255
 
-/** Errors that are retried with the same coordinator, and errors that need a new coordinator lookup. */
+/**
+ * `retriedInPlace` lists the errors that are retried with the same coordinator. `coordinatorMoved` lists those that
+ * need a new coordinator lookup.
+ */
 const retriedInPlace: ReadonlySet<ErrorName> = new Set(['COORDINATOR_LOAD_IN_PROGRESS', 'REBALANCE_IN_PROGRESS'])
 const coordinatorMoved: ReadonlySet<ErrorName> = new Set(['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'])
 
-/** The errors of a commit that concern the membership. Others, such as a deleted topic, concern only that commit. */
+/**
+ * The offset commit errors that affect the group membership. Other errors, such as a deleted topic, affect only that
+ * commit.
+ */
 const aboutMembership: ReadonlySet<ErrorName> = new Set([
   'REBALANCE_IN_PROGRESS',
   'UNKNOWN_MEMBER_ID',
@@ -141,8 +147,8 @@ export class GroupMember {
     const { groupInstanceId, logger, groupId, clock } = this.#options
     if (groupInstanceId !== undefined && !isForGood) return
     try {
-      // The coordinator has created an id for the first join, and delays every rebalance until that member joins or
-      // leaves.
+      // Wait for the member id from the pending first join, in order to leave with it. The coordinator has already
+      // created that id, and delays every rebalance until the member joins or leaves.
       if (memberId === '' && joining?.memberId !== undefined) {
         await within(
           clock,
@@ -460,7 +466,10 @@ export class GroupMember {
   }
 }
 
-/** Leaves half of the session timeout for finding the successor of an unresponsive coordinator. */
+/**
+ * Returns the timeout of a heartbeat request. It is normally half of the session timeout, which leaves the other half
+ * for finding a new coordinator if the current one does not respond.
+ */
 function heartbeatTimeoutMs(sessionTimeoutMs: number): number {
   return Math.min(sessionTimeoutMs, Math.max(sessionTimeoutMs / 2, HEARTBEAT_TIMEOUT_MS_MIN))
 }

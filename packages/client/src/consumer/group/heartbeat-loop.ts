@@ -25,7 +25,7 @@ export interface HeartbeatLoopOptions<Request, Response> {
   readonly onFailed: (error: unknown) => void
 }
 
-/** The heartbeat interval until the coordinator sends one. */
+/** The heartbeat interval to use until the coordinator has specified its own. */
 const DEFAULT_INTERVAL_MS = 3_000
 const LEAVE_ATTEMPTS = 3
 /** Errors that are retried with the same coordinator. An instance id is released when its previous session expires. */
@@ -37,7 +37,10 @@ const retriedInPlace: ReadonlySet<ErrorName> = new Set(['COORDINATOR_LOAD_IN_PRO
  */
 export class HeartbeatLoop<Request, Response extends HeartbeatResponse> {
   readonly #options: HeartbeatLoopOptions<Request, Response>
-  /** A new object for each `start`, so that a response from before a leave is not applied after the next join. */
+  /**
+   * Identifies the current run of the loop. Each `start` creates a new object, so that a response from before a leave
+   * is not applied after the next join.
+   */
   #run: object | undefined
   #timer: Timer | undefined
   #session: Timer | undefined
@@ -118,8 +121,8 @@ export class HeartbeatLoop<Request, Response extends HeartbeatResponse> {
   }
 
   /**
-   * Restarts the session from the time at which the last accepted heartbeat was sent. After a session without a response, other
-   * members may have this member's assignment, and only this timer reports that.
+   * Restarts the session timer, counting from when the last accepted heartbeat was sent. If the session times out
+   * without a response, other members may have taken over this member's assignment, and only this timer detects that.
    */
   renewSession(timeoutMs: number, onExpired: () => void): void {
     const { clock } = this.#options.cluster

@@ -1,8 +1,8 @@
 import type { Logger } from '@ottla/platform'
 
 /**
- * The failures before a warning, about ten seconds with backoff. A new cluster needs a few seconds to create its
- * offsets topic.
+ * The number of consecutive failures before a warning, which takes about ten seconds with backoff. A new cluster needs
+ * a few seconds to create its offsets topic.
  */
 const WARN_AFTER = 15
 

@@ -74,8 +74,8 @@ export class OffsetCommitter {
   }
 
   /**
-   * Commits with retries, and returns the offsets of deleted topics. Those topics existed before, so retries would not
-   * help.
+   * Commits offsets with retries, and returns those that failed because their topic was deleted. They are not retried:
+   * the topic existed before, so it is not merely slow to appear.
    */
   async #commit(offsets: readonly OffsetToCommit[]): Promise<ReadonlySet<OffsetToCommit>> {
     const deleted = new Set<OffsetToCommit>()

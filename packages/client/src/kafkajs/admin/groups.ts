@@ -21,7 +21,7 @@ export function groupMethods(context: AdminContext): Pick<Admin, 'listGroups' | 
 
     async deleteGroups(groupIds) {
       checkArgument(Array.isArray(groupIds), `Invalid groupIds array ${groupIds}`)
-      // KafkaJS's message contains the result of its check instead of the name.
+      // The message says `true` instead of the invalid name, because KafkaJS's message does.
       checkArgument(
         groupIds.every((groupId) => typeof groupId === 'string'),
         'Invalid groupId name: true',

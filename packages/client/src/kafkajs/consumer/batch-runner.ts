@@ -39,7 +39,10 @@ export interface BatchRunnerOptions {
 
 /** The longest time to run handlers without yielding to the event loop, which responses and heartbeats need. */
 const TURN_MS = 10
-/** Without a handler the same messages are fetched again and again, as in KafkaJS. This keeps that from spinning. */
+/**
+ * The delay between batches if `run` was given no handler. The same messages are then fetched again and again, as in
+ * KafkaJS, and the delay prevents a busy loop.
+ */
 const UNHANDLED_WAIT_MS = 1_000
 
 /**

@@ -30,9 +30,15 @@ export interface ConsumerRunOptions
 const SILENCE_MS_MAX = 300_000
 /** How often to commit offsets that no handler sees, such as transaction markers. */
 const IDLE_COMMIT_MS = 5_000
-/** In KafkaJS an interval of 0 means "at every opportunity". The core uses timers, which must not spin. */
+/**
+ * The minimum timer interval. In KafkaJS an interval of 0 means "at every opportunity", but the core client uses
+ * timers, which would then run in a busy loop.
+ */
 const INTERVAL_MS_MIN = 50
-/** KafkaJS joins its group even without topics. The core does that only for a pattern. */
+/**
+ * A pattern that matches no topic. A KafkaJS consumer joins its group even without topics, but the core consumer does
+ * so only if it subscribes to a pattern.
+ */
 const NO_TOPIC = /^$/
 const LOOKUP_MS = 30_000
 const LOOKUP_RETRY_MS = 1_000
@@ -106,7 +112,8 @@ export class ConsumerRun {
     if (seek === undefined || !this.#has(partition)) return
     const warn = (error: Error) => logger.warn(`Could not seek: ${error.message}`, { ...partition, ...seek })
     for (const handling of this.#handlingsOf([partition])) {
-      // The core's position is after the batch. A stop or a rebalance during the lookup would commit unhandled messages.
+      // Rewind the core consumer, whose position is already after this batch. Otherwise a stop or a rebalance, while
+      // the seek's target is being looked up, would commit unhandled messages.
       if (seek.offset < 0 && !handling.isSought && !handling.isLost) {
         this.#core.seek(partition, handling.nextOffset).catch(warn)
       }

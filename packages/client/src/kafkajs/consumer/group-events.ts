@@ -172,7 +172,7 @@ export class GroupEvents implements ExchangeObserver {
     emitter.emit(events.GROUP_JOIN, payload)
   }
 
-  /** KafkaJS declares a number and reports a string. */
+  /** Returns a broker's node id as a string. KafkaJS's types declare a number, but its events contain a string. */
   #nodeOf({ host, port }: Exchange): string {
     for (const broker of this.#options.metadata()?.brokers.values() ?? []) {
       if (broker.host === host && broker.port === port) return String(broker.id)

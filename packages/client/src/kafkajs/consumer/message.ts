@@ -35,7 +35,7 @@ function headersOf(headers: readonly RecordHeader[]): IHeaders {
     const value = bytes === null ? (null as unknown as Buffer) : bufferOf(bytes)
     const before = Object.hasOwn(found, key) ? found[key] : undefined
     const all = before === undefined ? value : Array.isArray(before) ? [...before, value] : [before, value]
-    // The producer controls header names, and assigning this one would set the prototype.
+    // Any producer can choose header names, and a plain assignment to `__proto__` would set the object's prototype.
     if (key === '__proto__') Object.defineProperty(found, key, { value: all, enumerable: true, configurable: true })
     else found[key] = all
   }

@@ -67,7 +67,10 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     transactions?.giveUp(error)
   })
   let waitingCount = 0
-  /** Fails a send on an unreachable cluster as early as KafkaJS does, because a user may be waiting for the caller. */
+  /**
+   * Makes a send fail as early as it would in KafkaJS if the cluster is unreachable, because an end user may be waiting
+   * for the result.
+   */
   const watched = async <T>(sending: Promise<T>): Promise<T> => {
     waitingCount += 1
     silence.start()
@@ -124,7 +127,10 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
   }
 }
 
-/** Keeps one core producer per `acks` and timeout, which KafkaJS sets per send and the core sets per producer. */
+/**
+ * Keeps one core producer for each combination of `acks` and timeout. KafkaJS sets these per send, but the core client
+ * sets them per producer.
+ */
 class CoreProducers {
   readonly #client: () => Client
   readonly #settings: ReturnType<typeof coreSettings> & { readonly enableIdempotence: boolean }
@@ -165,7 +171,8 @@ class CoreProducers {
 
 function coreSettings(config: KafkaConfig, retry: RetrySettings) {
   const timeoutMs = requestTimeoutMs(config)
-  // Allow the total backoff plus one request timeout, since rejected attempts take almost no time.
+  // The deadline is the sum of all retry backoffs plus a single request timeout, because attempts that the broker
+  // rejects take almost no time.
   const deadlineMs = clampSetting(totalBackoffMs(retry) + timeoutMs)
   return {
     lingerMs: 0,

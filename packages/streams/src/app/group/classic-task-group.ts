@@ -25,8 +25,8 @@ const rebalanceErrors: ReadonlySet<ErrorName> = new Set([
   'UNKNOWN_MEMBER_ID',
 ])
 /**
- * How long to wait for the new generation. The coordinator has already sent it when it rejects the old one, so the
- * response is in flight.
+ * How long to wait for the new generation after the coordinator has rejected the old one. By then the coordinator has
+ * already sent the new generation, so its response is in flight.
  */
 const RENEWAL = { pauseMs: 10, attemptsMax: 200 }
 const UNIQUE_FIELD_VALUES = 128

@@ -18,7 +18,10 @@ export interface LeaderResult {
   readonly failure?: StreamsError
 }
 
-/** A placeholder for unavailable end offsets. Only running tasks then count as caught up, so they are not moved. */
+/**
+ * The changelog end offset that is assumed if the real ones are unavailable. It is so large that only running tasks
+ * count as caught up, so stateful tasks stay in place.
+ */
 const UNKNOWN_END = 2 ** 45
 /** The whole group waits for the leader, so one offline partition must not hold it up for long. */
 const END_OFFSETS_TIMEOUT_MS = 5000

@@ -5,7 +5,10 @@ import type { Instance } from '../instance.ts'
 
 type GroupTopology = NonNullable<StreamsGroupHeartbeatRequest['topology']>
 
-/** An empty topic list. It suffices because streams groups reject pattern subscriptions earlier. */
+/**
+ * An empty map to pass as the existing topics when sources are resolved. Only patterns need the existing topics, and
+ * pattern subscriptions are rejected earlier in a streams group.
+ */
 export const NO_TOPICS: ReadonlyMap<string, unknown> = new Map()
 
 /** Throws for a topology that a streams group cannot run, and warns of settings that have no effect in one. */

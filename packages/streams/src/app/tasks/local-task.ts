@@ -149,7 +149,8 @@ export class LocalTask {
       () => {
         this.#checkpointedMs = client.clock.monotonicMs()
       },
-      // The task's state keeps the error and throws it in the thread's next iteration, if the task is still open.
+      // A failed checkpoint only wakes the thread. The task's state keeps the error and throws it in the thread's next
+      // iteration, if the task is still open.
       this.#parts.wakeup.wake,
     )
   }

@@ -1,5 +1,5 @@
 /**
- * The version of the metadata that Kafka Streams stores with a committed offset. The layout is in
+ * Encodes and decodes the metadata that Kafka Streams stores with a committed offset. The layout is in
  * docs/formats/stream-assignor.md.
  */
 import { DecodeError, Reader, Writer } from '@ottla/protocol'

@@ -36,8 +36,8 @@ export class Committer {
     const { client, settings } = this.#instance
     const startMs = client.clock.monotonicMs()
     for (const { task } of tasks) await task.flush()
-    // After any write, unchanged offsets are committed too, so that the coordinator fences output from a zombie's
-    // punctuation.
+    // If the thread has written anything, it commits unchanged offsets too. The coordinator can then fence a zombie
+    // thread whose only output came from a punctuation.
     const changed = tasks.filter(({ input }) => output.hasUncommitted || input!.hasUncommitted)
     if (changed.length > 0) {
       if (!(await this.#commitChanged(changed, output))) {

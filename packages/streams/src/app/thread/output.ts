@@ -21,7 +21,10 @@ const CHUNK_BYTES = 64 * 1024
 const RECORD_OVERHEAD_BYTES = 32
 /** The safety factor on size estimates: one character can take three bytes, and the batch header needs room too. */
 const ENCODING_FACTOR = 4
-/** Keeps a record that the producer rejects from failing the transaction; `#handleRejected` decides that instead. */
+/**
+ * Send options with which a record that the producer rejects does not fail the transaction automatically.
+ * `#handleRejected` decides whether the transaction fails.
+ */
 const SKIPPABLE = { isSkippable: true }
 /** Errors that are specific to one record. Any other error would affect later records too. */
 const recordErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([

@@ -24,7 +24,10 @@ export interface ThreadEvents {
 /** How long a failed thread waits for its last writes, including the dead letter for the failure. */
 const LAST_WRITES_MS = 5000
 const RECOVERY_PAUSE_MS = 100
-/** How often the final commit of revoked tasks is tried. Uncommitted records are processed again. */
+/**
+ * How many times the final commit of revoked tasks is attempted. If all attempts fail, the uncommitted records are
+ * processed again.
+ */
 const LAST_COMMIT_ATTEMPTS = 5
 
 /** One group member: a loop that restores, processes and commits its tasks. No other code modifies those tasks. */

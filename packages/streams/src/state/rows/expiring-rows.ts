@@ -4,7 +4,9 @@ export interface ExpiringRowsOptions {
   readonly retentionMs: number
   /** Extracts the timestamp by which a row expires from its key. */
   readonly timeOf: (key: RowKey) => number
-  /** Opens a table: one for each time segment, and one for the marks. */
+  /**
+   * Opens a table for the rows of one time segment, or for the store's `marks` (numbers that it needs after a restart).
+   */
   readonly open: (part: string) => RowTable
 }
 

@@ -29,7 +29,10 @@ export class RowCache {
   #arena = new ValueArena()
   #unstaged: CachedChange[] = []
   #putCount = 0
-  /** The key of the last cache miss. Its row is kept because an aggregate writes the key that it has just read. */
+  /**
+   * The key of the last cache miss. The row that was read for it is remembered, because an aggregate writes the key
+   * that it has just read.
+   */
   #missedKey: RowKey | undefined
   #missedRow: Uint8Array | undefined
 

@@ -32,7 +32,7 @@ export interface RowRange {
   readonly from?: RowKey | undefined
   readonly to?: RowKey | undefined
   readonly isReverse?: boolean | undefined
-  /** With `toMs`, an inclusive time range for rows that have a timestamp. */
+  /** `fromMs` and `toMs` limit the result to an inclusive time range, for rows that have a timestamp. */
   readonly fromMs?: number | undefined
   readonly toMs?: number | undefined
 }

@@ -21,7 +21,7 @@ export interface StoredRowsOptions {
   readonly isLogged: boolean
   /** Whether changes are cached until the next commit, which emits only the last one of each key. */
   readonly isCached: boolean
-  /** Called when a deletion reaches the rows. */
+  /** Called when a deletion is applied to the underlying rows. */
   readonly onDelete?: ((key: RowKey) => void) | undefined
   toLogged(row: Uint8Array | null, record: RecordContext): LoggedForm
 }
