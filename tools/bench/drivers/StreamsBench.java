@@ -1,4 +1,4 @@
-// One row of `bench streams` on Kafka's own library. streams.mjs does the same work, and describes the arguments.
+// Runs one row of `bench streams` on Kafka Streams. streams.mjs does the same work and takes the same arguments.
 
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;

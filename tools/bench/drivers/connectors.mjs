@@ -1,9 +1,10 @@
 /**
- * Runs one connector's task without a worker, or the least code that does the same with the bare library:
+ * Runs one connector task without a worker, or the minimal equivalent code with the underlying library. Prints rows per
+ * CPU second.
  *
- *     node connectors.mjs ottla|bare csv|s3 ROWS
- *
- * Prints the rows in a second of CPU.
+ * ```
+ * node connectors.mjs ottla|bare csv|s3 ROWS
+ * ```
  */
 import { once } from 'node:events'
 import { createReadStream, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'

@@ -1,6 +1,6 @@
-"""Load as an application makes it, with librdkafka: one producer or one consumer in a process of its own.
+"""Generates application-like load with librdkafka: one producer or one consumer per process.
 
-Arguments: in|out BOOTSTRAP TOPIC PARTITIONS RECORD_BYTES COMPRESSION RECORDS. Prints one JSON line: how long it took.
+Arguments: in|out BOOTSTRAP TOPIC PARTITIONS RECORD_BYTES COMPRESSION RECORDS. Prints the duration as one JSON line.
 """
 
 import json
@@ -29,7 +29,7 @@ def produce():
             "batch.num.messages": 1_000_000,
             "queue.buffering.max.messages": 200_000,
             "queue.buffering.max.kbytes": 262_144,
-            # Only failures: a call of Python for every record would be what is measured.
+            # Report only failures, because a Python callback per record would dominate the measurement.
             "delivery.report.only.error": True,
             "on_delivery": lambda error, message: failures.append(str(error)),
         }

@@ -1,9 +1,10 @@
 /**
- * Writes and reads the same value over and over, with one library, in one format:
+ * Repeatedly serializes or deserializes one value with one library and format. Prints operations per CPU second. Run it
+ * in the directory in which Confluent's client is installed.
  *
- *     node serdes.mjs LIBRARY FORMAT WORK SECONDS REGISTRY_URL
- *
- * Prints how often in a second of CPU. Runs in the folder that has Confluent's client.
+ * ```
+ * node serdes.mjs LIBRARY FORMAT WORK SECONDS REGISTRY_URL
+ * ```
  */
 import { createRequire } from 'node:module'
 import { join } from 'node:path'

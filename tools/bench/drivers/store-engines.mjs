@@ -1,5 +1,6 @@
-// One engine of `bench store-engines`, under the load of a Streams store. It prints its measures as JSON.
-// Arguments: the engine, an empty folder for its files, the number of keys, and the folder with the other engines.
+// Runs one engine of `bench store-engines` under the load of a Streams store, and prints the measurements as JSON.
+// Arguments: the engine, an empty data directory, the number of keys, and the directory in which the peer engines are
+// installed.
 import { createRequire } from 'node:module'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 
@@ -9,7 +10,10 @@ const require = createRequire(`${peersFolder}/`)
 /** A Streams task yields to the event loop after this many records. */
 const SLICE = 4096
 
-/** Each engine has `get` and `put` without a promise, `endSlice`, and a `save` that makes all writes durable. */
+/**
+ * Each engine has synchronous `get` and `put`, an `endSlice` that flushes buffered writes, and a `save` that makes all
+ * writes durable.
+ */
 const engines = {
   async ottla() {
     const built = (file) => import(`../../../packages/${file}.js`)
@@ -51,7 +55,7 @@ const engines = {
   },
 }
 
-/** Collects the writes of a slice for one batch, which is the fast way to write to both libraries. */
+/** Buffers the writes of a slice into one batch, which is the fastest way to write to lmdb and classic-level. */
 function buffered(read, write) {
   const slice = new Map()
   return {
@@ -87,7 +91,7 @@ function read(key) {
   if (engine.get(key)?.length !== 100) throw new Error(`${name} has lost ${key}`)
 }
 
-// Prime steps visit every key once, each pass in another order.
+// Prime step sizes make each pass visit every key once, in a different order.
 const measures = {
   'write new keys': await pass(7919, (key) => engine.put(key, newValue(key))),
   'read, then write': await pass(104_729, (key) => {

@@ -1,5 +1,5 @@
-// One row of `bench streams` on @ottla/streams. It prints `done SECONDS CPU_SECONDS` for the time from the first record
-// to the last, processed or restored, and closes at SIGTERM.
+// Runs one row of `bench streams` on @ottla/streams. Prints `done SECONDS CPU_SECONDS`, measured from the first to the
+// last record processed or restored. Exits on SIGTERM.
 import { string } from '@ottla/client'
 import { KafkaStreams, StreamsBuilder, TimeWindows } from '@ottla/streams'
 

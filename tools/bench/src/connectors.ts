@@ -11,7 +11,7 @@ const ROWS = '500000'
 const works = { csv: 'CSV folder source', s3: 'S3 sink, JSON lines' }
 const makes = { ottla: 'ottla', bare: 'bare library' }
 
-/** Compares each connector's task with its underlying library, in separate processes. */
+/** Compares the CSV source and the S3 sink with their underlying libraries, in separate processes. */
 export async function benchConnectors(options: CommonOptions, onRound: (round: Round) => void): Promise<void> {
   const driver = join(workspaceFolder(), 'tools/bench/drivers/connectors.mjs')
   for (let round = 0; round < options.rounds; round += 1) {

@@ -67,7 +67,7 @@ export async function measured<T>({ pid }: Contestant, work: () => Promise<T>): 
   return { result, use: { cpuSeconds, residentMb: (await memoryOf(pid)).residentBytes / 1024 / 1024 } }
 }
 
-/** Deletes a topic, and waits until the broker is idle again, so that no later round pays for removing its files. */
+/** Deletes a topic and waits until the broker is idle, so that file deletion does not affect the next round. */
 export async function removeTopic({ client, pid }: Contestant, topic: string): Promise<void> {
   succeeded(await client.admin.topics.delete([topic]))
   for (let look = 0; pid !== undefined && look < IDLE_LOOKS_MAX; look++) {

@@ -25,7 +25,7 @@ interface Stage {
 
 type Mode = 'insert' | 'upsert'
 
-/** The default number of records that a sink receives per call. */
+/** The default number of records that a sink task receives per call. */
 const BATCH_ROWS = 500
 const TABLE = '(id bigint PRIMARY KEY, customer text, quantity int, price double precision, placed timestamp)'
 const UPSERT = `ON CONFLICT (id) DO UPDATE SET ${['customer', 'quantity', 'price', 'placed'].map((name) => `${name} = EXCLUDED.${name}`)}`
@@ -189,7 +189,7 @@ async function throughLog(stage: Stage, round: number): Promise<Measures> {
     'slot.drop.on.stop': 'true',
     'publication.name': name,
     'snapshot.mode': 'never',
-    // Debezium's schema is four times the size of an event.
+    // Omit the schema, which in Debezium's format is four times the size of the event.
     'value.converter': JSON_CONVERTER,
     'value.converter.schemas.enable': 'false',
   }

@@ -27,7 +27,7 @@ const MB = 1024 * 1024
 /** Functions that map a record's relative position in the log to its relative due time, both from 0 to 1. */
 const ORDERS: Readonly<Record<string, (place: number, index: number) => number>> = {
   'due in the order of the log': (place) => place,
-  // Steps of the golden ratio put neighbours far apart.
+  // Golden-ratio steps give adjacent records very different due times.
   'due in scattered order': (_place, index) => (index * 0.618_033_988_75) % 1,
 }
 

@@ -37,9 +37,9 @@ const inFlight = 10
 
 const allSettings = {
   'group.initial.rebalance.delay.ms': '0',
-  // Kafka 3.9 needs this setting for the consumer protocol. Other brokers enable it by default.
+  // Kafka 3.9 needs this setting for the consumer protocol. Kafka 4 and Ottla enable that protocol by default.
   'group.coordinator.rebalance.protocols': 'classic,consumer',
-  // Allow the benchmark's unusually frequent heartbeats.
+  // Allow an unusually short heartbeat interval.
   'group.consumer.min.heartbeat.interval.ms': '10',
 }
 
@@ -213,7 +213,7 @@ function commitOf(groupId: string, topic: string, offsets: number) {
 
 const filled = new Set<Contestant>()
 
-/** Creates the groups that the later rows need. */
+/** Creates the groups for the listing and loading benchmarks, once per broker. */
 async function fillGroups(contestant: Contestant, groups: number): Promise<void> {
   if (filled.has(contestant)) return
   filled.add(contestant)
@@ -258,7 +258,7 @@ async function load(contestant: Contestant, { groups }: GroupsOptions) {
   const startedAt = performance.now()
   const lane = await Lane.open(target)
   try {
-    // Query one group at a time. The broker returns an error while the group's partition is loading.
+    // Query a sample of the groups. The broker returns a retriable error while a group's offsets partition is loading.
     for (let group = 0; group < groups; group += 97) {
       const asked = { groups: [{ groupId: `filled-${group}`, topics: null }] }
       const answer = await untilServed(

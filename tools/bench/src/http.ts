@@ -20,7 +20,7 @@ export const httpColumns: readonly Column[] = [
   { measure: 'residentMb', title: 'RSS MB', digits: 0, better: 'less' },
 ]
 
-/** Does the work once, and resolves to the number of records. */
+/** Runs one workload and resolves to the number of records. */
 type Work = () => Promise<number>
 
 const VALUE = JSON.stringify({ id: 1234567, customer: 'a customer of the shop', total: 99.95, note: 'x'.repeat(26) })
@@ -39,7 +39,7 @@ export async function benchHttp(options: HttpOptions, onRound: (round: Round) =>
     await sendAll(client, READ, options.records)
     proxy = await startRestProcess(broker.bootstrap)
     const rows = rowsOf(proxy.url, client, options)
-    // The first round only warms both up.
+    // Round -1 warms up the proxy and the client and is not reported.
     for (let round = -1; round < options.rounds; round += 1) {
       for (const [row, byProxy, byClient] of rows) {
         const ofProxy = await measure(byProxy, proxy.process.pid)

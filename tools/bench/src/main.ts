@@ -31,9 +31,9 @@ import { benchTestBroker, type TestBrokerOptions, testBrokerColumns } from './te
 import { benchConsume, benchDuel, benchProduce, duelColumns, throughputColumns } from './throughput.ts'
 import { benchTransactions, type TransactionsOptions, transactionsColumns } from './transactions.ts'
 
-const TLS = ['--tls', 'move the records over TLS 1.3'] as const
+const TLS = ['--tls', 'use TLS 1.3 for the load'] as const
 
-/** Resolves to the exit code. */
+/** Runs the benchmark CLI and resolves to the exit code. */
 export async function main(argv: readonly string[]): Promise<number> {
   let exitCode = 0
   const program = new Command('bench').description('Benchmarks of Ottla, optionally compared with Apache Kafka')
@@ -49,24 +49,24 @@ export async function main(argv: readonly string[]): Promise<number> {
     300e6,
   ).action((options: ThroughputOptions) => report(options, duelColumns, (onRound) => benchDuel(options, onRound)))
   command(program, 'latency', 'end-to-end latency at a steady rate')
-    .option('--rate <records>', 'records a second, each a request of its own', Number, 1_000)
-    .option('--seconds <seconds>', 'how long a round lasts', Number, 10)
-    .option('--record-bytes <size>', 'size of a record', parseBytes, 1_000)
-    .option('--acks <acks>', 'what the producer waits for: -1, 0 or 1', Number, -1)
+    .option('--rate <records>', 'records per second, one per request', Number, 1_000)
+    .option('--seconds <seconds>', 'duration of a round', Number, 10)
+    .option('--record-bytes <size>', 'record size', parseBytes, 1_000)
+    .option('--acks <acks>', "the producer's acks setting: -1, 0 or 1", Number, -1)
     .action((options: LatencyOptions) => report(options, latencyColumns, (onRound) => benchLatency(options, onRound)))
   command(program, 'startup', 'time from exec to the first ApiVersions response')
-    .option('--topics <count>', 'topics to find after the kill', Number, 50)
-    .option('--partitions <count>', 'partitions of each', Number, 20)
+    .option('--topics <count>', 'topics that exist when the broker is killed', Number, 50)
+    .option('--partitions <count>', 'partitions per topic', Number, 20)
     .action((options: StartupOptions) => report(options, startupColumns, (onRound) => benchStartup(options, onRound)))
   command(program, 'first-byte', 'time from exec to the first output of the CLI, against plain Node').action(
     (options: CommonOptions) => report(options, firstByteColumns, (onRound) => benchFirstByte(options, onRound)),
   )
-  command(program, 'native', 'lz4 and CRC-32C as the broker runs them, against native code alone; needs liblz4').action(
+  command(program, 'native', "the broker's lz4 and CRC-32C compared with pure native code; needs liblz4").action(
     (options: CommonOptions) => report(options, nativeColumns, (onRound) => benchNative(options, onRound)),
   )
-  command(program, 'test-broker', '@ottla/testing: the time and memory of a broker in a test, and of a suite of them')
-    .option('--brokers <count>', 'brokers that run side by side', Number, 100)
-    .option('--files <count>', 'test files of the suite', Number, 20)
+  command(program, 'test-broker', 'startup time and memory of the @ottla/testing broker, alone and in a test suite')
+    .option('--brokers <count>', 'number of concurrent brokers', Number, 100)
+    .option('--files <count>', 'number of test files in the suite', Number, 20)
     .action((options: TestBrokerOptions) =>
       report(options, testBrokerColumns, (onRound) => benchTestBroker(options, onRound)),
     )
@@ -74,110 +74,108 @@ export async function main(argv: readonly string[]): Promise<number> {
     report(options, memoryColumns, (onRound) => benchMemory(options, onRound)),
   )
   command(program, 'growth', 'time, CPU and memory as partitions, connections, groups and messages grow')
-    .option('--only <subject...>', "only some of them, such as partitions or '1,000 groups'")
+    .option('--only <subject...>', "run only these subjects, such as partitions or '1,000 groups'")
     .action((options: GrowthOptions) => report(options, growthColumns, (onRound) => benchGrowth(options, onRound)))
   command(program, 'groups', 'rebalances, offset commits, and listing and loading groups')
-    .option('--members <count>', 'members of the group that settles', Number, 100)
+    .option('--members <count>', 'members of the rebalancing group', Number, 100)
     .option('--groups <count>', 'groups to list and to load', Number, 10_000)
-    .option('--commits <count>', 'offsets to commit in each round', Number, 200_000)
+    .option('--commits <count>', 'offset commits per round', Number, 200_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: GroupsOptions) => report(options, groupsColumns, (onRound) => benchGroups(options, onRound)))
-  command(program, 'share', 'queues: workers of a share group acknowledge a backlog', 3, '4.3.1')
+  command(program, 'share', 'throughput of share group workers that drain a backlog', 3, '4.3.1')
     .option('--records <count>', 'records of 100 bytes in the backlog', Number, 2_000_000)
-    .option('--workers <count>', 'members of the group', Number, 10)
-    .option('--delayed <count>', 'messages that wait for their time', Number, 1_000_000)
+    .option('--workers <count>', 'members of the share group', Number, 10)
+    .option('--delayed <count>', 'number of delayed records', Number, 1_000_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: ShareOptions) => report(options, shareColumns, (onRound) => benchShare(options, onRound)))
   command(program, 'delays', 'memory use and delivery lateness of delayed share group records', 1)
-    .option('--records <count>', 'records of 100 bytes that wait', Number, 1_000_000)
-    .option('--lead-seconds <seconds>', 'from the start until the first is due', Number, 20)
-    .option('--seconds <seconds>', 'from the first that is due to the last', Number, 60)
+    .option('--records <count>', 'number of delayed 100-byte records', Number, 1_000_000)
+    .option('--lead-seconds <seconds>', 'time until the first record is due', Number, 20)
+    .option('--seconds <seconds>', 'time between the first and the last due record', Number, 60)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: DelaysOptions) =>
       report(options, delaysColumns, (onRound) => benchDelays(options, onRound), { hasPeer: false }),
     )
   command(program, 'transactions', 'transactions per second, and their effect on throughput')
-    .option('--producers <count>', 'producers of small transactions', Number, 100)
-    .option('--transactions <count>', 'small transactions in each round', Number, 50_000)
-    .option('--seconds <seconds>', 'how long a stream lasts', Number, 10)
-    .option('--batch-bytes <size>', 'size of a batch of a stream', parseBytes, 64_000)
+    .option('--producers <count>', 'number of producers that run one-record transactions', Number, 100)
+    .option('--transactions <count>', 'one-record transactions per round', Number, 50_000)
+    .option('--seconds <seconds>', 'duration of each throughput run', Number, 10)
+    .option('--batch-bytes <size>', 'batch size in the throughput runs', parseBytes, 64_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: TransactionsOptions) =>
       report(options, transactionsColumns, (onRound) => benchTransactions(options, onRound)),
     )
   command(program, 'security', 'the cost of ACLs, idle TLS connections and failing logins', 5)
-    .option('--bytes <size>', 'values to produce in each round, with ACLs and without', parseBytes, 1e9)
+    .option('--bytes <size>', 'data to produce per round, with and without ACLs', parseBytes, 1e9)
     .option('--connections <count>', 'idle TLS connections', Number, 10_000)
-    .option('--seconds <seconds>', 'how long logins fail in each round', Number, 5)
-    .addOption(new Option('--only <part...>', 'leave the other parts out').choices(securityParts))
+    .option('--seconds <seconds>', 'duration of the failing logins in each round', Number, 5)
+    .addOption(new Option('--only <part...>', 'run only these parts').choices(securityParts))
     .action((options: SecurityOptions) =>
       report(options, securityColumns, (onRound) => benchSecurity(options, onRound)),
     )
   command(program, 'quorum', 'controller failover and metadata changes')
-    .option('--topics <count>', 'topics to create, at once and one by one', Number, 1_000)
-    .option('--changes <count>', 'settings to change in each round', Number, 20_000)
-    .option('--partitions <count>', 'partitions that a controller finds when it starts', Number, 100_000)
+    .option('--topics <count>', 'topics to create, in one request and one by one', Number, 1_000)
+    .option('--changes <count>', 'config changes per round', Number, 20_000)
+    .option('--partitions <count>', 'partitions in the metadata of the restarted controller', Number, 100_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: QuorumOptions) => report(options, quorumColumns, (onRound) => benchQuorum(options, onRound)))
   command(program, 'cluster', 'replication cost and failover time with three brokers')
-    .option('--bytes <size>', 'values to move in each round', parseBytes, 1e9)
-    .option('--batch-bytes <size>', 'size of a batch', parseBytes, 1_000_000)
-    .option('--partitions <count>', 'partitions that change their leader at once', Number, 10_000)
-    .option('--followed <count>', 'partitions of a broker that follows, and is restarted or idle', Number, 2_000)
+    .option('--bytes <size>', 'data to produce per round', parseBytes, 1e9)
+    .option('--batch-bytes <size>', 'batch size', parseBytes, 1_000_000)
+    .option('--partitions <count>', 'partitions that change leader at once', Number, 10_000)
+    .option('--followed <count>', 'partitions that the restarted or idle broker follows', Number, 2_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: ClusterOptions) => report(options, clusterColumns, (onRound) => benchCluster(options, onRound)))
-  command(program, 'connect', 'Connect workers: lines through the file connectors, a start, and a rebalance')
-    .option('--lines <count>', 'lines of 100 bytes to move each way', Number, 2_000_000)
-    .addOption(new Option('--only <part...>', 'leave the other parts out').choices(['files', 'start', 'cluster']))
+  command(program, 'connect', 'Connect workers: file connector throughput, startup time and rebalance time')
+    .option('--lines <count>', '100-byte lines to copy in each direction', Number, 2_000_000)
+    .addOption(new Option('--only <part...>', 'run only these parts').choices(['files', 'start', 'cluster']))
     .action((options: ConnectOptions) => report(options, connectColumns, (onRound) => benchConnect(options, onRound)))
-  command(program, 'mirror', 'MirrorMaker: a backlog is copied from one broker to another')
+  command(program, 'mirror', 'MirrorMaker throughput when replicating a backlog')
     .option('--records <count>', 'records of 100 bytes in the backlog', Number, 5_000_000)
     .action((options: MirrorOptions) => report(options, mirrorColumns, (onRound) => benchMirror(options, onRound)))
-  command(program, 'streams', 'Streams programs: map, count, windows, a join, a restore; the peer is kafka-streams')
-    .option('--records <count>', 'records of 100 bytes that each program processes', Number, 3_000_000)
-    .option('--keys <count>', 'keys of the store that is written and restored', Number, 1_000_000)
+  command(program, 'streams', 'Streams applications: map, count, windows, join and restore; the peer is kafka-streams')
+    .option('--records <count>', '100-byte records that each application processes', Number, 3_000_000)
+    .option('--keys <count>', 'keys in the store that is written and restored', Number, 1_000_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: StreamsOptions) => report(options, streamsColumns, (onRound) => benchStreams(options, onRound)))
   command(
     program,
     'store-engines',
-    'the disk engine of Streams beside lmdb and classic-level, installed when first asked for',
+    'the Streams disk engine compared with lmdb and classic-level, which are installed on first use',
   )
     .option('--keys <count>', 'keys with values of 100 bytes', Number, 1_000_000)
     .action((options: StoreEnginesOptions) =>
       report(options, streamsColumns, (onRound) => benchStoreEngines(options, onRound), { hasPeer: false }),
     )
-  command(program, 'databases', "connectors for PostgreSQL, with the JDBC sink against the bare driver's inserts")
-    .option('--rows <count>', 'rows to move in each round', Number, 500_000)
-    .addOption(
-      new Option('--only <part...>', 'leave the other parts out').choices(['insert', 'upsert', 'source', 'cdc']),
-    )
+  command(program, 'databases', 'PostgreSQL connectors, with the JDBC sink compared with the plain driver')
+    .option('--rows <count>', 'rows to copy per round', Number, 500_000)
+    .addOption(new Option('--only <part...>', 'run only these parts').choices(['insert', 'upsert', 'source', 'cdc']))
     .action((options: DatabasesOptions) =>
       report(options, databasesColumns, (onRound) => benchDatabases(options, onRound)),
     )
-  command(program, 'connectors', 'the CSV source and the S3 sink against their libraries').action(
+  command(program, 'connectors', 'the CSV source and the S3 sink compared with their underlying libraries').action(
     (options: CommonOptions) => report(options, connectorColumns, (onRound) => benchConnectors(options, onRound)),
   )
-  command(program, 'http', 'the REST proxy: produce, consume and streams, against the same work with the client')
-    .option('--seconds <seconds>', 'how long each load of requests lasts', Number, 3)
-    .option('--records <count>', 'records that are streamed and read', Number, 200_000)
-    .option('--connections <count>', 'connections that produce at the same time', Number, 16)
+  command(program, 'http', 'REST proxy produce, consume and streaming throughput, compared with the client')
+    .option('--seconds <seconds>', 'duration of each produce run', Number, 3)
+    .option('--records <count>', 'records to stream and consume', Number, 200_000)
+    .option('--connections <count>', 'concurrent producing connections', Number, 16)
     .action((options: HttpOptions) => report(options, httpColumns, (onRound) => benchHttp(options, onRound)))
-  command(program, 'console', 'the first paint of the console in Chromium, with many topics and groups', 5)
-    .option('--count <count>', 'topics, and as many groups', Number, 10_000)
+  command(program, 'console', "the console's time to first paint in Chromium, with many topics and groups", 5)
+    .option('--count <count>', 'number of topics, and also of groups', Number, 10_000)
     .action((options: ConsoleOptions) => report(options, consoleColumns, (onRound) => benchConsole(options, onRound)))
-  command(program, 'registry', 'a schema registry: cached reads, registrations, and a start with many schemas')
-    .option('--seconds <seconds>', 'how long each load lasts', Number, 5)
-    .option('--connections <count>', 'connections that ask at the same time', Number, 16)
-    .option('--schemas <count>', 'schemas that are there before it starts', Number, 100_000)
-    .addOption(new Option('--only <part>', 'leave the other part out').choices(['server', 'serdes']))
+  command(program, 'registry', 'schema registry: cached reads, registrations, and startup with many schemas')
+    .option('--seconds <seconds>', 'duration of each run', Number, 5)
+    .option('--connections <count>', 'concurrent connections', Number, 16)
+    .option('--schemas <count>', 'schemas that exist before startup', Number, 100_000)
+    .addOption(new Option('--only <part>', 'run only this part').choices(['server', 'serdes']))
     .action((options: RegistryOptions) =>
       report(options, registryColumns, (onRound) => benchRegistry(options, onRound), { hasPeer: false }),
     )
   command(
     program,
     'client',
-    'clients for Node side by side: KafkaJS and @platformatic/kafka, installed when first asked for',
+    "Ottla's client compared with KafkaJS, @platformatic/kafka and kafka-crab-js, which are installed on first use",
   )
     .option('--seconds <seconds>', 'how long each client sends', Number, 4)
     .option('--records <count>', 'records that each client reads', Number, 2_000_000)
@@ -204,26 +202,26 @@ function command(program: Command, name: string, description: string, rounds = 3
   return program
     .command(name)
     .description(description)
-    .option('--bootstrap <host:port>', 'measure a broker that runs already, instead of starting one')
-    .option('--peer <program>', 'the same work for another broker, in turn: kafka, or bin/ottla.js of another build')
-    .option('--kafka-version <version>', 'which Apache Kafka is the peer', kafkaVersion)
-    .option('--rounds <count>', 'rounds of each row; the table shows the median', Number, rounds)
+    .option('--bootstrap <host:port>', 'measure a running broker instead of starting one')
+    .option('--peer <program>', 'also run the work on another broker: kafka, or the bin/ottla.js of another build')
+    .option('--kafka-version <version>', 'the Apache Kafka version to use as the peer', kafkaVersion)
+    .option('--rounds <count>', 'rounds per row; the table shows the median', Number, rounds)
     .option('--override <name=value...>', 'settings for the brokers that are started', [])
-    .option('--folder <path>', 'where the brokers that are started keep their data: on the disk that is in question')
+    .option('--folder <path>', 'parent directory for the data of started brokers, which selects the disk')
     .option('--json', 'print every round and the summary as JSON')
 }
 
 function loadOptions(parent: Command, bytes = 1e9): Command {
   return parent
-    .option('--bytes <size>', 'values to move in each round, before compression', parseBytes, bytes)
-    .option('--batch-bytes <size>', 'size of a batch before compression', parseBytes, 1_000_000)
-    .option('--connections <count>', 'connections of the generator', Number, 4)
-    .option('--in-flight <count>', 'produce requests on their way on each', Number, 5)
+    .option('--bytes <size>', 'data to transfer per round, before compression', parseBytes, bytes)
+    .option('--batch-bytes <size>', 'batch size before compression', parseBytes, 1_000_000)
+    .option('--connections <count>', 'connections of the load generator', Number, 4)
+    .option('--in-flight <count>', 'produce requests in flight per connection', Number, 5)
     .option('--partitions <count>', 'partitions of the topic', Number, 8)
-    .option('--acks <acks>', 'what the producer waits for: -1 or 1', Number, -1)
-    .option('--passes <count>', 'how often a round of reading goes through the topic', Number, 5)
-    .option('--only <row...>', 'only rows of these names, or whose names contain one of them')
-    .option('--no-librdkafka', 'leave the rows with librdkafka out')
+    .option('--acks <acks>', "the producer's acks setting: -1 or 1", Number, -1)
+    .option('--passes <count>', 'how many times a consume round reads the topic', Number, 5)
+    .option('--only <row...>', 'only rows whose name equals or contains one of these')
+    .option('--no-librdkafka', 'skip the librdkafka rows')
 }
 
 /** Runs a benchmark. Prints each round to stderr as it finishes, and the medians to stdout. */

@@ -13,7 +13,7 @@ const idleMs = 3_000
 
 /** Measures a broker's memory when idle, at peak load and after the load. Each round uses a new process. */
 export async function benchMemory(options: ThroughputOptions, onRound: (round: Round) => void): Promise<void> {
-  // Reject an external broker, whose memory use would include earlier work.
+  // Reject an external broker, because this benchmark needs a new process for each round.
   programsOf(await brokersOf(options))
   const [workload] = workloads
   const batches = await buildBatches(workload!, options.batchBytes, 8)

@@ -26,7 +26,7 @@ export const mirrorColumns: readonly Column[] = [
 const PARTITIONS = 4
 const BATCH = Array.from({ length: 5_000 }, () => ({ value: Buffer.alloc(100, 'x') }))
 
-/** Each MirrorMaker copies the same backlog into a new Ottla broker. */
+/** Benchmarks MirrorMaker. Each implementation copies the same backlog into a new Ottla broker. */
 export async function benchMirror(options: MirrorOptions, onRound: (round: Round) => void): Promise<void> {
   if (options.bootstrap !== undefined || (options.peer ?? 'kafka') !== 'kafka')
     throw new ToolError('mirror starts its own brokers, and its only peer is kafka')

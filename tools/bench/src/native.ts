@@ -12,7 +12,7 @@ export const nativeColumns: readonly Column[] = [
 const BYTES_PER_ROUND = 500e6
 const FRAME_HEADER_BYTES = 7
 
-/** Compares the broker's batch processing with the best time that custom native code could achieve. */
+/** Compares the broker's lz4 decompression and CRC-32C with the best time that native code could achieve. */
 export async function benchNative({ rounds }: CommonOptions, onRound: (round: Round) => void): Promise<void> {
   const [batch] = await buildBatches({ name: '', recordBytes: 1_000, compression: 'lz4' }, 1_000_000, 1)
   const view = new BatchView(batch!.bytes)

@@ -19,7 +19,7 @@ export interface CommonOptions {
   readonly json?: true
   /** Whether to send the load over TLS. */
   readonly tls?: true
-  /** More settings for every broker that is started: `name=value`. */
+  /** Additional `name=value` settings for every broker that the command starts. */
   readonly override: readonly string[]
   /** The parent directory for the started brokers' data. */
   readonly folder?: string

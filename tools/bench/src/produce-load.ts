@@ -7,7 +7,7 @@ import { SequencedBatch } from './sequenced-batch.ts'
 import { Latencies } from './statistics.ts'
 import type { BuiltBatch } from './workload.ts'
 
-/** The first Produce version with zstd. Both brokers support it, and its header has no varints. */
+/** The first Produce version that allows zstd. Ottla and Kafka both support it, and its header has no varints. */
 const produceVersion = 7
 
 export interface ProduceLoad {
@@ -88,7 +88,7 @@ interface Frame {
   readonly sequenced: SequencedBatch
 }
 
-/** Builds a request for each batch and partition, cycling through the partitions. Only the headers are rebuilt. */
+/** Builds a Produce request for each combination of batch and partition. The requests share the batch bytes. */
 function framesOf({ topic, partitions, batches, acks }: ProduceLoad): Frame[] {
   return batches.flatMap((batch) => {
     const sequenced = new SequencedBatch(batch.bytes)

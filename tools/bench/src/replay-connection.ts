@@ -4,7 +4,7 @@ import { connect as connectTls } from 'node:tls'
 import type { BrokerTarget } from '@ottla/rig'
 
 export interface ReplayTarget extends BrokerTarget {
-  /** Connect with TLS, and trust this certificate. */
+  /** The CA certificate to trust. If set, the connection uses TLS. */
   readonly authority?: string
 }
 

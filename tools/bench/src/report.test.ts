@@ -6,7 +6,7 @@ const columns = [
   { measure: 'cost', title: 'cost', digits: 0, better: 'less' as const },
 ]
 
-it('compares a broker with its peer round by round, so that a machine that slows down changes no ratio', () => {
+it('computes ratios per round, so that a change in machine speed does not affect them', () => {
   const rounds = [8, 4, 1].flatMap((speed) => [
     { row: 'in', broker: 'ours', measures: { rate: 200 * speed, cost: 1 / speed } },
     { row: 'in', broker: 'peer', measures: { rate: 100 * speed, cost: 3 / speed } },

@@ -7,11 +7,11 @@ export interface SecuredBroker {
   /** The broker, whose main port is PLAINTEXT. */
   readonly broker: BrokerProcess
   readonly tls: ReplayTarget
-  /** SASL_PLAINTEXT with PLAIN, for the user `ann`. */
+  /** The port of a SASL_PLAINTEXT listener that accepts the user `ann` with the PLAIN mechanism. */
   readonly saslPort: number
 }
 
-/** Starts Ottla or Kafka with the same three listeners. */
+/** Starts Ottla or Kafka with PLAINTEXT, SSL and SASL_PLAINTEXT listeners. */
 export async function launchSecured(program: BrokerProgram, options: LaunchOptions): Promise<SecuredBroker> {
   const authority = new TestAuthority()
   const ports = await freePorts(4)

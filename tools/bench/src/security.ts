@@ -121,7 +121,7 @@ async function authorize(open: Contestant, guarded: Contestant, options: Securit
     [16_000, options.bytes / 4],
   ] as const) {
     const batches = await buildBatches(workloads[0]!, batchBytes, 8)
-    // The first round only warms up.
+    // Round 0 is a warm-up and is not reported.
     for (let round = 0; round <= options.rounds; round++) {
       const seconds = new Map<Contestant, number>()
       for (const contestant of inTurn([open, guarded], round)) {

@@ -27,7 +27,7 @@ interface Row {
   readonly perFetch: number
   /** The fraction of `--records` that this row uses. */
   readonly part: number
-  /** Every tenth record is released once, so that the broker has to keep state by offset. */
+  /** If set, every tenth record is released once, which forces the broker to track state per offset. */
   readonly isReleasing?: true
 }
 
@@ -80,7 +80,8 @@ export async function benchShare(options: ShareOptions, onRound: (round: Round) 
 async function backlog(contestant: Contestant, partitions: number, count: number): Promise<string> {
   const topic = await makeTopic(contestant, partitions)
   await using producer = contestant.client.producer({ lingerMs: 0 })
-  // One batch for each partition at a time: the records of a larger call would share a batch, and go to one worker.
+  // Send one batch per partition at a time. A larger send would form one large batch, which a single worker would
+  // acquire.
   for (let sent = 0; sent < count; sent += partitions * BATCH_RECORDS) {
     const records = Array.from({ length: Math.min(partitions * BATCH_RECORDS, count - sent) }, (_, index) => ({
       value: VALUE,
@@ -119,7 +120,7 @@ async function workOff(contestant: Contestant, topic: string, load: Row & { coun
     client.shareConsumer({
       groupId,
       topics: [topic],
-      // Keep this short: the last acknowledgement is confirmed by an empty fetch.
+      // Keep the fetch wait short, because an empty fetch response confirms the last acknowledgement.
       fetchMaxWaitMs: 100,
       maxPollRecords: load.perFetch,
       shareAcquireMode: load.perFetch < BATCH_RECORDS ? 'record_limit' : 'batch_optimized',
@@ -131,7 +132,8 @@ async function workOff(contestant: Contestant, topic: string, load: Row & { coun
     }),
   )
   try {
-    // A worker holds its first batch until the others have joined. Its acceptance falls into the measured time.
+    // Each worker holds its first batch until all workers are assigned, so that batch is acknowledged within the
+    // measured time.
     while (workers.some(({ assigned }) => assigned.length === 0)) {
       await Promise.all(
         workers.filter(({ assigned }) => assigned.length === 0).map((one) => one.poll({ timeoutMs: 50 })),

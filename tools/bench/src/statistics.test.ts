@@ -11,7 +11,7 @@ test('a percentile is one of the measured values', () => {
   expect(median([4, 1, 2, 3])).toBe(2.5)
 })
 
-test('latencies grow beyond their initial capacity', () => {
+test('Latencies grows beyond its initial capacity', () => {
   const latencies = new Latencies()
   for (let value = 10_000; value > 0; value--) latencies.add(value)
   expect(latencies.summary()).toEqual({ p50Ms: 5001, p99Ms: 9901, p999Ms: 9991 })

@@ -58,7 +58,7 @@ const rows: readonly Row[] = [
 ]
 
 const PARTITION_COUNT = 4
-/** Distinct keys in `records`, and the size of the joined table. */
+/** The number of distinct keys in the `records` topic, which is also the size of the joined table. */
 const HOT_KEY_COUNT = 10_000
 const RECORDS_PER_SEND = 5000
 const RECORDS_PER_MS = 10
@@ -101,7 +101,10 @@ async function librariesOf({ bootstrap, peer, kafkaVersion }: StreamsOptions): P
   return [own, { name: `kafka-streams ${kafkaVersion}`, command }]
 }
 
-/** The table is older than the records that join it, so both libraries read it first. */
+/**
+ * Writes the input topics. The table's records have the earliest timestamps, so both libraries process them before the
+ * join input.
+ */
 async function writeInput(client: Client, { records, keys }: StreamsOptions): Promise<void> {
   const producer = client.producer()
   let timeMs = Date.now() - (HOT_KEY_COUNT + records + keys) / RECORDS_PER_MS - 1000
@@ -147,12 +150,15 @@ async function runRow(row: Row, library: Library, stage: Stage, onRound: (round:
   succeeded(await client.admin.topics.delete(topics.map(({ name }) => name)))
 }
 
-/** Each run starts with an empty state directory, so a second run of an application restores its store. */
+/**
+ * Measures one run of an application. The state directory starts empty, so a second run restores the store from its
+ * changelog.
+ */
 async function measure(row: Row, library: Library, applicationId: string, stage: Stage): Promise<Measures> {
   const { broker, options } = stage
   const count = row.work === 'table' ? options.keys : options.records
   const stateDir = mkdtempSync(join(broker.folder, 'state-'))
-  // Kafka's default of 30 s would leave a short run without a commit, and so without changelog records.
+  // With Kafka's default commit interval of 30 s, a short run would never commit and would write no changelog records.
   const [guarantee, commitMs] = row.isExactlyOnce ? ['exactly_once_v2', '100'] : ['at_least_once', '1000']
   const [file, ...args] = library.command
   const own = [row.work, guarantee, broker.bootstrap, stateDir, applicationId, String(count), commitMs]

@@ -16,7 +16,7 @@ export const testBrokerColumns: readonly Column[] = [
   { measure: 'megabytes', title: 'MB', digits: 1, better: 'less' },
 ]
 
-/** Runs in a fresh process on the package as it is published, and prints the measures of each row. */
+/** A script that runs in a new process against the packed package and prints each row's measurements. */
 const PROBE = `
 const measure = async (count, work) => {
   gc()
@@ -57,7 +57,7 @@ test('orders', async () => {
 }, 120_000)
 `
 
-/** Benchmarks the test broker against a broker process, which tests would otherwise start. */
+/** Benchmarks the in-process test broker. With `--peer`, compares it with starting a broker process. */
 export async function benchTestBroker(options: TestBrokerOptions, onRound: (round: Round) => void): Promise<void> {
   const peers = programsOf(await brokersOf(options)).slice(1)
   const project = await installedProject(options.files)

@@ -35,7 +35,7 @@ export const transactionsColumns: readonly Column[] = [
   { measure: 'residentMb', title: 'RSS MB', digits: 0, better: 'less' },
 ]
 
-/** The API versions of a producer before `transaction.version` 2, which both brokers support. */
+/** The API versions that producers use before `transaction.version` 2. Ottla and Kafka both support them. */
 const versions = { init: 4, add: 3, produce: 7, end: 3 } as const
 const partitions = 8
 const transactionMs = 100

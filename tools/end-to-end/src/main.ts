@@ -25,7 +25,7 @@ interface EosOptions {
   readonly kafka?: string
 }
 
-/** Resolves to the exit code. */
+/** Runs the end-to-end CLI and resolves to the exit code. */
 export async function main(argv: readonly string[]): Promise<number> {
   let exitCode = 0
   const program = new Command('end-to-end')
@@ -35,8 +35,8 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('kill')
     .description('kill -9 a broker under load, and check every acknowledgement that a producer saw')
-    .option('--rounds <count>', 'how often', Number, 30)
-    .option('--seed <number>', 'when death comes', Number, Date.now() % 1_000_000)
+    .option('--rounds <count>', 'number of rounds', Number, 30)
+    .option('--seed <number>', 'seed for the timing of the kills', Number, Date.now() % 1_000_000)
     .action(async ({ rounds, seed }: { rounds: number; seed: number }) => {
       say(`seed ${seed}`)
       const report = await killUnderLoad({ rounds, seed, say })
@@ -47,10 +47,10 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('quorum')
     .description(
-      'kill, freeze, replace and restart controllers and brokers while topics are created, and look for what was answered',
+      'kill, freeze, replace and restart controllers and brokers, and check that every acknowledged topic creation survives',
     )
-    .option('--rounds <count>', 'how often', Number, 20)
-    .option('--seed <number>', 'which node, and when', Number, Date.now() % 1_000_000)
+    .option('--rounds <count>', 'number of faults', Number, 20)
+    .option('--seed <number>', 'seed for the choice of nodes, faults and timing', Number, Date.now() % 1_000_000)
     .action(async ({ rounds, seed }: { rounds: number; seed: number }) => {
       say(`seed ${seed}`)
       const report = await troubleNodes({ rounds, seed, say, withRollingRestart: true })
@@ -75,10 +75,10 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   program
     .command('registry')
-    .description('kill -9 and pause the schema registry that leads, while eight clients register at two of them')
-    .option('--rounds <count>', 'how often', Number, 10)
-    .option('--kafka <version>', 'with a topic of Apache Kafka, where Java is')
-    .option('--other-build <file>', 'the bin/ottla.js of another release, which runs one of the two')
+    .description('kill -9 and pause the leader of two schema registries while eight clients register schemas')
+    .option('--rounds <count>', 'number of faults', Number, 10)
+    .option('--kafka <version>', 'store the schemas topic on Apache Kafka; needs Java')
+    .option('--other-build <file>', 'the bin/ottla.js of another release, which runs the second registry')
     .action(async ({ kafka, ...options }: { rounds: number; kafka?: string; otherBuild?: string }) => {
       const program = kafka === undefined ? {} : { program: await apacheKafka(kafka) }
       const { kills, pauses, registrations } = await killRegistries({ ...options, say, ...program })
@@ -88,10 +88,15 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('connect')
     .description(
-      'kill -9 and freeze Connect workers under load, and check each line in the topics and behind the sinks',
+      "kill -9 and freeze Connect workers under load, and check every line in the topics and the sinks' files",
     )
-    .option('--rounds <count>', 'how often, for each of the two guarantees', Number, 6)
-    .option('--seed <number>', 'which worker, and when', Number, Date.now() % 1_000_000)
+    .option(
+      '--rounds <count>',
+      'number of faults for each delivery guarantee (at least once and exactly once)',
+      Number,
+      6,
+    )
+    .option('--seed <number>', 'seed for the choice of workers and timing', Number, Date.now() % 1_000_000)
     .action(async ({ rounds, seed }: { rounds: number; seed: number }) => {
       for (const isExactlyOnce of [false, true]) {
         say(`seed ${seed}, ${isExactlyOnce ? 'exactly' : 'at least'} once`)
@@ -102,18 +107,20 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('connectors')
     .description('kill -9 a worker while CSV rows flow to S3, Redis and an HTTP API, and check each row')
-    .option('--rounds <count>', 'how often', Number, 3)
+    .option('--rounds <count>', 'number of kills', Number, 3)
     .action(({ rounds }: { rounds: number }) => killConnectors({ rounds, rows: 5000, say }))
 
   program
     .command('eos')
-    .description('consume, transform and produce in transactions over three topics, while processes and the broker die')
-    .option('--rounds <count>', 'how often a process is killed or paused', Number, 30)
+    .description(
+      'kill processors and the broker in a transactional consume-transform-produce pipeline over three topics',
+    )
+    .option('--rounds <count>', 'number of times that a process is killed or paused', Number, 30)
     .option('--records <count>', 'records in each of the two partitions', Number, 20_000)
-    .option('--processors <count>', 'processes of each of the two stages', Number, 2)
-    .option('--seed <number>', 'who, and when', Number, Date.now() % 1_000_000)
-    .option('--down <ms>', 'how long a killed broker stays away, at most', Number, 2_000)
-    .option('--kafka <version>', 'do the same to Apache Kafka, where Java is')
+    .option('--processors <count>', 'processors in each of the two stages', Number, 2)
+    .option('--seed <number>', 'seed for the choice of processes and timing', Number, Date.now() % 1_000_000)
+    .option('--down <ms>', 'maximum downtime of a killed broker', Number, 2_000)
+    .option('--kafka <version>', 'run against Apache Kafka; needs Java')
     .action(async (options: EosOptions) => {
       const {
         rounds,
@@ -139,10 +146,10 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('streams')
     .description('kill -9 instances of the four Streams examples and their broker, and check every result')
-    .option('--rounds <count>', 'how often, for each example', Number, 6)
-    .option('--seed <number>', 'the input, and which process is killed when', Number, Date.now() % 1_000_000)
+    .option('--rounds <count>', 'number of kills per example', Number, 6)
+    .option('--seed <number>', 'seed for the input and the kills', Number, Date.now() % 1_000_000)
     .option('--only <example>', 'only examples whose name contains this')
-    .option('--kafka <version>', 'with Apache Kafka as the broker, where Java is')
+    .option('--kafka <version>', 'run against Apache Kafka; needs Java')
     .action(async ({ kafka, ...options }: { rounds: number; seed: number; only?: string; kafka?: string }) => {
       say(`seed ${options.seed}`)
       await killStreams({ ...options, say, ...(kafka !== undefined && { program: await apacheKafka(kafka) }) })
@@ -163,8 +170,8 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   program
     .command('rot')
-    .description('flip bits in each file of a data folder, after a stop and after a kill -9')
-    .option('--only <file>', 'only files whose name here contains this')
+    .description('flip bits in each file of a log directory, after a clean shutdown and after a kill -9')
+    .option('--only <file>', "only the targets whose name contains this, such as 'time index'")
     .action(async ({ only }: { only?: string }) => {
       const findings = await letFilesRot((finding) => say(lineOf(finding)), only)
       const failures = findings.filter(({ isFailure }) => isFailure)
@@ -175,8 +182,8 @@ export async function main(argv: readonly string[]): Promise<number> {
   program
     .command('console-pictures')
     .description('take screenshots of the console for the manual')
-    .option('--seconds <seconds>', 'how long the shop works before, so that the charts have a past', Number, 180)
-    .option('--into <folder>', 'where the pictures go', 'docs/pictures')
+    .option('--seconds <seconds>', 'how long the demo shop runs first, so that the charts have history', Number, 180)
+    .option('--into <folder>', 'output directory for the screenshots', 'docs/pictures')
     .action((options: { seconds: number; into: string }) => takePictures(options, say))
 
   await program.parseAsync(argv, { from: 'user' })

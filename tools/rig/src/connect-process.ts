@@ -55,7 +55,7 @@ export async function kafkaConnect(
   }
 }
 
-/** A distributed worker on a port of its own, which can be stopped, killed and started again. */
+/** A distributed Connect worker process that can be stopped, killed and restarted on the same port. */
 export class ConnectProcess {
   readonly name: string
   readonly workerId: string
@@ -127,7 +127,7 @@ export class ConnectProcess {
     return this.until(`the connector ${name}`, () => this.request(`PUT /connectors/${name}/config`, config))
   }
 
-  /** The tasks of all connectors of the cluster. */
+  /** Returns the task states of all connectors in the cluster. */
   async tasks(): Promise<TaskState[]> {
     const all = await this.request<Record<string, { status: { tasks: TaskState[] } }>>('GET /connectors?expand=status')
     return Object.values(all).flatMap(({ status }) => status.tasks)

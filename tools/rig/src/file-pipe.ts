@@ -3,7 +3,9 @@ import { join } from 'node:path'
 import type { ConnectProcess } from './connect-process.ts'
 import { ToolError } from './tool-error.ts'
 
-/** Numbered lines that go from a file through a topic to another file, by Connect's FileStream connectors. */
+/**
+ * A pipeline of Connect's FileStream connectors that copies numbered lines from a file through a topic to another file.
+ */
 export class FilePipe {
   readonly topic: string
   lineCount = 0

@@ -10,7 +10,7 @@ it('returns unique ports below the ephemeral range and keeps the next port free'
 })
 
 it('skips a port that is in use', async () => {
-  // This range needs a new block, so the ports after it are allocated next.
+  // This range fills a whole block, so the next range starts a new block and the following port is predictable.
   await freePortRange(127)
   const taken = (await freePortRange(100)) + 100
   const server = createServer().listen(taken, '127.0.0.1')

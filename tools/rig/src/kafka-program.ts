@@ -43,7 +43,7 @@ export async function apacheKafka(version: string): Promise<BrokerProgram> {
   }
 }
 
-/** Configures Kafka to log only warnings and errors, to stderr. Kafka 3 and 4 read different files. */
+/** Configures Kafka to log only warnings and errors. Kafka 3 and 4 read different files. */
 export function writeLogSettings({ folder }: BrokerPlace): void {
   writeFileSync(join(folder, 'log4j.properties'), log4j1)
   writeFileSync(join(folder, 'log4j2.properties'), log4j2)

@@ -13,7 +13,7 @@ export class RegistryProcess {
   #child: ChildProcess | undefined
   #output = ''
 
-  /** `program` is the `bin/ottla.js` of another build. */
+  /** `program` is the `bin/ottla.js` to run. Defaults to this workspace's build. */
   constructor(bootstrap: string, port: number, program = ottlaFile()) {
     this.#program = program
     this.url = `http://127.0.0.1:${port}`

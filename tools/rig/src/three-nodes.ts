@@ -33,7 +33,7 @@ export class ThreeNodes {
     for (const id of NODE_IDS) cluster.#ports.set(id, await freePorts(2))
     // Start the nodes concurrently, because a broker is not ready until a majority of the controllers is up.
     const launches = await Promise.allSettled(NODE_IDS.map((id) => cluster.#launch(id, options)))
-    // Register after launching, so that this hook runs after the one that kills the processes.
+    // Register the cleanup hook after launching, so that it runs after the exit hook that kills the processes.
     process.on('exit', cluster.#removeFolders)
     const failure = launches.find((launch) => launch.status === 'rejected')
     if (failure === undefined) return cluster

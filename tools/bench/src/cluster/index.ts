@@ -95,8 +95,8 @@ function rowsOf({ partitions, followed }: ClusterOptions): Row[] {
 }
 
 /**
- * Produces the same data to one broker with `acks=1`, and then to three brokers that each lead a third and replicate
- * the rest.
+ * Produces the same amount of data to one broker with `acks=1`, and then with `acks=all` to three brokers that each
+ * lead a third of the partitions and follow the rest.
  */
 async function produce(stage: Stage): Promise<Measures> {
   const { options } = stage
@@ -154,7 +154,7 @@ async function fill({ cluster, client, batches }: Stage, parts: readonly Part[],
   return { mbPerSecond: bytes / 1e6 / seconds, p99Ms: latencies.summary().p99Ms }
 }
 
-/** Measures the time from signalling the last broker until another broker reports new leaders for all partitions. */
+/** Measures the time from sending SIGTERM to the leader until another broker reports new leaders for all partitions. */
 async function stopLeader(stage: Stage, count: number): Promise<Measures> {
   const { cluster } = stage
   const topic = await topicOn(stage, count, [THIRD, FIRST])

@@ -95,7 +95,7 @@ export class MetadataOnlyBroker {
     return 'many-0'
   }
 
-  /** Waits for the next snapshot, which has all that was created. */
+  /** Waits for the controller's next metadata snapshot, which includes the created topics. */
   async untilSnapshot(folder: string): Promise<void> {
     const path = join(folder, 'data', '__cluster_metadata-0')
     const list = () => (existsSync(path) ? readdirSync(path) : []).filter((name) => name.endsWith('.checkpoint'))

@@ -36,7 +36,7 @@ test.for<[string, Change]>([
   ['records that a member reads again', ({ readings }, log) => readings[0]!.records.push(log[2]!, log[3]!)],
   ['an end from before an acknowledgement', ({ ends }) => ends.push({ ...end, end: 1, askedMs: 15 })],
   ['the old end of a replaced leader', ({ ends }) => ends.push({ ...end, end: 2, askedMs: 40 })],
-])('finds nothing wrong with %s', ([, change]) => {
+])('reports no anomaly for %s', ([, change]) => {
   expect(kindsAfter(change)).toEqual([])
 })
 
@@ -64,6 +64,6 @@ test.for<[string, Change, string[]]>([
     ({ ends }) => ends.push({ ...end, end: 0, askedMs: 1 }, { ...end, nodeId: 2, end: 0, askedMs: 2 }),
     ['two leaders'],
   ],
-])('finds %s', ([, change, kinds]) => {
+])('detects %s', ([, change, kinds]) => {
   expect(kindsAfter(change)).toEqual(kinds)
 })

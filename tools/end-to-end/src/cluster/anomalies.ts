@@ -56,7 +56,7 @@ function staleReads(ends: readonly EndAnswer[], writes: readonly Write[], { byId
   const acknowledged = writes
     .filter((write) => write.acknowledgedMs !== undefined && byId.has(idOf(write)))
     .sort((one, other) => one.acknowledgedMs! - other.acknowledgedMs!)
-  /** By partition and leader epoch: the last record that was acknowledged so far. */
+  /** The latest record acknowledged so far, by partition and leader epoch. */
   const newest = new Map<string, Stored>()
   const lines: string[] = []
   let next = 0
@@ -95,7 +95,10 @@ function duplicates({ records, byId }: Log): string[] {
     .map((record) => `${record.id} is at ${placeOf(record)} and at ${placeOf(byId.get(record.id)!)}`)
 }
 
-/** Only acknowledged records have a promised order: a request that timed out may arrive after later ones. */
+/**
+ * Finds reordered records. Only acknowledged records are checked, because a timed-out request may arrive after later
+ * requests.
+ */
 function outOfOrder(writes: readonly Write[], { byId }: Log): string[] {
   const last = new Map<string, Stored>()
   const lines: string[] = []

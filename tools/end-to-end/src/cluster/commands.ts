@@ -24,20 +24,25 @@ export function addClusterCommands(program: Command, say: Say, setExitCode: (cod
   program
     .command('cluster')
     .description(
-      'kill, freeze, cut off, fill and restart three nodes under acks=all load, and check all that clients were told',
+      'inject process, network and disk faults into three nodes under acks=all load, and check the results that clients saw',
     )
     .addOption(new Option('--only <fault...>', 'only these faults').choices(faults.map(({ name }) => name)))
-    .option('--rounds <count>', 'how many faults; by default each one once', wholeNumber)
-    .option('--seed <number>', 'which fault, where, and for how long', wholeNumber, Date.now() % 1_000_000)
-    .option('--hold <ms>', 'how long a fault lasts, at most', wholeNumber, 15_000)
-    .option('--loopback', 'make no namespaces, and leave out the faults that need them')
-    .option('--verbose', 'print each change of leaders and ISRs', false)
+    .option('--rounds <count>', 'number of faults to inject; by default, each fault once', wholeNumber)
+    .option(
+      '--seed <number>',
+      'seed for the order, targets and durations of the faults',
+      wholeNumber,
+      Date.now() % 1_000_000,
+    )
+    .option('maximum duration of a fault', 'how long a fault lasts, at most', wholeNumber, 15_000)
+    .option('--loopback', 'do not create namespaces, and skip the faults that need them')
+    .option('--verbose', 'print every leader and ISR change', false)
     .action(async (flags: ClusterFlags) => setExitCode(await runCluster(flags, say)))
 
   program
     .command('upgrade')
-    .description('upgrade three nodes one by one under load, from earlier releases that are built from the git history')
-    .option('--from <commit...>', 'these commits, in place of the releases that the tool knows')
+    .description('run a rolling upgrade of three nodes under load, from earlier releases built from the git history')
+    .option('--from <commit...>', 'upgrade from these commits instead of the known releases')
     .action(async ({ from }: { from?: string[] }) => {
       for (const release of from?.map(releaseAt) ?? oldReleases) {
         say(`from ${release.revision}, ${release.description}`)
@@ -75,7 +80,7 @@ async function runCluster({ only, rounds, seed, hold, loopback, verbose }: Clust
   return tell(report, say) ? 0 : 1
 }
 
-/** Prints the report, and returns whether the run was good. */
+/** Prints the report and returns whether the run passed. */
 function tell(report: ClusterReport, say: Say): boolean {
   for (const line of reportLines(report)) say(line)
   return problemsOf(report).length === 0

@@ -12,7 +12,7 @@ const LOSS_PERCENT = 20
 export interface Scene {
   readonly nodes: ThreeNodes
   readonly workload: Workload
-  /** The node to hit. */
+  /** The ID of the node that the fault targets. */
   readonly victim: number
   /** Resolves when the fault has lasted long enough. */
   hold(): Promise<void>
@@ -56,7 +56,7 @@ export const faults: readonly Fault[] = [
       await nodes.startAll()
     },
   },
-  // Clients still reach the node, which believes for a while that it leads.
+  // Clients can still reach the isolated node, which acts as leader for a while.
   dropping('cut', ({ victim }) => between(victim, peersOf(victim))),
   dropping('cut-link', ({ victim }) => between(victim, peersOf(victim).slice(0, 1))),
   // Block connections in only one direction between the node and its peers.
@@ -68,7 +68,7 @@ export const faults: readonly Fault[] = [
   ),
   dropping('loss', ({ victim }) => allLinksOf(victim).map((drop) => ({ ...drop, percent: LOSS_PERCENT }))),
   {
-    // No peer gets a reset or an end of stream, as when a machine loses power. The page cache survives, though.
+    // Simulates a power loss: peers get no TCP reset or FIN. Unlike in a real power loss, the page cache survives.
     name: 'vanish',
     needsSandbox: true,
     async run({ nodes, network, victim, hold }) {

@@ -10,7 +10,9 @@ import { idIn, PARTITIONS, TOPIC, until } from './topic.ts'
 
 const BATCH_BYTES_MAX = 64 * 1024 * 1024
 
-/** Every record of the topic. Waits until no transaction is open, so a last stable offset that hangs is an error. */
+/**
+ * Reads every record of the topic, after waiting until no transaction is open. Throws if a last stable offset is stuck.
+ */
 export async function readFinalLog(client: Client): Promise<Stored[]> {
   const logs: Stored[][] = []
   for (const partition of PARTITIONS) {
@@ -54,7 +56,7 @@ async function readLog(client: Client, partition: number, end: number): Promise<
   return records
 }
 
-/** The partitions whose three replicas are not the same byte for byte. */
+/** Describes each partition whose replicas are not identical byte for byte. */
 export function differingReplicas(nodes: LoadedNodes): string[] {
   return PARTITIONS.flatMap((partition) => {
     const digests = nodes.all.map(({ folder }) => digestOf(join(folder, 'data', `${TOPIC}-${partition}`)))

@@ -5,13 +5,13 @@ export type Fate = 'acknowledged' | 'aborted' | 'unknown'
 
 export interface Write {
   readonly writer: WriterKind
-  /** Rises with each record of a writer, in the order of its calls. */
+  /** The record's sequence number within its writer, in send order. */
   readonly number: number
   readonly partition: number
-  /** Records with the same number here were written in one transaction. */
+  /** The number of the transaction that the record belongs to. */
   readonly transaction?: number
   fate: Fate
-  /** Where the acknowledgement placed the record. */
+  /** The offset that the broker returned in the acknowledgement. */
   offset?: number
   acknowledgedMs?: number
 }
@@ -26,7 +26,7 @@ export interface Placed {
 /** A record of the log at the end of the run. */
 export interface Stored extends Placed {
   readonly leaderEpoch: number
-  /** Whether a reader of committed records gets it. */
+  /** Whether a `read_committed` consumer receives the record. */
   readonly isVisible: boolean
 }
 
@@ -50,9 +50,9 @@ export class History {
   readonly writes: Write[] = []
   readonly readings: Reading[] = []
   readonly ends: EndAnswer[] = []
-  /** How often each error reached a client's caller. */
+  /** The number of times that each expected error was returned to the application. */
   readonly errors = new Map<string, number>()
-  /** Errors that no fault of the run excuses. */
+  /** Errors that the injected faults cannot explain. */
   readonly failures: string[] = []
 
   noteError(text: string): void {

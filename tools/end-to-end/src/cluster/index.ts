@@ -14,9 +14,9 @@ export interface ClusterOptions {
   /** The faults to inject. Each is used once before any repeats. */
   readonly faults: readonly Fault[]
   readonly rounds: number
-  /** Decides the order of the faults, whom they hit and how long they last. */
+  /** The seed that selects the order, targets and durations of the faults. */
   readonly seed: number
-  /** A fault lasts between a third of this time and all of it. */
+  /** The maximum duration of a fault. The minimum is a third of this value. */
   readonly holdMsMax: number
   /** Also logs each node's view of leader and ISR changes. */
   readonly verbose?: boolean
@@ -37,7 +37,7 @@ export async function troubleCluster(options: ClusterOptions): Promise<ClusterRe
   const { faults, rounds, seed, holdMsMax, say = () => {} } = options
   const random = randomOf(seed)
   const draw = (count: number) => Math.floor(random() * count)
-  // The kernel removes both with the sandbox.
+  // The network and the disks need no cleanup, because the kernel removes them with the sandbox.
   const network = faults.some(({ needsSandbox }) => needsSandbox) ? await Network.create() : undefined
   const disks = new Map(faults.some(({ name }) => name === 'full-disk') ? await mountDisks() : [])
   const places = {

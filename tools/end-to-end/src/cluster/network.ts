@@ -7,25 +7,27 @@ import { isInSandbox } from './sandbox.ts'
 /** The namespace index of this process and its clients. Nodes use their IDs. */
 export const CLIENTS = 100
 
-/** Without an address of its own, a bridge changes it when links come and go. */
+/** A fixed MAC address for the bridge, which would otherwise change its address when links are added or removed. */
 const HUB_MAC = '02:00:00:00:00:01'
 
 /** A rule that drops packets from one namespace to another. */
 export interface Drop {
   readonly from: number
   readonly to: number
-  /** Only packets to these ports; all by default. */
+  /** The TCP destination ports to block. Defaults to all traffic. */
   readonly ports?: readonly number[]
-  /** Only this share of the packets; all by default. */
+  /** The percentage of packets to drop. Defaults to 100. */
   readonly percent?: number
 }
 
-/** Addresses that are reserved for documentation. The sandbox has no route to any other network. */
+/**
+ * Returns a namespace's IP address, in a range reserved for documentation. The sandbox has no route to other networks.
+ */
 export function hostOf(place: number): string {
   return `192.0.2.${place}`
 }
 
-/** A network namespace for each node, joined by a bridge on which the clients live. */
+/** A network namespace for each node, connected by a bridge in the clients' namespace. */
 export class Network {
   static async create(places: readonly number[] = NODE_IDS): Promise<Network> {
     if (!isInSandbox())
@@ -48,17 +50,20 @@ export class Network {
     await configure(id, upCommands(id, 'eth0'))
   }
 
-  /** From now on nothing responds at this node's address. */
+  /** Removes a node's network link, so that its address stops responding. */
   disconnect(id: number): Promise<void> {
     return configure(CLIENTS, [`link delete dev node${id}`])
   }
 
-  /** The same command in a node's namespace. `nsenter` replaces itself, so signals reach the broker. */
+  /** Wraps a command to run in a node's network namespace. `nsenter` execs the command, so signals reach the broker. */
   commandAt(id: number, command: BrokerCommand): BrokerCommand {
     return { ...command, ...entering(id, command.file, command.args) }
   }
 
-  /** Replaces all earlier drops. The receiver drops the packets, so a sender learns nothing, as on a broken wire. */
+  /**
+   * Replaces all packet drop rules. Packets are dropped at the receiver, so the sender gets no error, as with a broken
+   * cable.
+   */
   async drop(drops: readonly Drop[]): Promise<void> {
     await Promise.all([...NODE_IDS, CLIENTS].map((place) => runAt(place, 'nft', ['-f', '-'], rulesAt(place, drops))))
   }

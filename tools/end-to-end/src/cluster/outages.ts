@@ -1,6 +1,6 @@
-/** Tracks the longest gap in service for each monitored subject. */
+/** Tracks the longest outage of each monitored subject, such as a partition leader or a coordinator. */
 export class Outages {
-  /** Of the whole run. */
+  /** Each subject's longest outage in the whole run. */
   readonly longestMs = new Map<string, number>()
   readonly #lastMs = new Map<string, number>()
   #recentMs = new Map<string, number>()
@@ -14,12 +14,12 @@ export class Outages {
     }
   }
 
-  /** Those of the subjects that have not served since this time. */
+  /** Returns the subjects that have not been available since `sinceMs`. */
   silentSince(sinceMs: number, subjects: readonly string[]): string[] {
     return subjects.filter((subject) => (this.#lastMs.get(subject) ?? -1) < sinceMs)
   }
 
-  /** The longest pauses that ended since the last call. */
+  /** Returns each subject's longest outage that ended since the previous call. */
   takeRecent(): ReadonlyMap<string, number> {
     const recent = this.#recentMs
     this.#recentMs = new Map()

@@ -2,13 +2,13 @@ import type { Client, ConsumerOptions } from '@ottla/client'
 import type { History, Reading } from './history.ts'
 import { GROUP, idIn, TOPIC } from './topic.ts'
 
-/** One member for each protocol of groups, and for each isolation level. */
+/** The consumers of the workload. Together they cover both group protocols and both isolation levels. */
 export const READERS = [
   { groupId: GROUP, isolationLevel: 'read_committed', sessionTimeoutMs: 10_000, heartbeatIntervalMs: 1_000 },
   { groupId: 'consumer-group', isolationLevel: 'read_uncommitted', groupProtocol: 'consumer' },
 ] as const satisfies readonly ConsumerOptions[]
 
-/** Reads in a group until the signal aborts, and notes each record. */
+/** Consumes as a group member until the signal aborts, and adds each record to the history. */
 export async function read(
   client: Client,
   options: (typeof READERS)[number],

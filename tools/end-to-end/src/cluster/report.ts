@@ -5,7 +5,7 @@ import type { ClusterReport } from './workload.ts'
 
 const EXAMPLES_MAX = 5
 
-/** Everything that is wrong, a line for each case. */
+/** Returns one line for each failure and anomaly in the report. */
 export function problemsOf({ anomalies, failures }: ClusterReport): string[] {
   return [...failures, ...Object.values(anomalies).flat()]
 }

@@ -1,6 +1,7 @@
 /**
- * Runs a command of this tool again, in user, network, mount and process namespaces of its own. There it may create links, packet
- * filters and small disks without being root. The machine sees none of them, and the kernel removes them when the command ends.
+ * Reruns a command of this tool in new user, network, mount and process namespaces, in which it can create links,
+ * packet filters and small disks without root. These are invisible to the host, and the kernel removes them when the
+ * command exits.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -12,7 +13,7 @@ import { adopt, lastLines, runProgram, workspaceFolder } from '@ottla/rig'
 const NAMESPACES = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
 const UNSHARE = ['--user', '--map-root-user', ...NAMESPACES]
 const MARKER = 'OTTLA_END_TO_END_SANDBOX'
-/** `ip` and `nft` are not on an ordinary user's path. */
+/** Adds the sbin directories, because `ip` and `nft` are not on an ordinary user's PATH. */
 const PATH = `${process.env.PATH}:/usr/sbin:/sbin`
 const TRIAL = [
   'ip link add name hub type bridge',
@@ -21,7 +22,9 @@ const TRIAL = [
   'nsenter --version',
 ].join(' && ')
 
-/** The marker is inherited by children; only the first process of the new process namespace counts. */
+/**
+ * Whether this is the sandbox's main process. Child processes inherit the marker variable, so the PID must also be 1.
+ */
 export function isInSandbox(): boolean {
   return process.env[MARKER] !== undefined && process.pid === 1
 }
@@ -34,8 +37,8 @@ export async function sandboxObstacle(): Promise<string | undefined> {
 }
 
 /**
- * Resolves to the command's exit code. Its temporary files are removed, also after Ctrl-C. `asRealRoot` leaves out the user
- * namespace, so that the command can run processes as other users.
+ * Runs a command in the sandbox and resolves to its exit code. Temporary files are removed even after Ctrl-C.
+ * `asRealRoot` omits the user namespace, so that the command can run processes as other users.
  */
 export async function runInSandbox(args: readonly string[], { asRealRoot = false } = {}): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-sandbox-'))
@@ -50,7 +53,7 @@ export async function runInSandbox(args: readonly string[], { asRealRoot = false
   return code ?? 1
 }
 
-/** Inside the sandbox: ends it when the process outside is gone, which closes the standard input. */
+/** Exits the sandbox when its parent process dies, which closes stdin. */
 export function endWithParent(): void {
   process.stdin.once('end', () => process.exit(1))
   process.stdin.resume()

@@ -12,7 +12,7 @@ export const GROUP = 'classic-group'
 /** The time within which a repaired cluster must respond, even on a busy machine. */
 export const PATIENCE_MS = 120_000
 
-/** Short time-outs, so that a client leaves a silent broker while the fault still lasts. */
+/** Connects with short timeouts, so that the client abandons an unresponsive broker before the fault ends. */
 export function connectTo(bootstrapServers: string, options: ClientOptions = {}): Promise<Client> {
   const timeouts = { requestTimeoutMs: 5_000, connectTimeoutMs: 2_000, retryTimeoutMs: PATIENCE_MS }
   return connect({ logger: false, bootstrapServers, ...timeouts, enableMetricsPush: false, ...options })
@@ -24,7 +24,7 @@ export function idIn(value: Uint8Array | null): string {
   return `${producer} ${number}`
 }
 
-/** Waits for a condition. An error that may pass counts as not yet. */
+/** Waits until a condition holds, ignoring retriable errors. */
 export async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
   const deadlineMs = performance.now() + PATIENCE_MS
   let cause: unknown
@@ -40,7 +40,7 @@ export async function until(what: string, holds: () => boolean | Promise<boolean
   throw new Error(`not within ${PATIENCE_MS / 1000} s: ${what}`, { cause })
 }
 
-/** A name under which errors of one kind are counted. */
+/** Returns the name under which an error is counted in the report. */
 export function errorKindOf(error: unknown): string {
   if (error instanceof KafkaError) return error.errorName
   if (error instanceof ConnectionError) return `connection ${error.kind}`

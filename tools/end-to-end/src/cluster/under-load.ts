@@ -2,12 +2,12 @@ import { ThreeNodes, type ThreeNodesOptions } from '@ottla/rig'
 import { problemsOf } from './report.ts'
 import { type ClusterReport, Workload } from './workload.ts'
 
-/** Shorter than the defaults, so that a fault of some seconds has all of its consequences. */
+/** Timeouts shorter than the defaults, so that a fault of a few seconds causes fencing and ISR changes. */
 const SETTINGS = {
   'broker.session.timeout.ms': '3000',
   'broker.heartbeat.interval.ms': '500',
   'replica.lag.time.max.ms': '5000',
-  // Each node soon leads again, so that each fault hits a leader.
+  // Restore preferred leaders quickly, so that every node leads a partition when the next fault hits.
   'leader.imbalance.check.interval.seconds': '5',
   'log.segment.bytes': '1048576',
   'offsets.topic.num.partitions': '6',
@@ -16,7 +16,7 @@ const SETTINGS = {
 }
 
 export interface LoadOptions extends Omit<ThreeNodesOptions, 'settings'> {
-  /** Of the load's topic and of the internal topics. */
+  /** The replication factor of the test topic and the internal topics. */
   readonly replicationFactor: number
   readonly say: (line: string) => void
 }

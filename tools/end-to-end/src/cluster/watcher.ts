@@ -7,7 +7,7 @@ import type { LoadedNodes } from './loaded-nodes.ts'
 import { GROUP_COORDINATOR, leaderOf, type Outages, TRANSACTION_COORDINATOR } from './outages.ts'
 import { GROUP, TOPIC, TRANSACTIONAL_ID } from './topic.ts'
 
-/** No outage can be measured that is shorter than this. */
+/** The polling interval, which is also the shortest measurable outage. */
 const PAUSE_MS = 50
 const LATEST = -1
 
@@ -16,9 +16,9 @@ const LATEST = -1
  * of its latest known epoch returns its end offset. An isolated leader counts until its successor responds.
  */
 export class Watcher {
-  /** By subject: the node that served it last. */
+  /** The node that most recently responded as each partition's leader or as each coordinator. */
   readonly servers = new Map<string, number>()
-  /** Hears of each change in what a node says of the leaders and ISRs. */
+  /** Called when a node's view of the leaders and ISRs changes. */
   onChange: ((line: string) => void) | undefined
   readonly #views = new Map<number, string>()
   readonly #nodes: LoadedNodes
@@ -33,7 +33,7 @@ export class Watcher {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    // Two connections to each node: a coordinator that waits for its replicas must not hold up the question about leaders.
+    // Use two connections per node, so that a coordinator waiting for replication does not delay the leader checks.
     await Promise.all(
       this.#nodes.ids.flatMap((id) => [
         this.#watch(

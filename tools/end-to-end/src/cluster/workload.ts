@@ -15,14 +15,14 @@ export interface ClusterReport {
   readonly anomalies: Anomalies
   /** Other failures: failed clients, exited nodes and diverged replicas. */
   readonly failures: readonly string[]
-  /** How often each error that a fault excuses reached a producer's caller. */
+  /** The number of times that producers returned each error that the faults explain. */
   readonly errors: ReadonlyMap<string, number>
   readonly longestOutagesMs: ReadonlyMap<string, number>
 }
 
 const SUBJECTS = [...PARTITIONS.map(leaderOf), ...PARTITIONS.map(writesTo), GROUP_COORDINATOR, TRANSACTION_COORDINATOR]
 
-/** Three producers, two groups and the watcher, which work from the start of a run to its end whatever happens to the nodes. */
+/** Three producers, two consumer groups and a leadership watcher, which keep running through all faults. */
 export class Workload {
   readonly history = new History()
   readonly outages = new Outages()
@@ -40,7 +40,7 @@ export class Workload {
     this.watcher = new Watcher(nodes, this.history, this.outages)
   }
 
-  /** A client for questions and changes beside the load. */
+  /** An admin client, separate from the clients that generate the load. */
   get client(): Client {
     return this.#clients[0]!
   }
@@ -97,7 +97,8 @@ export class Workload {
       'readers',
       until('they have read to the end', () => this.#hasAllBeenRead(log)),
     )
-    // A follower may still be fetching the last batch. What differs after the wait is reported below.
+    // A follower may still be fetching the last batch. Replicas that still differ after the wait are reported as
+    // failures.
     await until('the replicas are equal', () => differingReplicas(this.#nodes).length === 0).catch(() => undefined)
     await this.dispose()
     return {

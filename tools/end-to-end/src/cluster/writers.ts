@@ -8,7 +8,7 @@ import { errorKindOf, PARTITIONS, PATIENCE_MS, TOPIC, TRANSACTIONAL_ID } from '.
 const RECORDS_PER_SEND = 4
 const PAUSE_MS = 50
 const ABORT_EVERY = 4
-/** No fault lasts this long, so a producer that retries never has to give up. */
+/** Timeouts longer than any fault, so that a retrying producer never gives up. */
 const PATIENT = { deliveryTimeoutMs: 2 * PATIENCE_MS, maxBlockMs: 2 * PATIENCE_MS }
 
 /** An `acks=all` producer that writes numbered records and records their outcomes. */
@@ -33,7 +33,7 @@ export class Writer {
     // Plain producers do not retry, because their legitimate duplicates would hide those caused by the broker.
     const isPlain = this.#kind === 'plain'
     const producer = this.#open(isPlain ? { enableIdempotence: false, retries: 0 } : {})
-    // Several sends of an idempotent producer are under way at once; their order must survive retries.
+    // Keep several idempotent sends in flight per partition, to test that retries preserve their order.
     const lanes = isPlain ? PARTITIONS : [...PARTITIONS, ...PARTITIONS, ...PARTITIONS]
     const writeTo = async (partition: number) => {
       while (!signal.aborted) {
@@ -76,7 +76,7 @@ export class Writer {
         }
       } catch (error) {
         this.#failed(error, recoveryOf(error) !== 'fatal')
-        // The next producer of this transactional id ends what this one left open.
+        // The next producer with this transactional ID completes or aborts the open transaction.
         await producer.close({ timeoutMs: 0 })
         producer = open()
       }

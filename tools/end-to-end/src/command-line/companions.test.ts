@@ -35,7 +35,7 @@ function withArguments(...more: string[]): BrokerProgram {
 const post = (url: string, body: object) =>
   fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) })
 
-test('the programs beside a broker with SASL log in as the user of --with-config', async () => {
+test('companion services of a SASL broker log in as the user in --with-config', async () => {
   const folder = newFolder()
   const login = join(folder, 'services.properties')
   writeFileSync(login, `sasl.mechanism=PLAIN\nsasl.jaas.config=${PLAIN} username="services" password="s";\n`)
@@ -49,7 +49,7 @@ test('the programs beside a broker with SASL log in as the user of --with-config
   expect(await registered.json()).toMatchObject({ id: 1 })
   expect(broker.output).toContain('INSECURE: anyone who can reach this program')
 
-  // The proxy acts as its caller, not as the user of the file, and finds the registry beside it.
+  // The REST proxy uses its caller's credentials, not those in the config file, and finds the companion registry.
   expect((await fetch(`http://${rest}/topics`)).status).toBe(401)
   const produced = await fetch(`http://${rest}/topics/fresh`, {
     method: 'POST',
@@ -121,7 +121,7 @@ test('with --with-auth, callers of the registry and Connect log in as users of t
   const produced = await send('shop:p:1', `${rest}/topics/orders`, record, 'application/vnd.kafka.avro.v2+json')
   expect(await produced.json()).toMatchObject({ offsets: [{ offset: 0 }] })
 
-  // The proxy shows a caller no schema that the registry would hide from it.
+  // The REST proxy must not reveal a schema that the registry would hide from the same caller.
   const salary = { type: 'record', name: 'Salary', fields: [{ name: 'bonus', type: 'int' }] }
   const hidden = await send('node:n', `${registry}/subjects/bonuses-value/versions`, { schema: JSON.stringify(salary) })
   const byId = { value_schema_id: ((await hidden.json()) as { id: number }).id, records: [{ value: {} }] }
@@ -140,7 +140,7 @@ test('with --with-auth, callers of the registry and Connect log in as users of t
   expect(await statusOf('node:n', `${connect}/connectors`)).toBe(200)
 })
 
-test('a program that needs a login and has none stops the start and names the option', async () => {
+test('startup fails and names --with-config if a companion service has no credentials', async () => {
   const program = withArguments('--with', 'schema-registry=127.0.0.1:0')
   const place = { folder: newFolder(), ports: [0], settings: secured }
   await program.prepare(place)
@@ -151,7 +151,7 @@ test('a program that needs a login and has none stops the start and names the op
   )
 })
 
-test('SIGTERM stops a broker whose programs wait for a coordinator that cannot be created', async () => {
+test('SIGTERM stops a broker whose companion services wait for a coordinator that cannot be created', async () => {
   const program = withArguments('--with', 'schema-registry=127.0.0.1:0', '--with', 'connect=127.0.0.1:0')
   const broker = await BrokerProcess.launch(program, { settings: { 'offsets.topic.replication.factor': '3' } })
   onTestFinished(() => broker.dispose())

@@ -12,7 +12,7 @@ let port: number
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'ottla-dev-'))
   await ottla().prepare({ folder, ports: [], settings: {} })
-  // Three brokers take ports in a row, and their controllers those a hundred higher.
+  // The three brokers use consecutive ports, and their controllers use those ports plus 100.
   port = await freePortRange(103)
 })
 afterAll(async () => {
@@ -32,7 +32,7 @@ async function brokers(): Promise<{ broker: number; state: string; pid: number }
   return JSON.parse((await dev('status', '-o', 'json')).output)
 }
 
-it('starts a cluster that outlives a killed broker, a killed keeper, and a stop', async () => {
+it('starts a cluster that survives a killed broker, a killed supervisor and a restart', async () => {
   const bootstrap = [0, 1, 2].map((more) => `127.0.0.1:${port + more}`)
   const started = await dev('up', '-n', '3', '--port', String(port))
   expect(started).toMatchObject({ code: 0, errors: '' })
@@ -64,7 +64,7 @@ it('starts a cluster that outlives a killed broker, a killed keeper, and a stop'
   expect((await dev('down')).output).toMatch(/^no cluster runs\n/)
 })
 
-it('names a port that is taken, and a way out', async () => {
+it('reports a port that is in use and suggests another', async () => {
   const port = await freePortRange(103)
   const server = createServer().listen(port + 1, '127.0.0.1')
   await once(server, 'listening')

@@ -13,7 +13,7 @@ let port: number
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'ottla-node-'))
   await ottla().prepare({ folder, ports: [], settings: {} })
-  // The second broker, the controller, the metrics of both.
+  // Reserve ports for both brokers, the controller and the metrics endpoint.
   port = await freePortRange(103)
   node = start()
   await node.printed('restart with')
@@ -37,7 +37,7 @@ function start(...more: string[]): OttlaCommand {
   return new OttlaCommand('node', 'start', '--brokers', '2', ...overrides, ...more)
 }
 
-/** Process ids by broker, from the one set of metrics. */
+/** Returns each broker's process ID, from the combined metrics. */
 async function processes(): Promise<Map<number, string>> {
   const text = await (await fetch(`http://127.0.0.1:${port + 2}/metrics`)).text()
   const started = [...text.matchAll(/^process_start_time_seconds\{broker="(\d+)"\} (\S+)$/gm)]
@@ -49,7 +49,7 @@ async function inSync(): Promise<number[]> {
   return [...topic!.partitions[0]!.isr].sort()
 }
 
-it('runs two brokers of one cluster with one log and one set of metrics', async () => {
+it('runs two brokers of one cluster with combined log output and metrics', async () => {
   expect(node.output).toContain(`2 brokers run: 1, 1001\nconnect to    127.0.0.1:${port},127.0.0.1:${port + 100}\n`)
   expect([...(await processes()).keys()]).toEqual([1, 1001])
   expect(node.errors).toMatch(/^\{.*"brokerId":1001,.*"msg":"started"\}$/m)
@@ -57,7 +57,7 @@ it('runs two brokers of one cluster with one log and one set of metrics', async 
   await client.produce('orders', [{ value: 'kept' }])
 })
 
-it('answers for the health of both, passes Jolokia on to each, and logs at the level that one was given', async () => {
+it('reports the health of both brokers, forwards Jolokia requests, and applies a per-broker log level', async () => {
   const ask = async (path: string) => (await fetch(`http://127.0.0.1:${port + 2}${path}`)).json()
   expect(await ask('/health/ready')).toEqual({ status: 'ready' })
   await expect.poll(() => ask('/health/in-sync'), { timeout: 60_000 }).toEqual({ status: 'in sync' })
@@ -70,7 +70,7 @@ it('answers for the health of both, passes Jolokia on to each, and logs at the l
   await vi.waitFor(() => expect(node.errors).toMatch(/"brokerId":1001,"api":"DescribeConfigs"/), 60_000)
 })
 
-it('restarts one after the other when it is told to', async () => {
+it('restarts the brokers one at a time on SIGUSR2', async () => {
   const before = await processes()
   node.signal('SIGUSR2')
   await vi.waitFor(() => expect(node.errors).toContain('all brokers were restarted'), 240_000)
@@ -79,13 +79,13 @@ it('restarts one after the other when it is told to', async () => {
   expect(await inSync()).toEqual([1, 1001])
 })
 
-it('stops all of them by one signal, and goes on with their data', async () => {
+it('stops all brokers on SIGTERM, and keeps their data across a restart', async () => {
   node.signal('SIGTERM')
   expect(await node.exitCode()).toBe(0)
   expect(node.errors.match(/"msg":"stopped"\}$/gm)!.length).toBeGreaterThanOrEqual(2)
   node = start()
   await node.printed('restart with')
-  // The broker that stopped first has left the ISR, and joins again by fetching.
+  // The broker that stopped first left the ISR, and rejoins it after catching up.
   await expect.poll(inSync, { timeout: 60_000 }).toEqual([1, 1001])
   const records = client.read({ topic: 'orders', partition: 0, from: 'earliest' })
   for await (const { value } of records) {
@@ -94,7 +94,7 @@ it('stops all of them by one signal, and goes on with their data', async () => {
   }
 })
 
-it('ends with the reason where one of them cannot start', async () => {
+it('exits with the reason if a broker cannot start', async () => {
   const second = start('--override', `metrics.listen=127.0.0.1:${port + 3}`)
   expect(await second.exitCode()).toBe(1)
   expect(second.errors).toMatch(/^ottla: broker \d+ did not start: .*data.* is in use by process \d+/m)

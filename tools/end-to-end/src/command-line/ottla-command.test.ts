@@ -23,7 +23,7 @@ async function createTopic(name: string): Promise<void> {
   expect(await run('topics', 'create', name).exitCode()).toBe(0)
 }
 
-it('writes each line as soon as it is typed, and loses none to Ctrl-C', async () => {
+it('produces each line as soon as it is typed, and loses no complete line on Ctrl-C', async () => {
   await createTopic('typed')
   const reader = run('consume', 'typed', '--from', 'earliest')
   const writer = run('produce', 'typed')
@@ -36,7 +36,7 @@ it('writes each line as soon as it is typed, and loses none to Ctrl-C', async ()
   expect(writer.errors).toBe('line 3 is incomplete and was skipped\n2 records written to typed\n')
 })
 
-it('reads and writes on after the broker was killed, each record once', async () => {
+it('keeps producing and consuming each record once after the broker is killed', async () => {
   await createTopic('restarted')
   const reader = run('consume', 'restarted', '--from', 'earliest')
   const writer = run('produce', 'restarted')
@@ -56,7 +56,7 @@ it('reads and writes on after the broker was killed, each record once', async ()
   expect(reader.output).toBe('before\nwhile it is away\nafter\n')
 })
 
-it('says that a topic was made, which may be a misspelt one', async () => {
+it('reports an auto-created topic, because its name may be misspelt', async () => {
   const writer = run('produce', 'mispelt', '--format', 'json')
   writer.type('\xef\xbb\xbf{"value":{"price":10.00,"id":9007199254740993}}\n\n')
   writer.endInput()
@@ -67,7 +67,7 @@ it('says that a topic was made, which may be a misspelt one', async () => {
   expect(reader.output).toBe('{"price":10.00,"id":9007199254740993}\n')
 })
 
-it('throttles a client of another make by a quota that it has set', async ({ skip }) => {
+it('sets a quota that throttles a third-party client', async ({ skip }) => {
   await runProgram('kcat', ['-V']).catch(() => skip('kcat is not installed'))
   await createTopic('limited')
   expect(await run('quotas', 'set', '--client', 'greedy', 'producer_byte_rate=1kB').exitCode()).toBe(0)

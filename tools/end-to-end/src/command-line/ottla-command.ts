@@ -5,7 +5,7 @@ import { workspaceFolder } from '@ottla/rig'
 
 /** An `ottla` command in its own process, with simulated typing, output capture and Ctrl-C. */
 export class OttlaCommand {
-  /** What it has printed so far. */
+  /** The command's stdout so far. */
   output = ''
   errors = ''
   readonly #child: ChildProcess
@@ -22,12 +22,12 @@ export class OttlaCommand {
     })
   }
 
-  /** One character for each byte. */
+  /** Writes to the command's stdin, one byte per character. */
   type(text: string): void {
     this.#child.stdin?.write(text, 'latin1')
   }
 
-  /** Closes its input, as Ctrl-D does. */
+  /** Closes the command's stdin, as Ctrl-D does. */
   endInput(): void {
     this.#child.stdin?.end()
   }

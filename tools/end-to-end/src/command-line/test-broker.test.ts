@@ -15,7 +15,7 @@ function launch(args: readonly string[]) {
   return { child, nextLine: async () => (await lines.next()).value as string | undefined }
 }
 
-test('prints its address, takes commands, and ends with its input', async () => {
+test('prints its address, accepts commands, and exits when stdin closes', async () => {
   const { child, nextLine } = launch([ottlaFile(), 'test-broker', '--json', '--stdin', '--topic', 'orders:2'])
   const call = async (line: string) => {
     child.stdin.write(`${line}\r\n`)
@@ -35,16 +35,16 @@ test('prints its address, takes commands, and ends with its input', async () => 
   expect(await once(child, 'exit')).toEqual([0, null])
 })
 
-test('ends when its parent is killed', async () => {
+test('exits when its parent process is killed', async () => {
   const parent = `require('node:child_process').spawn(process.execPath, process.argv.slice(1), { stdio: 'inherit' })`
   const { child, nextLine } = launch(['-e', parent, ottlaFile(), 'test-broker'])
   expect(await nextLine()).toMatch(/^127\.0\.0\.1:\d+$/)
   child.kill('SIGKILL')
-  // The broker shares the pipe, which therefore closes only when the broker has ended.
+  // The broker inherits the pipe, so the pipe closes only when the broker exits.
   expect(await nextLine()).toBeUndefined()
 })
 
-test('the Python recipe passes', async ({ skip }) => {
+test('the Python example passes', async ({ skip }) => {
   const script = join(workspaceFolder(), 'examples/test-broker/run.mjs')
   const { code, stdout, stderr } = await runProgram(process.execPath, [script, 'python'], { timeoutMs: 280_000 })
   if (stdout.includes('skipped')) {

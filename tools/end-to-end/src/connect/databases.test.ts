@@ -24,7 +24,7 @@ function jdbcSettings(server: DatabaseServer, database: string): Record<string, 
   }
 }
 
-/** Inserts, updates, deletes and changed keys. */
+/** Returns SQL that inserts, updates and deletes rows and changes primary keys. */
 function changesOf(round: number): string {
   return `INSERT INTO orders (id, "Net Sum", placed) SELECT ${round} * 100 + n, n * 1.01, '2024-03-31 02:30:00.123456' FROM generate_series(0, 49) n;
     UPDATE orders SET "Net Sum" = "Net Sum" + 0.01 WHERE id % 7 = ${round % 7};
@@ -33,7 +33,7 @@ function changesOf(round: number): string {
 }
 
 test.skipIf(isMissing)(
-  'a worker keeps copies of a PostgreSQL table in MariaDB and SQLite, over a kill -9 and a new column',
+  'a worker replicates a PostgreSQL table to MariaDB and SQLite, across a kill -9 and an added column',
   async () => {
     const postgres = await startPostgres()
     onTestFinished(postgres.stop)

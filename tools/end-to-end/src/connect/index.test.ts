@@ -13,7 +13,7 @@ import {
 } from '@ottla/rig'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 
-/** A source whose poll does what its connector's name says. */
+/** A source connector plugin whose `poll` misbehaves in the way selected by the connector's name. */
 const UNRULY = `
 const faults = {
   spins: () => { for (;;); },

@@ -17,7 +17,10 @@ const TICK_MS = 20
 const WORK_MS_MAX = 3_000
 const FREEZE_EVERY = 3
 
-/** Kills and freezes workers while lines flow through sources and sinks, then checks each line in the topics and in the files. */
+/**
+ * Kills and freezes Connect workers while lines flow through file sources and sinks, then checks every line in the
+ * topics and output files.
+ */
 export async function killConnectWorkers(options: ConnectKillOptions): Promise<void> {
   const broker = await BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })
   const { bootstrap, folder } = broker

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { killConnectors } from './index.ts'
 
-test('the connectors of the built program carry CSV rows to S3, Redis and an API, and back', async () => {
+test('the bundled connectors copy CSV rows to S3, Redis and an HTTP API, and from that API to S3', async () => {
   const lines: string[] = []
   await killConnectors({ rounds: 0, rows: 200, say: (line) => lines.push(line) })
   expect(lines.slice(-2)).toEqual([

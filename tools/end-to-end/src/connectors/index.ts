@@ -7,7 +7,7 @@ import { startApi, startRedis, startStore } from './targets.ts'
 export interface ConnectorsOptions {
   /** The number of times that the worker is killed. */
   readonly rounds: number
-  /** The rows of each file; a multiple of 100. */
+  /** The number of rows per CSV file. Must be a multiple of 100. */
   readonly rows: number
   readonly say: (line: string) => void
 }
@@ -156,7 +156,7 @@ function pipeline(
   }
 }
 
-/** Writes a CSV file in the format of German Excel. */
+/** Writes a CSV file as German Excel does: Latin-1, with semicolons and CRLF. */
 function dropFile(folder: string, firstId: number, count: number): void {
   const lines = Array.from({ length: count }, (_, index) => `${firstId + index};"Köln; ${firstId + index}"\r\n`)
   const path = join(folder, 'in', String(firstId).padStart(9, '0'))

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { adopt, freePort, runProgram } from '@ottla/rig'
 
-/** An S3 server with the bucket `lake`. */
+/** Starts a local S3 server with the bucket `lake`. */
 export async function startStore(directory: string) {
   const S3rver = createRequire(import.meta.url)('s3rver')
   const server = new S3rver({
@@ -24,7 +24,7 @@ export async function startStore(directory: string) {
       'aws.access.key.id': 'S3RVER',
       'aws.secret.access.key': 'S3RVER',
     },
-    /** The objects under a prefix, in the order of their keys. */
+    /** Returns the contents of the objects under a prefix, in key order. */
     objects: async (prefix: string) => {
       const listing = await (await fetch(`${url}/lake?prefix=${prefix}`)).text()
       const keys = [...listing.matchAll(/<Key>(.*?)<\/Key>/g)].map(([, key]) => key!.replaceAll('+', '%2B')).sort()
@@ -37,11 +37,11 @@ export async function startStore(directory: string) {
   }
 }
 
-/** An API that keeps the items that are posted to it, and serves each once from `GET /?from=N`. */
+/** Starts an HTTP API that stores posted items without duplicates and serves them from `GET /?from=N`. */
 export async function startApi() {
   const items = new Map<string, unknown>()
   const server = createServer(async (request, response) => {
-    // A worker that is killed leaves its request unfinished.
+    // Ignore an incomplete request from a killed worker.
     const body = await text(request).catch(() => '')
     for (const item of JSON.parse(body || '[]')) items.set(JSON.stringify(item), item)
     const from = Number(request.url!.split('from=')[1] ?? items.size)

@@ -135,13 +135,13 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await cluster?.broker.dispose()
     })
 
-    test('finds a lost message with the keyboard alone, and its link shows it again', async () => {
+    test('finds a message using only the keyboard, and reopens it from its link', async () => {
       await open('/')
       await sees('Busiest topics')
       await page.keyboard.press('Control+k')
       await dialog().waitFor()
       await dialog().getByRole('textbox').fill('orde')
-      // The topic appears with the console's next metadata sample at the latest.
+      // The topic appears no later than the console's next metadata refresh.
       await dialog().getByText('orders').waitFor()
       await page.keyboard.press('Enter')
       await sees('customer-899')
@@ -197,7 +197,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await expectRows('reset-offsets')
     })
 
-    test('sees names and messages that are HTML, scripts, huge or right-to-left as text', async () => {
+    test('sees HTML, scripts, huge values and right-to-left names as plain text', async () => {
       const html = '<img src=x onerror=alert(1)><script>alert(2)</script>'
       await create('strange', 1, { 'max.message.bytes': '60000000' })
       const values = [
@@ -291,7 +291,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await expect.poll(() => textOf('ins'), WITHIN).toContain('"coupon"')
     })
 
-    test('shows a binary key as a number, and keeps it and the line ends through an edit', async () => {
+    test('sees a binary key as a number, and keeps the key and line endings when editing a message', async () => {
       await create('letters')
       const key = Buffer.from('0020000000000001', 'hex')
       await client.produce('letters', [{ key, value: 'Dear customer,\r\nyour order\r\n' }])
@@ -360,7 +360,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
     })
 
     test.skipIf(kafkaVersion)(
-      'creates a connector, reads why it fails, and mends it without seeing its secrets',
+      'creates a connector, sees why it fails, and fixes it without seeing its secrets',
       async () => {
         const config = {
           'connector.class': 'FileStreamSink',
@@ -405,7 +405,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await expectRows('orders')
     })
 
-    test('sets a quota, and has no page that is wider than a phone', async () => {
+    test('sets a quota, and sees every page fit a phone screen', async () => {
       await open('/access?tab=quotas')
       await done('Set quota', { name: 'batch', value: '2000000' })
       await expectRows('2 MB/s')
@@ -418,47 +418,47 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       }
     })
 
-    test.skipIf(kafkaVersion)(
-      'still has the past of a chart after a restart, and the open page finds back',
-      async () => {
-        await open('/')
-        await sees('Busiest topics')
-        const timesOf = async () => {
-          const chart = await fetch(`${cluster.urlOf('console')}/api/chart?of=topics&seconds=86400`)
-          return ((await chart.json()) as { times: number[] }).times
-        }
-        await expect.poll(async () => (await timesOf()).length, WITHIN).toBeGreaterThan(2)
-        const lastBefore = (await timesOf()).at(-1)!
-        await cluster.broker.stop()
-        await sees('The console does not answer. This page shows the state of')
-        await cluster.broker.start()
-        await cluster.ready()
-        expect((await timesOf())[0]).toBeLessThan(lastBefore)
-        await page.getByRole('button', { name: 'Live' }).waitFor()
-      },
-    )
+    test.skipIf(kafkaVersion)('keeps chart history across a restart, and the open page reconnects', async () => {
+      await open('/')
+      await sees('Busiest topics')
+      const timesOf = async () => {
+        const chart = await fetch(`${cluster.urlOf('console')}/api/chart?of=topics&seconds=86400`)
+        return ((await chart.json()) as { times: number[] }).times
+      }
+      await expect.poll(async () => (await timesOf()).length, WITHIN).toBeGreaterThan(2)
+      const lastBefore = (await timesOf()).at(-1)!
+      await cluster.broker.stop()
+      await sees('The console does not answer. This page shows the state of')
+      await cluster.broker.start()
+      await cluster.ready()
+      expect((await timesOf())[0]).toBeLessThan(lastBefore)
+      await page.getByRole('button', { name: 'Live' }).waitFor()
+    })
   })
 
-  test.skipIf(kafkaVersion)('shows a broker that stops, its partitions, and a move to another broker', async () => {
-    const nodes = await ThreeNodes.launch({ programOf: (node) => ottlaNode(node), settings: {} })
-    onTestFinished(() => nodes.dispose())
-    const served = await ConsoleProcess.start(nodes.bootstrap)
-    onTestFinished(() => served.stop())
-    await page.goto(served.url)
-    await expect.poll(() => textOf('.stats'), WITHIN).toMatch(/Brokers\s+3 up/)
-    await follow('Topics')
-    await done('Create topic', { name: 'copies', partitions: '1', replicas: '3' })
-    await follow('Overview')
-    await nodes.node(3).stop()
-    await sees('Broker 3 is down.')
-    await sees('1 partition is under-replicated.')
-    await follow('Show partitions')
-    await expectRows('3 out of sync')
-    await done('Move', { brokers: '1, 2' })
-    await sees('All replicas are in sync.')
-  })
+  test.skipIf(kafkaVersion)(
+    'shows a stopped broker, its partitions, and a reassignment to another broker',
+    async () => {
+      const nodes = await ThreeNodes.launch({ programOf: (node) => ottlaNode(node), settings: {} })
+      onTestFinished(() => nodes.dispose())
+      const served = await ConsoleProcess.start(nodes.bootstrap)
+      onTestFinished(() => served.stop())
+      await page.goto(served.url)
+      await expect.poll(() => textOf('.stats'), WITHIN).toMatch(/Brokers\s+3 up/)
+      await follow('Topics')
+      await done('Create topic', { name: 'copies', partitions: '1', replicas: '3' })
+      await follow('Overview')
+      await nodes.node(3).stop()
+      await sees('Broker 3 is down.')
+      await sees('1 partition is under-replicated.')
+      await follow('Show partitions')
+      await expectRows('3 out of sync')
+      await done('Move', { brokers: '1, 2' })
+      await sees('All replicas are in sync.')
+    },
+  )
 
-  test.skipIf(kafkaVersion)('signs users in by password and by OIDC, and gives each their own rights', async () => {
+  test.skipIf(kafkaVersion)("signs users in by password and by OIDC, and applies each user's permissions", async () => {
     const provider = await startIdentityProvider('auditor')
     onTestFinished(provider.stop)
     const plain = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="a"'

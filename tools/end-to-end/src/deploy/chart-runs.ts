@@ -132,7 +132,7 @@ async function startPods(pods: readonly Pod[]): Promise<void> {
   await Promise.all(pods.map((pod) => until(`${pod.name} is ready`, () => pod.isReady())))
 }
 
-/** A rolling update without `minReadySeconds`: only the readiness probe holds back the next restart. */
+/** Performs a rolling update without `minReadySeconds`, so only the readiness probe delays the next restart. */
 async function roll({ say }: RunContext, pods: readonly Pod[], check?: typeof assertInSync): Promise<void> {
   for (const [ordinal, pod] of [...pods.entries()].reverse()) {
     await pod.stop()

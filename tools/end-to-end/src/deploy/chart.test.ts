@@ -13,7 +13,7 @@ describe.skipIf(!isInstalled('helm'))('the chart (needs helm)', () => {
     }
   })
 
-  test('gives separate controllers their own ids, and writes large numbers in full', async () => {
+  test('gives separate controllers their own IDs, and renders large numbers without an exponent', async () => {
     const manifests = await renderChart('separate', 'brokers.config.min\\.insync\\.replicas=1')
     const broker = findManifest(manifests, 'ConfigMap', 'ottla-broker').data!
     const controller = findManifest(manifests, 'ConfigMap', 'ottla-controller').data!
@@ -89,7 +89,7 @@ describe('the init container', () => {
     return code === 0 ? readFileSync(join(output, 'app.properties'), 'utf8') : `exit ${code}: ${stderr}`
   }
 
-  test('fills in the placeholders, and escapes passwords for JAAS and for the file', async () => {
+  test('fills in the placeholders, and escapes passwords for JAAS and the properties file', async () => {
     const template = 'a=%{ordinal:9000} %{hostIp} %{other}\nb=%{plainUsers}'
     expect(await prepare(template, { ann: 'x"%{pod}\n' })).toBe(
       'a=9012 [2001:db8::1] %{other}\nb="user_ann"="x\\\\"%{pod}"',

@@ -1,4 +1,6 @@
-/** Stand-ins for what a Kubernetes cluster offers to the chart: a certificate issuer, and the API server's nodes. */
+/**
+ * Stand-ins for the Kubernetes services that the chart needs: a certificate issuer and the API server's node endpoint.
+ */
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:https'

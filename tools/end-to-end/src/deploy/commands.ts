@@ -15,21 +15,21 @@ interface DeployFlags {
 }
 
 const RUNS = { ...imageRuns, ...composeRuns, ...chartRuns }
-/** Passes the mounted images into the sandbox. */
+/** The environment variable that passes the mounted images into the sandbox. */
 const IMAGES_VARIABLE = 'OTTLA_END_TO_END_IMAGES'
 
 export function addDeployCommands(program: Command, say: Say, setExitCode: (code: number) => void): void {
   program
     .command('build-images')
     .description('build every target of deploy/Dockerfile with buildah')
-    .option('--base <image>', 'a Debian image with Node.js, in place of the default')
+    .option('--base <image>', 'a Debian image with Node.js to use instead of the default')
     .action(({ base }: { base?: string }) => buildImages(base, say))
 
   program
     .command('deploy')
-    .description('run the compose files and the Helm chart in namespaces, and roll the chart under load')
+    .description('run the compose files and the Helm chart in namespaces, with rolling updates under load')
     .addOption(new Option('--only <run...>', 'only these runs').choices(Object.keys(RUNS)))
-    .option('--images', 'use the images of build-images in place of the builds of the workspace; needs root')
+    .option('--images', "use the images from build-images instead of the workspace's builds; needs root")
     .action(async (flags: DeployFlags) => {
       const names = flags.only ?? Object.keys(RUNS).filter((name) => flags.images || !(name in imageRuns))
       if (isInSandbox()) return runAll(names, say)

@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict'
 import { until } from '../cluster/topic.ts'
 
-/** The host of each companion. */
+/** The host of each companion service. */
 export type CompanionHosts = Readonly<Record<'schema-registry' | 'connect' | 'rest-proxy' | 'console', string>>
 
 const AVRO = 'application/vnd.kafka.avro.v2+json'
 const SCHEMA = JSON.stringify({ type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }] })
 
-/** Makes each companion do work that needs the brokers. `login` is `user:password`, if the brokers have SASL. */
+/**
+ * Sends each companion service a request that needs the brokers. `login` is `user:password` if the brokers use SASL.
+ */
 export async function useCompanions(hosts: CompanionHosts, login?: string): Promise<void> {
   const call = async (url: string, body?: object, headers: Record<string, string> = {}) => {
     const post = body && { method: 'POST', body: JSON.stringify(body) }

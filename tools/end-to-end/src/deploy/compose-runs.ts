@@ -36,7 +36,7 @@ export const composeRuns: Readonly<Record<string, Run>> = {
   },
 }
 
-/** Like `docker compose up --wait`, and `down` afterwards. */
+/** Starts a compose file's services like `docker compose up --wait`, calls `use`, and stops them. */
 async function withServices(
   { images, hosts, say }: RunContext,
   file: string,

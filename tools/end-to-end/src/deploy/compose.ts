@@ -11,7 +11,7 @@ export interface Service {
   readonly volumes?: readonly { readonly target: string }[]
 }
 
-/** Version 1, which Debian 12 still ships, cannot read the files. */
+/** Whether docker-compose 2 or later is installed. Version 1, which Debian 12 ships, cannot read the compose files. */
 export function hasCompose(): boolean {
   const { status, stdout } = spawnSync('docker-compose', ['version', '--short'], { encoding: 'utf8' })
   return status === 0 && !stdout.startsWith('1.')

@@ -24,7 +24,7 @@ export interface ContainerSpec {
 const OUTPUT_CHARS_MAX = 64 * 1024
 const STOP_TIMEOUT_MS = 120_000
 
-/** An empty directory that any user may write, like a Kubernetes emptyDir. */
+/** Creates an empty world-writable directory, like a Kubernetes emptyDir. */
 export function createVolume(): string {
   const directory = mkdtempSync(join(tmpdir(), 'volume-'))
   chmodSync(directory, 0o777)
@@ -41,7 +41,7 @@ export class Container {
   readonly #closed: Promise<unknown>
   #output = ''
 
-  /** Runs a command to its end and returns what it printed. Throws if it fails. */
+  /** Runs a command to completion and returns its output. Throws if it fails. */
   static async run(spec: ContainerSpec): Promise<string> {
     const container = new Container(spec)
     if ((await container.exitCode()) !== 0) throw container.#failure(`failed to run ${spec.command?.join(' ')}`)

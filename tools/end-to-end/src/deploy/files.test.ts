@@ -10,7 +10,7 @@ const root = workspaceFolder()
 const dockerfile = readFileSync(join(root, 'deploy/Dockerfile'), 'utf8')
 const units = readdirSync(join(root, 'deploy/systemd')).map((name) => join(root, 'deploy/systemd', name))
 
-test('the Dockerfile and the units run the command of every app', () => {
+test("the Dockerfile and the systemd units run every app's command", () => {
   const unitTexts = units.map((unit) => readFileSync(unit, 'utf8')).join('')
   for (const app of readdirSync(join(root, 'apps'))) {
     const [command] = Object.keys(JSON.parse(readFileSync(join(root, 'apps', app, 'package.json'), 'utf8')).bin)
@@ -20,9 +20,9 @@ test('the Dockerfile and the units run the command of every app', () => {
   for (const target of TARGETS) expect(dockerfile).toMatch(new RegExp(`^FROM \\S+ AS ${target}$`, 'm'))
 })
 
-test.skipIf(!isInstalled('systemd-analyze'))('the units are valid (needs systemd-analyze)', async () => {
+test.skipIf(!isInstalled('systemd-analyze'))('the systemd units are valid (needs systemd-analyze)', async () => {
   const { code, stderr } = await runProgram('systemd-analyze', ['verify', ...units])
-  // An unknown directive is only a warning, so the output counts too.
+  // An unknown directive causes only a warning, so check stderr as well as the exit code.
   expect({ code, warnings: stderr.split('\n').filter((line) => line.includes('ottla')) }).toEqual({
     code: 0,
     warnings: [],

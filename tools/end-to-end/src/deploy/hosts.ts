@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { CLIENTS, hostOf, Network } from '../cluster/network.ts'
 import { runTool } from './run-tool.ts'
 
-/** The network namespaces of containers, and their names in the sandbox's own /etc/hosts, which stands in for DNS. */
+/** Manages containers' network namespaces and their host names. The sandbox's private /etc/hosts stands in for DNS. */
 export class Hosts {
   readonly network: Network
   readonly #file = join(tmpdir(), 'hosts')
@@ -12,7 +12,7 @@ export class Hosts {
   #lastPlace = 0
 
   static async create(): Promise<Hosts> {
-    // Throws outside the sandbox, so the machine's own file is never covered.
+    // `Network.create` throws outside the sandbox, so the bind mount never hides the host's /etc/hosts.
     const hosts = new Hosts(await Network.create([]))
     hosts.#write()
     await runTool('mount', ['--bind', hosts.#file, '/etc/hosts'])

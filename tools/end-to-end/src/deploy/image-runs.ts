@@ -1,4 +1,6 @@
-/** Checks of what only the built images have: their user, their directories, and the paths of the images that they replace. */
+/**
+ * Checks that apply only to built images: the user, the directories, and path compatibility with other Kafka images.
+ */
 import assert from 'node:assert/strict'
 import { chmodSync, chownSync, existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,7 +11,7 @@ import { Container, type ContainerSpec, createVolume } from './container.ts'
 import type { Run, RunContext } from './run.ts'
 
 interface Usage extends Pick<ContainerSpec, 'env' | 'user' | 'command'> {
-  /** Where the compose file mounts its volume, and the log directory in it. */
+  /** The volume's mount point, and the log directory relative to it. */
   readonly volume: readonly [target: string, logDirectory: string]
   /** Shell commands that must succeed in the container. */
   readonly checks: readonly string[]
@@ -25,7 +27,7 @@ const NODE = {
   CONTROLLER_QUORUM_VOTERS: '1@kafka:9093',
 }
 
-/** How compose files use the images that the broker image replaces. */
+/** Typical compose configurations of the Kafka images that Ottla's broker image can replace. */
 const USAGES: Readonly<Record<string, Usage>> = {
   'no settings': {
     volume: ['/var/lib/kafka/data', ''],
@@ -88,7 +90,8 @@ async function withContainer(
   use?: (host: string) => Promise<void>,
 ): Promise<void> {
   const image = images[target]!
-  // A new named volume takes the owner and the mode of its mount point in the image. The image has none under /tmp.
+  // Like a new named volume, inherit the owner and mode of the image's mount point. The image has no mount points under
+  // /tmp.
   const volume = createVolume()
   if (!mountPoint.startsWith('/tmp/')) {
     const { uid, gid, mode } = statSync(join(image.root, mountPoint))

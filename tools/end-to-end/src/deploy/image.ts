@@ -22,11 +22,11 @@ export interface Mount {
   readonly readOnly?: boolean
 }
 
-/** A root file system, and what its Dockerfile says about running it. */
+/** A container image: a root file system and the run configuration from its Dockerfile. */
 export interface Image {
   readonly root: string
   readonly mounts: readonly Mount[]
-  /** As `uid:gid`; undefined in a user namespace, which has only one user. */
+  /** The user as `uid:gid`. Undefined in a user namespace, which has only one user. */
   readonly user: string | undefined
   readonly workingDirectory: string
   readonly env: Readonly<Record<string, string>>
@@ -56,7 +56,7 @@ export async function buildImages(base: string | undefined, say: (line: string) 
   }
 }
 
-/** Mounts the images that `buildImages` has made, for the duration of `use`. Needs root. */
+/** Mounts the images from `buildImages` while `use` runs. Needs root. */
 export async function withBuiltImages<T>(use: (images: Images) => Promise<T>): Promise<T> {
   const images: Record<string, Image> = {}
   const containers: string[] = []
@@ -86,7 +86,7 @@ export async function buildApps(): Promise<void> {
   for (const app of Object.values(APPS)) await runTool(process.execPath, [`apps/${app}/build.mjs`])
 }
 
-/** Stand-ins for the images of the five apps: the builds of this workspace on this machine's own system files. */
+/** Creates stand-ins for the five app images from this workspace's builds and the host's system files. */
 export function createWorkspaceImages(): Images {
   const root = mkdtempSync(join(tmpdir(), 'root-'))
   for (const directory of ['opt/bin', 'etc', 'var/lib/kafka/data'])

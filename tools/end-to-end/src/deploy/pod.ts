@@ -8,17 +8,20 @@ import { findImage, type Images } from './image.ts'
 
 export type Files = Readonly<Record<string, string>>
 
-/** What Kubernetes provides to the pods of a release. */
+/** The resources that Kubernetes provides to the pods of a Helm release. */
 export interface PodEnvironment {
   readonly manifests: readonly Manifest[]
   readonly images: Images
   readonly hosts: Hosts
   readonly secrets: Readonly<Record<string, Files>>
-  /** The content of a service account's volume, and the variables that name the API server. */
+  /** The files of the service account volume, and the environment variables that locate the API server. */
   readonly api: { readonly files: Files; readonly env: Files }
 }
 
-/** One pod of a StatefulSet or Deployment, run as the kubelet would. Each start has a new IP address and keeps only the claims. */
+/**
+ * One pod of a StatefulSet or Deployment, run as the kubelet would. Each start gets a new IP address and keeps only the
+ * persistent volumes.
+ */
 export class Pod {
   readonly name: string
   readonly workload: Manifest
@@ -81,14 +84,16 @@ export class Pod {
       ({ name }) => name === httpGet.port,
     )!
     const signal = AbortSignal.timeout(timeoutSeconds * 1000)
-    // As for the kubelet, a connection error is a failed probe.
+    // Like the kubelet, treat a connection error as a failed probe.
     return fetch(`http://${this.address}:${containerPort}${httpGet.path}`, { method: 'HEAD', signal }).then(
       ({ ok }) => ok,
       () => false,
     )
   }
 
-  /** The Services that select this pod, and the public names that their annotations ask for. */
+  /**
+   * Returns the DNS names of the Services that select this pod, including names from their external-dns annotations.
+   */
   #listServiceNames(): string[] {
     const labels: Files = {
       ...this.workload.spec.template.metadata.labels,

@@ -7,5 +7,5 @@ export interface RunContext {
   readonly say: (line: string) => void
 }
 
-/** One deployment, from its start to its clean stop. Throws if anything is wrong. */
+/** A test that starts one deployment, checks it and stops it cleanly. Throws on any failure. */
 export type Run = (context: RunContext) => Promise<void>

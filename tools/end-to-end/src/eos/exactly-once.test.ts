@@ -22,11 +22,11 @@ describe('output of processors', () => {
     ['out of order', [record(0, '0:1', 'a', 1), record(1, '0:0', 'b', 1)]],
     ['aborted read', [record(0, '0:0', 'a', 1), record(1, '0:1', 'b', 1, 'abort')]],
     ['torn transaction', [record(0, '0:0', 'a', 3), record(1, '0:1', 'a', 3)]],
-  ])('tells a %s', (kind, records) => {
+  ])('detects the anomaly: %s', (kind, records) => {
     expect(kindsOf(judgeOutput([2], [records]))).toEqual([kind])
   })
 
-  it('contains only records from processors', () => {
+  it('is rejected if no processor wrote one of its records', () => {
     expect(() => judgeOutput([1], [[{ offset: 0, value: 'nonsense' }]])).toThrow('nonsense')
   })
 })
@@ -42,7 +42,7 @@ describe('polls', () => {
     ['non-monotonic poll', [0, 1, 1]],
     ['internal inconsistency', [0, 3]],
     ['internal inconsistency', [0, 1, 2]],
-  ])('tell a %s', (kind, offsets) => {
+  ])('are checked for the anomaly: %s', (kind, offsets) => {
     const polled = offsets.map((offset) => ({ offset, value: `v${offset}` }))
     expect(kindsOf(judgePolls('output-0', polled, final))).toEqual([kind])
   })

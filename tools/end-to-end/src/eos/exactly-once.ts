@@ -27,7 +27,7 @@ interface Parsed {
   readonly fate: string
 }
 
-/** A few examples per kind are enough for the report. */
+/** The maximum number of examples reported for each kind of anomaly. */
 const FINDINGS_PER_KIND = 5
 
 /**

@@ -38,9 +38,9 @@ export class Processor {
   readonly #zombies = new Set<ChildProcess>()
   #isStopping = false
   #said = ''
-  /** The number of commits that the processes reported before dying. */
+  /** The number of commits reported by this processor's current and previous processes. */
   committed = 0
-  /** The number of processes that exited by themselves. */
+  /** The number of processes that exited by themselves with an error. */
   gaveUp = 0
 
   constructor(options: ProcessorOptions) {

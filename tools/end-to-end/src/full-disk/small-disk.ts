@@ -43,7 +43,7 @@ export class SmallDisk {
     writeFileSync(join(this.folder, 'ballast'), new Uint8Array(Math.max(0, this.freeBytes - freeBytes)))
   }
 
-  /** Changes the size of the disk. The kernel refuses a size below what is used. */
+  /** Resizes the disk. The kernel rejects a size below the space in use. */
   async resize(sizeBytes: number): Promise<void> {
     const result = await runProgram('mount', [
       '--options-mode',

@@ -42,8 +42,8 @@ const KCAT_PARTITION = 3
 const PARTITIONS = 4
 
 /**
- * Repeatedly kills a broker under load, and checks after each restart that all acknowledged records exist. Every fourth
- * round also kills it during startup. Throws on the first violation.
+ * Repeatedly kills a broker under load, and checks after each restart that all acknowledged records exist. About one
+ * round in four also kills it during startup. Throws on the first violation.
  */
 export async function killUnderLoad(options: KillOptions): Promise<KillReport> {
   const random = randomOf(options.seed)

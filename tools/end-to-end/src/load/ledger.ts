@@ -6,7 +6,7 @@ import { type ReadRecord, readPartition } from './read-partition.ts'
 interface Lane {
   readonly name: string
   readonly isIdempotent: boolean
-  /** The next expected record number. Unacknowledged records may be skipped. */
+  /** The next expected record number. A plain producer's unacknowledged records may be missing. */
   next: number
   /** The number of the producer's acknowledgements checked so far. */
   checkedCount: number
@@ -35,7 +35,10 @@ export class PartitionLedger {
     return this.#places.length
   }
 
-  /** How many records of one producer have been read. */
+  /**
+   * Returns one more than the highest record number read from a producer. For an idempotent producer, this is its
+   * record count.
+   */
   countOf(name: string): number {
     return this.#lanes.get(name)?.next ?? 0
   }

@@ -46,7 +46,7 @@ export class LoadProducer {
   readonly acknowledged: Acknowledgement[] = []
   /** Counts of the broker's error responses. */
   readonly errors = new Map<ErrorName, number>()
-  /** The number of record numbers used so far. */
+  /** The number of records created so far, which is also the next record number. */
   sentCount = 0
   #client: Promise<Client> | undefined
   #producer: { producerId: number; producerEpoch: number } | undefined
@@ -152,7 +152,7 @@ export class LoadProducer {
     return this.#producer
   }
 
-  /** Returns the producer's only client. Batches on one connection arrive in order. */
+  /** Returns the producer's shared client, so that its batches use one connection and arrive in order. */
   #connected(): Promise<Client> {
     this.#client ??= connect({ logger: false, bootstrapServers: this.options.bootstrap, retryTimeoutMs: 1_000 })
     return this.#client

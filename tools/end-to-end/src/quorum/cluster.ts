@@ -8,7 +8,7 @@ export const BROKER_IDS = [4, 5, 6]
 const SETTINGS = {
   'broker.session.timeout.ms': '3000',
   'broker.heartbeat.interval.ms': '500',
-  // Hundreds of logs are closed at each stop, and opened at each start.
+  // Use more threads, because each broker closes hundreds of logs on shutdown and opens them on startup.
   'num.recovery.threads.per.data.dir': '16',
 }
 /** The time within which every node must learn of an acknowledged change. */
@@ -61,7 +61,7 @@ export class Cluster {
     await this.#launch(id, { ports: [gone.port] })
   }
 
-  /** Waits until every broker knows all of these topics, and every controller has what is committed. */
+  /** Waits until every broker knows the topics and every controller has reached the quorum's high watermark. */
   async untilAllKnow(topics: readonly string[]): Promise<void> {
     for (const broker of this.brokers) await checkKnown(broker, topics)
     const deadlineMs = performance.now() + KNOWN_WITHIN_MS

@@ -9,7 +9,7 @@ export interface GrowingNodeOptions {
   readonly clusterId: string | undefined
   /** The settings that locate the controller quorum. */
   readonly quorum: Readonly<Record<string, string>>
-  /** Further flags of `ottla storage format`. */
+  /** Additional flags for `ottla storage format`. */
   readonly formatFlags?: readonly string[]
 }
 

@@ -95,7 +95,7 @@ async function befall(cluster: Cluster, id: number, mishap: Mishap, share: numbe
     return
   }
   await node.kill()
-  // Sometimes long enough for others to take over, sometimes not.
+  // The random downtime is sometimes long enough to cause a failover.
   await delay(share * DOWN_MS_MAX)
   if (mishap === 'killed') await node.start()
   else await cluster.replace(id)

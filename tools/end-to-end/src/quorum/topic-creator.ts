@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Client, connect, succeeded } from '@ottla/client'
 
-/** Pause between creations, because hundreds of topics are enough. */
+/** The pause between topic creations, which limits a run to hundreds of topics. */
 const PAUSE_MS = 200
 
 /** Creates topics one at a time and records which were acknowledged. */

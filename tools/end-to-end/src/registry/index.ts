@@ -3,7 +3,7 @@ import { BrokerProcess, type BrokerProgram, freePorts, ottla, RegistryProcess } 
 import { type Registered, RegisteringClient } from './registering-client.ts'
 
 export interface RegistryOptions {
-  /** The number of times that the leader is alternately killed or paused. */
+  /** The number of faults. Kills and pauses of the leader alternate. */
   readonly rounds: number
   /** The broker that stores the schemas topic. Defaults to Ottla. */
   readonly program?: BrokerProgram
@@ -100,7 +100,7 @@ async function checkAt(url: string, registered: readonly Registered[]): Promise<
   }
 }
 
-/** Returns the leader that a node logged most recently. */
+/** Waits until all registries log the same leader, and returns that leader. */
 async function leaderOf(nodes: readonly RegistryProcess[]): Promise<RegistryProcess> {
   let leader: RegistryProcess | undefined
   await until('the registries have a leader', async () => {

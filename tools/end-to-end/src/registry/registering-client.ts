@@ -42,9 +42,13 @@ export class RegisteringClient {
     this.#stopping.abort()
   }
 
-  /** Registers one schema. Returns undefined if the node did not respond or returned an error. */
+  /**
+   * Registers one schema. Returns undefined if the node did not respond or returned a 5xx status. Throws on a 4xx
+   * status.
+   */
   async #register(url: string, subject: string, schema: string): Promise<{ id: number; version: number } | undefined> {
-    // Node 20 collects an `AbortSignal.timeout` that only `AbortSignal.any` holds, and the request would wait for a paused node for ever.
+    // Use a timer, because Node 20 garbage-collects an `AbortSignal.timeout` that only `AbortSignal.any` references.
+    // The request would then wait forever for a paused node.
     const late = new AbortController()
     const timer = setTimeout(() => late.abort(), REQUEST_WITHIN_MS)
     try {

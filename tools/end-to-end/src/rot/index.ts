@@ -21,7 +21,7 @@ export interface RotFinding {
   readonly how: LeftFolder['how']
   /** A description of the effect on the broker and its data. */
   readonly outcome: string
-  /** Who detected the corruption. `nobody` means that it had no effect. */
+  /** Who detected the corruption, or `nobody` if it went undetected. */
   readonly noticedBy: 'broker' | 'reader' | 'nobody'
   readonly isFailure: boolean
 }
@@ -84,7 +84,7 @@ async function judge(copy: string, file: string, left: LeftFolder, target: RotTa
     const noticedBy = isNamed(broker.output, file) ? 'broker' : outcome === 'damage detected' ? 'reader' : 'nobody'
     return { outcome, noticedBy, isFailure: !isRight(outcome, noticedBy, left, target) }
   } catch (error) {
-    // An offline partition is acceptable if the log says why. A forgotten partition is data loss.
+    // An offline partition is acceptable if the broker logged the corrupted file. An unknown partition is data loss.
     const isRefused = error instanceof KafkaError && refusals.includes(error.errorName)
     const noticedBy = isNamed(broker.output, file) ? 'broker' : 'nobody'
     const outcome = error instanceof KafkaError ? `reads fail with ${error.errorName}` : String(error)
@@ -103,7 +103,7 @@ function isRight(outcome: string, noticedBy: Verdict['noticedBy'], left: LeftFol
 /** Whether a warning, an error or the exit message names the file or its partition directory. */
 function isNamed(said: string, file: string): boolean {
   const names = [basename(file), basename(dirname(file))].filter((name) => name !== '.')
-  // The name of a snapshot is the offset and the epoch at which it was taken.
+  // Log lines identify a metadata snapshot by the offset and epoch in its file name.
   const [, offset, epoch] = /^(\d+)-(\d+)\.checkpoint$/.exec(basename(file)) ?? []
   if (offset !== undefined) names.push(`"offset":${Number(offset)},"epoch":${Number(epoch)}`)
   return said

@@ -41,7 +41,7 @@ const settings = {
   'metadata.log.max.record.bytes.between.snapshots': '200',
 }
 const TRANSACTIONAL_PRODUCER_ID = 900_001
-/** Asks ListOffsets for the record with the largest timestamp. */
+/** The ListOffsets timestamp that requests the record with the largest timestamp. */
 const YOUNGEST = -3
 const RECORDS_MIN = 4_000
 const TIME_SAMPLES = 100

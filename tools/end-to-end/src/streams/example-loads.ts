@@ -1,4 +1,4 @@
-/** Input for the four Streams examples, with the results that plain loops compute from it. */
+/** Input for the four Streams examples, and the expected results, computed without Streams. */
 export interface LoadRecord {
   readonly topic: string
   readonly key: string | null
@@ -9,11 +9,11 @@ export interface LoadRecord {
 export interface ExampleLoad {
   readonly example: string
   readonly outputs: readonly string[]
-  /** Only the last record of each key counts. */
+  /** Whether the output is a table, in which only the last record of each key is compared. */
   readonly isTable?: boolean
-  /** Makes the input of one second of event time. */
+  /** Generates the input records for one second of event time. */
   next(timeMs: number): LoadRecord[]
-  /** A record without a result that advances the time of a partition, so that its windows close. */
+  /** Returns a record that produces no output but advances a partition's stream time, so that its windows close. */
   tick?(timeMs: number, partition: number): LoadRecord
   /** Returns the expected results as `TOPIC KEY VALUE` lines. */
   expected(): string[]
@@ -50,7 +50,7 @@ function clicksPerWindow(draw: Draw): ExampleLoad {
     example: 'clicks-per-window',
     outputs: ['clicks-per-minute'],
     next(nowMs) {
-      // A late record, but within the grace period.
+      // Make the record late, but keep it within the grace period.
       const timeMs = nowMs - draw(9000)
       const [page, minute] = [`/page/${draw(10)}`, at(timeMs - (timeMs % MINUTE_MS))]
       minutes.set(page + minute, { page, minute, clicks: (minutes.get(page + minute)?.clicks ?? 0) + 1 })
@@ -69,7 +69,7 @@ function clicksPerWindow(draw: Draw): ExampleLoad {
 
 function ordersAndPayments(draw: Draw): ExampleLoad {
   const orders = new Map<string, { total: number; paid: number | null }>()
-  /** Ids of orders by the time of their payment. */
+  /** Order IDs by payment time. */
   const due = new Map<number, { id: string; isInTime: boolean }[]>()
   return {
     example: 'orders-and-payments',

@@ -6,7 +6,10 @@ import { ExampleInstances } from './example-instances.ts'
 import { type ExampleLoad, exampleLoads, type LoadRecord } from './example-loads.ts'
 
 export interface StreamsOptions {
-  /** Kills for each example. Every third one hits the broker, and every third one deletes an instance's state. */
+  /**
+   * The number of kills per example. They cycle through an instance, the broker, and an instance that also loses its
+   * state.
+   */
   readonly rounds: number
   readonly seed: number
   readonly only?: string | undefined
@@ -23,15 +26,18 @@ interface Stage extends StreamsOptions {
 
 const INSTANCE_COUNT = 2
 const PARTITION_COUNT = 3
-/** Event time of one write. It stays below the grace of the join, whose two topics are written one after the other. */
+/**
+ * The event time that one write covers. It must stay below the join's grace period, because the two input topics are
+ * written in sequence.
+ */
 const SECONDS_PER_WRITE = 20
 const WRITE_PAUSE_MS = 50
 const CATCH_UP_MS_MAX = 240_000
 const HOUR_MS = 3_600_000
-/** Brokers refuse timestamps in the future, and delete the changelogs of windows after a day. */
+/** The maximum event time span. Brokers reject future timestamps, and delete window changelog records after a day. */
 const EVENT_TIME_MS_MAX = 20 * HOUR_MS
 
-/** Runs the Streams examples as their users do, kills instances and the broker, and compares every result. */
+/** Runs the Streams examples as processes, kills instances and the broker, and checks every result. */
 export async function killStreams(options: StreamsOptions): Promise<void> {
   const random = randomOf(options.seed)
   const all = exampleLoads(randomOf(options.seed + 1))
@@ -92,7 +98,7 @@ async function killRounds(instances: ExampleInstances, { rounds, broker, random 
       await broker.start()
     } else {
       await instances.killAndRestart(Math.floor(random() * INSTANCE_COUNT), { losesDisk: round % 3 === 2 })
-      // Half of the kills happen during the rebalance caused by the previous kill.
+      // Half of the time, do not wait for the rebalance to finish, so that the next kill may interrupt it.
       await (random() < 0.5 ? instances.connected() : instances.running())
     }
   }
@@ -123,7 +129,7 @@ async function write(producer: Producer, records: readonly LoadRecord[]): Promis
   }
 }
 
-/** The first result that is missing or surplus in the committed output. */
+/** Describes the first missing or unexpected result in the committed output. Returns undefined if there is none. */
 async function differenceOf(load: ExampleLoad, client: Client): Promise<string | undefined> {
   const found = new Map<string, string>()
   for (const topic of load.outputs) {

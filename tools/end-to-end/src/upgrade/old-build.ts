@@ -5,7 +5,7 @@ import { cacheFolder, lastLines, runProgram, ToolError, workspaceFolder } from '
 
 const STEP_WITHIN_MS = 15 * 60_000
 
-/** Builds the program of an earlier commit into the cache folder, once, and returns the path of its `bin/ottla.js`. */
+/** Builds an earlier commit into the cache, unless it is already there, and returns the path of its `bin/ottla.js`. */
 export async function oldBuild(revision: string, say: (line: string) => void): Promise<string> {
   const commit = await commitOf(revision)
   const folder = join(cacheFolder('builds'), commit)

@@ -10,7 +10,7 @@ import type { ClusterReport, Workload } from '../cluster/workload.ts'
 export interface OldRelease {
   readonly revision: string
   readonly description: string
-  /** False for a build that has a quorum and does not copy partitions yet. */
+  /** Whether the release supports partition replication. */
   readonly hasReplicas: boolean
 }
 
@@ -20,7 +20,7 @@ export const oldReleases: readonly OldRelease[] = [
   { revision: '76000ce1', description: 'the last release', hasReplicas: true },
 ]
 
-/** Longer than a broker's session, so that other nodes take over. */
+/** A downtime longer than the broker session timeout, so that other nodes take over. */
 const DOWN_MS = 6_000
 
 /**
