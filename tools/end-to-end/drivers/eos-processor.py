@@ -1,4 +1,4 @@
-"""Consumes, transforms and produces in transactions, as an application does that wants exactly once (librdkafka)."""
+"""An exactly-once processor on librdkafka that consumes, transforms and produces in transactions."""
 
 import json
 import os
@@ -42,7 +42,7 @@ signal.signal(signal.SIGTERM, end)
 
 
 def retrying(call):
-    """Calls again while the library says that the same call may succeed."""
+    """Retries a call while librdkafka reports a retriable error."""
     while True:
         try:
             return call()
@@ -52,7 +52,7 @@ def retrying(call):
 
 
 def origin_of(message):
-    """Records of the first topic are named by where they stand; those of later ones bear that name."""
+    """Returns the partition:offset of the record in the first topic. Later topics carry it in the value."""
     if options["isFirst"]:
         return f"{message.partition()}:{message.offset()}"
     return message.value().decode().split(" ", 1)[0]
@@ -67,17 +67,17 @@ def rebalanced(_consumer, _partitions):
 
 
 def consume():
-    """Messages of partitions that are this member's, with the generation in which they are.
+    """Returns messages from this member's partitions, with the group metadata of their generation.
 
-    Callbacks make the library wait for the application before it takes part in the next generation: without them it
-    would vouch for messages of partitions that another member has by now.
+    The rebalance callbacks make librdkafka wait for the application before it joins the next generation. Without them,
+    the processor could commit messages from partitions that now belong to another member.
     """
     global hasRebalanced
     hasRebalanced = False
     messages = consumer.consume(options["batch"], 0.2)
     if not hasRebalanced:
         return [message for message in messages if message.error() is None], consumer.consumer_group_metadata()
-    # Some may have been handed out before, some after it.
+    # The messages may span the rebalance, so discard them and rewind to the committed offsets.
     if consumer.assignment():
         for place in consumer.committed(consumer.assignment(), 10):
             consumer.seek(TopicPartition(place.topic, place.partition, max(0, place.offset)))
@@ -102,7 +102,7 @@ def transform(messages, group, name, fate):
 
 
 def go_back(messages):
-    """To the first message of each partition: they come again."""
+    """Seeks to the first of these messages in each partition, so that they are consumed again."""
     for message in reversed(messages):
         consumer.seek(TopicPartition(options["from"], message.partition(), message.offset()))
 
@@ -134,6 +134,6 @@ def run():
 try:
     run()
 except KafkaException as error:
-    # Another producer has the transactional id, or the last transaction ended unseen: a new process finds out.
+    # The producer was fenced, or its last transaction's outcome is unknown. Exit, so that a new process recovers.
     print(error.args[0].str(), file=sys.stderr, flush=True)
     os._exit(3)
