@@ -323,12 +323,12 @@ describe('records of a transaction', () => {
       const [before, ofOther] = [runtime.beginVerification(), runtime.beginVerification()]
       await runtime.endTransaction({ ...end, producerId: 8, producerEpoch: 0 })
       expect(await write(before)).toBe('one')
-      // A marker that is queued but not written yet counts too.
+      // A marker that is queued but not written yet also invalidates the verification guard.
       const ending = runtime.endTransaction({ ...end, producerEpoch: 0 })
       await expect(write(before)).rejects.toMatchObject({ errorName: 'TRANSACTION_ABORTABLE' })
       await ending
       expect(await write()).toBe('one')
-      // The next transaction is open, but this guard still belongs to the previous one.
+      // The next transaction is open, but this verification guard still belongs to the previous transaction.
       await expect(write(ofOther)).rejects.toMatchObject({ errorName: 'TRANSACTION_ABORTABLE' })
       expect(shards).toHaveLength(1)
     }))

@@ -156,7 +156,8 @@ export class PartitionRuntime<State extends Shard> {
             committed?.()
             resolve(response)
           } catch (error) {
-            // The records are committed regardless, and other operations wait for the same write.
+            // Log the callback's error instead of throwing it: the records are already committed, and other operations
+            // are waiting for the same write.
             this.#options.logger.error({ coordinator: this.#options.name, error }, 'post-commit callback failed')
             reject(new KafkaError('UNKNOWN_SERVER_ERROR', undefined, { cause: error }))
           }
@@ -167,8 +168,9 @@ export class PartitionRuntime<State extends Shard> {
   }
 
   /**
-   * Call this before verifying a transaction with its coordinator. An outcome with the returned guard is rejected with
-   * TRANSACTION_ABORTABLE if that transaction has ended in this partition meanwhile.
+   * Returns a verification guard. Call this before verifying a transaction with the transaction coordinator. An
+   * operation whose outcome carries the guard is rejected with TRANSACTION_ABORTABLE if the transaction has ended in
+   * this partition in the meantime.
    */
   beginVerification(options?: Pick<TransactionGuard, 'raisesEpoch'>): TransactionGuard {
     return this.#producers.beginVerification(options)

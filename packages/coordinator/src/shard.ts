@@ -24,7 +24,10 @@ export interface Outcome<Response> {
   readonly isDivisible?: boolean
   /** The producer whose transaction the records belong to. They take effect when it commits. */
   readonly transaction?: TransactionalProducer
-  /** From `PartitionRuntime.beginVerification`. The records are rejected if the transaction has ended since. */
+  /**
+   * The verification guard from `PartitionRuntime.beginVerification`. The records are rejected if the transaction has
+   * ended since the guard was created.
+   */
   readonly guard?: TransactionGuard
   /** Called once the records are committed, for example to respond to other requests or set timers. */
   readonly committed?: () => void
@@ -39,7 +42,10 @@ export interface TransactionalProducer {
 
 /** A snapshot of how many transactions had ended in a partition when a verification began. */
 export interface TransactionGuard {
-  /** Identifies the incarnation of the shard that made the count. */
+  /**
+   * Identifies the load of the shard in which the ended transactions were counted. A reloaded shard has a different
+   * owner.
+   */
   readonly owner: object
   readonly endCount: number
   /** Whether the guarded transaction's marker will have a higher producer epoch (transaction version 2). */

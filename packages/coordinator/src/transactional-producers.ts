@@ -17,9 +17,12 @@ export interface TransactionEnd extends TransactionalProducer {
 }
 
 interface KnownProducer extends LoggedProducer {
-  /** The partition's marker count at this producer's last marker, or 0 if it has had none since the load. */
+  /**
+   * The number of transaction markers that the partition had counted at this producer's last marker, or 0 if the
+   * producer has had no marker since the log was loaded.
+   */
   readonly endCount: number
-  /** The partition's marker count at this producer's last marker that is known not to have bumped the epoch. */
+  /** Like `endCount`, but for this producer's last marker that is known not to have bumped the producer epoch. */
   readonly unraisedEndCount?: number | undefined
 }
 
@@ -50,9 +53,9 @@ export class TransactionalProducers {
   }
 
   /**
-   * Returns a guard for records that are about to be verified with their transaction coordinator. That may be on
-   * another broker, so the transaction's marker can arrive before the records, which would then start a hanging
-   * transaction.
+   * Returns a verification guard for records that are about to be verified with their transaction coordinator. That
+   * coordinator may be on another broker, so the transaction's marker can arrive before the records. Without the guard,
+   * the records would then start a hanging transaction.
    */
   beginVerification({ raisesEpoch = false } = {}): TransactionGuard {
     return { owner: this, endCount: this.#endCount, raisesEpoch }
@@ -75,7 +78,8 @@ export class TransactionalProducers {
   validateMarker({ producerId, producerEpoch, coordinatorEpoch, raisesEpoch }: TransactionEnd): ErrorName | undefined {
     const known = this.#byId.get(producerId)
     if (known === undefined) return undefined
-    // A marker with the epoch of the open transaction is a late one for the previous transaction.
+    // With transaction version 2, a marker has a higher epoch than the transaction that it ends. A marker with the same
+    // epoch as the open transaction is therefore a late marker of the previous transaction.
     const isLate = raisesEpoch === true && known.isOpen && producerEpoch === known.producerEpoch
     if (producerEpoch < known.producerEpoch || isLate) return 'INVALID_PRODUCER_EPOCH'
     return coordinatorEpoch < known.coordinatorEpoch ? 'TRANSACTION_COORDINATOR_FENCED' : undefined

@@ -17,7 +17,10 @@ interface WaitingAppend {
   readonly resolve: (end: AppendEnd) => void
 }
 
-/** How much of the log's tail is cached for the listener. Older records are read from the log. */
+/**
+ * The maximum number of bytes from the end of the log that are cached for delivery to the `QuorumListener`. Older
+ * records are read from the log.
+ */
 const RECENT_BYTES_MAX = 16 * 1024 * 1024
 const READ_BYTES = 1024 * 1024
 const COMMITTED: AppendEnd = { kind: 'committed' }
@@ -64,7 +67,8 @@ export class CommittedFeed {
     this.#recent = this.#recent
       .filter(({ baseOffset }) => baseOffset < offset)
       .map((records) => {
-        // The truncation point can fall between the batches of one fetch response.
+        // One cache entry can hold several batches from a fetch response, so the truncation offset can fall inside an
+        // entry.
         if (records.endOffset <= offset) return records
         return { ...records, endOffset: offset, bytes: batchesBetween(records.bytes, records.baseOffset, offset) }
       })
@@ -76,7 +80,9 @@ export class CommittedFeed {
     if (!this.#isRunning) this.#run()
   }
 
-  /** Prepares for a snapshot to replace the log. Resolves when the feed's log read in flight has finished. */
+  /**
+   * Prepares for a snapshot to replace the log. Resolves when any log read that this feed has in flight has finished.
+   */
   async leaveLog(snapshot: LogEnd): Promise<void> {
     this.cut(0)
     this.#snapshotOffset = snapshot.offset

@@ -65,7 +65,10 @@ interface WaitingRequest {
 const USING_OLDER_SNAPSHOT = 'a snapshot of the metadata is damaged; recovering from an older snapshot and the log'
 const ASKS_FOR_SNAPSHOT = 'a snapshot of the metadata is damaged; the leader of the quorum is asked for another one'
 
-/** The node rejects incoming requests while more effects than this are queued behind a stalled disk. */
+/**
+ * The node rejects incoming requests while more than this many effects (actions that the Raft core has requested) are
+ * waiting for a stalled disk.
+ */
 const WAITING_EFFECTS_MAX = 10_000
 
 /**
@@ -140,7 +143,10 @@ export class QuorumDriver {
     this.#take({ kind: 'tick' })
   }
 
-  /** Reports the leader stored in `quorum-state`. If that node still leads, no leader change would ever report it. */
+  /**
+   * Reports the leader stored in `quorum-state` to the listener. If that node is still the leader, no leader change
+   * occurs, so the listener would otherwise never learn of it.
+   */
   #reportStoredLeader(): void {
     const { election, leaderEndpoints: endpoints, hasLeader, self } = this.#node
     const { leaderId: id, epoch } = election

@@ -55,17 +55,18 @@ export class EffectPerformer {
   #isClosed = false
   #isSyncing = false
   #mustSync = false
-  /** The `cutCount` of the last completed truncation. */
+  /** The sequence number (`cutCount`) of the last completed log truncation. */
   #cutCount = 0
   /**
-   * After a failed write, later writes are skipped until the truncation with this `cutCount` removes their records from
-   * the core's view.
+   * After a failed write, the `cutCount` of the truncation that removes the unwritten records from the Raft core's view
+   * of the log. Writes are skipped until that truncation.
    */
   #skipsUntilCut: number | undefined
   /** Validates the snapshot that is being fetched. Undefined after a chunk has failed. */
   #scan: SnapshotScan | undefined
   /**
-   * The last write error of each file. They are separate because a full disk may have room for only one of the files.
+   * The last write errors of `quorum-state` and of the log. They are tracked separately because a nearly full disk may
+   * have room for only one of the two writes.
    */
   readonly #failures: { election?: unknown; log?: unknown } = {}
 

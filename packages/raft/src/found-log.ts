@@ -63,7 +63,8 @@ export async function findLog(log: LogStore): Promise<FoundLog> {
 async function findSnapshot(log: LogStore, snapshots: readonly LogEnd[]): Promise<FoundSnapshot> {
   const damaged: DamagedSnapshot[] = []
   for (const id of [...snapshots].reverse()) {
-    // An older snapshot is unusable, because there would be a gap between it and the log.
+    // A snapshot that ends before the log start offset is unusable, because there would be a gap between it and the
+    // log.
     if (id.offset < log.startOffset) break
     try {
       return { newest: id, changes: await changesInSnapshot(log, id), damaged }

@@ -4,7 +4,10 @@ import { snapshotFooterRecord, snapshotHeaderRecord } from '@ottla/protocol/reco
 import type { QuorumChange } from './core/records.ts'
 import { quorumChangesIn } from './quorum-records.ts'
 
-/** No node writes larger batches. The limit stops a corrupt length field from making the scan buffer unbounded data. */
+/**
+ * The maximum batch size in a snapshot; no node writes larger batches. Without the limit, a corrupt length field could
+ * make the scan buffer an unbounded amount of data.
+ */
 const BATCH_BYTES_MAX = 16 * 1024 * 1024
 
 /** Validates a snapshot chunk by chunk as it arrives, so that a corrupt snapshot never replaces the log. */

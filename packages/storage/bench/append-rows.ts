@@ -4,17 +4,16 @@ import type { LogManager, PartitionLog } from '../src/index.ts'
 import { asSent, type BatchOptions, batchesOf, isSealed, newLog, openManager, removeLog } from './logs.ts'
 import { type Bench, comparison, inTurn, measure, rateRow, type Used } from './row.ts'
 
-/** The bytes written per turn: few enough to stay in the page cache and to allow many turns. */
+/** The bytes written in one timed run. The amount is small enough to stay in the page cache and to allow many runs. */
 const TURN_BYTES = 32 * 1024 * 1024
 const COUNT = TURN_BYTES / (64 * 1024)
 const TURNS_PER_ROUND = 4
 
 /**
- * The baseline loop calls the same asynchronous `writev` with the same batches, each in its own buffer that has not
- * been touched since the previous turn. One call writes as many batches as the log has appends in flight. The loop
- * neither validates batches nor assigns offsets.
- *
- * A second baseline also verifies each batch's CRC-32C, the one check that every broker must do.
+ * Describes the baseline of the append benchmarks. The baseline loop calls the same asynchronous `writev` as the log,
+ * with the same batches, each in its own buffer that has not been touched since the previous run. One call writes as
+ * many batches as the log has appends in flight. The loop neither validates batches nor assigns offsets. A second
+ * baseline also verifies each batch's CRC-32C, the one check that every broker must do.
  */
 const BARE_IS = 'writev of as many batches as are in flight, one call at a time, nothing checked'
 const CHECKED_IS = 'the same loop with the CRC-32C of each batch before its call'

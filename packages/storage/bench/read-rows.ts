@@ -59,7 +59,8 @@ async function fill(log: PartitionLog, startMs: number): Promise<void> {
 }
 
 function readThrough(log: PartitionLog): Promise<Used> {
-  // All batches are identical, so compute the next offset without parsing them, which would be a consumer's cost.
+  // All batches are identical, so compute the next offset without parsing them. Parsing is the consumer's work and must
+  // not count towards the log's read time.
   const template = batchOf({ recordBytes: 1024 })
   const recordCount = new DataView(template.buffer).getInt32(RECORD_COUNT_AT)
   return measure(async () => {
@@ -132,7 +133,10 @@ async function lookupRows({ isWanted, onRow }: Bench, log: PartitionLog, segment
   fs.closeSync(fd)
 }
 
-/** Alternates the two calls, and returns the median latency of each and of their difference, in microseconds. */
+/**
+ * Calls `ours` and the baseline `bare` alternately, and returns the median latency of each and the median difference,
+ * in microseconds.
+ */
 async function latencies(ours: () => Promise<void>, bare: () => Promise<unknown>) {
   const times: { ours: number; known: number }[] = []
   for (let count = 0; count < LOOKUPS; count += 1) times.push({ ours: await timeOf(ours), known: await timeOf(bare) })

@@ -312,7 +312,7 @@ describe('members that make extreme requests or disappear', () => {
       await scene.consumerHeartbeat({ memberId: 'm0', memberEpoch: 1 })
       const assigned = (await scene.describeConsumer()).members!.map((member) => member.targetAssignment!)
       expect(assigned.map(({ topicPartitions }) => topicPartitions!.length)).toEqual([0, 60])
-      // Two or three topic names use up the budget of one turn.
+      // Matching two or three topic names uses up the work budget of one event loop turn.
       expect(turns.mock.calls.filter(([name]) => name === 'resolve g').length).toBeGreaterThan(40)
     }))
 

@@ -561,7 +561,8 @@ function tombstonesOf(group: Group): CoordinatorRecord[] {
 
 function validateGroupDeletion(group: Group | undefined): ErrorName | undefined {
   if (group === undefined) return 'GROUP_ID_NOT_FOUND'
-  // A share group's partition state is deleted first. If some remains, a member has joined and left since then.
+  // DeleteGroups deletes a share group's partition state before the group itself. If state remains here, a member has
+  // joined and left in between.
   if (group instanceof ShareGroup && group.hasState) return 'NON_EMPTY_GROUP'
   return group.state === 'Empty' ? undefined : 'NON_EMPTY_GROUP'
 }

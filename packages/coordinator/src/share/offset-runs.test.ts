@@ -24,7 +24,7 @@ describe('OffsetRuns', () => {
       expect(runs.runCount).toBe(model.filter((each, at) => each !== undefined && each !== model[at - 1]).length)
       expect(runs.lowest).toBe(model.findIndex((each) => each !== undefined))
     }
-    // The runs must have filled more than one page.
+    // Check that the test created enough offset ranges to fill more than one page of `OffsetRuns`.
     expect(runCountMax).toBeGreaterThan(512)
   })
 

@@ -8,16 +8,19 @@ export interface OffsetRun extends OffsetRange {
   readonly value: number
 }
 
-/** The `last` of a run that has no upper end. */
+/** The `last` offset of a range that has no upper end. */
 export const LAST_OFFSET = Number.MAX_SAFE_INTEGER - 1
 
-/** Each run takes three numbers in a page: first, last and value. */
+/**
+ * The number of array elements for each run (a range of offsets with one value): first offset, last offset and value.
+ */
 const WIDTH = 3
 const PAGE_LENGTH_MAX = 128 * WIDTH
 
 /**
  * A run-length encoded map from offsets to numbers: adjacent offsets with the same value form one run. Runs are stored
- * in short sorted pages of numbers, so a change stays cheap even with a million runs, and a run needs no object.
+ * in pages, which are short sorted arrays of numbers. A change therefore stays cheap even with a million runs, and no
+ * object is allocated for a run.
  */
 export class OffsetRuns {
   readonly #pages: number[][] = []

@@ -19,7 +19,10 @@ export interface StateHead {
   readonly deliveryCompleteCount: number
 }
 
-/** The most state batches in one record. At 20 bytes each, a record then fits the smallest batch size limit in use. */
+/**
+ * The maximum number of state batches in one record. At 20 bytes each, the record then fits the smallest record batch
+ * size limit in use.
+ */
 const RECORD_BATCHES_MAX = 10_000
 
 /** Returns the key whose hash selects the `__share_group_state` partition. FindCoordinator uses the same key. */

@@ -116,7 +116,8 @@ describe('the share coordinator', () => {
     const COUNT = 25_000
     const snapshotInParts = async (scene: Scene) => {
       scene.log.batchesMax = 250_000
-      // A snapshot is written only after four changes per state batch.
+      // A large snapshot is written only once the number of changed state batches is four times the number in the
+      // state.
       for (let count = 0; count < 4; count += 1) await scene.write(scattered(COUNT))
       const batchCount = scene.log.batches.length
       await scene.write([])

@@ -73,8 +73,8 @@ interface State {
 
 const NO_STATE: StateSummary = { stateEpoch: 0, leaderEpoch: 0, startOffset: -1, deliveryCompleteCount: -1 }
 /**
- * Writing a large snapshot stalls the broker, so it waits until this many state batches have changed for each one in
- * the state.
+ * Writing a large snapshot stalls the broker, so the snapshot is delayed until the number of changed state batches is
+ * this many times the number of state batches in the state.
  */
 const LARGE_SNAPSHOT_AFTER = 4
 const NOTHING: Outcome<void> = { records: [], response: undefined }
@@ -260,8 +260,8 @@ export class ShareStateShard implements Shard {
   }
 
   /**
-   * Snapshots idle share partitions, whose old records would otherwise block pruning. Nothing is written while all of
-   * them are idle.
+   * Writes snapshots of idle share partitions, whose old records would otherwise block log pruning. Nothing is written
+   * while all share partitions are idle.
    */
   #snapshotCold(): Outcome<void> {
     const { clock, config } = this.#options

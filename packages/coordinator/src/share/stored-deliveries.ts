@@ -11,7 +11,10 @@ export interface StateBatch {
   readonly deliveryCount: number
 }
 
-/** A batch is packed as `deliveryCount * STATES + deliveryState`, so that values order by delivery count first. */
+/**
+ * The state of a batch is packed into one number as `deliveryCount * STATES + deliveryState`, so that the numbers order
+ * by delivery count first.
+ */
 const STATES = 256
 
 /** The stored delivery states of a share partition's records, from its start offset onward. */

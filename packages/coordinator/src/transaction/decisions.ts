@@ -67,8 +67,8 @@ export function decideBegin(
 }
 
 /**
- * Whether a producer may initialize this transactional id. Its producer id must be the current one, or the previous one
- * if that was exhausted and the request is a retry after a lost response.
+ * Whether a producer may initialize this transactional id. Its producer id must be the current one. The previous
+ * producer id is accepted too if its epochs were exhausted, because the request is then a retry after a lost response.
  */
 export function mayBegin(before: Transaction, expected: ProducerIdAndEpoch | undefined): boolean {
   if (expected === undefined || before.producerEpoch === NO_EPOCH) return true

@@ -10,7 +10,7 @@ import { listed, withPartitions } from './partition-set.ts'
 import { EPOCH_RAISING_VERSION, NO_EPOCH, NO_PRODUCER_ID, type Transaction } from './transaction.ts'
 import { statesById } from './transaction-state.ts'
 
-/** Record version 1 is used from transaction version 1. */
+/** The version of the transaction record value at `transaction.version` 0. Higher levels use record version 1. */
 const OLD_VALUE_VERSION = 0
 const VALUE_VERSION = 1
 
@@ -36,7 +36,8 @@ export function transactionRecord(transaction: Transaction, transactionVersion: 
 
 /**
  * Whether the record needs version 1 to store a producer id change that the producer already knows of. Such a change
- * happens only under transaction version 2, so all brokers can read version 1 even after a downgrade.
+ * happens only under transaction version 2, so all brokers can read record version 1, even after `transaction.version`
+ * is downgraded.
  */
 function needsLaterFields({ clientVersion, producerId, previousProducerId, nextProducerId }: Transaction): boolean {
   if (clientVersion < EPOCH_RAISING_VERSION) return false

@@ -43,7 +43,10 @@ export interface TransactionShardOptions {
 
 export interface BeginRequest {
   readonly transactionalId: string
-  /** Unlimited for two-phase commit (KIP-939). Only the producer or its successor then ends the transaction. */
+  /**
+   * The transaction timeout, or 'unlimited' for two-phase commit (KIP-939). Without a timeout, only the producer or its
+   * successor ends the transaction.
+   */
   readonly timeoutMs: number | 'unlimited'
   readonly expected: ProducerIdAndEpoch | undefined
 }
@@ -86,8 +89,8 @@ const EXPIRY_TIMER = 'forget expired'
 export class TransactionShard implements Shard {
   readonly #entries = new Map<string, Entry>()
   /**
-   * The transaction state behind each record that this shard wrote, by the record's key object. The record does not
-   * hold all fields.
+   * The full transaction state for each record that this shard wrote, keyed by the record's key buffer. It is kept
+   * because the record does not hold all fields.
    */
   readonly #decided = new WeakMap<Uint8Array, Transaction>()
   readonly #timers: ShardTimers<TransactionShard>
@@ -177,8 +180,8 @@ export class TransactionShard implements Shard {
     const known = this.#entries.get(transactionalId)
     if (known === undefined) return failed('INVALID_PRODUCER_ID_MAPPING')
     const { transaction } = known
-    // With transaction version 2 the epoch may be changing, so it is validated only once the transaction is no longer
-    // busy.
+    // With transaction version 2, a state transition in progress may be changing the epoch, so the epoch is validated
+    // only after that transition has finished.
     const isOfOther =
       clientVersion < EPOCH_RAISING_VERSION && validateProducer(transaction, producerId, producerEpoch) !== undefined
     if (isBusy(known) && !isOfOther) return failed('CONCURRENT_TRANSACTIONS')

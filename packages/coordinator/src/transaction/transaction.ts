@@ -117,8 +117,8 @@ export interface EndDecision {
 }
 
 /**
- * Fences the producer and aborts its transaction. The bumped epoch is given to no producer, and only excludes the old
- * one. With transaction version 2, the abort itself bumps the epoch.
+ * Fences the producer and aborts its transaction. The bumped epoch is not given to any producer; it only causes
+ * requests with the old epoch to be rejected. With transaction version 2, the abort itself bumps the epoch.
  */
 export function fenced(before: Transaction, transactionVersion: number, nowMs: number): Transaction {
   const fencing: Transaction = { ...before, state: nextState(before.state, 'producer fenced') }

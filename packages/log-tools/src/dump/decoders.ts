@@ -47,7 +47,8 @@ function valueDecoderOf(className: string): ValueDecoder {
 }
 
 /**
- * A value that is too short for a number means that the user chose the wrong decoder, so it is not reported as damage.
+ * If a value is too short to decode as a number, the user chose the wrong decoder, so this is not reported as damage to
+ * the file.
  */
 function decoded(decoder: ValueDecoder, bytes: Uint8Array): Json {
   try {

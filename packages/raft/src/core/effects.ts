@@ -31,8 +31,9 @@ export type Effect =
       readonly bytes: Uint8Array
     }
   /**
-   * Installs a fully fetched snapshot, which replaces the log. With `keepsLog`, the log is kept, because only the
-   * snapshot before its start was missing. The driver then reports `snapshot-installed` or `snapshot-failed`.
+   * Installs a fully fetched snapshot, which replaces the log. With `keepsLog`, the log is kept, because the node
+   * lacked only the snapshot that covers the records before the log start offset. The driver then reports
+   * `snapshot-installed` or `snapshot-failed`.
    */
   | {
       readonly kind: 'install-snapshot'

@@ -48,7 +48,7 @@ export class Exchanges {
     return state.exchange === undefined ? state.failureCount > 0 : state.untilMs <= nowMs
   }
 
-  /** Returns the latest deadline among the in-flight requests, or undefined if there are none. */
+  /** Returns the latest deadline among the in-flight requests, or undefined if no request is in flight. */
   awaitedUntilMs(nowMs: number): number | undefined {
     let lastMs: number | undefined
     for (const { exchange, untilMs } of this.#peers.values()) {

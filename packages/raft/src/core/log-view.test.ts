@@ -42,7 +42,7 @@ describe('LogView', () => {
   it("computes the truncation offset from the leader's diverging epoch", () => {
     const log = someLog()
     expect(log.commonOffset({ epoch: 4, offset: 7 })).toBe(7)
-    // The leader never had epoch 3 or 4, and its epoch 2 is unknown here.
+    // The leader never had epoch 3 or 4, and the local log has no records of the leader's epoch 2.
     expect(log.commonOffset({ epoch: 2, offset: 8 })).toBe(4)
     expect(log.commonOffset({ epoch: 0, offset: 0 })).toBe(0)
   })

@@ -23,8 +23,8 @@ export class LogView {
    */
   #epochs: readonly EpochStart[]
   /**
-   * The number of truncations. It identifies syncs that started before a truncation, which do not cover records written
-   * after it.
+   * The number of truncations so far. It is used to recognize an fsync that started before a truncation, because that
+   * fsync does not cover records written after the truncation.
    */
   #cutCount = 0
   #newestSnapshot: LogEnd | undefined

@@ -91,8 +91,9 @@ export class RaftNode {
   /** The snapshot that this node is fetching from the leader, if any. */
   snapshotFetch: SnapshotFetch | undefined
   /**
-   * The snapshot before the log start offset is corrupt. The node still votes based on its log, but it does not become
-   * leader or replicate records until it has fetched a snapshot from the leader.
+   * Whether the snapshot that covers the records before the log start offset is corrupt. If so, the node still votes
+   * based on its log, but it does not become leader or replicate records until it has fetched a snapshot from the
+   * leader.
    */
   needsSnapshot = false
   isStopping = false
@@ -156,7 +157,7 @@ export class RaftNode {
 
   /**
    * Whether this node may start an election. A removed voter may do so until its removal is committed: it might be the
-   * only node with that record, and then no other node could win.
+   * only node whose log has the removal record, and then no other node could win.
    */
   get mayLead(): boolean {
     return this.history.votersSince(this.#committedOffset).some((voters) => findVoter(voters, this.self) !== undefined)
@@ -238,8 +239,8 @@ export class RaftNode {
   }
 
   /**
-   * Commits up to the leader's high watermark, but not beyond the locally synced offset. Writing unsynced records can
-   * still fail, and they would then have to be truncated.
+   * Commits up to the leader's high watermark, but not beyond the locally synced offset. The local write of unsynced
+   * records can still fail, and those records would then have to be truncated.
    */
   commitSynced(): void {
     this.commit(Math.min(this.leadersHighWatermark, this.log.syncedOffset))

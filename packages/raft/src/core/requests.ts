@@ -75,8 +75,8 @@ interface VoteOutcome {
 
 function handleVote(node: RaftNode, request: VoteRequest): VoteOutcome {
   const { epoch, candidate, end, isPreVote } = request
-  // A real candidate has started a new epoch, so its log cannot contain that epoch. A pre-vote is still in the old
-  // epoch.
+  // For a normal vote, the candidate has just started a new epoch, so its log cannot have records of that epoch. A
+  // pre-vote request still carries the old epoch, which the log may have.
   const isPossible = isPreVote ? end.epoch <= epoch : end.epoch < epoch
   if (!isPossible || end.epoch < 0 || end.offset < 0 || candidate.id < 0) return refused('INVALID_REQUEST')
   if (epoch < node.epoch) return refused('FENCED_LEADER_EPOCH')

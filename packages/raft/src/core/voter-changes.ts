@@ -122,8 +122,8 @@ export class VoterChanges {
       this.#reply(node, id, 'remove-voter', { error: 'VOTER_NOT_FOUND', detail })
       return
     }
-    // The new voter set takes effect when it is appended. If the remaining voters cannot commit it, they cannot elect a
-    // leader to undo it either.
+    // Reject the removal unless a majority of the remaining voters is fetching. The new voter set takes effect as soon
+    // as it is appended, and if the remaining voters cannot commit it, they cannot elect a leader to undo it either.
     const silent = this.#progress.silentSince(rest, node.nowMs - node.config.fetchTimeoutMs)
     if (rest.length - silent.length < majorityOf(rest.length)) {
       const detail = `the remaining voters would have no majority, because these are not fetching: ${formatReplicaKeys(silent)}`

@@ -142,7 +142,7 @@ export class RaftScene implements SceneAround {
   }
 
   #printExchange(from: number, to: number, request: Request, outcome: string): void {
-    // Fetches are constant, so print only those with an unusual outcome.
+    // Nodes fetch all the time, so print only the fetches with an unusual outcome.
     const isUsual = ['', 'lost', 'not there', 'NOT_LEADER_OR_FOLLOWER'].includes(outcome)
     if (request.kind === 'fetch' && isUsual) return
     const line = `${from} ${describeRequest(request)} ${to}: ${outcome}`

@@ -410,7 +410,8 @@ describe('unusually compressed data', () => {
       const content = view.decodedRecordsSync(1e9).bytes
       const isAsItCame = Buffer.compare(view.bytes, bytes) === 0
       expect({ ...form, records: recordsOf(view).length }).toEqual(form)
-      // The broker does not verify an lz4 frame's content checksum. Only librdkafka does, and rejects this form.
+      // The broker does not verify an lz4 frame's content checksum, so a batch with a wrong one is treated as readable
+      // here. Only librdkafka verifies that checksum and rejects such a batch.
       const isReadable = (form.java && form.librdkafka) || form.form === 'lz4: wrong content checksum'
       expect({ ...form, isReadable: isReadable || !isAsItCame }).toMatchObject({ form: form.form, isReadable: true })
       expect(hasCommonForm(view.compression!, view.recordsBytes, content.length)).toBe(true)

@@ -110,7 +110,10 @@ const USED_ATTRIBUTES = 0x7f
 /** The attribute bits that a rebuilt batch keeps: timestamp type, transactional and control. */
 const KEPT_ATTRIBUTES = 0x38
 
-/** The validator abandons its fast path for a batch after a run of fewer ordinary records than this. */
+/**
+ * The validator has a fast path that checks consecutive ordinary records in one step. If a step covers fewer records
+ * than this, the fast path is turned off for the rest of the batch.
+ */
 const ORDINARY_RUN_MIN = 8
 
 /** The decompressed size limit of a batch is this value or a multiple of `max.message.bytes`, whichever is larger. */
@@ -312,7 +315,7 @@ class RecordSummary {
           this.maxHigh = highOf(largest)
           this.maxLow = lowOf(largest)
         }
-        // The fast path costs more than it saves if few records qualify.
+        // Turn off the fast path for this batch, because it costs more than it saves if few records qualify for it.
         if (count < ORDINARY_RUN_MIN) ordinary = undefined
       }
       if (!cursor.moveNext()) break
@@ -354,8 +357,8 @@ class RecordSummary {
 }
 
 /**
- * Returns the bounds within which a well-formed record takes the fast path, or undefined if every record needs a full
- * check.
+ * Returns the conditions that a well-formed record must meet to take the fast validation path: a range of timestamp
+ * deltas, and whether a key is required. Returns undefined if every record needs a full check.
  */
 function ordinaryRecords(view: BatchView, config: LogConfig, nowMs: number) {
   const { baseOffset, baseTimestamp, timestampType } = view
@@ -366,7 +369,10 @@ function ordinaryRecords(view: BatchView, config: LogConfig, nowMs: number) {
   return { deltaMin: oldest - baseTimestamp, deltaMax: latest - baseTimestamp, hasKey: config.isCompacted }
 }
 
-/** Whether adding a fast-path timestamp delta, which has at most 21 bits, is exact in a double. */
+/**
+ * Whether `timestamp` is small enough that adding a timestamp delta of up to 21 bits, the most that the fast validation
+ * path accepts, is exact in a double.
+ */
 function isFarFromRounding(timestamp: number): boolean {
   return Math.abs(timestamp) < 2 ** 52
 }
@@ -462,7 +468,8 @@ function checkRebuildable(view: BatchView, { hasNegativeTimestamp }: RecordSumma
 function isTimestampOut(timestampMs: number, nowMs: number, config: LogConfig): boolean {
   if (timestampMs === NO_TIMESTAMP) return false
   const ageMs = nowMs - timestampMs
-  // Kafka computes the age as an int64, which overflows for such an old timestamp and makes it look like a future one.
+  // Kafka computes the timestamp's age as an int64. An age above the int64 maximum overflows, so Kafka treats the
+  // timestamp as being in the future.
   if (ageMs > INT64_MAX) return config.timestampAfterMaxMs !== Number.POSITIVE_INFINITY
   return ageMs > config.timestampBeforeMaxMs || -ageMs > config.timestampAfterMaxMs
 }

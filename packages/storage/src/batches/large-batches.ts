@@ -5,8 +5,8 @@ import { Slots } from '../concurrency/slots.ts'
 export const AT_ONCE_BYTES_MAX = 16 * 1024 * 1024
 
 /**
- * Only one larger batch is fully decompressed at a time. Otherwise many clients could exhaust memory with a few
- * kilobytes each.
+ * Allows only one batch above `AT_ONCE_BYTES_MAX` to be fully decompressed at a time. Otherwise many clients could
+ * exhaust memory by sending a few kilobytes of compressed data each.
  */
 const turn = new Slots(1)
 
@@ -16,8 +16,9 @@ export function inTurn<T>(work: () => MaybePromise<T>): Promise<T> {
 }
 
 /**
- * Runs `work`, which decompresses up to the limit that it receives and throws a `DecompressionError` beyond it. It runs
- * immediately with a small limit first. If the data is larger, it is queued and retried with `limitBytes`.
+ * Runs `work`, which receives a size limit, decompresses data, and throws a `DecompressionError` if the output exceeds
+ * the limit. The first attempt runs immediately with a small limit. If the data is larger, `work` is queued and retried
+ * with `limitBytes`.
  */
 export function withinLimit<T>(limitBytes: number, work: (limitBytes: number) => MaybePromise<T>): MaybePromise<T> {
   const again = (error: unknown): Promise<T> => {

@@ -4,7 +4,10 @@ import { BatchCursor } from '@ottla/protocol/record'
 /** The estimated overhead of a cache entry: its objects, array slot and buffer header. */
 const OVERHEAD_BYTES = 300
 
-/** The memory budget shared by the tail caches of all logs. The oldest chunk across all logs is evicted first. */
+/**
+ * The memory budget shared by the caches of recently written batches of all logs. The oldest cache entry across all
+ * logs is evicted first.
+ */
 export class RecentBytes {
   readonly bytesMax: number
   readonly bytesPerLogMax: number
@@ -23,7 +26,7 @@ export class RecentBytes {
     else this.#newest.newer = chunk
     this.#newest = chunk
     this.heldBytes += chunk.costBytes
-    // The globally oldest chunk is also the oldest in its log, because each log adds chunks in order.
+    // The oldest cache entry across all logs is also the oldest in its own log, because each log adds entries in order.
     while (this.heldBytes > this.bytesMax && this.#oldest !== undefined) this.#oldest.owner.dropOldest()
   }
 

@@ -118,8 +118,8 @@ describe('a batch', () => {
       expect(view!.partitionLeaderEpoch).toBe(9)
       expect(view!.isTransactional).toBe(true)
       expect(view!.compression).toBe(compression)
-      // As in Kafka, this is the maximum of the retained records, because a timestamp lookup must find a record with
-      // it.
+      // As in Kafka, the batch's maximum timestamp is that of the retained records, because a timestamp lookup must
+      // find a record with that timestamp.
       expect(view!.maxTimestamp).toBe(4_999)
     },
   )

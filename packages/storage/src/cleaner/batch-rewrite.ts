@@ -37,7 +37,7 @@ import type { OutputBytes } from './output-bytes.ts'
 export interface KeptRecords {
   /** The buffer that `runs` refers to: the batch's own bytes, or its decompressed records. */
   readonly bytes: Uint8Array
-  /** The start and end positions of each run of retained records, as `runCount` pairs. */
+  /** The start and end position in `bytes` of each range of adjacent retained records, as `runCount` pairs. */
   readonly runs: Int32Array
   readonly runCount: number
   readonly recordCount: number

@@ -45,7 +45,7 @@ export class ChunkReader {
   async next(): Promise<Chunk | undefined> {
     const chunk = await (this.#ahead ?? this.#read())
     this.#ahead = chunk === undefined ? undefined : this.#read()
-    // The next call reports a failure; until then the rejection must not count as unhandled.
+    // A failed prefetch is reported by the next call to `next`. Until then, its rejection must not count as unhandled.
     this.#ahead?.catch(() => undefined)
     return chunk
   }

@@ -74,7 +74,7 @@ export function indexChunk(input: IndexChunkInput): IndexChunkOutput {
     const { view } = cursor
     const { lastOffset } = view
     recordsRead += Math.max(view.recordCount, 0)
-    // A corrupt key could cause an unrelated record to be removed.
+    // Verify the CRC first, because a corrupt key in the offset map could cause an unrelated record to be removed.
     if (!view.isCrcValid()) throw new CorruptBatchError('bad-crc', view.position, 'Wrong checksum')
     // Skip the keys of markers, which could collide with the key of a record.
     if (view.isControl) {

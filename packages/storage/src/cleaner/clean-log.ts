@@ -123,14 +123,16 @@ class Round {
     const { endOffset } = this.#range
     const isMapFull = await this.#indexDirtyPart()
     const cleanEnd = this.#map.latestOffset + 1
-    // An empty offset map is an error only if the map is full. Otherwise the dirty section simply has no batches.
+    // An empty offset map is an error only if the very first batch did not fit into it. Otherwise the dirty section
+    // simply has no batches.
     if (cleanEnd === 0 && isMapFull) throw new MapTooSmallError(this.#log.path, this.#map.countMax)
     const upTo = cleanEnd === 0 ? endOffset : cleanEnd
     if (cleanEnd === 0) this.#map.latestOffset = endOffset - 1
     const segments = this.#segmentsBelow(upTo)
     const groups = groupSegments(segments, endOffset, this.#log.config)
     let state = emptyTransactionWalk()
-    // A group that does not fit in one segment is split in two, so the list can grow.
+    // A group of segments whose cleaned output does not fit in one segment is split in two, so `groups` can grow during
+    // the loop.
     for (let index = 0; index < groups.length; ) {
       const group = groups[index]!
       const after = await this.#cleanGroupIfItFits(group, state)
@@ -146,7 +148,8 @@ class Round {
     this.#options.mapMemory.give(this.#map.memory)
     return {
       ...this.#stats,
-      // If the map covered everything, the gap after the last batch is clean too.
+      // If the offset map covered the whole dirty section, any offset gap between the last batch and the end of the
+      // range is clean too.
       endOffset: isMapFull ? upTo : endOffset,
       bytesRead: this.#bytesRead,
       bytesWritten: this.#bytesWritten,
@@ -219,7 +222,8 @@ class Round {
     const writer = await CleanedWriter.create(disk, log.path, {
       baseOffset: first.baseOffset,
       indexBytesMax: indexSizeBytesMax,
-      // A single segment may have been written when `segment.bytes` was larger.
+      // Do not apply `segment.bytes` to a group of one segment, which may have been written when that setting was
+      // larger.
       logBytesMax: group.length === 1 ? bytesMax : Math.min(bytesMax, segmentSizeBytes),
     })
     let transactions = before
@@ -245,8 +249,8 @@ class Round {
     const { work, throttle, signal } = this.#options
     const { writer } = target
     const { deleteRetentionMs, indexIntervalBytes } = this.#log.config
-    // Load the aborted transactions of the whole segment, even beyond the offset map. Otherwise the marker of a
-    // transaction that starts there would appear to have no records.
+    // Load the aborted transactions of the whole segment, including those that start after the last offset in the
+    // offset map. Otherwise the marker of such a transaction would appear to have no records.
     const walk = new TransactionWalk(target.transactions)
     walk.add(await this.#log.abortedIn(segment.baseOffset, this.#endOf(segment)))
     let transactions = walk.state

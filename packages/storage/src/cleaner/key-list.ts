@@ -12,7 +12,10 @@ export class KeyList {
   /** Four words for each key. */
   hashes = new Int32Array(CAPACITY * HASH_WORDS)
   offsets = new Float64Array(CAPACITY)
-  /** Set by `OffsetMap`: the first slot to probe for each key. `latest` receives each key's latest offset. */
+  /**
+   * The first hash table slot to probe for each key. `OffsetMap` fills in this array, and stores each key's latest
+   * offset in `latest`.
+   */
   places = new Int32Array(CAPACITY)
   latest = new Float64Array(CAPACITY)
   /** A meaningless value from the prefetch reads. Storing it stops the compiler from removing those reads. */

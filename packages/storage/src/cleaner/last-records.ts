@@ -53,7 +53,8 @@ export function isLastRecord(
   if (packed[at] !== producerId) return false
   const lastOffset = packed[at + 2]!
   if (lastOffset === UNKNOWN) return true
-  // Only the marker records the producer's current epoch.
+  // The producer has no data batch in its current epoch, so its transaction marker is the only batch that records that
+  // epoch.
   if (lastOffset === NO_DATA) return batch.isControl && batch.producerEpoch === packed[at + 1]
   return batch.lastOffset === lastOffset
 }

@@ -160,7 +160,7 @@ describe('the cleaner', () => {
       const bytes = log.segments().reduce((sum, segment) => sum + segment.sizeBytes, 0)
       const startedMs = world.nowMs
       await cleaner.cleanOnce()
-      // Ten of the eleven segments are read twice, and one in ten is written.
+      // The cleaner reads ten of the eleven segments twice, and writes one tenth of their data.
       expect(world.nowMs - startedMs).toBeGreaterThan(bytes * 1.8)
       expect(world.nowMs - startedMs).toBeLessThan(bytes * 2.5)
     }))

@@ -25,8 +25,8 @@ export interface OffsetMapState {
   /** The map covers all records up to and including this offset. It is -1 while the map is empty. */
   latestOffset: number
   /**
-   * Whether the memory is reused and still needs zeroing. The first worker does that, because it is too slow for the
-   * event loop.
+   * Whether the memory is reused and still needs zeroing. The first worker that receives the map zeroes it, because
+   * that is too slow for the event loop.
    */
   needsZeroing: boolean
 }
@@ -175,7 +175,8 @@ export class OffsetMap {
     let at = start
     for (;;) {
       if (words[at] === h1 && words[at + 1] === h2 && words[at + 2] === h3 && words[at + 3] === h4) {
-        // An all-zero hash also matches a free slot, which is the correct result in that case too.
+        // A key whose hash is all zeros also matches a free slot. That is still correct, because the key belongs in
+        // that slot.
         return at
       }
       if (words[at + LOW_AT] === 0 && words[at + HIGH_AT] === 0) return at

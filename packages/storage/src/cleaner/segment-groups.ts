@@ -9,9 +9,9 @@ const SEGMENTS_MAX = 100
 const BATCH_BYTES_MIN = 61
 
 /**
- * Groups the segments that will be merged into one. Cleaning leaves small segments, and each costs files and memory.
- * Adjacent segments are grouped as long as their current size, index entries and offset range fit in one segment. The
- * cleaned output is rarely larger than its input.
+ * Divides segments into groups, each of which compaction merges into one segment. Merging is needed because cleaning
+ * leaves small segments, and each segment costs files and memory. Adjacent segments are grouped as long as their
+ * current size, index entries and offset range fit in one segment. The cleaned output is rarely larger than its input.
  */
 export function groupSegments<S extends { readonly baseOffset: number; readonly sizeBytes: number }>(
   segments: readonly S[],

@@ -134,8 +134,8 @@ async function finishSwap(
   const isPromoted = names.includes(logName + SWAP_SUFFIX)
   const before = (await logsIn(disk, folder)).findLast((base) => base < baseOffset)
   const beforeEnd = before === undefined ? 0 : await endOffsetOf(disk, folder, before)
-  // Kafka also uses swap files to split a segment. If only the second half was promoted, the original segment is still
-  // valid.
+  // Kafka also uses `.swap` files to split a segment in two. If only the second half was renamed to `.swap`, the
+  // original segment is still valid.
   if (isPromoted && beforeEnd > baseOffset) return
   if (isPromoted) {
     for (const kind of OFFSET_KINDS) {
@@ -151,7 +151,8 @@ async function finishSwap(
   } else if (names.includes(logName + CLEANED_SUFFIX) || !names.includes(logName)) {
     return
   } else {
-    // The files do not show whether the log is the old or the new one, nor to which of them the indexes belong.
+    // The file names do not show whether the `.log` file is the original or the cleaned one, nor which of the two the
+    // indexes describe. Delete the indexes so that they are rebuilt.
     for (const kind of OFFSET_KINDS) await disk.remove(joinPath(folder, segmentFileName(baseOffset, kind)))
   }
   const endOffset = await endOffsetOf(disk, folder, baseOffset)

@@ -3,7 +3,10 @@ import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 
 /** The cleaner's transaction tracking state. It is plain data, so that it can go to a worker thread with each chunk. */
 export interface TransactionWalkState {
-  /** The producers that have a visited batch in an ongoing transaction that is not aborted. */
+  /**
+   * The producers for which the scan has seen a batch of a transaction that is not aborted and whose marker the scan
+   * has not reached yet.
+   */
   readonly committed: Set<number>
   readonly aborted: Map<number, OngoingAbort>
   /** The aborted transactions that have not started yet, in descending order of first offset. */

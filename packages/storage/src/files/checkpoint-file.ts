@@ -5,8 +5,8 @@ import { formatOffsetCheckpoint, type OffsetCheckpointEntry, parseOffsetCheckpoi
 import { joinPath } from './disk-layout.ts'
 
 /**
- * Writes one checkpoint file of a log directory. Only one write runs at a time. Requests made during a write share the
- * next one, which collects the content when it starts.
+ * Writes one checkpoint file of a log directory. Only one write runs at a time. All requests that arrive during a write
+ * are served by one following write, which collects the offsets when it starts.
  */
 export class CheckpointFile {
   readonly #disk: Disk

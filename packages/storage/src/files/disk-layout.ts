@@ -9,8 +9,8 @@ export const HIGH_WATERMARK_CHECKPOINT = 'replication-offset-checkpoint'
 export const LEADER_EPOCH_CHECKPOINT = 'leader-epoch-checkpoint'
 export const PARTITION_METADATA = 'partition.metadata'
 /**
- * The `.tmp` suffix makes older releases delete this marker, so it cannot go stale while they use the directory. Apache
- * Kafka ignores it.
+ * The marker file that shows that a rolled segment may not be synced yet. The `.tmp` suffix makes older Ottla releases
+ * delete the marker, so it cannot go stale while they use the directory. Apache Kafka ignores it.
  */
 export const UNSYNCED_ROLLS_MARK = 'unsynced-rolls.tmp'
 

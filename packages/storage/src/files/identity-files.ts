@@ -117,8 +117,9 @@ export async function takeCleanShutdownMark(
   const path = joinPath(directory, CLEAN_SHUTDOWN_MARK)
   const text = await readTextFile(disk, path)
   if (text !== undefined) await disk.remove(path)
-  // Also without a mark: the previous start may have removed it and been killed before this sync. A power loss would
-  // then bring the mark back, and logs with torn writes would not be recovered.
+  // Sync the directory even if there was no clean shutdown marker: the previous start may have removed the marker and
+  // been killed before this sync. A power loss would then bring the marker back, and logs with torn writes would not be
+  // recovered.
   await disk.syncDirectory(directory)
   if (text === undefined) return undefined
   // Kafka versions that predate the broker epoch in this marker leave an empty file.

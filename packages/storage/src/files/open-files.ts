@@ -159,7 +159,7 @@ export class LazyFile {
   async drop(): Promise<void> {
     const file = this.#file
     this.#file = undefined
-    // Kept, so that the next caller that opens or closes this file learns of a failure.
+    // Keep the promise of the close, so that the next caller that opens or closes this file learns if it failed.
     if (file !== undefined) this.#closing = Promise.all([this.#closing, file.close()]).then(() => undefined)
     await this.#closing?.catch(() => undefined)
   }

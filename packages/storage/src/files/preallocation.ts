@@ -10,8 +10,9 @@ export function preallocatedBytes({ isPreallocated, segmentSizeBytes }: LogConfi
 }
 
 /**
- * How many bytes after the last batch are checked for zeros in a file of the preallocated size. Each of a thousand logs
- * could have a gigabyte of zeros, and a power loss leaves no larger holes.
+ * How many bytes after the last batch are checked for zeros in a file of the preallocated size. The check is limited
+ * because each of a thousand logs could have a gigabyte of zeros. A power loss leaves no gap of zeros larger than this
+ * between written data.
  */
 const LOOK_BYTES = 16 * 1024 * 1024
 const CHUNK_BYTES = 1024 * 1024

@@ -52,7 +52,7 @@ export class IndexFiles {
     const high = readInt32(tail.bytes, 0)
     const low = readInt32(tail.bytes, 4)
     const relativeOffset = readInt32(tail.bytes, 8)
-    // Zeros come from preallocation, so the real last entry is earlier in the file.
+    // An all-zero entry comes from preallocation, so the real last entry is earlier in the file.
     if (high === 0 && low === 0 && relativeOffset === 0) return undefined
     return { high, low, lastOffset: this.baseOffset + relativeOffset }
   }

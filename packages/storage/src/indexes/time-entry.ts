@@ -17,7 +17,10 @@ export function timestampOf({ bytes, position, magic }: BatchView): { high: numb
   return { high: readInt32(bytes, at), low: readInt32(bytes, at + 4) }
 }
 
-/** With default settings, this covers the bytes from an offset index entry through the target batch. */
+/**
+ * The read size for checking a time index entry against the log. With default settings, one read covers the bytes from
+ * an offset index entry through the target batch.
+ */
 const CHUNK_BYTES = 8192
 /** How much of the end of an offset index is read to locate the newest batches. */
 export const INDEX_TAIL_BYTES = 512 * OFFSET_ENTRY_BYTES
@@ -33,8 +36,9 @@ export function isEmptyTimeEntry({ high, low }: MaxTimestamp): boolean {
 }
 
 /**
- * Checks the last time index entry, which determines a segment's age, against a batch. Returns undefined if the batch
- * is before the entry's offset. A corrupt batch cannot disprove the entry, so it counts as a match.
+ * Whether the last time index entry, which determines a segment's age, matches the maximum timestamp of a batch.
+ * Returns undefined if the batch is before the entry's offset. A corrupt batch cannot disprove the entry, so it counts
+ * as a match.
  */
 export function checkEntry(entry: MaxTimestamp, view: BatchView): boolean | undefined {
   if (view.lastOffset < entry.lastOffset) return undefined
@@ -66,8 +70,8 @@ export async function matchesLog(
 }
 
 /**
- * Checks that no batch from the given position has a later timestamp. A time index that lost its last entries would
- * hide such batches.
+ * Checks that no batch from the given position onwards has a later timestamp than the last time index entry. A time
+ * index that lost its last entries would hide such batches.
  */
 export async function isEntryLast(
   scan: Scan,

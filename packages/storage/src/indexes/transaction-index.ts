@@ -83,8 +83,8 @@ export class TransactionIndex {
   }
 
   /**
-   * Adds the transactions that end at or after `fromOffset` and start before `toOffset` to `into`. Returns true if no
-   * later segment can contain another.
+   * Adds to `into` the aborted transactions that end at or after `fromOffset` and start before `toOffset`. Returns true
+   * if no later segment can contain another such transaction.
    */
   collect(fromOffset: number, toOffset: number, into: AbortedTransaction[]): boolean {
     for (let index = this.#firstEndingAt(fromOffset); index < this.#count; index += 1) {

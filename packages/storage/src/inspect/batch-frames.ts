@@ -57,8 +57,8 @@ export function* batchFrames(
     const size = filled - at >= MAGIC_AT + 1 ? readInt32(buffer, at + LENGTH_AT) + BATCH_PREFIX_BYTES : 0
     const wanted = Math.max(size, MAGIC_AT + 1)
     if (filled - at < wanted && position + (filled - at) < end && size <= end - position) {
-      // Move the remaining bytes to the front so that each batch is contiguous. The buffer never grows for a length
-      // beyond the end of the file.
+      // Move the remaining bytes to the front of the buffer so that each batch is contiguous. The buffer does not grow
+      // for a batch whose length field points beyond the end of the file.
       const larger = wanted > buffer.length ? new Uint8Array(wanted) : buffer
       larger.set(buffer.subarray(at, filled))
       filled -= at

@@ -3,7 +3,10 @@ import { storageErrorOf } from '../errors.ts'
 import type { LogDirectoryState } from './log-directory.ts'
 import type { NodeLogs } from './node-logs.ts'
 
-/** A full disk fails every write, so the same line is logged only once per interval. */
+/**
+ * The minimum time between repeats of a warning about a full disk or a lack of file descriptors. A full disk fails
+ * every write, so the warning would otherwise flood the log.
+ */
 const SHORTAGE_INTERVAL_MS = 60_000
 
 /** Runs background tasks on the log directories until shutdown. */

@@ -32,7 +32,7 @@ export class LogCopy {
 
   constructor(environment: LogEnvironment, log: PartitionLog, target: LogDirectoryState, path: string) {
     this.path = path
-    // Disable the tail cache, because the future replica has no consumers.
+    // Disable the cache of recently written batches, because the future replica has no consumers.
     this.#environment = { ...environment, recentBytes: new RecentBytes(0, 0) }
     this.#log = log
     this.#target = target
@@ -166,7 +166,8 @@ export class LogCopy {
     if (this.#target.failure !== undefined) return
     try {
       await disk.remove(this.path)
-      // Otherwise a loss of power could bring it back, and the next start would resume an abandoned move.
+      // Sync the removal. Otherwise a power loss could bring the future replica back, and the next startup would resume
+      // an abandoned move.
       await this.#target.syncNames()
     } catch (error) {
       logger.warn(
@@ -223,7 +224,10 @@ export class LogCopy {
     }
   }
 
-  /** Trims the batches to the source segment of the first one. A read from the tail cache can span segments. */
+  /**
+   * Keeps only the batches that are in the same source segment as the first batch. A read from the cache of recently
+   * written batches can span segments.
+   */
   #ofOneSegment(bytes: Uint8Array): Uint8Array {
     const cursor = new BatchCursor(bytes)
     if (!cursor.moveNext()) return NO_BYTES
@@ -255,8 +259,8 @@ export class LogCopy {
     const log = this.#log
     const [ours, theirs] = await Promise.all([future.layoutBelow(endOffset), log.layoutBelow(endOffset)])
     const sizes = new Map(theirs.map(({ baseOffset, sizeBytes }) => [baseOffset, sizeBytes]))
-    // A power loss may have removed a whole segment from the middle of the copy. In a compacted log, only this check
-    // detects it.
+    // A power loss may have removed a whole segment from the middle of the copy. Offset gaps are normal in a compacted
+    // log, so there only this comparison with the source's segments detects the loss.
     const bases = new Set(ours.map(({ baseOffset }) => baseOffset))
     const isMissing = theirs.some(({ baseOffset, sizeBytes }) => {
       return sizeBytes > 0 && baseOffset > (ours[0]?.baseOffset ?? 0) && !bases.has(baseOffset)

@@ -114,7 +114,7 @@ export class LogCreator {
       if (failure.kind !== 'io') throw failure
       this.#logs.failDirectory(directory.path, failure)
       if (options.isKnown === true || ownDirectory !== undefined) throw failure
-      // The log is still empty, so another directory will do.
+      // The log is still empty, so it can be created in another log directory instead.
       return await this.#create(options)
     } finally {
       directory.logsBeingMade--

@@ -268,7 +268,8 @@ export class LogDirectoryState {
   }
 
   /**
-   * Syncs the directory's entries. Calls made during a sync share the next one, because many logs are created at once.
+   * Syncs the directory's entries. Calls made during an fsync share one following fsync, because many logs are created
+   * at once.
    */
   syncNames(): Promise<void> {
     if (this.#syncing === undefined) {

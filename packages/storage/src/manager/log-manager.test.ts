@@ -266,8 +266,8 @@ describe('logs', () => {
       await log.append(testBatch(10), fromClient)
       await log.flush()
       await world.sleep(60_100)
-      // The checkpoint is one below the synced offset, because the segment's indexes are not on disk and the next
-      // segment could start at 10.
+      // The checkpointed recovery point is one below the synced offset, because the segment's indexes are not on disk
+      // and the next segment could start at offset 10.
       expect(textOf(node, `${log.directory}/recovery-point-offset-checkpoint`)).toBe('0\n1\nt 0 9\n')
       await log.append(testBatch(10), fromClient)
       log.advanceHighWatermark(20)

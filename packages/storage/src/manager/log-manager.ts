@@ -177,7 +177,7 @@ export class LogManager {
     const path = directory.pathOf(name)
     try {
       await repairFromSnapshot({ disk, logger, path, wasCleanShutdown })
-      // Ottla does not need this file for the metadata log, but Apache Kafka does.
+      // Ottla does not need `partition.metadata` for the metadata log, but Apache Kafka does.
       if ((await readPartitionMetadata(disk, path)) === undefined) {
         await writePartitionMetadata(disk, path, METADATA_TOPIC_ID)
       }

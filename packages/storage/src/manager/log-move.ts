@@ -20,7 +20,7 @@ export interface MoveActions {
   readonly carryCompaction: () => Promise<void>
   /** Called synchronously when the log switches to the target directory. */
   readonly onSwitched: (from: { readonly directory: string; readonly path: string }) => void
-  /** Marks the old partition directory for deletion. Appends resume only afterwards. Never rejects. */
+  /** Marks the old partition directory for deletion. Appends resume only after this has finished. Never rejects. */
   readonly letGo: (fromDirectory: string, oldPath: string) => Promise<void>
 }
 

@@ -103,7 +103,7 @@ export class LogMoves {
       return
     }
     const isWanted = log !== undefined && log.directory !== directory.path && !this.#moves.has(log)
-    // A copy without a topic id may hold the records of another topic.
+    // A future replica without a topic ID may hold the records of another topic, so it is removed instead of resumed.
     if (isWanted) this.#start(log, { target: directory, ...(topicId === undefined ? {} : { left: name }) })
     if (!isWanted || topicId === undefined) void this.#background.run(directory, disk.remove(path))
   }
@@ -136,7 +136,10 @@ export class LogMoves {
     })
   }
 
-  /** Before the old folder goes, the new directory speaks for the log. */
+  /**
+   * Marks a moved log's old partition directory for deletion. The checkpoints of the new log directory are written
+   * first, so that they include the log before the old files are gone.
+   */
   async #letGo(log: PartitionLog, from: LogDirectoryState, oldPath: string): Promise<void> {
     const { disk, random } = this.#environment
     const to = this.#logs.directoryOf(log)

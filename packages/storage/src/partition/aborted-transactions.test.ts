@@ -255,7 +255,8 @@ describe('random workloads', () => {
           loadedIndexBytesMax: random.pick([0, 100_000]),
         })
         const log = await openTestLog(environment, { wasCleanShutdown, recoveryPoint, highWatermark, config: small })
-        // A snapshot does not include completed transactions.
+        // A producer snapshot does not include completed transactions, so advance the high watermark past them before
+        // comparing.
         log.advanceHighWatermark(log.logEndOffset)
         if (before !== undefined) expect(essence(log.producers())).toEqual(before)
         await checkLog(log)

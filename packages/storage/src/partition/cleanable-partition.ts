@@ -63,7 +63,8 @@ export class CleanablePartition implements CleanableLog {
   *lastRecords(): IterableIterator<LastRecord> {
     const { producers, logEndOffset } = this.#state
     for (const { producerId, producerEpoch, batches } of producers.entries()) {
-      // Ignore unwritten batches. A failed write would roll them back and make an earlier batch the last.
+      // Ignore the producer's batches that are not written yet. A failed write would roll them back, and an earlier
+      // batch would then be the producer's last batch.
       const written = batches.findLast((batch) => batch.lastOffset < logEndOffset)
       const none = batches.length === 0 ? NO_DATA : UNKNOWN
       yield { producerId, producerEpoch, lastOffset: written?.lastOffset ?? none }
@@ -101,7 +102,8 @@ export class CleanablePartition implements CleanableLog {
       await retire(disk, state.path, retired)
       await endSwap(disk, state.path, baseOffset)
     } catch (error) {
-      // The swap is half done. Keep the log offline until the next startup completes it.
+      // The replacement of the old segments by the cleaned one is half done. Keep the log offline until the next
+      // startup completes it.
       const failure = storageErrorOf(error, `compact ${state.path}`)
       state.fail(failure)
       throw failure
@@ -119,7 +121,8 @@ export class CleanablePartition implements CleanableLog {
       jitterMs: 0,
     })
     state.segments.replace(old, segment)
-    // The tail cache could still return aborted records that the transaction index no longer lists.
+    // The cache of recently written batches could still return aborted records that the cleaned segment's transaction
+    // index no longer lists.
     state.recent.dropBelow(cleaned.nextOffset)
     // A read in flight finishes on the open file. A reader that finds a segment closed retries with the new segment
     // list.

@@ -7,11 +7,11 @@ import type { LogState } from './log-state.ts'
 
 /** Below this size, copying is cheaper than the system calls for a zero-copy send. */
 const RANGE_BYTES_MIN = 32 * 1024
-/** The prefix of a batch that contains its size and last offset. */
+/** The number of bytes at the start of a batch that are needed to get its size and last offset. */
 export const HEADER_START_BYTES = 27
 /**
- * Batch headers are read in windows of this size. With the default index interval, one window covers all headers
- * between two index entries.
+ * The size of one read of batch headers from a segment file. With the default index interval, one read covers all
+ * headers between two index entries.
  */
 const WINDOW_BYTES = 8 * 1024
 const WINDOWS_MAX = 8
@@ -144,7 +144,7 @@ class SegmentRange implements FileRange {
     try {
       return this.#cachedFile(start)?.readNow(bytes, this.#position + start) === sizeBytes ? bytes : undefined
     } catch (error) {
-      // The fallback to `read` hits the same error and reports it.
+      // The caller falls back to the asynchronous `read`, which hits the same error and reports it.
       if (error instanceof DiskError) return undefined
       throw error
     }

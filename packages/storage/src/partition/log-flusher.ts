@@ -28,7 +28,10 @@ export class LogFlusher {
     this.flushedMs = state.environment.clock.now()
   }
 
-  /** Syncs everything written so far. Only one flush runs at a time, and calls made during it share the next one. */
+  /**
+   * Syncs everything written so far. Only one flush runs at a time, and calls made during a flush share one following
+   * flush.
+   */
   flush(): Promise<void> {
     this.#includesActive = true
     return this.flushFinished()
@@ -84,10 +87,12 @@ export class LogFlusher {
       await this.#writeEpochs()
       if (isLast) await this.#complete()
       await this.#syncNames()
-      // A roll that started during this flush may depend on the marker, so keep it in that case.
+      // Remove the unsynced-rolls marker file only if no segment roll started during this flush, because such a roll
+      // may depend on the marker.
       if (isMarkObsolete && segments.active.baseOffset === baseOffset) await state.unsyncedRolls.clear()
     } catch (error) {
-      // The next flush may serve callers of this one, so it must still sync the active segment.
+      // This flush failed, and the next flush may serve the same callers. If this one had to sync the active segment,
+      // the next one must too.
       this.#includesActive ||= includesActive
       throw this.#failureOf(error, 'flush')
     }
@@ -99,7 +104,8 @@ export class LogFlusher {
 
   async #syncSegments(includesActive: boolean): Promise<void> {
     const { segments, recoveryPoint, indexedOffset } = this.#state
-    // Skip the segments below both offsets, which are already durable. A log can have thousands.
+    // Skip the segments below both the recovery point and `indexedOffset`, because their records and indexes are
+    // already durable. A log can have thousands of segments.
     const first = segments.at(segments.indexFor(Math.min(recoveryPoint, indexedOffset)))
     for (let segment = first; segment !== undefined; segment = segments.after(segment)) {
       if (!segment.isCreated) return

@@ -40,7 +40,7 @@ export class LogReader {
   readonly #state: LogState
   #resumePoints: ResumePoint[] | undefined
   #nextResumePoint = 0
-  /** The segment list version for which the resume points are valid. */
+  /** The version of the segment list for which the readers' cached file positions are valid. */
   #resumeVersion = 0
 
   constructor(state: LogState) {

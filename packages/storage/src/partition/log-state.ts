@@ -30,16 +30,16 @@ export class LogState {
   readonly unsyncedRolls: UnsyncedRollsMark
   /**
    * Serializes changes to the log's files: flushes, index writes, segment deletion, compaction swaps, truncation and
-   * moves. A compacted log's roll waits for a flush, so work in this queue must never wait for the writer. Reads do not
-   * use it.
+   * moves. Work in this queue must never wait for the log writer: the writer of a compacted log waits for a flush when
+   * it rolls, so the two could deadlock. Reads do not use this queue.
    */
   readonly fileWork = new Lane()
   config: LogConfig
   logStartOffset: number
   /**
    * The first offset that exists only in Kafka's remote storage, below `logStartOffset`, or undefined if there is none.
-   * Ottla cannot read those records. Kafka deletes remote segments that the leader epochs or log start offset do not
-   * cover, so both checkpoints extend back to this offset.
+   * Ottla cannot read those records. Kafka deletes remote segments that the leader epochs or the log start offset do
+   * not cover, so the leader epoch checkpoint and the log start offset checkpoint both extend back to this offset.
    */
   remoteStartOffset: number | undefined
   highWatermark: number
@@ -120,9 +120,9 @@ export class LogState {
   }
 
   /**
-   * The recovery point to checkpoint. Recovery trusts all segments before the one that contains it, including their
-   * indexes. A later roll could start a segment exactly at the recovery point while the previous segment's indexes are
-   * unwritten, so in that case the value is one less.
+   * The recovery point to write to the checkpoint file. Recovery trusts all segments before the one that contains the
+   * recovery point, including their indexes. If the indexes on disk do not reach the recovery point, the value is one
+   * less, because a later roll could start a segment exactly there while the previous segment's indexes are unwritten.
    */
   get lastingRecoveryPoint(): number {
     const { recoveryPoint, indexedOffset } = this

@@ -319,9 +319,9 @@ export class LogWriter {
   }
 
   /**
-   * Whether enough bytes are queued to write immediately. Half the size of the previous write is enough: pipelined
-   * producers then split into two groups, and one is validated while the other is written. This is disabled with
-   * `flush.messages`, where it would double the fsyncs.
+   * Whether enough bytes are queued to write immediately: at least `writeAtOnceBytes` and half the size of the previous
+   * write. With half, the appends of pipelined producers split into two groups, and one group is validated while the
+   * other is written. Always false if `flush.messages` is set, because two groups would double the number of fsyncs.
    */
   get #shouldWriteNow(): boolean {
     if (this.#state.config.flushMessages < Number.POSITIVE_INFINITY) return false
@@ -329,8 +329,8 @@ export class LogWriter {
   }
 
   /**
-   * Defers the write to the end of the event loop turn so that other appends can share it. The system call costs more
-   * than writing a typical batch.
+   * Defers the write to the end of the event loop turn so that other appends can share it. For a typical batch, the
+   * overhead of the system call is larger than the cost of writing the bytes.
    */
   #workAfterTurn(): void {
     if (this.#isTurnAwaited) return
@@ -426,7 +426,8 @@ export class LogWriter {
   }
 
   /**
-   * Completes the appends after a flush. Writing continues meanwhile, and all writes during one fsync share the next.
+   * Completes the appends after a flush. Writing continues meanwhile, and all writes that finish during one fsync share
+   * the next fsync.
    */
   #answerFlushed(group: readonly Pick<PendingAppend, 'resolve' | 'result'>[]): void {
     // With `flush.messages=1`, every append must wait for a flush that starts after its write.
@@ -473,7 +474,10 @@ export class LogWriter {
     pending.resolve?.()
   }
 
-  /** Before a roll, either syncs the earlier records or sets the marker that makes recovery check for a gap. */
+  /**
+   * Before a segment roll, either syncs the earlier records, or creates the unsynced-rolls marker file, which makes
+   * recovery treat an offset gap between segments as lost data.
+   */
   async #guardAgainstGap(): Promise<void> {
     const { config, fileWork, unsyncedRolls, recoveryPoint, logEndOffset } = this.#state
     if (config.isCompacted) {

@@ -39,7 +39,7 @@ export interface OpenLogOptions {
   readonly recoveryPoint: number
   readonly logStartOffset: number
   readonly highWatermark: number
-  /** Whether the log start offset checkpoint was lost. See `LoadOptions` for this and `isRotRefused`. */
+  /** Whether the log start offset checkpoint was lost. `LoadOptions` documents this option and `isRotRefused`. */
   readonly isLogStartLost?: boolean
   readonly isRotRefused?: boolean
   /**
@@ -214,7 +214,8 @@ export class PartitionLog {
   /** Applies new topic settings to subsequent appends. */
   setConfig(config: LogConfig): void {
     this.#state.config = config
-    // The flush removes the unsynced-rolls marker, which must happen before the cleaner creates offset gaps.
+    // Flush to remove the unsynced-rolls marker file, which makes recovery treat offset gaps as lost data. The marker
+    // must be gone before the cleaner creates such gaps.
     if (config.isCompacted && this.#state.unsyncedRolls.isSet) this.#flushInBackground()
   }
 
@@ -228,9 +229,9 @@ export class PartitionLog {
   }
 
   /**
-   * Starts verifying a transactional batch with its coordinator, and returns the guard to pass to `append`. The append
-   * fails with TRANSACTION_ABORTABLE if a marker was written in between. `IN_OPEN_TRANSACTION` means that no
-   * verification is needed.
+   * Starts verifying a transactional batch with the transaction coordinator, and returns the verification guard to pass
+   * to `append`. The append fails with TRANSACTION_ABORTABLE if a transaction marker was written in between. The return
+   * value `IN_OPEN_TRANSACTION` means that no verification is needed.
    */
   beginVerification(producer: VerifiedProducer): number {
     return this.#state.producers.beginVerification(producer, this.#environment.clock.now())
@@ -511,7 +512,7 @@ export class PartitionLog {
           this.#writer.forgetFlushes()
           return work(state)
         }
-        // Abort any cleaning round before entering the file queue, because the round may be using that queue.
+        // Abort any cleaning round before entering the `fileWork` queue, because the round may be using that queue.
         await this.#environment.whileCut(this.cleanable, offset, () => this.#holding(cut))
       } catch (error) {
         const failure = storageErrorOf(error, `truncate ${state.path}`)
@@ -540,8 +541,9 @@ export class PartitionLog {
           throw this.#busy()
         }
         const { highWatermark, config } = old
-        // The copy knows only the last batch of each producer whose records it has, and no empty epochs. The log start
-        // offset may also have advanced.
+        // Carry over the producer state, the leader epochs and the log start offset. The copy knows only the last batch
+        // of each producer whose records it has, and lacks the epochs that have no records. The log start offset may
+        // also have advanced during the move.
         other.#state.producers.takeOver(old.producers)
         other.#state.epochs.takeOver(old.epochs)
         other.#state.moveStart(old.retainedStartOffset)

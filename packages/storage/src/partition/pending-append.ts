@@ -47,8 +47,9 @@ export function recordsToWrite(bytes: Uint8Array, memory: SharedMemory | undefin
 }
 
 /**
- * Combines a group's records into a few buffers for writing. Adjacent small batches are copied together. A batch that
- * pins a much larger request buffer is copied too, because these buffers stay in the tail cache.
+ * Combines the records of the appends in one write into a few buffers. Adjacent small batches are copied into one
+ * buffer. A batch that would keep a much larger request buffer alive is copied too, because the resulting buffers stay
+ * in the cache of recently written batches.
  */
 export function gather(group: readonly PendingAppend[], pool: MemoryPool): Gathered[] {
   const gathered: Gathered[] = []

@@ -79,7 +79,8 @@ it.each(['removeHead', 'deleteOldSegments'] as const)(
       log.incrementLogStartOffset(45)
       node.disk.faults.add({ operations: ['rename'], path: /\.log$/, kind: 'io', times: 1 })
       await expect(log[remove]()).rejects.toMatchObject({ kind: 'io' })
-      // Otherwise a clean shutdown would record a log start after a segment that still exists.
+      // The log must go offline. Otherwise a clean shutdown would record a log start offset after a segment that still
+      // exists.
       expect([log.failure?.kind, environment.failures.length]).toEqual(['io', 1])
     })
   },

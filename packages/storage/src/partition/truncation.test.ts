@@ -306,7 +306,7 @@ it('checkpoints the log start offset while restarting at the same offset', () =>
     expect(log.lastingLogStart).toBeUndefined()
     node.disk.faults.add({ operations: ['open'], path: /500\.log$/, kind: 'io' })
     await expect(log.truncateFullyAndStartAt(500)).rejects.toMatchObject({ kind: 'io' })
-    // No segment file is left to imply the offset.
+    // No segment file is left from which the log start offset could be inferred.
     expect(log.lastingLogStart).toBe(500)
   })
 })

@@ -70,8 +70,9 @@ export async function restartAt(state: LogState, offset: number): Promise<void> 
   const replacement = newSegment(state, offset, 0)
   await replacement.openForAppend()
   state.indexedOffset = offset
-  // Checkpoint the new start first. After a crash, recovery then finds a log that ends before its start and completes
-  // the restart. A tiered log that is truncated inside its remote part keeps the earlier remote records.
+  // Checkpoint the new log start offset first. After a crash, recovery then finds a log that ends before its start
+  // offset, and finishes emptying it. A tiered log that is truncated inside its remote part keeps the earlier remote
+  // records.
   const keepsRemotePart = offset > state.retainedStartOffset && offset <= state.logStartOffset
   if (!keepsRemotePart) state.moveStart(offset)
   state.keepStart(state.logStartOffset)

@@ -154,7 +154,7 @@ export class ProducerState {
     return outOfOrder(`producer ${producerId}: sequence ${baseSequence} came after ${lastSequence}`)
   }
 
-  /** An unknown producer may start at any sequence, because its earlier batches may have been deleted. */
+  /** An unknown producer may start at any sequence number, because its earlier batches may have been deleted. */
   #checkBeginning({ producerId, baseSequence }: SequencedBatch): ProducerVerdict {
     const lowestSequence = this.#guards.size === 0 ? undefined : this.#guards.lowestSequenceOf(producerId)
     if (lowestSequence === undefined || baseSequence <= lowestSequence) return ACCEPTED
@@ -195,8 +195,9 @@ export class ProducerState {
   }
 
   /**
-   * Invalidates the guard after a marker that does not bump the epoch, which a client that mixes both transaction
-   * protocols can cause. Otherwise its late batch could open a transaction that never ends.
+   * Invalidates the producer's verification guard after a marker that does not bump the producer epoch. A client that
+   * mixes transaction versions 1 and 2 can cause such a marker. If the guard stayed valid, a late batch of that client
+   * could open a transaction that never ends.
    */
   noteUnraisedMarker(producerId: number, producerEpoch: number): void {
     this.#guards.noteBatch(producerId, producerEpoch)
@@ -253,8 +254,9 @@ export class ProducerState {
   restore(producerId: number, previous: ProducerEntry | undefined): void {
     const first = this.#producers.get(producerId)
     if (previous !== undefined) this.#set(previous)
-    // Remember that this producer starts at sequence 0. Otherwise its second batch, which may be in flight, would be
-    // accepted from an unknown producer, and the retried first batch would be out of order.
+    // Remember that this producer starts at sequence 0. Otherwise it would count as unknown, and its second batch,
+    // which may be in flight, would be accepted at any sequence. The retry of the first batch would then be out of
+    // order.
     else if (first !== undefined && beginsAtZero(first)) {
       this.#set({ ...first, currentTxnFirstOffset: -1, batches: NO_BATCHES })
     } else if (first !== undefined) {
@@ -363,8 +365,8 @@ export function isExpired(entry: ProducerEntry, nowMs: number, expirationMs: num
 }
 
 /**
- * Appends to the last five batches. It is unrolled because copying and then growing an array allocates twice, and this
- * runs for every batch.
+ * Adds a batch to a producer's list of its last five batches. The code is unrolled because copying and then growing an
+ * array allocates twice, and this runs for every batch.
  */
 function withBatch(batches: readonly ProducerBatch[], added: ProducerBatch): ProducerBatch[] {
   const count = batches.length

@@ -27,7 +27,9 @@ interface Guarded {
   readonly guard: number
   readonly producerEpoch: number
   readonly lowestSequence: number
-  /** The highest verified epoch whose marker may carry that same epoch, or -1 if there is none. */
+  /**
+   * The highest producer epoch verified for a transaction whose marker may not bump the epoch, or -1 if there is none.
+   */
   readonly unraisedEpoch: number
   readonly askedMs: number
 }
@@ -38,12 +40,15 @@ export const IN_OPEN_TRANSACTION = 0
 export const NO_GUARD = -1
 
 /**
- * Limits the guards, because any client can request them. It exceeds normal concurrency, and the oldest are evicted
- * first.
+ * The maximum number of verification guards, which is needed because any client can request them. It is above the
+ * normal number of concurrent verifications, and the oldest guards are evicted first.
  */
 const GUARDS_MAX = 10_000
 
-/** Shared by all logs of the process, so that a log that was closed and opened again accepts none of its earlier guards. */
+/**
+ * The last verification guard that was issued. The counter is shared by all logs of the process, so that a log that was
+ * closed and opened again accepts none of its earlier guards.
+ */
 let lastGuard = 0
 
 export class VerificationGuards {
@@ -60,9 +65,9 @@ export class VerificationGuards {
   }
 
   /**
-   * Returns the producer's guard, creating it if needed. All requests with one producer ID share a guard, because the
-   * first appended batch opens the transaction for all. A request with a wrong epoch, which the coordinator rejects,
-   * must not invalidate it.
+   * Returns the producer's verification guard, creating it if needed. All requests with one producer ID share a guard,
+   * because the first appended batch opens the transaction for all of them. A request with a wrong epoch, which the
+   * coordinator rejects, must not invalidate the guard.
    */
   begin({ producerId, producerEpoch, baseSequence, raisesEpoch }: VerifiedProducer, nowMs: number): number {
     const known = this.#byProducer.get(producerId)
@@ -89,8 +94,9 @@ export class VerificationGuards {
   }
 
   /**
-   * Returns the lowest sequence that is being verified but is not appended. For an unknown producer, it detects that a
-   * second batch has overtaken a temporarily rejected first batch.
+   * Returns the lowest sequence number among the producer's batches that are being verified and are not appended yet.
+   * For a producer that the log does not know yet, this reveals that a second batch has overtaken a temporarily
+   * rejected first batch.
    */
   lowestSequenceOf(producerId: number): number | undefined {
     return this.#byProducer.get(producerId)?.lowestSequence
@@ -106,8 +112,9 @@ export class VerificationGuards {
   }
 
   /**
-   * Removes the guard unless the marker ends an earlier transaction. A remaining guard cannot admit a batch of that
-   * transaction, because the log rejects epochs below the marker's.
+   * Removes the producer's verification guard, unless the marker ends an earlier transaction than the one being
+   * verified. A guard that remains cannot admit a batch of the earlier transaction, because the log rejects producer
+   * epochs below the marker's.
    */
   noteMarker(producerId: number, markerEpoch: number): void {
     const known = this.#byProducer.get(producerId)

@@ -28,8 +28,9 @@ export async function epochsInBatches(segments: readonly Segment[]): Promise<Lea
 }
 
 /**
- * Infers a lost log start offset from the leader epochs, or returns 0. Epochs are truncated at the log start, so if the
- * record before the first entry has the same epoch, that entry is the log start offset.
+ * Infers a lost log start offset from the leader epoch checkpoint, or returns 0. Advancing the log start offset moves
+ * the first epoch entry up to it. So if the record just before the first entry has the same epoch as the entry, the
+ * entry's offset is the log start offset.
  */
 export async function startInEpochs({ entries }: LeaderEpochs, segments: readonly Segment[]): Promise<number> {
   const first = entries[0]

@@ -305,7 +305,7 @@ describe('after an unclean shutdown', () => {
       expect(cuts.map(({ level }) => level)).toEqual([wanted])
       const cutBytes = written.length - log.sizeBytes
       const sizes = [...batches(written)].map(({ sizeBytes }) => sizeBytes)
-      // Everything that was truncated except the damaged batch.
+      // The size of the valid batches that were truncated: all truncated bytes except the damaged batch.
       const wholeBytes = cutBytes - sizes[7]!
       expect(cuts.map(({ fields }) => fields)).toMatchObject([{ segment: 24, cutBytes, wholeBytes }])
     }),

@@ -141,8 +141,8 @@ class LogLoader {
     const remoteStartOffset = this.#findRemoteStart(checkpointedStart, logStartOffset)
     this.#epochs.truncateFromStart(remoteStartOffset ?? logStartOffset)
     const snapshotOffset = await this.#removeStraySnapshots(logEndOffset)
-    // A killed process may have left unsynced directory entries. If a power loss removed the first segment but not a
-    // later one, the log would appear to start there.
+    // Sync the directory, because a killed process may have left unsynced directory entries. If a power loss removed
+    // the first segment but not a later one, the log would appear to start at that later segment.
     const syncFolder = logEndOffset === 0 ? this.#options.syncFolder : undefined
     const areNamesUnsynced = this.#areNamesDirty || !this.#options.wasCleanShutdown
     if (areNamesUnsynced && syncFolder === undefined) await this.#environment.disk.syncDirectory(path)
@@ -300,8 +300,9 @@ class LogLoader {
       if (segment.baseOffset < endOffset) {
         throw new StorageError('corrupt', `${path}: segment ${segment.baseOffset} begins before offset ${endOffset}`)
       }
-      // A gap can mean that an unsynced segment lost its tail while a later one survived. Compaction also leaves gaps,
-      // even above a stale recovery point, which is why a compacted log syncs each segment before rolling.
+      // An offset gap between segments can mean that an unsynced segment lost its last records while a later segment
+      // survived. Compaction also leaves gaps, even above a stale recovery point, so a compacted log rules out such a
+      // loss by syncing each segment before rolling.
       if (index > first && segment.baseOffset > endOffset && segment.baseOffset > recoveryPoint && isGapDataLoss) {
         const sizeBytes = this.#segmentAt(index - 1).sizeBytes
         await this.#cut(index - 1, { sizeBytes, endOffset, damage: `offset ${endOffset} is missing` })
@@ -312,8 +313,9 @@ class LogLoader {
       const found = await segment.rebuild({
         verifyCrc: true,
         visit: (batch) => {
-          // Keep a checkpointed epoch that agrees with the batch, because it knows the epoch's exact start. Otherwise
-          // the checkpoint is stale or describes a lost tail, and the batch wins.
+          // Keep a checkpointed leader epoch that agrees with the batch, because the checkpoint has the epoch's exact
+          // start offset. If they disagree, the checkpoint is stale or describes lost records, and the batch's epoch is
+          // used.
           const epoch = batch.partitionLeaderEpoch
           if (this.#epochs.epochAt(batch.baseOffset) !== epoch) this.#epochs.assign(epoch, batch.baseOffset)
           const noted = noteProducer(this.#producers, batch)
@@ -336,8 +338,8 @@ class LogLoader {
   }
 
   /**
-   * Trims trailing zeros that come from preallocation. Returns false if the zeros have replaced batches, or for the
-   * metadata log, which is never preallocated.
+   * Trims trailing zeros that come from preallocation. Returns false without trimming if the zeros are where batches
+   * should be, or if this is the metadata log, which is never preallocated.
    */
   async #trimmed(index: number, { end, nextOffset }: { end: number; nextOffset: number }): Promise<boolean> {
     const { path, isRotRefused, recoveryPoint, config } = this.#options
@@ -424,7 +426,7 @@ class LogLoader {
     if (endOffset < newest) return `a snapshot says that there was more, up to offset ${newest}`
     if (whole === undefined) return undefined
     // A torn write is confined to the last segment, because an append does not span segments and is synced before the
-    // next.
+    // next append.
     if (whole.segment === segment && segment === this.#segments.at(-1)) {
       const range = { from: sizeBytes, to: segment.sizeBytes, nextOffset: endOffset }
       if (await segment.withLog((file) => hasUnwrittenSector(file, range, whole.position))) return undefined

@@ -109,7 +109,8 @@ export async function hasUnwrittenSector(file: DiskFile, range: DamagedRange, wh
     const read = await file.read(chunk.subarray(0, end - start), start)
     for (let at = 0; at < Math.min(read, wholeAt - start); ) {
       const sectorEnd = Math.min(read, (Math.floor((start + at) / SECTOR_BYTES) + 1) * SECTOR_BYTES - start)
-      // The missing batch's offset starts with zero bytes, which are not evidence of a hole.
+      // The missing batch would start with its base offset, whose leading bytes are zero anyway. Those zeros are not
+      // evidence of an unwritten sector.
       const zerosMax = start + at === range.from ? leadingZeros(range.nextOffset) : OFFSET_BYTES
       if (sectorEnd - at > zerosMax && chunk.subarray(at, sectorEnd).every((byte) => byte === 0)) return true
       at = sectorEnd

@@ -81,14 +81,20 @@ export class SegmentMaxTimestamp {
     return this.#finding
   }
 
-  /** Whether the entry's batch, searched from position `from`, has the entry's timestamp. */
+  /**
+   * Whether the batch that a time index entry refers to has the entry's timestamp. The search for the batch starts at
+   * position `from`.
+   */
   matchesBatch(entry: MaxTimestamp, from: number): Promise<boolean> {
     const { segment } = this.#source
     const { sizeBytes } = segment
     return matchesLog((options, visit) => segment.scan(options, visit), entry, { from, sizeBytes })
   }
 
-  /** Whether the entry matches its batch, and no batch at the end of the segment has a later timestamp. */
+  /**
+   * Whether a time index entry has the timestamp of the batch that it refers to, and no batch at the end of the segment
+   * has a later timestamp.
+   */
   async #isRight(entry: MaxTimestamp): Promise<boolean> {
     const { segment, files } = this.#source
     const isEmpty = isEmptyTimeEntry(entry)

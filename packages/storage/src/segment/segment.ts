@@ -16,8 +16,8 @@ import { SegmentTransactions } from './segment-transactions.ts'
 
 const OFFSET_SPAN_MAX = 0x7fffffff
 /**
- * An empty offset index on a larger segment is rebuilt unless the segment is a single batch, because every read would
- * scan from the start.
+ * The largest segment for which an empty offset index is accepted. For a larger segment the index is rebuilt, because
+ * every read would otherwise scan from the start. A segment that is a single batch is exempt.
  */
 const UNINDEXED_BYTES_MAX = 1024 * 1024
 const WRONG_TIME_ENTRY = 'index has a timestamp that its batch does not have; rebuilt'
@@ -71,7 +71,10 @@ export class Segment implements IndexHolder {
   isCreated = true
   /** Whether the file has changed since the last fsync. */
   isDirty = false
-  /** The position from which all batches can be sent to any consumer unchanged. See `withoutLinkedBlocks`. */
+  /**
+   * The file position from which all batches can be sent to any consumer unchanged. Earlier batches may use linked lz4
+   * blocks, which the Java client cannot read (see `withoutLinkedBlocks`).
+   */
   sendableFrom: number
 
   readonly #disk: Disk
@@ -283,8 +286,9 @@ export class Segment implements IndexHolder {
   }
 
   /**
-   * Rebuilds an inactive segment's indexes after an entry did not point to a batch. Returns false if the `.log` itself
-   * is damaged; the old indexes are then kept, because they lead past the damage.
+   * Rebuilds an inactive segment's indexes after an index entry did not point to a batch. Returns false if the `.log`
+   * file itself is damaged. The old indexes are then kept, because their entries still let reads reach the batches
+   * after the damage.
    */
   rebuildIndexes(): Promise<boolean> {
     return this.#rebuildOnce('index', 'index entry does not point to a batch; rebuilt')
@@ -468,7 +472,10 @@ export class Segment implements IndexHolder {
     return this.#writing
   }
 
-  /** For a segment without batches. Ottla does not read these files, but Apache Kafka logs an error where they are missing. */
+  /**
+   * Creates empty index files for a segment without batches. Ottla does not read these files, but Apache Kafka logs an
+   * error if they are missing.
+   */
   async createEmptyIndexes(): Promise<void> {
     for (const kind of ['index', 'timeindex'] as const) await writeUnsynced(this.#disk, this.#files.path(kind), '')
   }
@@ -484,7 +491,7 @@ export class Segment implements IndexHolder {
   }
 
   async syncLog(): Promise<void> {
-    // What is written during the fsync may not be covered by it, and makes the segment dirty again.
+    // Clear the flag before the fsync. A write during the fsync may not be covered by it, and sets the flag again.
     this.isDirty = false
     try {
       await this.withLog((file) => file.sync())
@@ -549,7 +556,8 @@ export class Segment implements IndexHolder {
   }
 
   async #load(): Promise<void> {
-    // The transaction index may have put the segment into the cache, and an eviction must not interrupt the load.
+    // Remove the segment from the cache of loaded indexes, so that an eviction cannot interrupt this load. Loading the
+    // transaction index may have added it to that cache.
     this.#loadedIndexes.forget(this)
     if (await this.#readIndexes()) {
       this.#max.setEntry(this.#indexes.lastTimeEntry)

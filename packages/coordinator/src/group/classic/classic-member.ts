@@ -54,7 +54,7 @@ export class ClassicMember {
 
   /**
    * A member that is waiting for a JoinGroup or SyncGroup response cannot send heartbeats, so its session does not
-   * expire. A new member is not excused, because it may have given up.
+   * expire. A new member's session can still expire, because the client may have given up on its first JoinGroup.
    */
   get isExcusedFromHeartbeats(): boolean {
     return !this.isNew && (this.joining !== undefined || this.syncing !== undefined)

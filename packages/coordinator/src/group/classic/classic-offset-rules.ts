@@ -50,9 +50,9 @@ export class ClassicOffsetRules implements OffsetRules {
 
   /**
    * Returns the function that gives the start of an offset's retention time, or `undefined` if no offset may expire. In
-   * an empty group, retention starts when it became empty; in a simple group, at each commit. A stable group loses only
-   * the offsets of topics that no member subscribes to. Nothing expires during a rebalance, because the subscriptions
-   * are unknown.
+   * an empty group, retention starts when the group became empty. In a simple group, which only stores offsets, it
+   * starts at each commit. A stable group loses only the offsets of topics that no member subscribes to. Nothing
+   * expires during a rebalance, because the subscriptions are unknown.
    */
   retentionBase(): ((offset: CommittedOffset) => number) | undefined {
     const { protocolType, state, stateSinceMs, usesConsumerProtocol } = this.#group

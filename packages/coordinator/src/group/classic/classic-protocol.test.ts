@@ -135,7 +135,8 @@ describe('members that join, pause and leave at random', () => {
           expect(seen.wrong).toEqual([])
           expect([seen.waiting, seen.refused]).toEqual([0, 0])
           for (const leaders of seen.leaders.values()) expect(leaders.size).toBe(1)
-          // Members that were dropped, or that left under a replaced id, are removed when their sessions expire.
+          // Members that were dropped, or that sent LeaveGroup with a member id that had since been replaced, are
+          // removed when their sessions expire.
           await scene.sleep(60_000)
           expect(scene.shard!.waitingCount).toBe(0)
           expect((await scene.describe()).groupState).toBe('Empty')

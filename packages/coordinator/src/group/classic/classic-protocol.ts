@@ -191,7 +191,8 @@ export class ClassicProtocol {
     if (group.state === 'PreparingRebalance' && group.previousState === 'Empty') group.hasNewMembers = true
     group.add(member, request.protocolType)
     const response = this.#wait(group, member, joining)
-    // Use a separate timeout, because the member does not know its id yet and cannot send heartbeats.
+    // A new member gets a separate timeout instead of its session timeout, because it does not know its member id yet
+    // and cannot send heartbeats.
     this.#rebalancing.resetSession(group, member, NEW_MEMBER_TIMEOUT_MS)
     const reason = `new member ${memberId} joins: ${request.reason ?? NO_REASON}`
     this.#rebalancing.prepareOrComplete(group, reason, decision)

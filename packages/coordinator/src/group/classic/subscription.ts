@@ -2,12 +2,15 @@ import { DecodeError, Reader } from '@ottla/protocol'
 import { consumerProtocolSubscription } from '@ottla/protocol/records'
 
 /**
- * The most elements decoded from member metadata. Two bytes can become an object of a hundred bytes, so memory use must
- * be bounded.
+ * The maximum number of elements to decode from a member's metadata. Two bytes of input can become an object of a
+ * hundred bytes, so the limit bounds memory use.
  */
 const ELEMENTS_MAX = 500_000
 
-/** Creates a reader for embedded member metadata, with its own element limit separate from the request's. */
+/**
+ * Creates a reader for member metadata that is embedded in a request. The reader has its own limit on decoded elements,
+ * separate from the request's limit.
+ */
 export function embeddedReader(bytes: Uint8Array): Reader {
   const reader = new Reader(bytes)
   reader.elementsLeft = ELEMENTS_MAX

@@ -44,11 +44,14 @@ export class ConsumerGroup {
   readonly members = new Map<string, ConsumerMember>()
   readonly target = new Map<string, TopicPartitions>()
   readonly subscription = new GroupSubscription()
-  /** When to check the subscribed topics again. A group epoch below `epoch` forces an earlier check. Not persisted. */
+  /**
+   * When to check the metadata of the subscribed topics again: at `atMs`, or earlier if the group epoch is below
+   * `epoch`. Not persisted.
+   */
   topicsDue = { atMs: Number.NEGATIVE_INFINITY, epoch: 0 }
   /** When the group's regular expressions were last resolved, successfully or not. Not persisted. */
   regexesTriedMs = Number.NEGATIVE_INFINITY
-  /** When a target assignment last turned out to be too large for a batch. Not persisted. */
+  /** The last time that the records of a target assignment were too large for one record batch. Not persisted. */
   targetTooLargeMs = Number.NEGATIVE_INFINITY
   /** Whether the log has a ConsumerGroupPartitionMetadata record, which Kafka wrote up to 4.0. */
   hasPartitionMetadata = false

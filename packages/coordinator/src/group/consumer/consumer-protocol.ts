@@ -170,9 +170,9 @@ export class ConsumerProtocol {
   }
 
   /**
-   * Retries a heartbeat whose records were too large, without a new target assignment, which is the likely cause.
-   * Members keep the previous target until the group shrinks or the limit is raised. The backoff avoids recomputing it
-   * on every heartbeat.
+   * Retries a heartbeat whose records were too large for one batch. The retry computes no new target assignment,
+   * because that assignment is the likely cause. Members keep the previous target until the group shrinks or the batch
+   * size limit is raised. A backoff avoids recomputing the assignment on every heartbeat.
    */
   #withoutTarget(
     group: ConsumerGroup,
@@ -265,7 +265,7 @@ export class ConsumerProtocol {
       targetRecord(groupId, memberId, group.targetOf(known)),
       currentAssignmentRecord(groupId, member),
     )
-    // The old id no longer names a member.
+    // Cancel the timers of the old member id, which no longer belongs to a member.
     decision.afterCommit(() => {
       if (known.memberId !== memberId) this.sessions.forget(groupId, known.memberId)
     })

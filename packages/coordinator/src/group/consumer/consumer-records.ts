@@ -34,9 +34,10 @@ import { memberStateCodes, memberStateOf } from './member-state.ts'
 import { listed, type PartitionEpochs, type TopicPartitions } from './partitions.ts'
 
 /**
- * Encodes and decodes the records of consumer groups. All are at version 0 at every feature level, because later
- * releases add only tagged fields. Since Kafka 4.1, the group record has a hash of the subscribed topics. The
- * `ConsumerGroupPartitionMetadataValue` that 3.9 and 4.0 wrote instead is only ever deleted.
+ * Encodes and decodes the records of consumer groups. All records are at version 0 at every feature level, because
+ * later releases add only tagged fields. Since Kafka 4.1, the group record has a hash of the subscribed topics. Kafka
+ * 3.9 and 4.0 wrote a `ConsumerGroupPartitionMetadataValue` record instead; Ottla only deletes that record and never
+ * writes it.
  */
 const VERSION = 0
 
@@ -189,8 +190,8 @@ function withEpochs(partitions: PartitionEpochs) {
 }
 
 /**
- * Decodes assigned partitions with their epochs. Kafka before 4.3 did not write these, so the member epoch is used as
- * an upper bound.
+ * Decodes assigned partitions with the epoch at which each was assigned. Kafka before 4.3 did not write these epochs,
+ * so for its records the member epoch is used as an upper bound.
  */
 function epochsIn(
   topics: ConsumerGroupCurrentMemberAssignmentValue['assignedPartitions'],

@@ -3,7 +3,7 @@ import type { ConsumerMember, MemberMetadata } from './consumer-member.ts'
 /** The topics that a regular expression matched, and when it was resolved. */
 export interface ResolvedRegex {
   readonly topics: ReadonlySet<string>
-  /** The version of the cluster metadata that it was resolved against. */
+  /** The version of the cluster metadata against which the regular expression was resolved. */
   readonly version: number
   readonly timestampMs: number
 }

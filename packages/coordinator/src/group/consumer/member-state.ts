@@ -46,8 +46,8 @@ export type MemberStep =
 type Steps = Readonly<Record<MemberState, Readonly<Record<MemberSituation, MemberStep | 'never'>>>>
 
 /**
- * The reconciliation step for each state and situation. `never` marks impossible cases: those states have nothing to
- * revoke.
+ * The reconciliation step for each member state and situation. `never` marks an impossible case: a member cannot still
+ * own partitions that it must revoke if its state has nothing to revoke.
  */
 export const memberSteps: Steps = {
   STABLE: {

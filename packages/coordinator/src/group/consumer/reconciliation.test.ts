@@ -87,7 +87,8 @@ describe('a member that is reconciled', () => {
     const member = at('UNREVOKED_PARTITIONS', 3, { [T]: [1] }, { [T]: [0] })
     expect(step(member, { target: { [T]: [0, 1] }, epoch: 5 })).toBe('the same')
     expect(step(member, { target: { [T]: [0, 1] }, epoch: 5, owned: { [T]: [0, 1] } })).toBe('the same')
-    // Once it has revoked the partition it may get it back, because no other member can have taken it.
+    // Once the member has revoked the partition, it may get the partition back, because no other member can have taken
+    // it.
     expect(step(member, { target: { [T]: [0, 1] }, epoch: 5, owned: { [T]: [1] } })).toBe(
       'STABLE at 5 after 3 has t:1,0',
     )

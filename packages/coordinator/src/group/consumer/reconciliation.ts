@@ -141,8 +141,8 @@ function targetOf({ target, isSubscribedTo }: Reconciliation, topicId: Uuid): Re
 }
 
 /**
- * Whether a member may take a partition. One that it has yet to revoke counts as free, because no other member can own
- * it.
+ * Whether a member may take a partition. A partition that this same member has yet to revoke counts as free, because no
+ * other member can own it.
  */
 function isFree({ member, hasOwner }: Reconciliation, topicId: Uuid, partition: number): boolean {
   return !hasOwner(topicId, partition) || member.revoking.get(topicId)?.has(partition) === true

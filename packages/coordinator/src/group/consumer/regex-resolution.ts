@@ -39,15 +39,16 @@ const COMPILE_STEPS = 250
 export const TOPICS_INTERVAL_MS = 2_147_483_647
 
 /**
- * A resolution in progress. It does a little work in each event loop turn, so that it does not delay requests.
- * Expressions are processed one at a time, because each member may have its own and a compiled one can take megabytes.
+ * The progress of resolving a group's regular expressions to topics. The job does a little work in each event loop
+ * turn, so that it does not delay requests. Expressions are processed one at a time, because each member may have its
+ * own, and a compiled expression can take megabytes.
  */
 interface Job {
   readonly regexes: readonly string[]
   readonly names: readonly string[]
   /**
-   * The topic authorization of the member that triggered the job. Topics that it may not describe match for no member
-   * of the group.
+   * Whether the member that triggered the resolution is authorized to describe a topic. A topic that this member may
+   * not describe is left out of the matches for the whole group.
    */
   readonly maySee: (topicName: string) => boolean
   readonly found: ReadonlyMap<string, Set<string>>

@@ -105,9 +105,9 @@ export class ClassicMembers {
     if (isNew && instanceId === null && context.apiVersion >= TWO_STEP_VERSION) {
       return { records: [], response: joinError('MEMBER_ID_REQUIRED', memberId) }
     }
-    // A member that was removed without knowing it still reports its generation and partitions, which another member
-    // may own by now. Kafka readmits it under its old id, so that both consume them until its SyncGroup. Ottla rejects
-    // it.
+    // A member that does not know that it was removed still reports its generation and partitions, which another member
+    // may own by now. Kafka readmits the removed member under its old id, so both members consume those partitions
+    // until its SyncGroup. Ottla rejects the join.
     const { ownedPartitions, generationId } = subscription
     if (!isNew && !group.members.has(memberId) && generationId >= 0 && ownedPartitions.length > 0) {
       return refusedJoin('UNKNOWN_MEMBER_ID')
@@ -210,8 +210,8 @@ export class ClassicMembers {
   }
 
   /**
-   * Whether a member must rejoin for a newer assignment. Not while the assignment interval is running, because members
-   * would rejoin repeatedly for nothing.
+   * Whether a member must rejoin to get a newer assignment. This is false until the assignment interval has passed,
+   * because members would otherwise rejoin repeatedly without getting a new assignment.
    */
   #isBehind(group: ConsumerGroup, { memberEpoch }: ConsumerMember): boolean {
     return memberEpoch < group.assignmentEpoch || this.#options.consumer.isAssignmentDue(group)
@@ -303,8 +303,8 @@ function isWaitingForOthers(group: ConsumerGroup, member: ConsumerMember): boole
 
 /**
  * Whether all members, including the absent static member `away`, have their full target assignment. Kafka checks only
- * the epoch, which leaves a member waiting for a partition forever, because classic members get changes only through a
- * rebalance.
+ * the epoch. That can leave a member waiting for a partition forever, because classic members get assignment changes
+ * only through a rebalance.
  */
 function isSettled(group: ConsumerGroup, away: ConsumerMember): boolean {
   if (group.epoch > group.assignmentEpoch || away.revoking.size > 0) return false
@@ -342,7 +342,8 @@ function applyJoin(
     subscribedTopicRegex: '',
     clientId,
     clientHost,
-    // Reuse the object if nothing changed. Members are compared by its identity, so this saves a record.
+    // Reuse the `classic` object if nothing changed. The member comparison checks this object by identity, so reusing
+    // it avoids writing a member record.
     classic: isSameClassic(before.classic, classic) ? before.classic : classic,
   }
 }

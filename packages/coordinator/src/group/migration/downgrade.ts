@@ -24,8 +24,9 @@ export function mayDowngrade(group: ConsumerGroup, { leaving, joining }: Departu
 
 /**
  * Converts a consumer group whose remaining members all use the classic protocol to a stable classic group. Members
- * keep the partitions that they own and get no new ones, because another member might still consume those if the group
- * is upgraded again before they rejoin. Returns `undefined` if they have no protocol in common.
+ * keep the partitions that they own and get no new ones: if the group is upgraded again before the members rejoin, the
+ * previous owner of a new partition might still consume it. Returns `undefined` if the members have no protocol in
+ * common.
  */
 export function downgradedGroup(
   group: ConsumerGroup,

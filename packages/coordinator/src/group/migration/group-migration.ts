@@ -30,8 +30,8 @@ export interface GroupMigrationOptions {
 export class GroupMigration {
   readonly #options: GroupMigrationOptions
   /**
-   * The classic groups created by downgrades in this process, by the key object of their record. The record does not
-   * hold their full state.
+   * The classic groups that downgrades in this process have created, keyed by the key buffer of the group's record.
+   * They are kept because the record does not hold the group's full state.
    */
   readonly #decided = new WeakMap<Uint8Array, ClassicGroup>()
 
@@ -58,7 +58,8 @@ export class GroupMigration {
   }
 
   /**
-   * Converts the group. A failure is logged, because consumers give up on the error and the operator needs the reason.
+   * Converts a classic group to a consumer group. A failure is logged, because consumers give up when they receive the
+   * error, and the operator needs the reason.
    */
   #upgraded(classic: ClassicGroup): UpgradedGroup {
     const { consumer, logger, config, topics } = this.#options

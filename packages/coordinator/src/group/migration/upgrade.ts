@@ -73,8 +73,8 @@ export function upgradedGroup(
 function upgradedMember(group: ClassicGroup, member: ClassicMember, topics: TopicView): ConsumerMember {
   const { generation, protocolName } = group
   const { memberId, instanceId, clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = member
-  // During its first rebalance a group has no protocol yet. Any will do, because all of a member's protocols have the
-  // same topics.
+  // During its first rebalance a group has not selected a protocol yet. Any of the member's protocols can be used,
+  // because they all list the same topics.
   const metadata = protocolName === null ? protocols[0]?.metadata : member.metadataFor(protocolName)
   const subscription = readSubscription(metadata ?? new Uint8Array(0))
   if (subscription === undefined) throw cannotUpgrade(group.groupId, MALFORMED)

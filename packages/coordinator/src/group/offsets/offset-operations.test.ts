@@ -182,7 +182,8 @@ describe('offsets of a transaction', () => {
       expect(await offsets(scene, { requireStable: true })).toEqual({ t: -1 })
     }))
 
-  // KAFKA-17507: a client that began its next transaction after the response read the old offsets.
+  // KAFKA-17507: a client that began its next transaction right after the previous one was acknowledged still read the
+  // old offsets.
   it('are visible once the marker is acknowledged, which waits until the marker is committed', () =>
     scene(async (scene) => {
       await inTransaction(scene, 2)

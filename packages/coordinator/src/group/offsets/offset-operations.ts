@@ -22,7 +22,9 @@ import type { OffsetStore } from './offset-store.ts'
 
 export interface OffsetsWanted {
   readonly group: OffsetFetchRequestGroup
-  /** Whether an offset that an open transaction is about to change returns UNSTABLE_OFFSET_COMMIT. */
+  /**
+   * Whether the fetch returns UNSTABLE_OFFSET_COMMIT for a partition that has a pending offset in an open transaction.
+   */
   readonly requireStable: boolean
 }
 

@@ -48,7 +48,10 @@ export interface ShareHeartbeat {
   readonly initialization?: Initialization | undefined
 }
 
-/** While partitions are being initialized, members get a heartbeat interval of `SOON_MS`, for at most `SOON_FOR_MS`. */
+/**
+ * While the share state of partitions is being initialized, members get the short heartbeat interval `SOON_MS`, for at
+ * most `SOON_FOR_MS`.
+ */
 const SOON_MS = 200
 const SOON_FOR_MS = 5_000
 

@@ -95,7 +95,10 @@ export function shareTargetEpochRecord(groupId: string, assignmentEpoch: number,
   return codedRecord(shareGroupTargetAssignmentMetadataKey, { groupId }, shareGroupTargetAssignmentMetadataValue, value)
 }
 
-/** Encodes a group's state partitions. Topics unknown to `nameOf` have been deleted, and are omitted. */
+/**
+ * Encodes the record that lists the partitions for which a group has share state. Topics unknown to `nameOf` have been
+ * deleted, and are omitted.
+ */
 export function statePartitionsRecord(
   groupId: string,
   { initializing, initialized, deleting }: StatePartitions,

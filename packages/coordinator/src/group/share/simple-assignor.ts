@@ -21,8 +21,9 @@ interface Holder {
 }
 
 /**
- * Assigns every partition and gives every member at least one, evenly and with few moves. Partitions are shared only if
- * there are more members than partitions. If subscriptions differ, each topic is assigned separately.
+ * Assigns a share group's partitions evenly and with few moves, so that every partition has a member and every member
+ * has at least one partition. Partitions are shared only if there are more members than partitions. If subscriptions
+ * differ, each topic is assigned separately.
  */
 export function assignSimply(
   members: readonly AssignedMember[],

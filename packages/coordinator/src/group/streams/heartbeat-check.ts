@@ -33,8 +33,9 @@ export function checkStreamsHeartbeat(request: StreamsGroupHeartbeatRequest): vo
 }
 
 /**
- * Returns the tasks that a heartbeat reports and that the coordinator gave the member, or `undefined` if it reports
- * none. `hasOthers` is true if it also reports tasks that are not assigned to it.
+ * Returns the tasks that a heartbeat reports as owned, limited to those that the coordinator assigned to the member, or
+ * `undefined` if the heartbeat reports none. `hasOthers` is true if the heartbeat also reports tasks that are not
+ * assigned to the member.
  */
 export function ownedTasks(
   request: StreamsGroupHeartbeatRequest,

@@ -12,8 +12,8 @@ export interface Reconciliation {
 }
 
 /**
- * Moves a member as close to its target as other members' tasks allow. It first revokes tasks at its old epoch, and
- * gets new ones only after it has confirmed that. Returns the same object if nothing changes.
+ * Moves a member as close to its target assignment as other members' tasks allow. The member first revokes tasks at its
+ * old epoch, and gets new tasks only after it has confirmed the revocation. Returns the same object if nothing changes.
  */
 export function reconcile(step: Reconciliation): StreamsMember {
   const { member, targetEpoch, target, owned } = step
@@ -25,7 +25,8 @@ export function reconcile(step: Reconciliation): StreamsMember {
   const kept = new Map<TaskId, Role>()
   const revoking = new Map<TaskId, Role>()
   for (const [task, role] of member.assigned) {
-    // A standby or warm-up task is kept until it gets its next role, so that a promotion does not close its stores.
+    // The member keeps a standby or warm-up task until the task gets its next role, so that promoting the task to
+    // active does not close its state stores.
     const stays = role === 'active' ? target.get(task) === 'active' : target.has(task)
     ;(stays ? kept : revoking).set(task, role)
   }
@@ -39,8 +40,8 @@ export function reconcile(step: Reconciliation): StreamsMember {
 }
 
 /**
- * Whether the member may still own any of the tasks, in any role. A member that missed a promotion reports the task in
- * its old role.
+ * Whether the member may still own any of the tasks, in any role. A member that missed the response that promoted a
+ * task to active still reports the task in its old role.
  */
 function ownsAnyOf(tasks: Tasks, owned: Tasks | undefined): boolean {
   return owned === undefined || [...tasks.keys()].some((task) => owned.has(task))

@@ -29,7 +29,10 @@ export function leastLoaded<Member>(seats: readonly Seat<Member>[]): Seat<Member
   return best
 }
 
-/** Finds the least loaded member in logarithmic time. It stays valid only while no member loses a task. */
+/**
+ * A priority queue that finds the least loaded member in logarithmic time. The queue stays valid only while no member
+ * loses a task.
+ */
 export class SeatQueue<Member> {
   readonly #seats = new Map<Process<Member>, LoadHeap<Seat<Member>>>()
   readonly #processes: LoadHeap<Process<Member>>

@@ -32,8 +32,9 @@ interface Task {
 }
 
 /**
- * Computes each member's target tasks. The members' counts of active tasks, and of stateful ones among them, differ by
- * at most one. Within that bound, a task stays where it is or moves to a process that has its state.
+ * Computes each member's target tasks. The number of active tasks differs by at most one between members, and so does
+ * the number of stateful active tasks. Within that bound, a task stays where it is or moves to a process that has its
+ * state.
  */
 export function assignTasks(input: AssignorInput): Map<string, Tasks> {
   const seats = seatsOf(input.members)
@@ -88,8 +89,8 @@ type Queue = SeatQueue<AssignorMember>
 const inSameProcess = (seats: readonly Seat[], queue: Queue) => seats.map(({ process }) => queue.inProcess(process))
 
 /**
- * The candidates for an active task, in order of preference. A warm-up comes first, because it is a move that was
- * already decided.
+ * The members that are candidates to run a task as active, in order of preference. A member that is warming up the task
+ * comes first, because an earlier assignment already decided to move the task there.
  */
 const claims: readonly ((task: Task, queue: Queue) => readonly Seat[])[] = [
   ({ holders }) => holders.warmup,
@@ -112,7 +113,8 @@ function placeActive(tasks: readonly Task[], seats: readonly Seat[]): Map<Task, 
     give(seat, task.id, 'active')
     owners.set(task, seat)
   }
-  // Iterating by partition lets an overloaded member keep some tasks of each subtopology.
+  // Place the tasks in order of partition number, so that a member that must give up tasks keeps some of each
+  // subtopology.
   const byPartition = tasks.toSorted((one, other) => one.partition - other.partition)
   for (const claimants of claims) {
     for (const task of byPartition) if (!owners.has(task)) place(task, leastLoaded(claimants(task, queue)))
@@ -122,7 +124,8 @@ function placeActive(tasks: readonly Task[], seats: readonly Seat[]): Map<Task, 
 }
 
 /**
- * Keeps a moving task active on a member that has its state, while the next owner warms up or waits for a warm-up slot.
+ * Delays the move of an active task to a member that lacks its state. The task stays active on a member that has the
+ * state, while the next owner warms up or waits for a free warm-up replica.
  */
 function deferColdMoves(owners: ReadonlyMap<Task, Seat>, warmupReplicas: number): void {
   let warmups = 0

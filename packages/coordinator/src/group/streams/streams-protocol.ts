@@ -236,7 +236,8 @@ export class StreamsProtocol {
     const decision = new Decision()
     const round = { group, topology, decision, plan: this.#planOf(topology), settings: this.#settingsOf(group) }
     this.#assign(round, group.basis.epoch)
-    // If the records are too large, the next heartbeat retries and returns the error to its member.
+    // If the assignment's records are too large for a batch, write nothing. The next heartbeat retries the assignment
+    // and returns the error to the member that sent it.
     return { ...decision.outcome(undefined), insteadIfTooLarge: () => NOTHING }
   }
 
@@ -266,8 +267,8 @@ export class StreamsProtocol {
   }
 
   /**
-   * Stores the task offsets and shutdown request, which are not persisted. For a new member this waits for the commit,
-   * because it exists only after the replay.
+   * Stores a heartbeat's task offsets and shutdown request, which are not persisted. For a new member they are stored
+   * after the records are committed, because the member exists only once its records are replayed.
    */
   #remember({ group, decision }: Round, request: StreamsGroupHeartbeatRequest, report: TaskOffsets | undefined): void {
     const { groupId, memberId, shutdownApplication } = request
@@ -332,7 +333,10 @@ function errorOutcome({ code, message }: KafkaError): Outcome<StreamsHeartbeatRe
   return { records: [], response: { response: { errorCode: code, errorMessage: message }, topicsToCreate: [] } }
 }
 
-/** Returns the topology to use. An empty group accepts a new one, so that a changed application keeps its offsets. */
+/**
+ * Returns the topology to use. An empty group accepts a new topology, so that an application can change its topology
+ * and keep its committed offsets.
+ */
 function topologyOf(group: StreamsGroup, { topology: sent }: StreamsGroupHeartbeatRequest): Topology {
   const known = group.topology
   if (known !== undefined && (sent === null || areTopologiesEqual(known, sent))) return known
@@ -368,8 +372,8 @@ function applyHeartbeat(
 }
 
 /**
- * Whether one of the member's warm-up tasks has caught up. False while an assignment is already due, because that will
- * use the report.
+ * Whether one of the member's warm-up tasks has caught up. False while a new assignment is already due, because that
+ * assignment will use the reported task offsets anyway.
  */
 function hasWarmedUp({ group, settings }: Round, { member, report }: Sender): boolean {
   if (report === undefined || group.basis.epoch > group.assignmentEpoch) return false

@@ -9,7 +9,10 @@ import {
   type Topology,
 } from './topology.ts'
 
-/** The most tasks in a group. With more, an assignment would not fit into a record batch of the default size. */
+/**
+ * The maximum number of tasks in a group. With more, an assignment would not fit into a record batch of the default
+ * size.
+ */
 const TASKS_MAX = 100_000
 
 export interface PlannedSubtopology {
@@ -119,8 +122,9 @@ function deriveRepartitionSizes(subtopologies: readonly Subtopology[], sizes: Si
 }
 
 /**
- * Gives co-partitioned repartition topics the partition count of the topics with a fixed count, or else the largest.
- * Returns a description of any mismatch.
+ * Aligns the partition counts within each set of co-partitioned topics. Repartition topics take the count of the topics
+ * whose count is fixed, or the largest count in the set if none is fixed. Returns an error message if the fixed counts
+ * differ.
  */
 function alignCopartitioned(subtopologies: readonly Subtopology[], sizes: Sizes, fixed: ReadonlySet<string>) {
   for (const names of subtopologies.flatMap(copartitionedTopicsOf)) {

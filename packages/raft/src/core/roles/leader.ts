@@ -112,8 +112,9 @@ export class Leader implements Role {
   }
 
   /**
-   * Resigns after a failed write, because another voter may have a healthy disk. A sole voter stays leader if it can:
-   * no other node has seen the lost records, and the next append retries the disk.
+   * Resigns after a failed write, because another voter may have a healthy disk. A sole voter stays leader if its epoch
+   * already has a record and no voter change is pending: no other node has seen the lost records, and the next append
+   * tries the disk again.
    */
   writeFailed(node: RaftNode): void {
     const hasBegun = node.log.endOffset > this.#epochStartOffset
@@ -137,7 +138,10 @@ export class Leader implements Role {
     this.#fetches.set(key, { id, request, deadlineMs })
   }
 
-  /** Counts a request other than Fetch towards check quorum. A voter that is fetching a snapshot is still alive. */
+  /**
+   * Counts a request other than Fetch as a sign of life for check quorum (the leader's check that it still reaches a
+   * majority). A voter that is fetching a snapshot is still alive.
+   */
   noteAlive(node: RaftNode, replica: ReplicaKey): void {
     if (findVoter(node.voters, replica) !== undefined) this.#noteVoterAlive(node, replica.id)
   }

@@ -21,7 +21,7 @@ export class RisingLevel {
   readonly #sorted: Int32Array
   readonly #loads: Int32Array
   #level: number
-  /** The end, in `#sorted`, of the members at the current load level. */
+  /** The index in `#sorted` where the members with the current load (number of partitions) end. */
   #end = 0
   #next = 0
 
@@ -52,7 +52,10 @@ export class FallingLevel {
   readonly #sorted: Int32Array
   readonly #loads: Int32Array
   #level: number
-  /** The start, in `#sorted`, of the members at the current load level. Excluded members are after `#end`. */
+  /**
+   * The index in `#sorted` where the members with the current load (number of partitions) start. Excluded members are
+   * stored from `#end` onwards.
+   */
   #start: number
   #end: number
   #next: number

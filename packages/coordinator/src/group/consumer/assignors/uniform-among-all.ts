@@ -67,8 +67,8 @@ function revokeBeyond(assigned: Map<Uuid, Set<number>>, most: number, revoked: T
 }
 
 /**
- * Decides which members get one extra partition if the division is uneven: first those that already have it, then the
- * last members.
+ * Decides which members get one extra partition if the partitions do not divide evenly. Members that already own an
+ * extra partition come first, and then the last members in the list.
  */
 class Quotas {
   readonly #even: number

@@ -12,7 +12,10 @@ import { FallingLevel, RisingLevel, sortByLoad } from './load-levels.ts'
 import { PartitionOwners } from './partition-owners.ts'
 import { compareUuids } from './uuid-order.ts'
 
-/** The most balancing passes. Each roughly halves the imbalance, and most groups need one. */
+/**
+ * The maximum number of balancing passes over all topics. Each pass roughly halves the imbalance, and most groups need
+ * only one.
+ */
 const MAX_ROUNDS = 16
 
 export function assignAmongSubscribers(input: AssignorInput): GroupAssignment {

@@ -5,7 +5,7 @@ import { compareUuids } from './uuid-order.ts'
 
 it('compares UUIDs as two signed 64-bit numbers, high half first', () => {
   const bytes = fc.uint8Array({ minLength: 16, maxLength: 16 })
-  // Drawing from few byte values makes equal halves common.
+  // Drawing from only a few byte values makes it common for two UUIDs to have an equal 64-bit half.
   const few = fc
     .array(fc.constantFrom(0, 0x7f, 0x80, 0xff), { minLength: 16, maxLength: 16 })
     .map((values) => Uint8Array.from(values))

@@ -4,9 +4,9 @@ import { compileLinearRegex, type LinearRegex } from '../../../regex/linear-rege
 export type TopicRegex = LinearRegex
 
 /**
- * Compiles a member's subscription expression. Matching it costs up to the program size times the length of all topic
- * names, so callers spread that work over many event loop turns.
- * @throws KafkaError INVALID_REGULAR_EXPRESSION with the reason.
+ * Compiles a member's subscription regex. The cost of matching is at most the size of the compiled regex times the
+ * total length of all topic names, so callers spread that work over many event loop turns. @throws KafkaError
+ * INVALID_REGULAR_EXPRESSION with the reason.
  */
 export function compileTopicRegex(pattern: string): TopicRegex {
   return compileLinearRegex(pattern, 'SubscribedTopicRegex')
