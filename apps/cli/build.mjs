@@ -2,7 +2,7 @@
  * Bundles the CLI: the commands go to `dist/ottla.js` with chunks in `dist/ottla`, and the broker to
  * `dist/broker/script.js`.
  */
-// @boundaries-ignore By path, because npm builds a clone in which the workspace is not installed.
+// @boundaries-ignore Imported by relative path, because npm builds a git clone in which the workspace is not installed.
 import { brokerSupport, bundleApp } from '../../packages/app-kit/bundle.mjs'
 
 // The worker threads share chunks with the commands, so that the connectors are bundled only once.

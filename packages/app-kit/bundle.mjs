@@ -23,7 +23,7 @@ const compact = { minifyWhitespace: true, lineLimit: 200 }
 const formats = {
   // Code that is imported lazily goes into chunks, which all entry points of the bundle share.
   modules: { ...compact, format: 'esm', splitting: true, banner: { js: banner } },
-  // For files that are loaded with `require`, or whose source the broker keeps in memory.
+  // The bundle format for files that are loaded with `require`, or whose source the broker keeps in memory.
   script: { format: 'cjs', outExtension: { '.js': '.cjs' }, define: { 'import.meta.url': 'undefined' } },
   // Wraps the bundle in a function for `src/cached-script.ts` to call. Lazily imported modules are included, but run
   // only when imported.
@@ -133,7 +133,7 @@ function replaceFiles(files, dist) {
     writeFileSync(`${path}.${process.pid}`, contents)
     renameSync(`${path}.${process.pid}`, path)
   }
-  // `dist` itself also holds the output of tsc.
+  // Stale files are removed only from the chunk directories, because `dist` itself also holds the output of tsc.
   for (const chunks of new Set([...files.keys()].map(dirname).filter((folder) => folder !== dist))) {
     const stale = readdirSync(chunks).filter((name) => /\.(js|map)$/.test(name) && !files.has(join(chunks, name)))
     for (const name of stale) rmSync(join(chunks, name), { force: true })

@@ -1,4 +1,4 @@
-/** Bundles the page. The build of the program embeds the result, so the packed program needs no further files. */
+/** Bundles the console's web page. An app's build embeds the result, so the packaged app needs no further files. */
 import { basename, dirname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
@@ -28,8 +28,8 @@ async function bundle(entry, more = {}) {
 }
 
 /**
- * Returns the files by the names they are served under, and the paths of all their inputs. The script and the
- * styles are part of the page, so the first view needs one request. The charts are loaded later.
+ * Returns the bundled files, keyed by the names they are served under, and the paths of all their source files. The
+ * script and the styles are inlined in the HTML, so the first view needs one request. The chart code is loaded later.
  */
 export async function bundlePage() {
   const [plot, icon, style] = await Promise.all(

@@ -5,7 +5,7 @@ export const PROTOCOL_MAP = 'listener.security.protocol.map'
 const DEFAULT_MAP = 'PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL'
 
 export interface NamedListener {
-  /** In upper case. */
+  /** The listener name, in upper case. */
   readonly name: string
   readonly port: number
   readonly protocol: string

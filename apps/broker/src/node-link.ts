@@ -14,7 +14,10 @@ export type FromBroker =
   | { readonly kind: 'metrics'; readonly question: number; readonly text: string }
 
 export interface Question {
-  /** The information to request; by default the metrics. The other responses are JSON. */
+  /**
+   * The information that the supervisor requests from the broker; by default, its metrics. For any other subject, the
+   * response is JSON.
+   */
   readonly subject?: 'health' | 'syncHealth' | 'jolokia'
   readonly request?: unknown
 }

@@ -151,10 +151,16 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
   }
 }
 
-/** Late enough not to slow down startup or the first clients. */
+/**
+ * The delay before the broker loads its lazily imported code. It is long enough not to slow down startup or the first
+ * clients.
+ */
 const LOAD_REMAINING_AFTER_MS = 1_000
 
-/** Loads the remaining code, so that the broker no longer depends on files that an upgrade or a build may replace. */
+/**
+ * Loads the code that is otherwise imported lazily, so that the broker no longer depends on files that an upgrade or a
+ * build may replace.
+ */
 function loadRemainingCode(logger: Logger): void {
   loadHandlers().then(
     () => logger.debug({}, 'the whole program is loaded'),
@@ -183,7 +189,10 @@ function exitOnFatal(logger: Logger, error: Error): never {
 
 const NO_KERNEL_LOCK = 'the data folder is locked by a lease, which keeps out Ottla but not Apache Kafka'
 
-/** Locks the log directories. One on a failed disk is skipped, unless it holds the metadata log or is the only one. */
+/**
+ * Locks the log directories. A directory on a failed disk is skipped, unless it holds the metadata log or is the only
+ * log directory.
+ */
 function lockFolders({ metadataLogDir, logDirs }: BrokerConfig, logger: Logger): FolderLock[] {
   const locks: FolderLock[] = []
   for (const folder of new Set([metadataLogDir, ...logDirs])) {
@@ -364,7 +373,7 @@ function explain(error: unknown, command: string): string {
   const isKnown = [StorageError, MetadataError, DiskError, UsageError, TextFileError, FolderUnusableError].some(
     (type) => error instanceof type,
   )
-  // Checked by name, because the class is loaded only when TLS or SASL is configured.
+  // The error is recognized by its name, because its class is loaded only when TLS or SASL is configured.
   if (isKnown || (error instanceof Error && error.name === 'SecurityConfigError')) return (error as Error).message
   return error instanceof Error ? (error.stack ?? error.message) : String(error)
 }

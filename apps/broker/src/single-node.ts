@@ -41,9 +41,11 @@ function controllerAddress(settings: ReadonlyMap<string, string>): { host: strin
   const nodeId = (settings.get('node.id') ?? settings.get('broker.id'))?.trim()
   const [, host, port] = /@(.+):(\d+)$/.exec(voters.find((voter) => voter.startsWith(`${nodeId}@`)) ?? '') ?? []
   const ports = listenersOf(settings).map((listener) => listener.port)
-  // Other nodes connect to the voter address, unless this node is the only controller and also a broker.
+  // The controller listener uses this node's address in the voter list, because other nodes connect to it. The
+  // exception is a node that is the only controller and also a broker.
   if (host !== undefined && (voters.length > 1 || ports.length === 0)) return { host, port: Number(port) }
-  // Uses the next port, so that several brokers on one machine do not collide. With 0, the system chooses.
+  // The controller listens on the port after the highest listener port, so that several brokers on one machine do not
+  // collide. With port 0, the operating system chooses.
   const highest = ports.length === 0 ? 9092 : Math.max(...ports)
   return { host: '127.0.0.1', port: highest === 0 || highest >= 65_535 ? 0 : highest + 1 }
 }

@@ -9,7 +9,7 @@ const app: App = {
   examples: ['ottla-connect connect-distributed.properties', 'CONNECT_BOOTSTRAP_SERVERS=kafka:9092 ottla-connect'],
   readSettings: (given, env) => mergeSettings(given, readVariables(env, app.prefix), env),
   async run(given) {
-    // Imported lazily, because the `health` command runs every few seconds and does not need it.
+    // The server code is imported lazily, because the `health` command runs every few seconds and does not need it.
     const [{ serveApp }, { startConnect }] = await Promise.all([
       import('@ottla/app-kit/serve-app'),
       import('./start.ts'),

@@ -14,7 +14,7 @@ export interface ConsoleFlags {
   readonly tlsKey?: string
   readonly oidcIssuer?: string
   readonly oidcClientId?: string
-  /** Has no flag, because other users of the machine can read command lines. */
+  /** The OIDC client secret. It has no command-line flag, because other users of the machine can read command lines. */
   readonly oidcClientSecret?: string
   readonly oidcScope: string
   readonly oidcParameters?: string

@@ -76,8 +76,8 @@ function checkUrls({ publicUrl, registry, connect, oidcIssuer }: ConsoleFlags): 
 }
 
 /**
- * Returns the sign-in options. With SASL, each user signs in, and credentials in the settings only record chart
- * history. Visitors share them only with `--shared-login`.
+ * Returns the console's sign-in options. With SASL, each user signs in, and the credentials in the client settings are
+ * used only to record chart history. Visitors share those credentials only with `--shared-login`.
  */
 function signInOf({ settings, saslMechanisms }: ConsolePlace, flags: ConsoleFlags): SignInOptions | undefined {
   const { oidcIssuer: issuer, oidcClientId: clientId, oidcScope: scope, sharedLogin } = flags

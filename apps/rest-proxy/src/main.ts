@@ -9,7 +9,7 @@ const app: App = {
   examples: ['ottla-rest-proxy kafka-rest.properties', 'KAFKA_REST_BOOTSTRAP_SERVERS=kafka:9092 ottla-rest-proxy'],
   readSettings: (given, env) => mergeSettings(given, readVariables(env, app.prefix), env),
   async run(given) {
-    // Imported lazily, because the `health` command runs every few seconds and does not need it.
+    // The server code is imported lazily, because the `health` command runs every few seconds and does not need it.
     const [{ serveApp }, { startRestProxy }] = await Promise.all([
       import('@ottla/app-kit/serve-app'),
       import('./start.ts'),

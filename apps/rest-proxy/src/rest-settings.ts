@@ -38,8 +38,8 @@ const IDLE = 'consumer.instance.timeout.ms'
 const own = ['bootstrap.servers', 'listeners', 'port', 'host.name', 'advertised.listeners', ORIGINS_SETTING, IDLE]
 
 /**
- * Settings that restrict access to Confluent's proxy, each with its unrestricted value. Ignoring one would let in
- * callers that it excludes.
+ * Settings that restrict access to Confluent's REST proxy, each with the value that means "unrestricted". Ignoring such
+ * a setting would let in the callers that it excludes.
  */
 const restrictions: ReadonlyMap<string, string> = new Map([
   ...callerRestrictions,
@@ -51,8 +51,8 @@ const restrictions: ReadonlyMap<string, string> = new Map([
 ])
 
 /**
- * Merges the proxy's settings. Options take precedence over `clientFile`, a Java client properties file, and that over
- * `file`, a `kafka-rest.properties`.
+ * Merges the proxy's settings. In order of precedence, the sources are `options`, `clientFile` (a Java client
+ * properties file) and `file` (a `kafka-rest.properties`).
  */
 export function restSettingsOf(options: RestOptions, file: Settings, clientFile: Settings): RestSettings {
   rejectRestrictions(

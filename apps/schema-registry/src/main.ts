@@ -12,7 +12,7 @@ const app: App = {
   ],
   readSettings: (given, env) => mergeSettings(given, readVariables(env, app.prefix), env),
   async run(given) {
-    // Imported lazily, because the `health` command runs every few seconds and does not need it.
+    // The server code is imported lazily, because the `health` command runs every few seconds and does not need it.
     const [{ serveApp }, { startRegistry }] = await Promise.all([
       import('@ottla/app-kit/serve-app'),
       import('./start.ts'),

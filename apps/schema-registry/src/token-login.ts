@@ -27,7 +27,7 @@ export function tokenLoginOf(options: TokenOptions): Pick<SchemaRegistryServerOp
 function keysAt(address: string): () => Promise<string> {
   const { protocol, hostname } = URL.canParse(address) ? new URL(address) : { protocol: '', hostname: '' }
   const isNear = ['localhost', '127.0.0.1', '[::1]'].includes(hostname)
-  // An attacker who can replace the keys in transit can forge tokens.
+  // Signing keys must be fetched securely, because an attacker who can replace them in transit can forge tokens.
   if (protocol !== 'https:' && !(protocol === 'http:' && isNear)) {
     throw new UsageError(`--token-keys: '${address}' is neither a file nor an address with https`)
   }

@@ -28,12 +28,13 @@ export async function runApp(app: App, args: readonly string[]): Promise<void> {
   try {
     if (isProbe) return await exitWith(process.stdout, await checkHealth(app, args.slice(1)), exitCode.done)
     exitOnEarlySignal()
-    // Threads and the Kerberos library read the environment themselves.
+    // Writes the translated variables to `process.env`, because worker threads and the Kerberos library read the
+    // environment themselves.
     Object.assign(process.env, translateJvmVariables(process.env, app.prefix))
     await app.run(app.readSettings(parseServerArguments(app.command, args), process.env), process.env)
   } catch (error) {
     const { code, text } = (await import('./explain-error.ts')).explainError(error)
-    // Docker reserves the exit code 2 of a health check.
+    // A failed health check always exits with 1, because Docker reserves exit code 2 for health checks.
     await exitWith(process.stderr, `${app.command}: ${maskUrlPasswords(text)}`, isProbe ? exitCode.failed : code)
   }
 }

@@ -17,7 +17,7 @@ import { onStopSignal } from './signal-listener.ts'
 import { sleepUnlessStopped } from './stop-signal.ts'
 
 export interface StartContext {
-  /** The app may change this map. It does not contain `metrics.listen`. */
+  /** The app's settings, without `metrics.listen`. The app may modify this map. */
   readonly settings: Map<string, string>
   readonly env: Environment
   readonly logger: Logger

@@ -46,7 +46,10 @@ function parseOverride(text: string): [name: string, value: string] {
   return [name.trim(), value]
 }
 
-/** The value may be a password that was joined to its name with the wrong character. */
+/**
+ * Removes the value from an argument before it appears in a message. The value may be a password that was joined to its
+ * setting name with the wrong character.
+ */
 function withoutValue(text: string): string {
   return text.replace(/([^\w.-]).+/s, '$1...')
 }

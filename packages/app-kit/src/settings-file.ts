@@ -18,7 +18,8 @@ export function readSettingsFile(path: string): SettingsFile {
   }
   if (!isLatin1) return { entries, repeated, ambiguous: [] }
   const written = [...entries].map(([name, value]) => ({ name, line: `${name}=${value}` }))
-  // Latin-1 has no letters in this range, and Windows and DOS code pages use it differently.
+  // Bytes 0x80 to 0x9f indicate another encoding: Latin-1 has no letters in this range, and Windows and DOS code pages
+  // each use it differently.
   const foreign = written.filter(({ line }) => /[\x80-\x9f]/.test(line)).map(({ name }) => name)
   if (foreign.length > 0) {
     throw new TextFileError(`${path} is neither UTF-8 nor Latin-1, at ${foreign.join(', ')}: save it as UTF-8`)

@@ -40,7 +40,8 @@ export function onStopSignal(options: StopSignalOptions): () => void {
   for (const signal of signals) source.on(signal, listener)
   return () => {
     isReleased = true
-    // A repeat must not kill a process that has stopped quickly and is flushing its output.
+    // Keeps listening while repeats of the signal are still being ignored. Otherwise a repeated signal could kill a
+    // process that has stopped quickly and is flushing its output.
     if (state !== 'repeats') remove()
   }
 }

@@ -57,7 +57,8 @@ export function start(draw: () => void): void {
   const first: FirstView | undefined = carried ? JSON.parse(carried) : undefined
   state.session = first?.session
   firstAnswer = first?.answer
-  // After a reload, the browser scrolls back to where the page was.
+  // Rows below the window are deferred only on a fresh navigation. After a reload, the browser restores the previous
+  // scroll position and needs them.
   state.isFirstFrame = firstAnswer !== undefined && navigationType() === 'navigate'
   draw()
   firstAnswer = undefined
@@ -79,7 +80,10 @@ function retry(): void {
   reconnectTimer = setTimeout(connect, RECONNECT_MS)
 }
 
-/** Finds out who is signed in and listens for new samples. Reconnects for as long as the page is open. */
+/**
+ * Fetches the signed-in user, and listens for the server's notifications of new cluster samples. Reconnects for as long
+ * as the page is open.
+ */
 export async function connect(): Promise<void> {
   const session = await request<SessionInfo>('/api/session').catch(retry)
   if (session === undefined) return
@@ -104,8 +108,8 @@ export interface Reading<T> {
 }
 
 /**
- * Fetches data, and refetches after each change and, if `isLive`, each sample. Keeps the previous response while
- * loading.
+ * Fetches data from the console's API. Refetches after each change made from this page and, if `isLive`, after each new
+ * sample of the cluster. Keeps the previous response while loading.
  */
 export function useRead<Name extends ReadName>(
   name: Name,
@@ -117,7 +121,8 @@ export function useRead<Name extends ReadName>(
   const address = href(name, params)
   const asking = useRef<{ address: string } | undefined>(undefined)
   useLayoutEffect(() => {
-    // Wait for a slow response, or new samples could supersede it forever.
+    // Does not refetch while the same request is in flight. Otherwise each new cluster sample could supersede a slow
+    // request, and no response would ever be shown.
     if (carried !== undefined || asking.current?.address === address) return
     const asked = { address }
     asking.current = asked

@@ -1,4 +1,4 @@
-/** The types that the page shares with the server. This entry has no code. */
+/** The types that the console's web page shares with its server. This entry point contains no runtime code. */
 import type { changes, reads } from './calls/index.ts'
 
 export type { Chart } from '@ottla/platform/history'

@@ -19,7 +19,10 @@ export interface SignInOptions {
   /** The SASL mechanisms to try for password sign-in; empty if only `oidc` is allowed. */
   readonly mechanisms: readonly ('PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512')[]
   readonly oidc?: OidcOptions | undefined
-  /** A login that only records the history while no user is signed in. */
+  /**
+   * Client options with the console's own credentials, which are used only to record chart history while no user is
+   * signed in.
+   */
   readonly recorder?: ClientOptions | undefined
 }
 

@@ -73,7 +73,7 @@ describe('without sign-in', () => {
     const id = '</script><!--<b>'
     await client.admin.groups.commit(id, [{ topic: 'people', partition: 0, offset: 0 }])
     await served.read('group', { id })
-    // A page does not wait for a broker that is slow.
+    // Retries, because the server omits the embedded data from the page if the broker is slow to respond.
     await vi.waitFor(async () => {
       const { text } = await served.ask(`/groups?q=${encodeURIComponent('<B>')}&page=`)
       expect(text.match(/</g)).toHaveLength(2)
@@ -364,7 +364,7 @@ it('shows lag from before the console started, and when a setting was last chang
   const served = await ownConsole(disk, {})
   const queries: Record<string, string>[] = [{ of: 'group', name: 'late' }, { of: 'groups' }]
   for (const query of queries) {
-    // The console waits a second for the broker at most.
+    // Polls, because the console waits at most one second for the broker's lag history.
     await expect
       .poll(async () => (await served.read('chart', { ...query, seconds: '3600' })).first, WITHIN)
       .toContain(9)

@@ -7,9 +7,9 @@ import { wantsWebSocket } from './websockets.ts'
 export type { WebSocket }
 
 /**
- * Completes the WebSocket handshake of a request, and resolves to the result of `onOpen`, which runs before the first message
- * arrives. Resolves to `undefined` if the client has left or its handshake was not valid. The route needs `isStreaming`, and the
- * server `routesWebSockets`.
+ * Completes the WebSocket handshake of a request, and resolves to the result of `onOpen`, which runs before the first
+ * message arrives. Resolves to `undefined` if the client has left or its handshake was not valid. The route must set
+ * `isStreaming`, and the server must set `routesWebSockets`.
  */
 export function acceptWebSocket<T>(
   response: ServerResponse,

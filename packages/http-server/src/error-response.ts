@@ -38,14 +38,15 @@ export function createErrorHandler({ errors = {}, clock, logger }: ErrorHandlerO
     const format = formats.get(request) ?? errors
     let error = toHttpError(thrown, format)
     if (error === undefined) {
-      // The query may contain an access token.
+      // The query string is not logged, because it may contain an access token.
       const url = request.url.split('?', 1)[0]
       logger.error({ method: request.method, url, error: thrown }, 'an HTTP request failed')
       error = new HttpError(500, 'internal error; the log of the server has it')
     }
     const { raw: response } = reply.hijack()
     if (response.headersSent) {
-      // Only a broken connection can tell the client that the response is incomplete.
+      // The response has already started, so breaking the connection is the only way to tell the client that it is
+      // incomplete.
       if (!response.writableEnded) response.destroy()
       return
     }
@@ -58,8 +59,8 @@ export function createErrorHandler({ errors = {}, clock, logger }: ErrorHandlerO
       ...error.headers,
     })
     if (!isArriving(request.raw)) return void response.end(text)
-    // Ending the response may close the connection, and a client that is still sending would get a reset instead of the
-    // error.
+    // Writes the error without ending the response yet. Ending it may close the connection, and a client that is still
+    // sending its body would get a TCP reset instead of the error.
     response.write(text)
     request.raw.once('end', () => response.end())
     discardBody(request.raw, clock)

@@ -1,7 +1,7 @@
 import { type Operation, type Schema, statusOf } from './api/route.ts'
 
 export interface DescribedApi {
-  /** The tag of the routes, and the start of their operation ids. */
+  /** The OpenAPI tag of the routes, which is also the prefix of their operation ids. */
   readonly name?: string
   /** The media type of errors, and of bodies and results unless a route names others. */
   readonly mediaType: string
@@ -55,7 +55,10 @@ export function describeApis({ info, apis, schemas, integerParameters, hasLogins
   }
 }
 
-/** A schema that only describes: it accepts every value except `undefined`. For routes that check their input themselves. */
+/**
+ * Returns a schema that is used only for the OpenAPI description and accepts every value except `undefined`. Use it for
+ * routes that validate their input themselves.
+ */
 export function describedAs(jsonSchema: object): Schema {
   return {
     parse(value) {

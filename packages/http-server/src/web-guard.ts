@@ -3,9 +3,9 @@ import type { FastifyInstance } from 'fastify'
 import { HttpError } from './http-error.ts'
 
 export interface WebGuardOptions {
-  /** Names the server in errors, as in "the proxy". */
+  /** The server's name in error messages, such as "the proxy". */
   readonly serverName: string
-  /** The flag or setting that fills `origins`; errors point to it. */
+  /** The name of the flag or setting from which `origins` comes. Error messages refer the user to it. */
   readonly originsSetting: string
   /** Origins of the web pages that may call, such as `https://app.example`, or `*` for all. */
   readonly origins: readonly string[]
@@ -13,7 +13,10 @@ export interface WebGuardOptions {
   readonly hosts: readonly string[]
   /** Whether requests without an `Origin` header are served under other host names too. */
   readonly takesAnyHost: boolean
-  /** Rejects links and images on other sites, which send no `Origin`. For servers on which a GET has an effect. */
+  /**
+   * Whether to reject requests caused by links and images on other sites, which carry no `Origin` header. Set it for
+   * servers on which a GET has side effects.
+   */
   readonly rejectsLinks?: boolean
   /** The OPTIONS requests that `protect` treats as CORS preflights. Without it, they go to the routes. */
   readonly preflights?: 'all' | 'with-origin'

@@ -5,8 +5,9 @@ import type { FastifyInstance } from 'fastify'
 const wantsUpgrade = Symbol('wants upgrade')
 
 /**
- * Node hands every request with an `Upgrade` header to the listeners of `upgrade`, without its body. Java's HTTP client offers HTTP/2
- * that way with ordinary requests. Node decides by the property `upgrade`, which here is true only for WebSocket.
+ * An HTTP request whose `upgrade` property is true only for WebSocket upgrades. Node passes every request with that
+ * property set to its `upgrade` listeners, without the body. By default that is any request with an `Upgrade` header,
+ * which Java's HTTP client adds to ordinary requests to offer HTTP/2.
  */
 export class WebSocketAwareMessage extends IncomingMessage {
   declare [wantsUpgrade]: boolean | null
@@ -34,7 +35,8 @@ export function routeWebSockets(server: FastifyInstance): void {
     try {
       response.assignSocket(socket)
     } catch {
-      // The client pipelined this request behind one that has no response yet.
+      // The socket is still in use: the client pipelined this upgrade request after another request that has no
+      // response yet.
       socket.destroy()
       return
     }

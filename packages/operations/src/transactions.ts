@@ -10,7 +10,8 @@ export async function transactionProducerAt(client: Client, name: PartitionName,
   if (found === undefined) {
     throw new InputError(`no transaction is open in ${name.topic}-${name.partition} that begins at ${startOffset}`)
   }
-  // The epoch is -1 before the producer's first marker. 0 is the lowest coordinator epoch, so it fences no coordinator.
+  // The coordinator epoch is -1 until the producer's first transaction marker. It is then replaced with 0, the lowest
+  // coordinator epoch, which fences no coordinator.
   return { ...found, coordinatorEpoch: Math.max(0, found.coordinatorEpoch) }
 }
 

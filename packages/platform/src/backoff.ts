@@ -11,7 +11,7 @@ export interface BackoffOptions {
   readonly random?: Random
 }
 
-/** Kafka's own jitter (KIP-580). */
+/** The jitter fraction, which is the same as in Kafka's clients (KIP-580). */
 const JITTER = 0.2
 
 /**
@@ -23,9 +23,10 @@ const JITTER = 0.2
 export function backoffAfter(failureCount: number, options: BackoffOptions = {}): number {
   const { backoffMs = 50, backoffMaxMs = Math.max(1_000, backoffMs), multiplier = 2, random } = options
   const spread = random === undefined ? 1 : 1 - JITTER + 2 * JITTER * random.float()
-  // After a thousand failures the power is Infinity, and 0 * Infinity is NaN.
+  // A backoff of 0 is a special case: after about a thousand failures the exponential factor is Infinity, and 0 *
+  // Infinity is NaN.
   return backoffMs === 0 ? 0 : Math.min(backoffMs * multiplier ** (failureCount - 1) * spread, backoffMaxMs)
 }
 
-/** For a record whose serde is waiting for an outage to end, such as that of a schema registry. */
+/** The backoff for retrying a record whose serde is waiting for an outage to end, such as that of a schema registry. */
 export const OUTAGE_BACKOFF: BackoffOptions = { backoffMs: 100, backoffMaxMs: 5_000 }

@@ -29,7 +29,8 @@ export class MetricRegistry implements Metrics {
 
   observe(definition: MetricDefinition, read: () => number, labels: MetricLabels = {}): void {
     const family = this.#family(definition, 'gauge')
-    // The latest callback wins: a partition that was removed and added again has a new log.
+    // A later callback for the same series replaces the earlier one, because a partition that was removed and added
+    // again has a new log.
     family.series.set(seriesKey(definition, labels), { labels, numbers: new Observed(read) })
   }
 

@@ -94,7 +94,10 @@ export interface SocketHandlers {
    * `onData`.
    */
   receiveInto?(): Uint8Array
-  /** On a TLS listener, before any data: the handshake succeeded. Gets the client's verified certificate in DER. */
+  /**
+   * Called on a TLS listener when the handshake has succeeded, before any data. Receives the client's verified
+   * certificate in DER.
+   */
   onSecured?(certificate: Uint8Array | undefined): void
   /** Called when the peer has finished sending. Without this handler, the socket calls `end`. */
   onEnd?(): void

@@ -51,7 +51,10 @@ export class RecentMap<Value> {
 
 const NAME_LENGTH_MAX = 256
 
-/** A name that a client chose, short enough to keep. The result is a copy: a slice would keep the whole string alive. */
+/**
+ * Truncates a client-chosen name, so that storing it uses bounded memory. The truncated name is a copy, because a slice
+ * would keep the whole string alive.
+ */
 export function boundedName(name: string): string {
   return name.length <= NAME_LENGTH_MAX ? name : Buffer.from(name.slice(0, NAME_LENGTH_MAX)).toString()
 }

@@ -249,7 +249,10 @@ function readLong(text: string): number | typeof UNREADABLE {
   return exact > 0n ? Infinity : -Infinity
 }
 
-/** Java's forms: a sign, a fraction, an exponent, a trailing `d` or `f`, `NaN`, `Infinity`. */
+/**
+ * Parses a double in the forms that Java accepts: with a sign, a fraction, an exponent or a trailing `d` or `f`, or as
+ * `NaN` or `Infinity`.
+ */
 function readDouble(text: string): number | typeof UNREADABLE {
   if (/^[+-]?(NaN|Infinity)$/.test(text)) return Number(text.replace(/^[+-](?=NaN)/, ''))
   if (!/^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?[dDfF]?$/.test(text)) return UNREADABLE

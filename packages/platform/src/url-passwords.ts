@@ -1,11 +1,15 @@
 /**
- * The password of `scheme://user:password@host`. It reaches to the last `@`, because people leave `@` and `/` unescaped, but not into the
- * next URL of a list. Digits before a slash are a port. An escape sequence is matched whole, so masked JSON stays valid.
+ * Matches the password in `scheme://user:password@host`. The match extends to the last `@`, because people leave `@`
+ * and `/` unescaped, but not into the next URL of a list. Digits before a slash are treated as a port. An escape
+ * sequence is matched whole, so masked JSON stays valid.
  */
 const USER_INFO = /(:\/\/[^\s:/"[]*:)(?!\d+\/)(?:(?!:\/\/)(?:\\.|[^\s"\\])){1,4096}@/g
 /** A password with spaces, which the URL parser accepts. It must not start like a port, or the prose after a URL would be masked. */
 const SPACED_USER_INFO = /(:\/\/[^\s:/"[]+:)(?![\d\s[])(?:(?!:\/\/)[^\n"\\@]){1,128}@/g
-/** `user:password@host:port` without a scheme. The port tells it from a principal, as in `User:ann@EXAMPLE.COM`. */
+/**
+ * Matches `user:password@host:port` without a scheme. The port is required, to distinguish this from a principal such
+ * as `User:ann@EXAMPLE.COM`.
+ */
 const BARE_USER_INFO = /(?<=^|[\s"'=,])([\w.%-]{1,128}:)[^\s"'\\,/]{1,256}@(?=[\w.-]{1,253}:\d)/g
 const QUERY_SECRET =
   /([?&;][\w.-]{0,32}(?:password|pwd|secret|token|api[_-]?key|sig|signature)=)(?:\\[^nrt]|[^\s"'\\&;,]){1,4096}/gi

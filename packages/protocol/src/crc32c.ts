@@ -13,7 +13,7 @@ export function crc32c(bytes: Uint8Array, initial?: number): number {
   return implementation(bytes, initial)
 }
 
-/** The same in plain JavaScript, for platforms that the native library has no build for. */
+/** Computes CRC-32C in plain JavaScript, for platforms on which the native library has no build. */
 export function crc32cPortable(bytes: Uint8Array, initial = 0): number {
   table ??= buildTable()
   let crc = ~initial

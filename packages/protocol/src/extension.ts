@@ -6,7 +6,10 @@ import { Writer } from './writer.ts'
 /** The tag of Ottla's protocol extensions: "ot" in ASCII. Kafka numbers its tags from 0 and skips unknown ones. */
 const EXTENSION_TAG = 0x6f74
 
-/** The `unknownTags` of a message that carries one of Ottla's extensions. Its version must be flexible. */
+/**
+ * Encodes one of Ottla's protocol extensions as a tagged field, for a message's `unknownTags`. The message's version
+ * must be flexible.
+ */
 export function asExtension<T>(codec: MessageCodec<T>, value: MessageInput<T>): UnknownTag[] {
   const writer = new Writer()
   codec.write(writer, value, 0)

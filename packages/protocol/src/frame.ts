@@ -29,7 +29,7 @@ export interface DecodedRequestHeader {
   readonly apiKey: number
   readonly apiVersion: number
   readonly correlationId: number
-  /** Also null if the API is unknown, because the header version is then unknown too. */
+  /** The client id. It is also null if the API key is unknown, because the header version is then unknown too. */
   readonly clientId: string | null
   /** `undefined` for an unknown API key. The request's version is not validated. */
   readonly api: ApiInfo | undefined
@@ -45,7 +45,7 @@ export function encodeRequest<Request, Response>(
 ): Uint8Array[] {
   const { correlationId, clientId } = options
   const writer = new Writer()
-  // Fail here with a clear error: a broker would just close the connection.
+  // Rejects a string above Kafka's length limit here, with a clear error. A broker would just close the connection.
   writer.onOverlongString = rejectOverlongString
   writer.int32(0)
   const header = { requestApiKey: api.key, requestApiVersion: version, correlationId, clientId }

@@ -11,6 +11,7 @@ export function javaHashCode(text: string): number {
  */
 export function coordinatorPartition(id: string, count: number): number {
   const hash = javaHashCode(id)
-  // Kafka takes the absolute value, and 0 for the one int32 that has none. Masking the sign would disagree.
+  // Kafka takes the absolute value of the hash, and uses 0 for the minimum int32, whose absolute value overflows.
+  // Masking the sign bit instead would select different partitions.
   return hash === -0x80000000 ? 0 : Math.abs(hash) % count
 }

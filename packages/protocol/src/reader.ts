@@ -21,7 +21,10 @@ export class Reader {
    * 200 bytes, so untrusted input needs this limit in addition to a size limit.
    */
   elementsLeft = Number.POSITIVE_INFINITY
-  /** Longer strings are a `DecodeError`. Stored records have no limit, because earlier releases wrote longer ones. */
+  /**
+   * The maximum string size; a longer string throws a `DecodeError`. Stored records are read without a limit, because
+   * earlier releases wrote longer strings.
+   */
   stringBytesMax = Number.POSITIVE_INFINITY
   /** The size of the longest string read so far. */
   longestStringBytes = 0
@@ -253,8 +256,9 @@ export class Reader {
     const start = this.#take(size)
     if (size === 0) return ''
     const text = this.#buffer().toString('utf8', start, start + size)
-    // A replacement character means invalid UTF-8, unless it was in the input; only the strict decoder can distinguish
-    // the two. The search is free for one-byte strings.
+    // U+FFFD in the decoded text means invalid UTF-8, unless the input itself contained that character. Only the strict
+    // decoder can distinguish the two cases. The search costs nothing for strings that V8 stores with one byte per
+    // character.
     return text.includes('\ufffd') ? this.#strictString(start, size) : text
   }
 

@@ -11,7 +11,10 @@ export function isOverlongString(value: string): boolean {
   return value.length * 3 > STRING_BYTES_MAX && Buffer.byteLength(value) > STRING_BYTES_MAX
 }
 
-/** Replaces an overlong string in a response: its beginning, its size and its checksum. */
+/**
+ * Returns the replacement for a string that is too long for a response. It consists of the string's beginning, size and
+ * checksum.
+ */
 export function shortenString(value: string): string {
   const bytes = Buffer.from(value)
   const start = value.slice(0, SHOWN_LENGTH).replace(/[\ud800-\udbff]$/, '')

@@ -16,7 +16,10 @@ const UUID_CHARACTERS = 22
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'
 const INVALID = 0x80
 
-/** Six bits for each character code below 128; `INVALID` for what is not in the alphabet. */
+/**
+ * Maps each character code below 128 to its six-bit base64url value, or to `INVALID` if the character is not in the
+ * alphabet.
+ */
 const SEXTETS = (() => {
   const sextets = new Uint8Array(128).fill(INVALID)
   for (let index = 0; index < ALPHABET.length; index++) sextets[ALPHABET.charCodeAt(index)] = index
@@ -27,7 +30,8 @@ export function isUuid(text: string): text is Uuid {
   if (text.length !== UUID_CHARACTERS) return false
   let bits = 0
   for (let index = 0; index < UUID_CHARACTERS; index++) bits |= sextetAt(text, index)
-  // 22 characters hold 132 bits; the last four have to be zero, or two texts would be the same uuid.
+  // 22 base64 characters hold 132 bits. The last four bits must be zero, or two different strings would denote the same
+  // uuid.
   return (bits & INVALID) === 0 && (sextetAt(text, UUID_CHARACTERS - 1) & 0xf) === 0
 }
 
@@ -49,7 +53,7 @@ export function uuidToBytes(uuid: Uuid): Uint8Array {
   return bytes
 }
 
-/** Writes 16 bytes at `position`; throws a RangeError for what is not a uuid. */
+/** Writes a uuid as 16 bytes at `position`. Throws a RangeError if the string is not a valid uuid. */
 export function writeUuid(bytes: Uint8Array, position: number, uuid: Uuid): void {
   if (!isUuid(uuid)) throw new RangeError(`not a uuid: ${JSON.stringify(uuid)}`)
   for (let group = 0; group < 5; group++) {

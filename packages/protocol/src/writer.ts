@@ -83,7 +83,10 @@ export class Writer {
     this.int32(value)
   }
 
-  /** Saturates: a number at or beyond 2^63 becomes 2^63-1, so that a rounded maximum survives the round trip. */
+  /**
+   * Writes an int64. A number at or beyond 2^63 is written as 2^63-1, so that the maximum int64, which is rounded up
+   * when it is read, is written back unchanged.
+   */
   int64(value: number): void {
     const at = this.#advance(8)
     writeInt32(this.#buffer, at, highOf(value))
@@ -181,7 +184,10 @@ export class Writer {
     else this.compactBytes(value)
   }
 
-  /** Bytes without a length. Long ones are not copied, so they must not change until the message has been sent. */
+  /**
+   * Writes bytes without a length prefix. Long byte arrays are not copied, so they must not change until the message
+   * has been sent.
+   */
   raw(value: BytesInput): void {
     if (value instanceof Uint8Array) this.#rawChunk(value)
     else for (const chunk of value) this.#rawChunk(chunk)
@@ -197,7 +203,7 @@ export class Writer {
     this.unsignedVarint(length + 1)
   }
 
-  /** Begins a tagged field and returns what `endTag` needs to put the size before it. */
+  /** Begins a tagged field. Pass the result to `endTag`, which writes the field's size before its content. */
   beginTag(tag: number): number {
     this.unsignedVarint(tag)
     this.#advance(1)
@@ -255,7 +261,7 @@ export class Writer {
     return this.#position === this.#start ? [...this.#segments] : [...this.#segments, this.#open()]
   }
 
-  /** Makes room for `size` bytes, moves over them and returns where they begin. */
+  /** Reserves `size` bytes in the buffer, advances past them, and returns their start position. */
   #advance(size: number): number {
     const at = this.#position
     if (size <= this.#buffer.length - at) {

@@ -138,7 +138,7 @@ function guardOf({ listener, allowedOrigins = [], allowedHosts = [], advertisedU
   return new WebGuard({
     serverName: 'the proxy',
     originsSetting: '--allow-origin or access.control.allow.origin',
-    // A GET can consume records.
+    // Rejects requests from links on other sites, because a GET can consume records.
     rejectsLinks: true,
     preflights: 'all',
     origins: allowedOrigins,

@@ -4,7 +4,7 @@ import { maskUrlPasswords } from '@ottla/platform'
 export class SecurityConfigError extends Error {
   override readonly name = 'SecurityConfigError'
 
-  /** The message often quotes a setting, which may be a URL with a password. */
+  /** Masks URL passwords in the message, which often quotes the value of a setting. */
   constructor(message = '', options?: ErrorOptions) {
     super(maskUrlPasswords(message), options)
   }

@@ -59,7 +59,10 @@ export function planBroker(given: GivenSettings, { env, logger, root = '/' }: Su
   }
 }
 
-/** Without this check, each node of a cluster with a misspelt quorum setting would accept writes as a cluster of its own. */
+/**
+ * Requires a controller quorum setting. Without this check, each node of a cluster with a misspelt quorum setting would
+ * accept writes as a cluster of its own.
+ */
 function requireQuorum(settings: Settings, file: string | undefined): void {
   if (QUORUM_SETTINGS.some((name) => settings.get(name)?.trim())) return
   const misspelt = [...settings.keys()].find(

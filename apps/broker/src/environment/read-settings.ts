@@ -24,7 +24,8 @@ export function readBrokerSettings(
   const folders = ['mnt/shared/config', ...(isBitnami(env) || env.OTTLA_CONTAINER ? bitnamiConfigFolders(env) : [])]
   const mounted = folders.map((folder) => join(root, folder, 'server.properties')).find((path) => existsSync(path))
   const variables = new Map([...readVariables(env, 'KAFKA_', excluded), ...readVariables(env, 'KAFKA_CFG_')])
-  // Compose files that are shared between roles or modes leave these empty.
+  // Docker Compose files that are shared between roles or modes set these variables to an empty string, which is
+  // treated as unset.
   for (const name of ['listeners', 'advertised.listeners', 'zookeeper.connect']) {
     if (variables.get(name) === '') variables.delete(name)
   }

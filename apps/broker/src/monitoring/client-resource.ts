@@ -8,7 +8,10 @@ const RESOURCE = { attributes: 1 }
 const KEY_VALUE = { key: 1, value: 2 }
 const ANY_VALUE = { stringValue: 1 }
 
-/** The Java client sends one resource per metric, and each grows by the attributes that the broker adds. */
+/**
+ * The maximum number of OTLP resources in one telemetry push. The Java client sends one resource per metric, and the
+ * broker adds its attributes to each resource.
+ */
 const RESOURCES_MAX = 10_000
 const FIELDS_MAX = 100_000
 

@@ -52,7 +52,8 @@ export class OtlpExporter implements TelemetrySink {
    * metrics.
    */
   clientMetrics({ metrics, client }: ClientMetricsPush): void {
-    // Prometheus distinguishes senders only by these two attributes.
+    // Prometheus distinguishes senders only by `service.name` and `service.instance.id`, so both are set for each
+    // client.
     const service = { 'service.name': 'kafka-client', 'service.instance.id': client.client_instance_id! }
     void this.#clientSender.send('metrics', withClientAttributes({ metrics, client: { ...client, ...service } }))
   }

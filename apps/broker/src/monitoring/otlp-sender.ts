@@ -61,7 +61,8 @@ export class OtlpSender {
   async #post(path: string, body: string | Uint8Array, signal: AbortSignal): Promise<void> {
     const headers = new Headers(this.#headers)
     headers.set('content-type', typeof body === 'string' ? 'application/json' : 'application/x-protobuf')
-    // Following a redirect would send the headers to a host that the operator did not configure.
+    // Redirects are not followed, because that would send the configured headers to a host that the operator did not
+    // choose.
     const response = await fetch(`${this.#url}/v1/${path}`, {
       method: 'POST',
       headers,

@@ -4,7 +4,7 @@ import type { Platform } from '@ottla/platform'
 /** A schema registry that runs in the broker's process. */
 export interface LocalRegistry {
   readonly url: string
-  /** Set if the registry requires a login. */
+  /** The token for reading schemas. Set only if the registry requires a login. */
   readonly readToken?: string | undefined
 }
 

@@ -106,8 +106,8 @@ Examples:
 }
 
 /**
- * Adds the entity flags and records their order. Entity types and names are paired by position, and the parser does not
- * preserve it.
+ * Adds the flags that select a config entity, and records the order in which they are given. Entity types and names are
+ * paired by position, and the argument parser does not preserve the order.
  */
 export function entityOptions(command: Command, flags: Flags): Command {
   const given: EntityFlag[] = []

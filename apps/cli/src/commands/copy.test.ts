@@ -38,8 +38,8 @@ it('copies to another cluster byte for byte, and copies only new records on a se
 it('completes an interrupted write without losing or duplicating identical records', async () => {
   const records = [...'aaaabaa'].map((value) => ({ value, timestampMs: 5 }))
   await kafka.topic('equal', 1, records)
-  // Offset 0 was copied. Two records of the write of offsets 1 to 4 arrived, with another producer's record between
-  // them.
+  // Simulates an interrupted copy. Offset 0 was copied. The write of offsets 1 to 4 delivered only two records, with
+  // another producer's record between them.
   await kafka.topic('equal2', 1, [records[0]!, records[1]!, { value: 'x' }, records[2]!])
   const source = { client: kafka.client, topic: await kafka.client.topic('equal') }
   await new Checkpoints(source, kafka.client, 'equal2').save([[0, { from: 1, until: 5, targetOffset: 1 }]])

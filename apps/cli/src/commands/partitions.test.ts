@@ -12,7 +12,7 @@ let second: DiskBroker
 let client: Client
 let folder: string
 const RECORD_BYTES = 100_000
-/** Long enough that only a hanging test reaches it. */
+/** A timeout that is long enough that only a hanging test reaches it. */
 const WAIT_MS = 120_000
 
 /** Starts two brokers. The first is also the controller and has all partitions of `orders`. */

@@ -4,9 +4,9 @@ import type { BrokerConfig, OpenListener } from '@ottla/broker'
 import type { BrokerAccess } from './companion.ts'
 
 /**
- * Returns the connection settings with which companions reach this broker. They use the first listener, or the first
- * one whose protocol matches `security.protocol` in `--with-config`. Companions never get the broker's own credentials,
- * which would make all their callers super users.
+ * Returns the connection settings with which companions (the servers started by `--with`) reach this broker. They use
+ * the first listener, or the first one whose protocol matches `security.protocol` in `--with-config`. Companions never
+ * get the broker's own credentials, which would make all their callers super users.
  */
 export function brokerAccessOf(
   config: BrokerConfig,

@@ -6,7 +6,7 @@ import { companionKinds } from './companion-list.ts'
 
 /** `broker start [server.properties] [--override name=value]... [--with program[=host:port]]... [--with-config file] [--with-auth]` */
 export interface BrokerArguments extends Pick<ServerArguments, 'file' | 'overrides'> {
-  /** The companions to run in the broker's process, each with its listen address. */
+  /** The companion servers that `--with` runs in the broker's process, each with its listen address. */
   readonly companions: ReadonlyMap<string, Endpoint>
   /** The path of a client properties file with the companions' credentials and certificates. */
   readonly companionConfig: string | undefined

@@ -28,7 +28,10 @@ export interface CompanionContext {
   readonly dataFolder: string
   /** With `--with-auth`, the broker whose ACLs authorize callers. */
   readonly authorizer: Pick<Broker, 'permissionsOf'> | undefined
-  /** Waits for an earlier companion in `companionKinds` to start. Resolves to `undefined` if it was not requested. */
+  /**
+   * Waits until the named companion server has started; it must come earlier in `companionKinds`. Resolves to
+   * `undefined` if `--with` did not request that server.
+   */
   readonly find: (name: string) => Promise<Companion | undefined>
 }
 

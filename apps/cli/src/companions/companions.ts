@@ -43,13 +43,13 @@ export class Companions implements Sidecars {
   }
 
   startAfter(starting: Promise<Broker | undefined>): void {
-    // The caller reports a failure to start the broker.
+    // A failure to start the broker is ignored here, because the caller reports it.
     const started = starting.catch(() => undefined)
     for (const name of companionKinds.keys()) {
       const listener = this.#options.given.companions.get(name)
       if (listener === undefined) continue
       const companion = started.then((broker) => broker && this.#start(name, listener, broker))
-      // `bannerLines` reports the failure.
+      // A failed start is ignored here, because `bannerLines` reports it.
       companion.catch(() => {})
       this.#starting.set(name, companion)
     }

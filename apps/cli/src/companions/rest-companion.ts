@@ -7,7 +7,7 @@ export interface RestThreadData {
   readonly listener: Endpoint
   readonly access: BrokerAccess
   readonly registry: string | undefined
-  /** Set if the registry requires a login. */
+  /** The token for reading from the schema registry. Set only if the registry requires a login. */
   readonly readToken: string | undefined
 }
 

@@ -11,7 +11,10 @@ const namesOf: Record<LiveKind, (client: Client) => Promise<string[]>> = {
     [...client.metadata.brokers.values()].map(({ id, host, port }) => `${id}\t${host}:${port}`),
 }
 
-/** Short timeouts and no retries, because the user is waiting at the prompt. */
+/**
+ * Client options for looking up names during shell completion: short timeouts and no retries, because the user is
+ * waiting at the prompt.
+ */
 const shortTimeouts = { connectTimeoutMs: 2_000, requestTimeoutMs: 2_000, retryTimeoutMs: 0 }
 
 export function liveNames(kind: LiveKind, access: ClusterAccess): Promise<string[]> {

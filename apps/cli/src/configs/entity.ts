@@ -39,7 +39,8 @@ export interface EntityPart {
 }
 
 /**
- * Parses the entity flags into one part, or two for a user with a client id. Returns no parts if there are no flags.
+ * Parses the flags that select a config entity into type and name pairs: one pair, or two for a user with a client id.
+ * Returns an empty list if there are no flags.
  */
 export function entityOf(flags: readonly EntityFlag[]): EntityPart[] {
   const general = flags.filter(({ flag }) => flag.startsWith('entity-'))

@@ -4,7 +4,7 @@ import { InputError, UsageError } from '../errors/report.ts'
 
 export interface ConnectAccess {
   readonly url: string
-  /** `user:password` */
+  /** The credentials for the Connect REST API, as `user:password`. */
   readonly user?: string
 }
 

@@ -9,11 +9,11 @@ import { canShowStatus } from '../output/status-line.ts'
 import { readPartition } from './read-partition.ts'
 import { fractionRead, type PlannedRead, planReads, type RangeOptions } from './read-plan.ts'
 
-/** How long to retry a failing read. An unbounded reader retries connection errors forever. */
+/** How long to retry a failing read. A reader without an end offset retries connection errors forever. */
 const REFUSED_MS_MAX = 30_000
 /**
- * The total fetch wait, divided among all partitions. It bounds how long idle partitions can delay a new record in
- * another one.
+ * The total fetch wait time, which is divided among all partitions. It bounds how long fetches on idle partitions can
+ * delay a new record in another partition.
  */
 const WAIT_MS_MAX = 500
 /** Limits how many partitions are read at once, since each holds one fetch response in memory. */
@@ -26,7 +26,10 @@ export interface ReaderOptions {
   readonly includeControl?: boolean
   readonly includeOrigin?: boolean
   readonly stop: AbortSignal
-  /** Lists the current partitions. An unbounded reader starts reading new ones from their beginning. */
+  /**
+   * Lists the current partitions. A reader without an end offset reads newly discovered partitions from their
+   * beginning.
+   */
   readonly discover?: () => Promise<TopicPartition[]>
 }
 

@@ -38,8 +38,8 @@ type Settled = ConsumeOptions & RangeOptions
 /** Runs `ottla consume`, with or without a group. */
 export async function runConsume(names: readonly string[], given: ConsumeOptions): Promise<void> {
   checkShareOptions(given)
-  // Starts at the earliest offset if only an end is given or a search is bounded; from the latest offset neither would
-  // find anything.
+  // Starts at the earliest offset if the user gave only an end position, or a search that stops at the end of the log.
+  // Starting at the latest offset would find nothing in either case.
   const looksBack = given.until !== undefined || (given.exitAtEnd && isSelective(given))
   const isForPeople = process.stdout.isTTY === true && /^(value|table)$/.test(given.output)
   const options: Settled = { readable: isForPeople, ...given, from: given.from ?? (looksBack ? 'earliest' : 'latest') }

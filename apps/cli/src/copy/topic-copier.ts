@@ -83,8 +83,8 @@ export class TopicCopier {
   }
 
   /**
-   * Sends records in order. A record that may be too large ends its send, so that later records cannot overtake it if
-   * it is rejected.
+   * Sends records in order. A record that may exceed the target's size limit is the last one in its send call, so that
+   * later records cannot overtake it if the broker rejects it.
    */
   async #send(partition: number, records: readonly ConsumedRecord[]): Promise<void> {
     let start = 0

@@ -6,7 +6,7 @@ import type { Companion } from '../companions/companion.ts'
 import { companionKinds } from '../companions/companion-list.ts'
 import { bootstrapOf, type DevCluster } from './dev-cluster.ts'
 
-/** The companions of a cluster, in the order in which they start. */
+/** Returns the companion servers (`--with`) of a development cluster, in the order in which they start. */
 export function companionsOf({ companions = [] }: Pick<DevCluster, 'companions'>) {
   const listeners = new Map(companions.map(parseCompanion))
   return [...companionKinds].flatMap(([name, kind]) => {

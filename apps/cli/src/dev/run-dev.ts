@@ -90,7 +90,8 @@ export function status({ output, ...options }: DevOptions & { readonly output: O
   const rows = folder.readStates().map(({ id, bootstrap, pid, state, restartCount }) => ({
     broker: id,
     address: bootstrap ?? null,
-    // Without a supervisor the saved state is stale: it may have been killed before it could record the shutdown.
+    // If the supervisor process is not running, the saved broker state is stale: the supervisor may have been killed
+    // before it could record the shutdown.
     state: isSupervised ? state : 'stopped',
     pid: isSupervised ? (pid ?? null) : null,
     restarts: restartCount,

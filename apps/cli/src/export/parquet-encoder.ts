@@ -2,7 +2,7 @@ import { headersJson, shownBytes } from '@ottla/record-io'
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer'
 import type { ShownRecord } from '../consume/record-text.ts'
 
-/** Limits memory use, since a row group is buffered until it is full. */
+/** The size limit of a Parquet row group. It bounds memory use, since a row group is buffered until it is full. */
 const ROW_GROUP_BYTES = 16 * 1024 * 1024
 const ROW_BYTES = 100
 

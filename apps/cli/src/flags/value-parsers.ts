@@ -33,7 +33,7 @@ export function positiveNumber(name: string): (text: string) => number {
   }
 }
 
-/** A longer delay would overflow Node's timers. */
+/** The longest accepted duration. A longer delay would overflow Node's timers. */
 const DURATION_MS_MAX = 24 * 86_400_000
 
 /** Returns an option parser that converts `30s`, `500ms`, `1h30m` or a number of seconds to milliseconds. */

@@ -67,7 +67,10 @@ export async function resetOffsets(options: ResetOptions): Promise<void> {
 
 type Goal = ResetTarget | { readonly kind: 'file'; readonly lines: readonly OffsetLine[] }
 
-/** Plans the reset that the flags describe for one group. File lines without a group apply if only one group is reset. */
+/**
+ * Plans the offset reset that the flags describe for one group. Lines of the offsets file that name no group apply only
+ * if a single group is reset.
+ */
 export function planFor(
   client: Client,
   groupId: string,

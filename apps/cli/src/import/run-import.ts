@@ -22,7 +22,10 @@ export interface ImportOptions extends WriteOptions, CsvOptions {
   readonly dryRun?: boolean
 }
 
-/** A larger partition number is treated as an error in the file, and no topic is created for it. */
+/**
+ * The limit on partition numbers in an imported file. A larger number is treated as an error in the file, and no topic
+ * is created for it.
+ */
 const PARTITIONS_MAX = 10_000
 
 /**

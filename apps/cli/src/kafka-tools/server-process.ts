@@ -36,7 +36,7 @@ export const serverStart: ToolMain = async (args) => {
     process.exitCode = 1
   } else if (isDaemon) await startDaemon(rest)
   else {
-    // The path is relative to the chunk directory, one level below the bundles.
+    // The path is relative to the directory of this module's bundled chunk, which is one level below `dist`.
     const bundle = new URL('../broker/script.js', import.meta.url)
     await runScript(bundle, rest, { unformatted: 'refuse', usageCode: 1, onLocked: noteStart } satisfies StartOptions)
   }

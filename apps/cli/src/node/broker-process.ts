@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline'
 import type { Logger, LogLevel } from '@ottla/platform'
 import { type BrokerFacts, type FromBroker, LINKED, type Question } from 'ottla-broker/node-link'
 
-/** One broker process of a node. */
+/** One of the broker processes that a node's supervisor runs. */
 export interface Member {
   readonly id: number
   /** Controllers stop last, because the other brokers need them for a controlled shutdown. */
@@ -24,7 +24,7 @@ export interface RunningMember {
 }
 
 export interface Ending {
-  /** The exit code or signal. */
+  /** The process's exit code, or the signal that ended it. */
   readonly how: number | string
   /** The last lines on standard error that were not log entries. */
   readonly words: string

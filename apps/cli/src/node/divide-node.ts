@@ -20,13 +20,13 @@ export interface Share {
 export class ShareError extends Error {}
 
 /**
- * The distance between the broker ids of a node. Node 1 has 1, 1001, 2001 and so on, so nodes need not coordinate their
- * broker counts.
+ * The gap between the ids of the brokers that one node (machine) runs. Node 1 runs brokers 1, 1001, 2001 and so on, so
+ * nodes need not coordinate their broker counts.
  */
 export const ID_STEP = 1_000
 const PORT_STEP = 100
 const PORT_MAX = 65_535
-/** With a smaller heap, a broker would spend most of its time on garbage collection. */
+/** The minimum heap size of a broker. With a smaller heap, it would spend most of its time on garbage collection. */
 const HEAP_MB_MIN = 128
 /** The fraction of memory used for heaps. The rest is for off-heap buffers and the page cache. */
 const HEAP_SHARE = 0.4

@@ -59,7 +59,7 @@ export async function runNode(file: string | undefined, { override = [], brokers
       logger.info({ signal }, 'stopping')
       end(exitCode.done)
     },
-    // The brokers complete their shutdown without the supervisor.
+    // On a second stop signal the supervisor exits at once. The brokers complete their shutdown without it.
     onForce: () => process.exit(exitCode.failed),
   })
   restartOnSignal(processes, logger)

@@ -1,2 +1,3 @@
-// The library is CommonJS, and in a bundle its named exports are available only through a static import.
+// Re-exports the YAML library. It is CommonJS, and in a bundle its named exports are available only through a static
+// import.
 export { parse, stringify } from 'yaml'

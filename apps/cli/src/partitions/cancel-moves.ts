@@ -14,7 +14,10 @@ export interface CancelOptions {
   readonly preserveThrottles?: boolean
   /** How long to retry moving replicas back to their log directories, in milliseconds. */
   readonly timeout: number
-  /** The terminator of the last line if no log directory changes. kafka-reassign-partitions prints no newline there. */
+  /**
+   * The line ending of the last output line if no replica changes its log directory. kafka-reassign-partitions prints
+   * no newline in that case.
+   */
   readonly lineEnd: '' | '\n'
 }
 

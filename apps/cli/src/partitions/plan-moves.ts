@@ -14,7 +14,7 @@ import { type OutputFormat, printRows } from '../output/format.ts'
 import { planText } from './plan-file.ts'
 
 export interface PlanOptions extends BalanceOptions {
-  /** Defaults to all topics. */
+  /** The topics to balance. Defaults to all topics. */
   readonly topics?: readonly string[] | undefined
 }
 

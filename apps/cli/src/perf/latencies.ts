@@ -1,4 +1,7 @@
-/** Each bucket is 1 % wider than the one before, from a microsecond to more than an hour. */
+/**
+ * The growth factor of the latency histogram's buckets, as a logarithm. Each bucket is 1 % wider than the one before,
+ * from a microsecond to more than an hour.
+ */
 const GROWTH = Math.log(1.01)
 const BUCKETS = 2_300
 const SMALLEST_MS = 0.001

@@ -5,7 +5,10 @@ import type { Payloads } from './payloads.ts'
 
 const SLICE_BYTES = 64 * 1024
 const SLICE_RECORDS = 1_000
-/** Enough slices in flight to keep a broker busy. More would only queue in the producer and inflate the latency. */
+/**
+ * The number of slices (groups of records sent together) in flight, which is enough to keep a broker busy. More would
+ * only queue in the producer and inflate the latency.
+ */
 const SLICES_IN_FLIGHT = 32
 
 export interface ProduceLoad {
@@ -22,7 +25,7 @@ export interface ProduceLoad {
 }
 
 export interface WrittenSlice {
-  /** How many records were sent before these. */
+  /** The number of records that were sent before this group of records. */
   readonly first: number
   readonly count: number
   readonly bytes: number

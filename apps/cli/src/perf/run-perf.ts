@@ -69,8 +69,8 @@ export function perfConsume(topic: string, options: PerfOptions): Promise<void> 
     await measure(options, records, async (progress, stop) => {
       const endMs = await consumeLoad(consumer, { records, idleMs: IDLE_MS, progress, stop })
       if (progress.records < records && !stop.aborted) {
-        // Compaction and transactions leave fewer records than offsets, and an unavailable broker also ends the read
-        // early.
+        // Reading fewer records than expected is only a notice: compaction and transactions leave fewer records than
+        // offsets, and an unavailable broker also ends the read early.
         printNotice(
           `no more records came for ${IDLE_MS / 1_000} seconds, after ${progress.records} of at most ${records}`,
         )

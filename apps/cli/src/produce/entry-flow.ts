@@ -4,7 +4,7 @@ import { type Entry, sizeOf } from './record-writer.ts'
 
 export type Entries = AsyncIterable<readonly Entry[]>
 
-/** `--repeat` keeps the input in memory. */
+/** The maximum input size for `--repeat`, which keeps the whole input in memory. */
 const REPEATED_BYTES_MAX = 256 * 1024 * 1024
 /** The approximate memory overhead of a record, excluding its key and value. */
 const ENTRY_BYTES = 200

@@ -30,7 +30,7 @@ function encode(json: string, write: Encode, part: 'key' | 'value'): Uint8Array 
       try {
         return write(JSON.stringify(json))
       } catch {
-        // The original JSON error is more useful.
+        // The retry as a string failed too. The original JSON error is reported, because it is more useful.
       }
     }
     throw new UsageError(`the ${part} does not fit its schema: ${error.message}`, { cause: error })

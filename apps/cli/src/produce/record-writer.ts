@@ -23,9 +23,12 @@ export interface WriterOptions {
 const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024
 /** Added to each record's size, so that empty records cannot accumulate without bound. */
 const RECORD_OVERHEAD_BYTES = 100
-/** Larger than any broker accepts, so that an oversized record is rejected by the broker, with the broker's error. */
+/**
+ * The producer's record size limit. It is larger than any broker accepts, so that an oversized record is rejected by
+ * the broker, with the broker's error.
+ */
 export const RECORD_BYTES_MAX = 256 * 1024 * 1024
-/** After this long without an acknowledgement, the cause is reported. */
+/** If no record is acknowledged for this long, the cause of the delay is reported to the user. */
 const SILENCE_MS = 5_000
 
 /**

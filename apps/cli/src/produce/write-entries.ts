@@ -32,7 +32,7 @@ export interface EntrySource {
   readonly fraction?: () => number
 }
 
-/** Matches the producer's default `delivery.timeout.ms`. */
+/** How long to keep retrying during a broker outage. It matches the producer's default `delivery.timeout.ms`. */
 const OUTAGE_MS_MAX = 120_000
 /** How long after a stop signal to wait before reporting that records are still in flight. */
 const STOP_NOTICE_MS = 1_000

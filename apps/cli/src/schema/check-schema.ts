@@ -141,7 +141,10 @@ class Check {
   }
 }
 
-/** For each group of affected consumers, the level that permits the incompatibility given the right upgrade order. */
+/**
+ * For each kind of consumer that a schema change breaks, the compatibility level that still permits the change,
+ * provided that clients are upgraded in the right order.
+ */
 const mayBreak: Readonly<Record<Breakage['breaks'], string>> = {
   'consumers with the new schema': 'FORWARD',
   'consumers with the older schema': 'BACKWARD',

@@ -21,7 +21,10 @@ export interface PolicyFlags {
 
 export interface Question {
   readonly resource: AclResource
-  /** Each of these that is undefined is derived from the ACLs. */
+  /**
+   * The principal to check. If the principal, the hosts or the operations are `undefined`, they are derived from the
+   * ACLs.
+   */
   readonly principal: string | undefined
   readonly hosts: readonly string[] | undefined
   readonly operations: readonly string[] | undefined

@@ -69,7 +69,8 @@ export function Browser({ topic, masked }: { topic: string; masked: readonly str
   const query = { topic, ...Object.fromEntries(given) }
   const [round, setRound] = useState(0)
   const isLive = param('from') === 'live'
-  // A message that the user has just written should be in the list.
+  // Repeats the search after each change made from this page, so that a message that the user has just written appears
+  // in the list.
   const search = useSearch(query, round + (isLive ? 0 : state.changes))
   const { messages, isRunning, rest } = search
   const open = param('open')

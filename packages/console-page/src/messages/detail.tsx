@@ -80,7 +80,7 @@ export function Detail({ topic, place }: { topic: string; place: string }) {
   )
 }
 
-/** Whether the form can hold the message without losing anything. */
+/** Whether the form for writing messages can represent this message without losing any data. */
 function isWhole({ key, value, headers, headerCount }: Message): boolean {
   const isLine = (text: string) => !/^\s|\s$|[\r\n]/.test(text)
   const fits = (header: Message['headers'][number]) =>

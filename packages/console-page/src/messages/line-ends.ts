@@ -1,6 +1,7 @@
 /**
- * A text area turns every line end into a line feed. This puts back those of the original: unchanged lines at the start and at the end
- * keep their own, and the lines between get the original's first.
+ * Restores the original line endings of a text that was edited in a `<textarea>`, which turns them all into LF.
+ * Unchanged lines at the start and at the end keep their own endings. The lines between them get the first line ending
+ * of the original.
  */
 export function restoreLineEnds(edited: string, original: string): string {
   if (!original.includes('\r')) return edited

@@ -24,7 +24,7 @@ export function WriteMessage({ topic, like }: { topic: string; like?: Message })
     const part = (name: Part) => {
       const chosen = values[`${name}Format`]
       const format = chosen === OWN_SCHEMA ? 'schema' : chosen
-      // FormData of some browsers has CRLF for each line end of a text area.
+      // In some browsers, `FormData` returns CRLF for each line ending in a `<textarea>`.
       const text = restoreLineEnds((values[name] ?? '').replaceAll('\r\n', '\n'), like?.[name]?.text ?? '')
       const isNoKey = name === 'key' && text === '' && like?.key?.text !== ''
       const messageType =
@@ -54,7 +54,10 @@ export function WriteMessage({ topic, like }: { topic: string; like?: Message })
   )
 }
 
-/** The formats appear once the topic's schemas are known, so that no message is written as text by accident. */
+/**
+ * The format choices for writing a message. They appear only once the topic's schemas are known, so that no message is
+ * written as plain text by accident.
+ */
 function SchemaFormats({ topic, like }: { topic: string; like: Message | undefined }) {
   const { data, error } = useRead('topic-schemas', { topic }, false)
   if (data === undefined && error === undefined) return <p class="faint">Loading the topic's schemas…</p>
@@ -96,11 +99,12 @@ function Formats({ like, schemas }: { like: Message | undefined; schemas?: Resul
   )
 }
 
-/** Offers a sample, and the choice of a message type if a Protobuf schema has several. */
+/** Offers a sample value for the schema, and a choice of message type if a Protobuf schema has several. */
 function SchemaTools({ part, samples, like }: { part: Part; samples: Samples; like: Message | undefined }) {
   if (samples === null || samples.length === 0) return null
   const [known, kept] = [samples.flatMap(({ messageType }) => messageType ?? []), like?.[part]?.messageType]
-  // A type that the latest schema lacks stays selected, so that the message is not written as another one.
+  // If the edited message has a Protobuf message type that the latest schema lacks, that type stays selected, so that
+  // the message is not written as a different type.
   const types = kept === undefined || known.includes(kept) ? known : [kept, ...known]
   const insert = (form: HTMLFormElement) => {
     const chosen = valuesOf(form)[`${part}Type`]

@@ -65,7 +65,7 @@ function Figure(props: { line: Line; times: Chart['times'] | undefined; values: 
   const [problem, setProblem] = useState<string>()
   const [pointed, setPointed] = useState<number>()
   useEffect(() => {
-    // The library is larger than the rest of the page, so load it after the first paint.
+    // The charting library is larger than the rest of the page, so it is loaded after the first paint.
     import('./plot.ts').then(
       ({ Plot }) => holder.current && setPlot(new Plot(holder.current, line.format, setPointed)),
       () => setProblem('The chart could not be loaded. Reload the page.'),

@@ -2,7 +2,7 @@ import { diffLines } from 'diff'
 import { useMemo } from 'preact/hooks'
 import { indentedJson, jsonTokens } from './json-layout.ts'
 
-/** Larger JSON is not colored: each token is an element. */
+/** JSON longer than this is shown without syntax highlighting, because each highlighted token needs a DOM element. */
 const COLORED_MAX = 50_000
 const DIFF_WITHIN_MS = 1_000
 

@@ -1,7 +1,7 @@
 const NONE = '–'
 const twoDigits = (value: number) => String(value).padStart(2, '0')
 
-/** Avoids `Intl`, whose first use delays the first paint. */
+/** Formats a number with all its digits. Avoids `Intl`, whose first use delays the first paint. */
 export function exact(value: number | undefined): string {
   if (value === undefined) return NONE
   return String(Number(value.toFixed(3))).replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','))
@@ -14,7 +14,7 @@ function scaled(value: number, units: readonly string[]): string {
   return `${Number((rounded / 1000 ** power).toPrecision(3))}${units[power]}`
 }
 
-/** Exact up to 99,999, then `123K`. */
+/** Formats a count exactly up to 99,999, and larger counts with a unit, as in `123K`. */
 export function amount(value: number | undefined): string {
   if (value === undefined) return NONE
   return value < 100_000
@@ -34,7 +34,7 @@ export function size(bytes: number | undefined): string {
   return bytes === undefined ? NONE : scaled(bytes, [' B', ' kB', ' MB', ' GB', ' TB', ' PB'])
 }
 
-/** In the two largest units: `3 min 20 s`. */
+/** Formats a duration in its two largest units, as in `3 min 20 s`. */
 export function duration(exactSeconds: number): string {
   if (exactSeconds < 10) return `${Math.round(exactSeconds * 10) / 10} s`
   const seconds = Math.round(exactSeconds)

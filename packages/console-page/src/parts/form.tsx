@@ -107,7 +107,7 @@ export function Action({ label, title = label, look, onSubmit, children, ...form
   )
 }
 
-/** All other properties are those of the `input`. */
+/** A labelled form input. All properties except `label` are passed to the `<input>` element. */
 export function Field({ label, ...input }: { label: string; [attribute: string]: string | number | boolean }) {
   return (
     <label>
@@ -140,7 +140,7 @@ export function Area({
 interface ChoiceProps {
   readonly label: string
   readonly name: string
-  /** Values, or values with their titles. */
+  /** The options to choose from. Each is a value, or a pair of a value and its displayed title. */
   readonly of: readonly (string | readonly [value: string, title: string])[]
   readonly initial?: string
   readonly onPick?: (value: string) => void
@@ -172,7 +172,7 @@ export function Confirm({ name }: { name: string }) {
   return <Field label="Type its name to confirm" required pattern={name.replace(/[.\\^$*+?()[\]{}|/]/g, '\\$&')} />
 }
 
-/** Lines of `name=value`. */
+/** Parses lines of `name=value` into pairs. */
 export function pairsOf(text = ''): [string, string][] {
   return text
     .split(/\r?\n/)

@@ -9,9 +9,9 @@ import { Loaded, type Parent } from './layout.tsx'
 export interface Column<Row> {
   readonly title: string
   readonly cell: (row: Row) => ComponentChildren
-  /** The field by which the server sorts it. */
+  /** The row field by which the server sorts this column. */
   readonly sort?: keyof Row & string
-  /** `number` aligns right, `grow` takes the free width, `wide` is left out on a phone. */
+  /** The column's style: `number` aligns it right, `grow` gives it the free width, and `wide` hides it on a phone. */
   readonly look?: string
 }
 

@@ -7,7 +7,9 @@ import { type Column, List, listParams } from '../parts/table.tsx'
 import { useRead } from '../server.ts'
 
 const LATE_SECONDS = 60
-/** A lag of this much traffic comes from the pauses between commits. */
+/**
+ * A consumer lag of up to this many seconds of traffic is normal: it results from the interval between offset commits.
+ */
 const NORMAL_SECONDS = 10
 
 export function behind({ lagSeconds }: { lagSeconds: number }) {

@@ -25,7 +25,7 @@ const columns: readonly Column<Preview[number]>[] = [
   { title: 'Lag then', look: 'number', cell: ({ lag }) => exact(lag) },
 ]
 
-/** The button sets exactly the offsets that the preview shows. */
+/** The form for resetting a group's offsets. Submitting it sets exactly the offsets that its preview shows. */
 export function ResetOffsets({ id, topics, memberCount }: ResultOf<'group'>) {
   const [preview, setPreview] = useState<Reading<Preview>>({})
   const reset = async () => {
@@ -87,7 +87,8 @@ function Target({
       isCurrent = false
     }
   }, [to, topic, partition, value])
-  // Read a select on change. Rendering it before then would restore its old value.
+  // A `<select>` is read on its `change` event, not on `input`. Rendering it between the two events would restore its
+  // old value.
   const onEdit = ({ type, target }: Event) => {
     if (type === 'change' || target instanceof HTMLInputElement) setValues(valuesOf((target as HTMLInputElement).form!))
   }

@@ -33,7 +33,7 @@ async function register({ subject = '', schemaType, schema, references }: Values
   return `The schema is version ${version} of ${input.subject}`
 }
 
-/** With `from`, the form starts from that version. */
+/** The form for registering a schema. If `from` is set, the form is prefilled with that schema version. */
 function RegisterSchema({ subject = '', from }: { subject?: string; from?: ResultOf<'subject'>['shown'] }) {
   const references = from?.references.map((one) => `${one.name}=${one.subject}:${one.version}`)
   return (

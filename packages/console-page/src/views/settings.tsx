@@ -9,14 +9,19 @@ import { change, useRead } from '../server.ts'
 type Setting = ResultOf<'settings'>['rows'][number]
 type Resource = Pick<InputOf<'change-setting'>, 'type' | 'name'>
 
-/** `604800000` is hard to read as a week. */
+/**
+ * Formats a setting in milliseconds or bytes with a readable unit, because `604800000` is hard to recognize as a week.
+ */
 function inWords({ name, value }: Setting): string | undefined {
   const number = Number(value)
   if (!(number >= 1000 && number < 1e15)) return undefined
   return name.endsWith('.ms') ? duration(number / 1000) : name.endsWith('bytes') ? size(number) : undefined
 }
 
-/** Only Ottla brokers report this, and only for dynamic settings. */
+/**
+ * The column that shows since when a setting has had its value. Only Ottla brokers report this, and only for dynamic
+ * settings.
+ */
 const sinceColumn: Column<Setting> = {
   title: 'Since',
   look: 'wide faint',

@@ -4,7 +4,10 @@ import { Field, Form, type Values } from '../parts/form.tsx'
 import { Problem } from '../parts/layout.tsx'
 import { connect, post } from '../server.ts'
 
-/** Replaces any view, so that a link opens its target after sign-in. */
+/**
+ * The sign-in form. It is shown in place of whichever view the URL names, so that a link opens its target after
+ * sign-in.
+ */
 export function SignIn({ session }: { session: SessionInfo }) {
   const signIn = async (login: Values) => {
     await post('sign-in', login)

@@ -15,7 +15,10 @@ interface Box {
 const [WIDTH, HEIGHT, ACROSS, DOWN] = [190, 48, 230, 64]
 const TITLE_MAX = 26
 
-/** Topics and subtopologies as boxes, each to the right of all that it reads from. */
+/**
+ * Lays out a Streams topology as a graph. Topics and subtopologies are boxes, and each box is to the right of all the
+ * boxes that it reads from.
+ */
 function graphOf(subtopologies: Subtopologies): { boxes: Box[]; edges: [Box, Box][] } {
   const boxes = new Map<string, Box>()
   const edges: [Box, Box][] = []
@@ -55,7 +58,7 @@ export function Topology({ of }: { of: Subtopologies }) {
         <path d={edges.map(curve).join('')} />
         {boxes.map((box) => {
           const { title, note, topic, look } = box
-          // The names of internal topics differ at their ends.
+          // A long name is shortened at its start, because the names of internal topics differ at their ends.
           const text = title.length > TITLE_MAX ? `…${title.slice(1 - TITLE_MAX)}` : title
           return (
             <g key={title} class={look} transform={`translate(${x(box)} ${y(box)})`}>

@@ -11,7 +11,7 @@ export interface RenewalOptions extends Pick<Platform, 'clock' | 'logger'> {
 /** The fraction of a token's remaining lifetime to wait before the next renewal attempt. */
 const WAITED_SHARE = 0.6
 const PAUSE_MIN_MS = 1_000
-/** Caps a token's lifetime at a value above the longest session that a timer can still hold. */
+/** The cap on an access token's lifetime. It is longer than the longest session, and short enough to fit in a timer. */
 const LIFETIME_MAX_MS = 24 * 3600_000
 
 /**
@@ -21,7 +21,7 @@ export async function keepRenewed(first: Grant, { clock, logger, signal, onToken
   const endOf = ({ lifetimeMs }: Grant) => clock.monotonicMs() + Math.min(lifetimeMs, LIFETIME_MAX_MS)
   let [renew, endMs] = [first.renew, endOf(first)]
   const leftMs = () => Math.max(0, endMs - clock.monotonicMs())
-  // A sleep rejects only for its signal.
+  // `sleep` rejects only if its signal is aborted, which means that the session has ended.
   const isAliveAfter = (ms: number) =>
     clock.sleep(ms, signal).then(
       () => true,

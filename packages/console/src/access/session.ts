@@ -5,9 +5,12 @@ import type { RegistryClient } from '@ottla/serdes'
 import type { Credentials } from '../console-options.ts'
 import type { ClusterWatch } from '../watch/cluster-watch.ts'
 
-/** A user with their own connections to the cluster. Without sign-in, all visitors share one. */
+/**
+ * A console user's session, with its own connections to the cluster. If sign-in is disabled, all visitors share one
+ * session.
+ */
 export interface Session {
-  /** `undefined` without sign-in. */
+  /** The user name, or `undefined` if sign-in is disabled. */
   readonly user: string | undefined
   readonly credentials: Credentials | undefined
   /** The CSRF token, which every change must carry. Other sites cannot read it. */

@@ -38,7 +38,10 @@ function connectQuietly(options: ClientOptions): Promise<Client> {
 
 /** The users that are signed in, each with a client that has logged in as that user. */
 export class Sessions {
-  /** The console's own session. Without sign-in, all visitors share it; with sign-in, it only records the history. */
+  /**
+   * The session that uses the console's own credentials. If sign-in is disabled, all visitors share it. Otherwise it is
+   * used only to record chart history.
+   */
   own: Session | undefined
   readonly #options: ConsoleOptions
   readonly #entries = new Map<string, Entry>()
@@ -130,7 +133,7 @@ export class Sessions {
     const { platform, openRegistry, sampleEveryMs: everyMs = SAMPLE_EVERY_MS } = this.#options
     const { user, credentials, expiry, history = new History(platform.clock, SESSION_POINTS_MAX) } = given
     const end = new AbortController()
-    // Every open page adds a listener.
+    // Removes Node's listener limit, because every open browser page adds a listener to this signal.
     setMaxListeners(0, end.signal)
     const watch = new ClusterWatch({ client, history, everyMs, isAlwaysOn: user === undefined })
     const [token, registry] = [newSecret(platform.random), openRegistry?.(credentials)]

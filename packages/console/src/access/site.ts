@@ -4,7 +4,10 @@ import { fastifyCookie } from '@fastify/cookie'
 import helmet from '@fastify/helmet'
 import type { FastifyInstance } from '@ottla/http-server'
 
-/** Adds the headers of every response. Of inline code, the policy allows only the script and the styles of the bundled page. */
+/**
+ * Adds security headers to every response. The only inline code that the Content Security Policy allows is the script
+ * and the styles of the bundled page.
+ */
 export function addSecurityHeaders(server: FastifyInstance, page: string): void {
   const sourcesOf = (element: string) => {
     const found = [...page.matchAll(new RegExp(`<${element}[^>]*>(.*?)</${element}>`, 'gs'))]
@@ -27,7 +30,7 @@ export function addSecurityHeaders(server: FastifyInstance, page: string): void 
     referrerPolicy: { policy: 'same-origin' },
     // HSTS would force HTTPS on every other port of the host as well.
     strictTransportSecurity: false,
-    // The policy covers framing, and the page needs none of the other defaults.
+    // The Content Security Policy already controls framing, and the page needs none of the other default headers.
     xFrameOptions: false,
     originAgentCluster: false,
     xDnsPrefetchControl: false,

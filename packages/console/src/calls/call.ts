@@ -11,11 +11,17 @@ export interface CallContext extends Session {
   readonly masks: Masks
   readonly audit: Audit
   readonly connectUrl: string | undefined
-  /** The watch that records the history. It may have more permissions than the user. */
+  /**
+   * The cluster sampler that records chart history with the console's own credentials. It may have more permissions
+   * than the user.
+   */
   readonly recorder: ClusterWatch | undefined
 }
 
-/** One route of the API: `GET` for a read, `POST` for a change. The page takes its types from these. */
+/**
+ * One route of the console's API: `GET` for a read, `POST` for a change. The console's web page derives its request and
+ * response types from these declarations.
+ */
 export interface Call<Input = never, Result = unknown> {
   readonly schema: z.ZodType
   readonly run: (context: CallContext, input: Input) => Promise<Result>
@@ -72,7 +78,10 @@ export function withRows<Row, Shown>(page: Page<Row>, show: (row: Row) => Shown)
   return { ...page, rows: page.rows.map(show) }
 }
 
-/** Finds a topic or group in the latest sample. If it is missing, takes a new sample, in case it was just created. */
+/**
+ * Finds a topic or group in the latest sample (snapshot) of the cluster. If it is missing, takes a new sample, in case
+ * it was just created.
+ */
 export async function sampled<T>(
   { watch }: CallContext,
   what: string,

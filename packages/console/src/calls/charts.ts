@@ -49,8 +49,8 @@ function withBrokerHistory(sampled: Chart, { times, records, seconds }: LagChart
 }
 
 /**
- * Returns the recorder's series if the user may see all of its inputs, and otherwise the series from the user's own
- * session.
+ * Returns a chart from the history that the console records with its own credentials, if the user may see every topic
+ * and group in that chart. Otherwise returns it from the history of the user's own session.
  */
 function chartOf({ watch, recorder }: CallContext, line: string, span: ChartSpan): Chart {
   const isShared = watch.latest && recorder?.latest && isCovered(line, watch.latest, recorder.latest)
@@ -60,7 +60,8 @@ function chartOf({ watch, recorder }: CallContext, line: string, span: ChartSpan
 function isCovered(line: string, own: Sample, recorded: Sample): boolean {
   if (own === recorded) return true
   const seesTopic = (topic: string) => own.topics.has(topic)
-  // A user who may list a group may still not see its offsets, or those of some topics.
+  // Compares the number of visible offsets, because a user who may list a group may still be unable to see some or all
+  // of its offsets.
   const positionsIn = ({ groups }: Sample, id: string) => groups.get(id)?.positions.length ?? Number.NaN
   const seesGroup = (id: string) => positionsIn(own, id) >= positionsIn(recorded, id)
   const named = line.slice(line.indexOf(':') + 1)

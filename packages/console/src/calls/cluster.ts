@@ -51,7 +51,8 @@ function replicaBytes({ brokers }: Sample): Map<string, number> {
 function settingRow({ name, value, source, isReadOnly, isSensitive, synonyms, documentation, since }: ConfigSetting) {
   const base = synonyms.find((one) => one.source === 'default')
   const isChanged = source !== 'default' && (isSensitive || value !== base?.value)
-  // The default of a time in milliseconds can come from a setting in another unit.
+  // The default of a setting in milliseconds can come from a related setting in hours or minutes, in which case the
+  // unit is shown.
   const unit = name.endsWith('.ms') ? /\.(hours|minutes)$/.exec(base?.name ?? '')?.[1] : undefined
   const byDefault = unit === undefined ? base?.value : `${base?.value} ${unit}`
   return { name, value, source, isReadOnly, isSensitive, isChanged, byDefault, documentation, since }

@@ -6,8 +6,8 @@ export type ConnectorSettings = Readonly<Record<string, string>>
 
 const HIDDEN = '(hidden)'
 /**
- * Matches credentials in a value, as in `://user:password@`, Oracle's `thin:user/password@` and `?token=`. The bounds
- * keep matching linear.
+ * Matches credentials in a setting's value, as in `://user:password@`, Oracle's `thin:user/password@` and `?token=`.
+ * The bounded repetitions keep the matching time linear.
  */
 const LOGIN =
   /:\/\/[^/@:\s]*:([^/@\s]*|[^@\s]{0,256})@|:(thin|oci):[^@\s]{1,256}@|(password|pwd|secret|token|key|sig)=/i

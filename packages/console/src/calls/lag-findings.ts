@@ -1,6 +1,9 @@
 import type { GroupSample, Sample } from '../watch/sample.ts'
 
-/** Consumers commit every five seconds by default, so a smaller lag in time is normal. */
+/**
+ * A group counts as behind only if it lags by more than this many seconds. A smaller lag is normal, because consumers
+ * commit every five seconds by default.
+ */
 const BEHIND_SECONDS = 30
 
 /** Returns likely explanations of a group's lag, based on its offsets and members. */

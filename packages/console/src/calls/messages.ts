@@ -23,7 +23,8 @@ export async function recordAt(
   const { topic } = given
   const query = messageQuery.parse({ ...given, control: 'true' })
   const selection = await Selection.open(query, context, ended)
-  // This fails immediately for a missing topic, whereas the next call would retry.
+  // Looks up the topic first, because that fails immediately for a missing topic, whereas the offset lookup below would
+  // retry.
   await client.topic(topic, { allowAutoTopicCreation: false })
   const { earliest, latest } = await client.admin.partitions.bounds({ topic, partition })
   const range = { partition, start: Math.max(offset, earliest), end: Math.min(offset + 1, latest) }
@@ -44,7 +45,10 @@ export const messageReads = {
     return { ...message, key: withType('key'), value: withType('value'), notes: selection.notes }
   }),
 
-  /** For the key and the value: `null` without a schema, else a sample for each Protobuf message type, the default first. */
+  /**
+   * Returns sample values for a topic's key and value schemas. Each result is `null` if there is no schema. A Protobuf
+   * schema has one sample per message type, with the default type first.
+   */
   'topic-schemas': call({ topic: name }, async (context, { topic }) => {
     const registry = registryOf(context)
     await requireReadable(context.client, [`${topic}-value`])
@@ -136,7 +140,7 @@ export const messageChanges = {
 
   'copy-message': call({ ...messagePlace.shape, to: name }, async (context, { to, ...place }) => {
     const { key, value, headers, isMasked, isControl } = (await recordAt(context, place)).record
-    // A copy would either reveal the masked fields or lose them.
+    // A message with masked fields is not copied, because the copy would either reveal those fields or lose them.
     if (isMasked) throw new HttpError(403, 'A message with masked fields cannot be copied')
     if (isControl) throw new HttpError(400, 'Only brokers write control records')
     return writeRecords(context.client, to, [{ key, value, headers }])

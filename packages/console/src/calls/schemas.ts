@@ -59,7 +59,8 @@ export const schemaChanges = {
     },
     async (context, { subject, ...schema }) => {
       await requireWritable(context.client, subject)
-      // A schema reveals the schemas that it references.
+      // The user must also be allowed to read the referenced subjects, because a schema reveals the schemas that it
+      // references.
       await requireReadable(
         context.client,
         schema.references.map((reference) => reference.subject),

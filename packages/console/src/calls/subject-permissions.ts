@@ -1,6 +1,6 @@
 /**
- * Maps a subject to the topic whose ACLs govern it. The console checks those ACLs, because a registry often has no
- * authentication and uses its own permissions.
+ * Maps a schema registry subject to the topic whose ACLs govern it. The console checks those ACLs itself, because a
+ * registry often has no authentication and accesses Kafka with its own permissions.
  */
 import type { Client } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'

@@ -36,7 +36,8 @@ export const transactionChanges = {
   'abort-hanging-transaction': call(
     { topic: name, partition: whole, producerId: whole },
     async ({ client: { admin } }, { producerId, ...partition }) => {
-      // Aborting a transaction that its coordinator knows would break its atomicity.
+      // Only a hanging transaction may be aborted here. Aborting a transaction that its coordinator still knows would
+      // break its atomicity.
       const found = (await admin.transactions.hanging([partition], 0)).find((one) => one.producerId === producerId)
       if (found === undefined) throw new HttpError(409, `Producer ${producerId} has no hanging transaction there`)
       await admin.transactions.abort(partition, found)

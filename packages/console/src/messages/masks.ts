@@ -5,7 +5,10 @@ export type MaskedRecord = ShownRecord & { readonly isMasked?: true }
 
 const MASK = '"****"'
 const MASK_BYTES = Buffer.from('****')
-/** The content of a Protobuf `Any` of an unknown type, which may hold any field. */
+/**
+ * The JSON member that holds the raw content of a Protobuf `Any` of an unknown type. That content may include any
+ * field, masked ones too.
+ */
 const ANY_BYTES = '"@bytes"'
 
 /** Protobuf's `card_number` is `cardNumber` in JSON, and one rule has to hide both. */
@@ -54,7 +57,9 @@ export function masked(record: ShownRecord, fields: ReadonlySet<string>): Masked
   }
 }
 
-/** Searches also see Avro's JSON encoding, which has to hide the same fields. */
+/**
+ * Masks the Avro JSON encoding of a record. Searches also match against that encoding, so it must hide the same fields.
+ */
 function maskedAvro(record: ShownRecord, avro: ReadableAvro, fields: ReadonlySet<string>): ReadableAvro {
   return {
     branches: avro.branches,

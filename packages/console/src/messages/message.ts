@@ -2,9 +2,9 @@ import { isUtf8 } from 'node:buffer'
 import { bufferOf, controlTypeOf, type PrimitiveType } from '@ottla/record-io'
 import { isJson, type MaskedRecord } from './masks.ts'
 
-/** A key, a value or a header as the page shows it. */
+/** A record's key, value or header, in the form that the console's web page displays. */
 export interface Content {
-  /** `schema` is JSON that a schema of the registry has decoded. */
+  /** How the content is displayed. `schema` means JSON that was decoded with a schema from the registry. */
   readonly format: 'schema' | 'json' | 'text' | 'hex' | PrimitiveType
   readonly text: string
   readonly bytes: number
@@ -58,7 +58,7 @@ function partOf(record: MaskedRecord, part: 'key' | 'value', limit: number): Con
   const content = contentOf(record[part], json, limit)
   if (content === null || json === undefined) return content
   if (format === undefined) {
-    // If a header names the schema, the data have no prefix, even if they start with 0.
+    // If a record header identifies the schema, the data has no schema id prefix, even if its first byte is 0.
     const hasSchemaHeader = record.headers.some(({ key }) => key === `__${part}_schema_id`)
     return hasSchemaHeader ? { ...content, schemaId: undefined } : content
   }
@@ -69,7 +69,7 @@ function partOf(record: MaskedRecord, part: 'key' | 'value', limit: number): Con
 function contentOf(bytes: Uint8Array | null, json: string | undefined, limit: number): Content | null {
   if (bytes === null) return null
   const buffer = bufferOf(bytes)
-  // A copy: a slice of a string would keep all of it in memory.
+  // Copies the start of the JSON into a buffer, because a slice of a string would keep the whole string in memory.
   const shown = json === undefined ? buffer : Buffer.from(json.slice(0, limit + 1))
   const format = json === undefined ? formatOf(buffer) : 'schema'
   const length = format === 'hex' ? limit / 4 : limit

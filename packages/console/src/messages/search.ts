@@ -32,9 +32,9 @@ export interface Search {
 /** The search state of one partition. */
 interface PartitionScan {
   readonly range: Range
-  /** Matches that were read and not sent yet, in the order of the page. */
+  /** Matching messages that were read but not yet sent to the browser, in display order. */
   found: Message[]
-  /** The timestamp that the reading has reached. */
+  /** The record timestamp that the scan of this partition has reached. */
   reachedMs: number
   window: number
 }
@@ -46,10 +46,13 @@ const WINDOW_MAX = 20_000
 const CONCURRENT_SCANS = 8
 const TAIL_EVERY_MS = 400
 const TAIL_MESSAGES_MAX = 100
-/** A filtered tail that falls further behind in a partition jumps ahead. */
+/** If a filtered live tail falls more than this many offsets behind in a partition, it skips ahead. */
 const TAIL_BACKLOG_MAX = 100_000
 
-/** Sends one page of matches, merged from all partitions by timestamp. It keeps only the rows, never whole records. */
+/**
+ * Sends one page of matching messages, merged from all partitions by timestamp. Only the shortened form shown in the
+ * list is kept in memory, never whole records.
+ */
 export async function searchPage(search: Search): Promise<void> {
   const { client, query, selection, emit } = search
   const { ranges, notes } = await rangesOf(client, query)
@@ -115,7 +118,7 @@ async function advance(scan: PartitionScan, { client, query, selection, signal }
     if (isFirst || !isBackward) scan.reachedMs = records.at(isBackward ? 0 : -1)!.timestampMs
     isFirst = false
     bytes += sumOf(records, ({ key, value }) => (key?.length ?? 0) + (value?.length ?? 0))
-    // One more than a page, so that the next page begins at a match that was kept.
+    // Keeps one more match than fits on a page, so that the next page can begin at that match.
     const page = <T>(all: T[]) => (isBackward ? all.slice(-PAGE - 1) : all.slice(0, PAGE + 1))
     found = page([...found, ...page(await selection.select(records, signal)).map((one) => messageOf(one, ROW))])
   }

@@ -12,7 +12,7 @@ import { exportText } from '../messages/transfer.ts'
 import { textResponse } from './file-routes.ts'
 import type { Gate } from './gate.ts'
 
-/** A file of 24 MiB in Base64. */
+/** The size limit of an upload request, which fits a 24 MiB file encoded as Base64. */
 const UPLOAD_BYTES_MAX = 33 * 1024 * 1024
 const CHANGES_AT_ONCE_MAX = 8
 const exportQuery = messageQuery.extend({ format: z.enum(['csv', 'ndjson']) })

@@ -45,7 +45,7 @@ export async function firstView(gate: Gate, headers: IncomingHttpHeaders, url: s
     const isInTime = await endsWithin(gate.options.platform.clock, WAIT_MS, reading)
     return isInTime ? { session, answer: { name, data: await reading } } : { session }
   } catch (error) {
-    // The page repeats the call and shows the error.
+    // An expected error is not embedded. The browser repeats the API call itself and shows the error.
     if (toHttpError(error) === undefined) throw error
     return { session }
   }

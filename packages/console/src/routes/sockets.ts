@@ -8,7 +8,10 @@ import { type SearchEvent, searchPage, tail } from '../messages/search.ts'
 import { messageQuery, Selection } from '../messages/selection.ts'
 import type { Gate } from './gate.ts'
 
-/** An event that is sent after each sample. The page then reloads the data that it shows. */
+/**
+ * An event that is sent to the browser each time the console has sampled the cluster. The web page then reloads the
+ * data that it shows.
+ */
 export interface LiveEvent {
   readonly atMs: number | undefined
   /** Why the cluster could not be sampled. */

@@ -16,7 +16,10 @@ export interface WatchOptions {
 
 const UNWATCHED_EVERY_MS = 15_000
 const PAUSE_MAX_MS = 60_000
-/** A large cluster is sampled less often, so that sampling takes a tenth of the time at most. */
+/**
+ * The pause between samples, as a multiple of the time that the last sample took. A large cluster is thus sampled less
+ * often, and sampling takes at most a tenth of the time.
+ */
 const PAUSE_PER_WORK = 9
 /** The maximum age of a sample that is served without waiting for a new one. */
 const USABLE_MS = 120_000
@@ -34,8 +37,8 @@ export class ClusterWatch {
   readonly #ages: RecordAges
   readonly #listeners = new Set<() => void>()
   /**
-   * The sample that rates are measured from. A change triggers an immediate extra sample, and a rate over so short an
-   * interval would be noise.
+   * The earlier sample from which rates are calculated. It is not always the previous one: a change made in the console
+   * triggers an immediate extra sample, and a rate over so short an interval would be noise.
    */
   #ratesFrom: Sample | undefined
   #sampling: Promise<void> | undefined

@@ -58,8 +58,8 @@ export async function takeSample(client: Client, ages: RecordAges, before: Sampl
 }
 
 /**
- * Requests items in slices. After a retriable error, the rest goes in one request, so that an unreachable broker is
- * waited for at most twice.
+ * Requests items in slices of `AT_ONCE`. After a retriable error, all remaining items go in one request, so that the
+ * console waits for an unreachable broker at most twice.
  */
 async function inSlices<Item, Answer extends { readonly error: KafkaError | undefined }>(
   items: readonly Item[],

@@ -13,7 +13,7 @@ export interface EventStream {
   send(events: readonly ServerSentEvent[]): Promise<void>
   /** Closes the connection after the events that were sent. */
   end(): void
-  /** Closes it at once. */
+  /** Closes the connection immediately. */
   destroy(): void
 }
 
@@ -25,7 +25,8 @@ export function formatEvent({ name, id, data }: ServerSentEvent): string {
 
 /** Starts a response of server-sent events. Call it in a route with `isStreaming`, after everything that can fail with a status. */
 export function openEventStream(response: ServerResponse, headers: OutgoingHttpHeaders = {}): EventStream {
-  // A connection that stayed open after its stream would delay a stop of the server.
+  // Disables keep-alive, because a connection that stayed open after its stream had ended would delay the server's
+  // shutdown.
   response.shouldKeepAlive = false
   response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store', ...headers })
   let onWritable = () => {}

@@ -7,7 +7,9 @@ export interface LoginCacheOptions {
   readonly expiry?: { readonly clock: Clock; readonly afterMs: number }
   /** How many logins are remembered; 1,000 by default. The oldest is evicted first. */
   readonly keptMax?: number
-  /** Limits the checks in flight. Further logins fail with the error. */
+  /**
+   * Limits the number of login checks in flight. Logins beyond the limit fail with the error that `error()` returns.
+   */
   readonly limit?: { readonly checksMax: number; error(): HttpError }
 }
 

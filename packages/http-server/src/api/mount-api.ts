@@ -33,7 +33,10 @@ export type Api<User, R extends Operation> = ApiRules<User> &
     | { readonly routes: readonly Route<Call<User>>[]; readonly serve?: undefined }
     | {
         readonly routes: readonly R[]
-        /** Replaces the default, which parses the query and the body with the route's schemas and calls its handler. */
+        /**
+         * Serves a request in place of the default behaviour, which parses the query and the body with the route's
+         * schemas and calls the route's handler.
+         */
         readonly serve: (call: Call<User>, route: R) => unknown
       }
   )
@@ -106,7 +109,7 @@ function otherMethods<User>(api: ApiRules<User>, routes: readonly Operation[]) {
   return {
     method: METHODS.filter((method) => !served.includes(method)),
     exposeHeadRoute: false,
-    // Browsers send a preflight request without credentials.
+    // CORS preflight requests skip authentication, because browsers send them without credentials.
     onRequest: (request: FastifyRequest, reply: FastifyReply) =>
       admit(api, request, reply, request.method === 'OPTIONS'),
     handler({ method }: FastifyRequest, reply: FastifyReply): void {
@@ -140,7 +143,8 @@ async function respond<User, R extends Operation>(
     api.onSent?.(reply.raw)
     return reply
   } catch (error) {
-    // fastify would drop an error that comes after the response has ended.
+    // Calls the error handler directly, because Fastify would drop an error that is thrown after the response has
+    // ended.
     if (reply.sent) return request.server.errorHandler(error, request, reply)
     throw error
   }

@@ -36,7 +36,7 @@ export interface Operation<Body = unknown, Query = unknown, Result = unknown> {
   readonly isStreaming?: boolean
 }
 
-/** One request. */
+/** One HTTP request, as a route's handler receives it. */
 export interface Call<User = unknown, Body = unknown, Query = unknown> {
   /** The result of the API's `authenticate`; `undefined` on a public route. */
   readonly user: User

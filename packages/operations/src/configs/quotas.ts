@@ -24,7 +24,7 @@ export async function alterQuotas(
     Array.from(changes, ([name, text]) => [name, text === undefined ? undefined : numberOf(name, text)]),
   )
   const removed = Object.keys(values).filter((name) => values[name] === undefined)
-  // The broker accepts the removal of any name, which would hide a typo.
+  // Checks that each quota to remove exists. The broker accepts the removal of any name, which would hide a typo.
   const current = removed.length === 0 ? {} : await findQuotas(admin, entity)
   const absent = removed.filter((name) => !Object.hasOwn(current, name))
   if (absent.length > 0) throw new InputError(`${quotaEntityText(entity)} has no quota ${absent.join(', ')}`)

@@ -82,7 +82,7 @@ export async function activeState(client: Client, groupId: string, kind: GroupKi
     const { state } = await (kind.share ? shareGroup(client, groupId) : client.admin.groups.describe(groupId))
     return state === 'Empty' ? undefined : state
   } catch (error) {
-    // Committing the first offset creates the group.
+    // A group that does not exist counts as inactive, because committing the first offset creates it.
     if (error instanceof KafkaError && error.errorName === 'GROUP_ID_NOT_FOUND') return undefined
     throw error
   }

@@ -17,7 +17,8 @@ export interface ChartSpan {
 }
 
 /**
- * How the first values of several timelines are combined. The second values are always combined by taking the maximum.
+ * How to combine the first values of several time series, whose points have two values each. The second values are
+ * always combined by taking the maximum.
  */
 export type Merging = 'sum' | 'largest'
 

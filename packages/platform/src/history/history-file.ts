@@ -36,7 +36,7 @@ export class HistoryFile {
     try {
       await replaceContent(this.#disk, this.#path, await history.toBytes())
     } catch (error) {
-      // On a full disk, the partial file holds space that the logs need.
+      // Removes the partly written temporary file, because on a full disk it occupies space that the logs need.
       await this.#disk.remove(`${this.#path}.tmp`)
       throw error
     }

@@ -28,7 +28,10 @@ interface FileHead {
   readonly lines: [name: string, length: number][]
 }
 
-/** Estimates the memory of a series in points, including its fixed overhead and its client-chosen name. */
+/**
+ * Estimates the memory that a series uses, in units of one data point, including its fixed overhead and its
+ * client-chosen name.
+ */
 const weightOf = (name: string, line: Timeline) => line.length / POINT + 6 + Math.ceil(name.length / 12)
 
 /**
@@ -153,7 +156,8 @@ export class History {
     this.#thinnedAt = now
     const oldest = now - KEPT_SECONDS
     const hasRoom = () => this.#weight <= this.#pointsMax * 0.8
-    // Start near the previous density: if the history was full last time, the higher densities would fail again.
+    // Starts downsampling near the resolution that was used last time. If the history was full then, higher resolutions
+    // would exceed the point limit again.
     for (let density = Math.min(DENSITY, this.#density * 1.5); density >= 1; density /= 1.5) {
       this.#density = density
       await inTurns(this.#clock, this.#lines, ([name, line]) => {

@@ -5,7 +5,10 @@ interface Point {
   lastSeenMs: number
 }
 
-/** Enough for one hour of a busy partition that is sampled every 15 seconds. */
+/**
+ * The maximum number of end offset samples. It is enough for one hour of a busy partition that is sampled every 15
+ * seconds.
+ */
 const POINTS_MAX = 240
 
 /**

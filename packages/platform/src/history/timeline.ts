@@ -9,8 +9,9 @@ export const POINT = 3
 export const NO_VALUE = -1
 
 /**
- * Appends a point. A run of equal values keeps only its two ends, so an idle topic or group costs two points.
- * So does a run whose second value grows with the time, like the lag in seconds of a group that has stopped.
+ * Appends a point to a time series. Of consecutive points with equal values, only the first and last are kept, so an
+ * idle topic or group costs two points. The same applies if the second value grows in step with the time, like the lag
+ * in seconds of a group that has stopped.
  */
 export function append(line: Timeline, at: number, first: number, second: number): void {
   const last = line.length - POINT
@@ -27,8 +28,8 @@ export function append(line: Timeline, at: number, first: number, second: number
 }
 
 /**
- * Merges points that are closer together than their age divided by `density`, keeping the larger values: a spike stays visible.
- * Of the points before `oldest`, only the last stays.
+ * Downsamples a time series by merging points that are closer together than their age divided by `density`. A merged
+ * point keeps the larger values, so that a spike stays visible. Of the points before `oldest`, only the last is kept.
  */
 export function thinned(line: Timeline, now: number, density: number, oldest: number): Timeline {
   const kept: Timeline = []

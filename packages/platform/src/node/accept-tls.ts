@@ -26,7 +26,8 @@ export function acceptTls(
   }) as ServerSocket
   const onEarlyEnd = () => socket.destroy()
   socket.once('end', onEarlyEnd)
-  // Without a `tls.Server`, Node reports corrupt records under this name only, and leaves the socket open.
+  // Without a `tls.Server`, Node reports corrupt TLS records only through the `_tlsError` event, and leaves the socket
+  // open.
   socket.on('_tlsError', (error: Error) => socket.destroy(error))
   socket.once('secure', () => {
     socket.off('end', onEarlyEnd)
@@ -51,7 +52,8 @@ interface ServerSocket extends tls.TLSSocket {
 export function serverContextOf(options: TlsServerOptions): tls.SecureContext {
   let context = contexts.get(options)
   if (context === undefined) {
-    // A resumed session skips verification, so it could outlive the client's certificate.
+    // TLS session resumption is disabled if clients authenticate with certificates. A resumed session skips
+    // verification, so it could outlive the client's certificate.
     const resumption = options.clientAuth === 'none' ? 0 : constants.SSL_OP_NO_TICKET
     context = tls.createSecureContext({
       ...contextOptionsOf(options),

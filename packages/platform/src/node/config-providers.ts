@@ -11,7 +11,7 @@ const sources: ProviderSources = {
   realPath: (path) => realpathSync(path).replaceAll(sep, '/'),
   variable: (name) => (Object.hasOwn(process.env, name) ? process.env[name] : undefined),
   readText(path) {
-    // Reading a pipe or a device could block the process.
+    // Only regular files are read, because reading a pipe or a device could block the process.
     const status = statSync(path)
     if (!status.isFile()) throw new Error(`${path} is not a regular file`)
     if (status.size > FILE_BYTES_MAX) throw new Error(`${path} is larger than ${FILE_BYTES_MAX} bytes`)

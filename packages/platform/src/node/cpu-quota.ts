@@ -17,7 +17,8 @@ export function availableCores(): number {
 /** The smallest CPU quota, in cores, of this process's cgroup and its visible ancestors; `undefined` if none has a quota. */
 export function readCpuQuota(read: ReadFile): number | undefined {
   const memberships = [...(read('/proc/self/cgroup') ?? '').matchAll(/^\d+:([^:\n]*):(.*)$/gm)]
-  // On a hybrid system the process is in both hierarchies, and the cpu controller belongs to version 1.
+  // On a system with both cgroup versions, the process is in both hierarchies, and the cpu controller belongs to cgroup
+  // v1.
   const v1 = memberships.find(([, controllers]) => controllers!.split(',').includes('cpu'))
   const group = (v1 ?? memberships.find(([, controllers]) => controllers === ''))?.[2]
   if (group === undefined) return undefined
@@ -25,20 +26,20 @@ export function readCpuQuota(read: ReadFile): number | undefined {
     .filter(({ type, options }) => (v1 ? type === 'cgroup' && options.includes('cpu') : type === 'cgroup2'))
     .flatMap((mount) => listGroupDirectories(mount, group))
     .map((directory) => (v1 ? readQuotaV1(read, directory) : readQuotaV2(read, directory)))
-    // Without a quota, version 1 has -1 and version 2 has "max".
+    // Without a CPU quota, cgroup v1 reports -1 and cgroup v2 reports "max".
     .filter((cores) => cores > 0)
   return quotas.length === 0 ? undefined : Math.min(...quotas)
 }
 
 interface Mount {
-  /** The group that is mounted. In a container this is often the container's own group. */
+  /** The cgroup that is mounted. In a container this is often the container's own cgroup. */
   readonly root: string
   readonly directory: string
   readonly type: string
   readonly options: readonly string[]
 }
 
-/** The format is described in proc(5). */
+/** Parses /proc/self/mountinfo, whose format is described in proc(5). */
 function parseMounts(mountInfo: string): Mount[] {
   const lines = mountInfo.matchAll(/^\S+ \S+ \S+ (\S+) (\S+) .* - (\S+) \S+ (\S+)$/gm)
   return [...lines].map(([, root, directory, type, options]) => ({
@@ -53,7 +54,10 @@ function unescapeOctal(path: string): string {
   return path.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)))
 }
 
-/** The directories from the mount point down to the group; none if the group is outside the mount. */
+/**
+ * Lists the directories from the cgroup mount point down to the given cgroup. Returns none if that cgroup is outside
+ * the mount.
+ */
 function listGroupDirectories({ root, directory }: Mount, group: string): string[] {
   if (root !== '/' && !`${group}/`.startsWith(`${root}/`)) return []
   const names = group.slice(root.length).split('/').filter(Boolean)
@@ -74,7 +78,8 @@ function readIfAllowed(path: string): string | undefined {
   try {
     return fs.readFileSync(path, 'utf8')
   } catch (error) {
-    // Other systems have no cgroups, and a sandbox may hide them. Neither is a reason not to start.
+    // File system errors are ignored, so that they do not prevent startup: systems other than Linux have no cgroups,
+    // and a sandbox may hide them.
     if (error instanceof Error && 'code' in error) return undefined
     throw error
   }

@@ -154,7 +154,7 @@ function acquire(path: string, rules: Rules, { kernel = kernelLocks(), onLost }:
 /** Takes the kernel lock, or returns the reason why the file system does not support it. */
 function takeKernelLock(path: string, kernel: KernelLocks, rules: Rules): Held | string {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-    // Reading /proc/locks can take milliseconds, and is needless for a new file.
+    // Notes whether the lock file is new. If so, the check of /proc/locks, which can take milliseconds, is unnecessary.
     const isNew = !existsSync(path)
     const descriptor = openLockFile(path, rules)
     let isKept = false
@@ -162,11 +162,13 @@ function takeKernelLock(path: string, kernel: KernelLocks, rules: Rules): Held |
       const outcome = kernel.tryLock(descriptor)
       if (typeof outcome === 'object') return `the file system rejects locks (${outcome.unsupported})`
       const file = readLockFile(path)
-      // The last owner removed the file between the two calls.
+      // Retries if the previous owner removed the lock file after this process opened it and before it got the lock.
       if (file?.inode !== fstatSync(descriptor, { bigint: true }).ino) continue
-      // A worker thread that was terminated has lost its kernel lock, though its process lives.
+      // A lock file that names this process does not prove that the kernel lock is held: a terminated worker thread
+      // loses its lock, though its process is still alive.
       const ownerRules = { ...rules, excludesSelf: rules.excludesSelf && isLease(file) }
-      // An older Ottla release, or a process without kernel locks, is visible only in the file's content.
+      // Also checks the owner named in the lock file. An older Ottla release, or a process that cannot use kernel
+      // locks, records its lock only there.
       const holder =
         outcome === 'busy'
           ? (findOwner(file, true) ?? findListedHolder(path) ?? UNKNOWN_HOLDER)

@@ -47,7 +47,8 @@ function bind(libc: Libc): KernelLocks {
       const name = getSystemErrorName(-libc.errno())
       return name === 'EAGAIN' || name === 'EACCES' ? 'busy' : { unsupported: name }
     },
-    // Closing is not enough: a child process that is being spawned shares the open file until its exec.
+    // Unlocks explicitly. Closing the descriptor is not enough, because a child process that is being spawned shares
+    // the open file until it calls exec.
     unlock: (descriptor) => void set(descriptor, F_UNLCK),
     claimDirectory(descriptor) {
       const conflict = request(F_WRLCK)

@@ -89,7 +89,7 @@ function checkOwner(content: string, excludesSelf: boolean): { pid: number | und
   if ((pid === process.pid && !excludesSelf) || !isAlive(pid)) return none
   const startedNow = readStartTime(pid)
   if (startedNow === DEAD) return none
-  // Without start times, the id may belong to a later process.
+  // If either process start time is unknown, the pid may have been reused by a later process.
   if (started === 0 || startedNow === 0) return { pid, needsLease: scope !== undefined && pid !== process.pid }
   return startedNow === started ? { pid, needsLease: false } : none
 }

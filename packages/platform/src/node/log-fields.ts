@@ -20,7 +20,8 @@ function formatValue(value: unknown, parents: readonly object[], hasStack: boole
   if (parents.includes(value)) return '"[Circular]"'
   const path = [...parents, value]
   if (isError(value)) {
-    // A stack helps with bugs. An error that has a remedy is not a bug, and its line is for an operator.
+    // Only errors that indicate a bug are logged with a stack. An error with a `remedy` property is an expected
+    // failure, and its log line is meant for an operator.
     const showsStack = hasStack && !('remedy' in value)
     return `{${formatMembers(fieldsOfError(value, showsStack), path, showsStack).slice(1)}}`
   }

@@ -54,7 +54,10 @@ function loggerWith(write: (line: string) => void, rankMin: number, bound: strin
   }
 }
 
-/** `12:00:05.123 WARN  message  topic=orders partition=3`; the stack of an error follows on its own lines. */
+/**
+ * Formats a log line for a terminal: `12:00:05.123 WARN  message  topic=orders partition=3`. The stack of an error
+ * follows on its own lines.
+ */
 function plainLine(line: string): string {
   const { level, time, msg, error, ...fields } = JSON.parse(line) as Record<string, unknown>
   const at = String(time).slice(11, 23)

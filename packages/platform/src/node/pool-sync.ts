@@ -8,7 +8,7 @@ export type SyncTarget =
   | { kind: 'replacement'; path: string; bytes: Uint8Array }
 
 export interface SyncResult {
-  /** `operation` is the step of a replacement that failed. */
+  /** The error of a failed job. For an atomic file replacement, `operation` names the step that failed. */
   error?: { code?: string | undefined; message: string; operation?: string | undefined }
 }
 

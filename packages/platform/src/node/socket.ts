@@ -64,7 +64,8 @@ export class NodeSocket implements Socket {
     const { descriptor } = this
     if (descriptor === undefined) return 0
     const calls = socketCalls()
-    // Disable pacing only here: the native calls are already loaded, and this connection carries bulk data.
+    // TCP pacing is disabled here, at the first zero-copy send on a same-host connection, and not earlier. By now the
+    // native calls are loaded, and the connection is known to carry bulk data.
     if (!this.#hasSentAhead && this.remote.host === this.local.host) calls?.stopPacing(descriptor)
     this.#hasSentAhead = true
     return calls?.sendAhead(descriptor, bytes) ?? 0
@@ -76,7 +77,7 @@ export class NodeSocket implements Socket {
       process.nextTick(() => handlers.onClose(this.#error))
       return
     }
-    // The receiver may still pause the socket in this turn.
+    // Defers the TLS handshake, because the socket's owner may still pause the socket in this tick.
     if (this.#isSecuring) process.nextTick(() => this.#secure())
     else this.#read(handlers)
   }

@@ -33,7 +33,7 @@ describe('sync', () => {
     await file.write([new Uint8Array(10)], 0)
     for (let count = 0; count < 32; count += 1) await file.sync()
 
-    // Opening a pipe without a writer blocks its thread until one comes.
+    // Opening a named pipe that has no writer blocks the calling thread until a writer opens it.
     const pipe = join(directory, 'pipe')
     execFileSync('mkfifo', [pipe])
     let openCount = 0
@@ -106,7 +106,7 @@ describe.each([
 
   it('starts extra threads under a backlog', async () => {
     const threads = new SyncThreads(1, poolJobs)
-    // Opening a pipe without a writer blocks the only thread until one comes.
+    // Opening a named pipe that has no writer blocks the only sync thread until a writer opens it.
     const pipe = join(directory, 'pipe')
     execFileSync('mkfifo', [pipe])
     const blocked = threads.syncDirectory(pipe)

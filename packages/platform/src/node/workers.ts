@@ -4,8 +4,8 @@ import { availableCores } from './cpu-quota.ts'
 
 export interface NodeWorkersOptions {
   /**
-   * The module that each thread loads; it exports `tasks`. A program bundled into one file names a
-   * second bundle here. Plain JavaScript: Node 20 does not load TypeScript.
+   * The module that each worker thread loads. It exports `tasks`, and must be plain JavaScript, because Node 20 does
+   * not load TypeScript. An application that is bundled into one file names a second bundle here.
    */
   taskModule?: URL
   /**
@@ -66,7 +66,8 @@ export class NodeWorkers implements Workers {
   }
 
   #startThread(code: TaskCode): TaskThread | undefined {
-    // One core stays with the event loop; more threads than a few only fight for memory bandwidth.
+    // One core is left for the event loop. The count is capped, because more than a few threads would only compete for
+    // memory bandwidth.
     this.#threadsMax ??= Math.max(1, Math.min(4, availableCores() - 1))
     if (this.#threads.length >= this.#threadsMax) return undefined
     const thread = new TaskThread(code, {

@@ -79,7 +79,10 @@ export class Incarnation {
     })
   }
 
-  /** Returns the same string every time, so that the scheduler does not flatten and hash a new one for each event. */
+  /**
+   * Prefixes an event label with the node's name. The result is cached, so that the scheduler does not flatten and hash
+   * a new string for each event.
+   */
   #qualify(label: string): string {
     let qualified = this.#labels.get(label)
     if (qualified === undefined) {

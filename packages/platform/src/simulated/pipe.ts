@@ -56,7 +56,7 @@ export class Pipe {
   readonly #events: PipeEvents
   #writes: QueuedWrite[] = []
   #pendingBytes = 0
-  /** Sent and not yet acknowledged as taken by the receiving process. */
+  /** The number of bytes that were sent and that the receiving process has not yet acknowledged as read. */
   #windowBytesUsed = 0
   /** The in-flight segments, with non-decreasing arrival times. */
   #inFlight: { segment: Segment; arrivalMs: number }[] = []

@@ -12,8 +12,8 @@ export interface WorldOptions {
   startMs?: number
   logLevel?: LogLevel
   /**
-   * Events per turn of the real event loop, 1 by default. More is faster and does not change the run, if the program waits for
-   * nothing real, such as an `import()`.
+   * The number of simulated events to run per turn of the real event loop; 1 by default. A higher number is faster. It
+   * does not change the outcome, unless the simulated code waits for something real, such as an `import()`.
    */
   eventsPerTurn?: number
 }

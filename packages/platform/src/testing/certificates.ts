@@ -31,7 +31,7 @@ export class TestAuthority implements TestCertificate {
     this.#privateKey = privateKey
     this.key = pemOf(privateKey)
     this.certificate = this.#signed({ name }, publicKey, [
-      // basicConstraints, critical: it is an authority.
+      // The basicConstraints extension, marked critical, declares this certificate to be a certificate authority.
       sequence(objectId('551d13'), der(0x01, Uint8Array.of(0xff)), octets(sequence(der(0x01, Uint8Array.of(0xff))))),
     ])
   }

@@ -8,7 +8,10 @@ export type MaybePromise<T> = T | Promise<T>
 export const DECOMPRESSED_BYTES_MAX = 1024 * 1024 * 1024
 
 export interface CompressOptions {
-  /** The codec's own level. Without one the codec's default; a codec without levels ignores it. */
+  /**
+   * The compression level, on the codec's own scale. Defaults to the codec's default level. A codec without levels
+   * ignores it.
+   */
   readonly level?: number
   /** The magic of the enclosing batch or message; 2 by default. It matters because lz4 framing differs in magic 0. */
   readonly magic?: number

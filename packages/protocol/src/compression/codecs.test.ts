@@ -132,7 +132,7 @@ test('linked lz4 blocks can reference data across part boundaries', async () => 
     length.writeUInt32LE(isStored ? bytes.length + 2 ** 31 : bytes.length)
     return Buffer.concat([length, bytes])
   }
-  // All but five literals at the end are copied from 60,000 bytes before.
+  // The block is one copy from 60,000 bytes earlier, followed by the five literal bytes that end it.
   const copied = sizeBytes - 5 - 19
   const copy = Uint8Array.of(
     0x0f,

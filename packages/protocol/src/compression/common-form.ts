@@ -24,7 +24,9 @@ export function hasLinkedBlocks(bytes: Uint8Array, frameStart: number): boolean 
 }
 
 const GZIP_RESERVED_FLAGS = 0xe0
-/** A member without content has 20 bytes, or a few more with a name. */
+/**
+ * An upper bound on the size of an empty gzip member, which has 20 bytes, or a few more if its header has a file name.
+ */
 const EMPTY_MEMBER_BYTES_MAX = 64
 
 /**

@@ -23,7 +23,7 @@ export function findMatches(
     const candidate = lastSeen[slot]!
     lastSeen[slot] = position
     if (candidate < 0 || position - candidate > DISTANCE_MAX || view.getInt32(candidate, true) !== word) {
-      // Longer steps through data that does not compress.
+      // Advances in longer steps the longer no match has been found, so that incompressible data is skipped quickly.
       position += 1 + ((position - literalStart) >>> 6)
       continue
     }

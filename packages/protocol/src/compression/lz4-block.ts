@@ -25,7 +25,7 @@ export interface Lz4BlockInput {
 
 /** Fast copies may overshoot by this many bytes, into output that is overwritten later. */
 const SLACK_BYTES = 16
-/** Above this length one call that copies is quicker than a loop. */
+/** Above this length, one native copy call is faster than a loop. */
 const LOOP_BYTES_MAX = 64
 
 /**
@@ -109,7 +109,10 @@ export function decompressBlock(
   throw corrupt('block does not end with literals')
 }
 
-/** What the block from `start` to `end` decompresses to, in bytes: its lengths are read, and nothing else. */
+/**
+ * Returns the decompressed size in bytes of the block from `start` to `end`. It reads only the length fields, and
+ * decompresses nothing.
+ */
 export function decompressedBlockSize(source: Uint8Array, start: number, end: number): number {
   let from = start
   let size = 0

@@ -35,7 +35,8 @@ const end = '00000000'
 const le = (value: number) => Buffer.from(Uint32Array.of(value).buffer).toString('hex')
 
 describe('header checksum', () => {
-  // The same empty frame as Java's client writes it around magic 1 and 2, and around magic 0.
+  // Compares with the empty frame that Java's client writes for message formats 1 and 2, and the one that it writes for
+  // format 0.
   test("is standard in magic 1 and 2, and also covers the frame's magic number in magic 0", () => {
     const [right, wrong] = [lz4.compressSync(new Uint8Array(0), {}), lz4.compressSync(new Uint8Array(0), { magic: 0 })]
     expect(Buffer.from(right).toString('hex')).toBe('04224d1860408200000000')
@@ -138,7 +139,7 @@ test('enforces the limit exactly if blocks are not full', () => {
 })
 
 describe('large blocks', () => {
-  /** A frame of one block, which WebAssembly reads where the block is large. */
+  /** Wraps one block in an lz4 frame. A large block is decompressed by the WebAssembly decoder. */
   const frameAround = (block: Uint8Array) => frameOf(0x60, le(block.length) + Buffer.from(block).toString('hex') + end)
 
   /** Decodes a block with the TypeScript decoder, regardless of its size. */

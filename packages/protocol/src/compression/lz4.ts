@@ -50,7 +50,10 @@ const FLAG_RESERVED = 0x02
 const FLAG_DICTIONARY = 0x01
 const STORED_BIT = 0x80000000
 
-/** The block size that Java's client writes, for which its readers keep buffers. Code 4. */
+/**
+ * The lz4 block size that Java's client writes, and for which its readers keep buffers. Its code in the frame
+ * descriptor is 4.
+ */
 const BLOCK_BYTES = 64 * 1024
 const BLOCK_SIZE_CODE = 4
 const SYNC_BYTES_MAX = 256 * 1024
@@ -73,7 +76,7 @@ function library(): Lz4Library {
   return requireNative('lz4-napi', () => withFallback(lz4ByWasm, { compressSync: compressLz4Block }))
 }
 
-/** For platforms without a native build: the same code in WebAssembly. */
+/** Loads the WebAssembly build of the lz4 library, for platforms without a native build. */
 export function lz4ByWasm(): Lz4Library {
   const { compress } = requireLibrary<{ compress(bytes: Uint8Array): Uint8Array }>('lz4-wasm-nodejs')
   return { compressSync: compress }

@@ -39,7 +39,10 @@ export function compressSnappyBlock(bytes: Uint8Array): Uint8Array {
   return output.subarray(0, to)
 }
 
-/** The caller has checked the length that the block declares. Throws a `RangeError` for a corrupt block. */
+/**
+ * Decompresses a raw snappy block. The caller must have checked the decompressed length that the block declares. Throws
+ * a `RangeError` for a corrupt block.
+ */
 export function decompressSnappyBlock(block: Uint8Array): Uint8Array {
   let from = 0
   const readInteger = (byteCount: number): number => {

@@ -11,7 +11,7 @@ const magic = '28b52ffd'
 // A header with a window of 2 MiB and without a content size, as Java's client writes it.
 const streamed = `${magic}0058`
 
-/** A block of this type and size; the header of three bytes, lowest first. */
+/** Builds a zstd block of this type and size. Its header has three bytes, in little-endian order. */
 function block(isLast: boolean, type: 0 | 1 | 2 | 3, size: number, content = ''): string {
   const header = (size << 3) | (type << 1) | (isLast ? 1 : 0)
   return Buffer.from([header, header >> 8, header >> 16]).toString('hex') + content

@@ -1,7 +1,10 @@
 import { requireLibrary } from '../native-library.ts'
 import type { Room } from './codec.ts'
 
-/** Decompresses whole frames into `room`, on another thread. `undefined` means a failure of any kind. */
+/**
+ * Decompresses whole zstd frames on another thread, into the output buffer that `room` supplies. Resolves to
+ * `undefined` on any failure.
+ */
 export type RoomDecompressor = (bytes: Uint8Array, sizeMax: number, room: Room) => Promise<Uint8Array | undefined>
 
 type Callback = (error: Error | null, result: number | bigint) => void
@@ -16,7 +19,7 @@ interface CFunction {
   async(...values: [...unknown[], Callback]): void
 }
 
-/** libzstd 1.4.5. Older versions have bugs in their handling of corrupt frames. */
+/** The oldest supported libzstd, version 1.4.5. Older versions have bugs in their handling of corrupt frames. */
 const VERSION_MIN = 10405
 /**
  * The number of concurrent decompressions: one fewer than libuv's pool has threads, so that one stays free for appends.

@@ -50,8 +50,8 @@ describe('16 KB that expand to 512 MB', () => {
 })
 
 describe('if the headers do not determine the size', () => {
-  // Frames without content sizes, of blocks that are compressed and not full: the bound is over the limit, the
-  // content is not.
+  // These frames declare no content size, and their compressed blocks are not full. The upper bound from the headers
+  // therefore exceeds the limit, but the real content does not.
   const content = new TextEncoder().encode('to and fro and to and fro and '.repeat(20))
   const one = streamedFrameOf(content)
   const frames = new Uint8Array(Buffer.concat(Array.from({ length: 12 }, () => one)))
@@ -93,7 +93,10 @@ test('handles small input synchronously and large input asynchronously', () => {
   return later
 })
 
-/** One frame with the blocks that the library makes of `content`, but with a window in place of the content size. */
+/**
+ * Compresses `content` into one zstd frame whose header has a window size instead of the content size, as a streaming
+ * compressor writes it.
+ */
 function streamedFrameOf(content: Uint8Array): Uint8Array {
   const frame = zstd.compressSync(content, {})
   const descriptor = frame[4]!

@@ -278,7 +278,7 @@ function nodeErrorOf(error: unknown, limitBytes: number): DecompressionError {
   return new DecompressionError('corrupt', 'zstd', message, { cause: error })
 }
 
-/** The memory of the WebAssembly module ends at 2 GiB and does not shrink again. */
+/** The largest output buffer to allocate in WebAssembly. The module's memory is limited to 2 GiB and never shrinks. */
 const WASM_ROOM_MAX = 1024 * 1024 * 1024
 /** The zstd error code for an output buffer that is too small. */
 const TOO_SMALL = -70

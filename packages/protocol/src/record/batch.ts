@@ -167,7 +167,10 @@ export class BatchView {
     return readInt32(this.bytes, this.position + RECORD_COUNT_AT)
   }
 
-  /** Whether the records are in lz4 blocks that may copy from those before them, which Java's client cannot read. */
+  /**
+   * Whether the records are compressed as linked lz4 blocks, which may reference data in earlier blocks. Java's client
+   * cannot read those.
+   */
   get hasLinkedBlocks(): boolean {
     const { bytes, position } = this
     if (this.magic === 2) {
@@ -193,8 +196,9 @@ export class BatchView {
     writeInt64(this.bytes, this.position, offset)
   }
 
-  // The CRC starts at the attributes, so the broker can rewrite this field and the base offset without changing it.
-  // Recomputing the CRC would hide any corruption since the producer sent the batch.
+  // Sets the partition leader epoch and leaves the CRC unchanged. The CRC covers only the bytes from the attributes on,
+  // so the broker can rewrite this field and the base offset. Recomputing the CRC would hide any corruption since the
+  // producer sent the batch.
   setPartitionLeaderEpoch(leaderEpoch: number): void {
     writeInt32(this.bytes, this.position + LEADER_EPOCH_AT, leaderEpoch)
   }
@@ -353,7 +357,7 @@ export class BatchCursor {
     this.view = new BatchView(bytes, this.position)
   }
 
-  /** Moves `view` to the next batch; false at the end and before a torn tail. */
+  /** Moves `view` to the next batch. Returns false at the end of the bytes, or if the next batch is incomplete. */
   moveNext(): boolean {
     const size = batchSizeAt(this.view.bytes, this.position, this.end, this.batchBytesMax)
     if (size === undefined || size > this.end - this.position) return false

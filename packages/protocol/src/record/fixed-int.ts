@@ -45,7 +45,10 @@ export function writeInt64(bytes: Uint8Array, position: number, value: number): 
 const TWO_32 = 2 ** 32
 const TWO_63 = 2 ** 63
 
-/** The number nearest to an int64 that is given as two int32 halves. The sum is rounded once, so it is the nearest. */
+/**
+ * Converts an int64, given as two int32 halves, to the nearest number. Adding the halves rounds only once, so no closer
+ * number exists.
+ */
 export function int64ToNumber(high: number, low: number): number {
   return high * TWO_32 + (low >>> 0)
 }

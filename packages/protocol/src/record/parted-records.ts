@@ -2,9 +2,9 @@ import { CorruptBatchError } from './corrupt-batch-error.ts'
 import { type RecordContext, RecordCursor } from './record.ts'
 
 /**
- * Parses the records of a batch that is too large to decompress at once, and returns cursors for each part. A record
- * that spans parts loses its contents: its cursor has an empty or null key, a null value and no headers, but the right
- * offset and timestamp.
+ * Parses the records of a batch that is too large to decompress at once, one decompressed part at a time, and returns
+ * record cursors for each part. A record that spans parts loses its contents: its cursor has an empty or null key, a
+ * null value and no headers, but the right offset and timestamp.
  */
 export class PartedRecords {
   /** The total size of the parts so far. */

@@ -54,8 +54,8 @@ export interface RecordBatchOptions {
   readonly initialBytes?: number
 }
 
-// Varints of at most five bytes for length, offset delta, key, value and header count, ten for the timestamp delta,
-// one for the attributes.
+// The maximum encoding overhead of a record: five bytes for each of five varints (length, offset delta, key length,
+// value length and header count), ten for the timestamp delta, and one for the attributes.
 const RECORD_OVERHEAD_MAX = 5 * 5 + 10 + 1
 
 /**

@@ -51,11 +51,12 @@ export interface RecordContext {
 }
 
 /**
- * Conditions for the fast validation path. An ordinary record also has no attributes, no headers, a consecutive offset,
- * and no varint longer than three bytes.
+ * The conditions that a record must meet to be "ordinary", which means that it can be validated on the fast path. An
+ * ordinary record must also have no attributes, no headers, a consecutive offset, and no varint longer than three
+ * bytes.
  */
 export interface OrdinaryRecords {
-  /** The bounds of its timestamp delta, inclusive. */
+  /** The inclusive bounds of the record's timestamp delta. */
   readonly deltaMin: number
   readonly deltaMax: number
   /** Whether the record must have a non-null key. */
@@ -63,8 +64,8 @@ export interface OrdinaryRecords {
 }
 
 /**
- * The maximum size of an ordinary record's fields up to its key length. Checking it once prevents reads past the
- * batch's end.
+ * The maximum size of a record's fields up to its key length, on the fast validation path. Checking once that this many
+ * bytes remain prevents reads past the batch's end.
  */
 const ORDINARY_HEAD_BYTES_MAX = 12
 /** The zigzag encoding of -1, which means null. */
@@ -72,7 +73,7 @@ const NULL_VARINT = 1
 
 const NULL_SIZE = -1
 const NO_HEADERS: readonly RecordHeader[] = []
-/** A header key that begins with U+FEFF keeps it. */
+/** Decodes header keys. A leading byte-order mark (U+FEFF) is kept as part of the key. */
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
 
 /**
@@ -191,9 +192,9 @@ export class RecordCursor implements RecordIterator {
   }
 
   /**
-   * Validates and skips consecutive ordinary records, and returns their number. Continue with `moveNext`, which handles
-   * other and malformed records. Only `largestDelta` is updated, so this is for callers that validate records without
-   * reading them.
+   * The fast path for validation: validates and skips consecutive records that meet the `OrdinaryRecords` conditions,
+   * and returns their number. Continue with `moveNext`, which handles other and malformed records. Only `largestDelta`
+   * is updated, so this is for callers that validate records without reading them.
    */
   moveOverOrdinary(limits: OrdinaryRecords): number {
     const { bytes, end } = this

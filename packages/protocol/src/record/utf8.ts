@@ -12,7 +12,7 @@ export function sizeOfUtf8(text: string): number {
       size += 1
     } else {
       size += 2
-      // The two halves of a pair count for two units, and take four bytes together.
+      // A surrogate pair is two UTF-16 code units, and takes four bytes in UTF-8.
       if (unit >= 0xd800 && unit < 0xdc00 && (text.charCodeAt(index + 1) & 0xfc00) === 0xdc00) index += 1
     }
   }

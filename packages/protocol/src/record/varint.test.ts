@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sizeOfUnsignedVarint, sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint.ts'
 
-/** The slow way: zigzag over bigint, seven bits at a time. */
+/** A slow reference implementation of the zigzag varint encoding, which uses bigint and writes seven bits at a time. */
 function reference(value: bigint): number[] {
   let rest = BigInt.asUintN(64, value < 0n ? -value * 2n - 1n : value * 2n)
   const bytes: number[] = []

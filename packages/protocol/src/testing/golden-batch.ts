@@ -14,10 +14,11 @@ import { RecordBatchBuilder } from '../record/record-batch-builder.ts'
 import type { GoldenResult } from './golden.ts'
 
 /**
- * Golden batches: record batches and message sets as Kafka wrote them into a log, beside the records in them.
+ * One line of a golden file: a record batch or message set as Kafka wrote it to a log, together with the records in it.
  *
- * A line passes when its bytes decode to its records, and when a batch built from the records encodes to its bytes.
- * Two libraries of one codec need not compress alike, so that a compressed batch only has to decode to the same.
+ * A line passes if its bytes decode to its records, and if a batch built from the records encodes to its bytes. Two
+ * libraries for one codec may compress differently, so a rebuilt compressed batch only has to decode to the same
+ * records.
  */
 export interface GoldenBatchLine {
   readonly magic: 0 | 1 | 2
@@ -45,7 +46,10 @@ const LIMIT_BYTES = 16 * 1024 * 1024
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
-/** Whether a line decodes to its records and back. `loadSyncCodecs` is not needed. */
+/**
+ * Checks that a golden batch decodes to its expected records, and that those encode back to the batch. `loadSyncCodecs`
+ * is not needed.
+ */
 export async function checkGoldenBatch(line: GoldenBatchLine): Promise<GoldenResult> {
   const bytes = bytesOfHex(line.hex)
   let decoded = false

@@ -150,7 +150,7 @@ function subjectOf(wanted: WantedSchema, schema: { schema: string; schemaType?: 
   if (subject !== undefined || strategy === 'TOPIC_NAME') return subject ?? `${topic}-${part}`
   const type = schema?.schemaType ?? 'AVRO'
   const names = schema !== undefined && isSchemaType(type) ? recordNames(type, schema.schema) : []
-  // The first name is that of a top-level message, so it shows the package.
+  // The first name is that of a top-level Protobuf message, so its prefix is the schema's package.
   const inPackage = `${names[0]?.replace(/[^.]*$/, '')}${messageType}`
   const name = messageType === undefined ? names[0] : names.includes(inPackage) ? inPackage : messageType
   if (name === undefined) throw new HttpError(400, `${strategy} needs a schema or schema_id of a record with a name`)

@@ -18,7 +18,7 @@ export class RequestBody {
 
   async read(): Promise<Buffer> {
     const { headers } = this.#request
-    // Check the quota even without a body, because the response may be large.
+    // Checks the shared limit on buffered bytes even if the request has no body, because the response may be large.
     this.#services.quotas.bodyBytes.take(0)
     if (!hasBody(this.#request)) return NOTHING
     requireUnencoded(this.#request)

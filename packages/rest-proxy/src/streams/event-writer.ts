@@ -19,7 +19,10 @@ export interface EventWriterOptions {
 }
 
 const CHUNK_CHARACTERS = 64 * 1024
-/** With more partitions, an event id would be larger than its record, so only the last event of each chunk gets one. */
+/**
+ * Up to this many partitions, every event has an id, which lists the offsets of all partitions. With more partitions,
+ * an id would be larger than its record, so only the last event of each chunk gets one.
+ */
 const PARTITIONS_WITH_ALL_IDS = 64
 
 /** Converts records to events and sends them to the client with backpressure. */
@@ -78,7 +81,7 @@ export class EventWriter {
   async #send(events: StreamEvent[]): Promise<void> {
     const { outlet, positions, services } = this.#options
     const last = events.at(-1)!
-    // After a failure the positions may be ahead of what was sent.
+    // A failure event gets no id, because after a failure the positions may be ahead of the records that were sent.
     if (last.name !== 'failure') events[events.length - 1] = { ...last, id: positions.id }
     const stall = services.clock.setTimer(services.limits.stallMs, () => outlet.destroy())
     await outlet.send(events)
@@ -86,7 +89,10 @@ export class EventWriter {
     this.#sentMs = services.clock.monotonicMs()
   }
 
-  /** A filter always sees readable Avro, so its matches may have to be decoded again for the client. */
+  /**
+   * Returns the records that match the stream's filter. The filter always sees Avro in its human-readable form, so
+   * matching records may have to be decoded again in the form that the client requested.
+   */
   async #select(records: readonly ConsumedRecord[]): Promise<readonly ShownRecord[]> {
     const { filter, query } = this.#options
     const isReadable = query.readable === true

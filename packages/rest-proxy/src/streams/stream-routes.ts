@@ -89,7 +89,7 @@ async function outletOf({ request, response, query }: StreamCall): Promise<Outle
   }
   if (query.credit !== undefined)
     throw new HttpError(400, 'credit needs a WebSocket, on which the client can give more')
-  // The last header keeps nginx from buffering.
+  // The `x-accel-buffering` header keeps nginx from buffering the stream.
   const stream = openEventStream(response, { ...protectiveHeaders, 'x-accel-buffering': 'no' })
   // Records have no event name, so that `onmessage` gets them.
   const toEvent = (event: StreamEvent) => (event.name === 'record' ? { id: event.id, data: event.data } : event)

@@ -13,7 +13,7 @@ export interface TopicStreamOptions {
   readonly topic: string
   readonly topicId: unknown
   readonly query: StreamQuery
-  /** Has an offset for each partition that is read. */
+  /** The stream's positions, with an offset for each partition that is read. */
   readonly positions: Positions
   /** Whether the client is resuming from an earlier event. */
   readonly isResumed: boolean
@@ -22,7 +22,10 @@ export interface TopicStreamOptions {
   readonly signal: AbortSignal
 }
 
-/** The maximum number of bytes that `latest` buffers before it sends early or waits for the client. */
+/**
+ * The maximum number of bytes that a stream in `latest` mode (newest record per key) buffers before it sends early or
+ * waits for the client.
+ */
 const GATHERED_BYTES_MAX = 4 * 1024 * 1024
 const GATHER_SLICE_MS = 50
 const RETRY_AFTER_GAP_MS = 100
@@ -31,7 +34,7 @@ const RETRY_AFTER_GAP_MS = 100
 export class TopicStream {
   readonly #options: TopicStreamOptions
   #isCaughtUp = false
-  /** Whether the client may already have keys, and therefore needs tombstones. */
+  /** Whether the client may already have received records for some keys, and therefore needs their tombstones. */
   #mayKnowKeys: boolean
 
   constructor(options: TopicStreamOptions) {
@@ -156,7 +159,7 @@ export class TopicStream {
         if (isFull) await sending
         if (sending === undefined && gathered.bytes > 0 && (isFull || clock.monotonicMs() >= dueMs)) {
           dueMs = clock.monotonicMs() + intervalMs
-          // A failure stays in `sending`, where the next round finds it.
+          // If the send fails, the rejected promise stays in `sending`, and the next loop iteration throws its error.
           sending = writer.records(gathered.takeAll()).then(() => (sending = undefined))
           sending.catch(() => {})
         } else if (sending === undefined) await writer.keepAlive()

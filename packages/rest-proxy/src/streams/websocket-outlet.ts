@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import { acceptWebSocket, type WebSocket } from '@ottla/http-server/websocket'
 import type { Outlet, StreamEvent } from './outlet.ts'
 
-/** Clients send nothing but credit. */
+/** The size limit for a client's WebSocket message. It is small, because clients send only flow control credit. */
 const MESSAGE_BYTES_MAX = 1024
 const [NORMAL_CLOSURE, POLICY_VIOLATION] = [1000, 1008]
 

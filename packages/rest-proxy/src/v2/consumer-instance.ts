@@ -213,7 +213,7 @@ export class ConsumerInstance {
     if (!this.settings.isAutoCommit) return
     this.#committedMs = this.#client.clock.monotonicMs()
     try {
-      // A partition whose position was never found has nothing to commit.
+      // A partition whose position was never resolved has no offset to commit, and is skipped.
       const found = await Promise.allSettled(this.#positionsOf(partitions))
       await this.commit(found.flatMap((one) => (one.status === 'fulfilled' ? one.value : [])))
     } catch (error) {

@@ -125,7 +125,8 @@ export const consumerRoutes = [
       .nullish(),
     result: z.array(z.unknown()),
     async handle(call) {
-      // The API takes the offset of the last record, and Kafka the one after it.
+      // Adds 1 to each offset: the REST API takes the offset of the last consumed record, whereas Kafka stores the
+      // offset of the next one.
       const offsets = call.body?.offsets?.map((one) => ({
         ...one,
         offset: one.offset + 1,

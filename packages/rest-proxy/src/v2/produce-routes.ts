@@ -24,7 +24,7 @@ const INVALID = 422
  */
 const RECORDS_MAX = 100_000
 
-// Strict, because a misspelt `value` would write a tombstone.
+// Unknown fields are rejected, because a misspelt `value` would write a tombstone.
 const recordShape = z.strictObject({
   key: z.unknown().optional(),
   value: z.unknown().optional(),

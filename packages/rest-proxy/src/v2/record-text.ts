@@ -43,7 +43,7 @@ function schemaTextOf(
 ): string | Promise<string> {
   const bytes = record[part]
   if (bytes === null) return 'null'
-  // Many topics have schemas for their values and plain text as keys.
+  // Falls back to plain text for a key without a schema, because many topics use schemas only for their values.
   const orPlain = (text: string | undefined) =>
     text ??
     (part === 'key' ? asString(bytes) : undefined) ??

@@ -8,7 +8,10 @@ const ACLS = `${CLUSTER}/acls`
 
 const { resourceTypes, patternTypes, permissions, operations } = aclWords
 
-/** A schema that parses an API constant, such as `DESCRIBE_CONFIGS`, into the client's word for it. */
+/**
+ * A schema that converts a constant of the REST API, such as `DESCRIBE_CONFIGS`, to the admin client's name for it,
+ * such as `describe-configs`.
+ */
 function word<const Word extends string>(words: readonly Word[]) {
   const constants = words.map(constantOf)
   return z.enum(constants).transform((constant) => words[constants.indexOf(constant)]!)

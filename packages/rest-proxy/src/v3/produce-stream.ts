@@ -12,10 +12,14 @@ import { type Failure, failureOf, type Prepared, prepare, recordShape, send } fr
 const IN_FLIGHT_CHUNKS_MAX = 64
 const IN_FLIGHT_BYTES_MAX = 1024 * 1024
 /**
- * The limit on unsent reports, about 100,000 records. Many clients read nothing until they have sent their entire body.
+ * The size limit for delivery reports that have not been sent to the client, which is enough for about 100,000 records.
+ * Many clients read nothing until they have sent their entire request body.
  */
 const UNSENT_BYTES_MAX = 16 * 1024 * 1024
-/** The quota charged for each unsent report, because a record can be as short as two bytes. */
+/**
+ * The number of bytes that each unsent delivery report counts against the proxy's memory quota. Counting only request
+ * bytes would not be enough, because a record can be as short as two bytes.
+ */
 const REPORT_BYTES = 200
 
 /**

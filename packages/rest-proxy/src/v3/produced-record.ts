@@ -20,7 +20,7 @@ const dataShape = z.strictObject({
   data: z.unknown().optional(),
 })
 
-// Strict, because a misspelt `value` would write a tombstone.
+// Unknown fields are rejected, because a misspelt `value` would write a tombstone.
 export const recordShape = z.strictObject({
   partition_id: count.nullish(),
   headers: z.array(z.strictObject({ name: z.string(), value: z.string().nullish().describe('In base64') })).nullish(),
@@ -55,7 +55,7 @@ export type Failure = z.output<typeof failureShape>
 type Data = z.output<typeof dataShape>
 type Part = 'key' | 'value'
 
-/** A record that is ready to be sent, with what its report will say. */
+/** A record that is ready to be produced, together with the fields of its delivery report. */
 export interface Prepared {
   readonly record: NewRecord & { readonly timestampMs: number }
   readonly key: Report['key']

@@ -66,7 +66,7 @@ export const topicRoutes = [
     path: `${CLUSTER}/topics`,
     summary: 'List topics',
     item: topicShape,
-    // Confluent's list has the parameter in this spelling.
+    // Confluent's endpoint for listing topics spells this parameter in camelCase.
     query: query.extend({ includeAuthorizedOperations: flag.optional() }),
     async list(call) {
       const topics = (await call.client.admin.topics.list()).filter(({ isInternal }) => !isInternal)

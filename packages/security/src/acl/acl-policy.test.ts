@@ -3,7 +3,10 @@ import { expect, it } from 'vitest'
 import { type AclBinding, type AclOperation, aclOperations, bindingOf, describeAcl } from './acl.ts'
 import { AclPolicy } from './acl-policy.ts'
 
-/** `allow User:ann read orders`; a name that ends with `+` is a prefix, and a host may follow. */
+/**
+ * Parses an ACL such as `allow User:ann read orders`. A resource name that ends with `+` is a prefix, and a host may
+ * follow it.
+ */
 function rule(text: string): AclBinding {
   const [permission = '', principal = '', operation = '', name = '', host = '*'] = text.split(' ')
   const pattern = { patternType: name.endsWith('+') ? 'prefixed' : 'literal', resourceName: name.replace('+', '') }

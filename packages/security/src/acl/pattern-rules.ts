@@ -17,7 +17,10 @@ interface ListedRule {
   readonly next: ListedRule | undefined
 }
 
-/** Up to this many ACLs are scanned linearly. A decision is memory-bound, and an index causes more cache misses. */
+/**
+ * A resource pattern with up to this many ACLs is scanned linearly instead of being indexed. Authorization is limited
+ * by memory access, and an index causes more CPU cache misses.
+ */
 const LISTED_MAX = 4
 
 /** The ACLs of one resource pattern. The object doubles as the first node of its linked list. */

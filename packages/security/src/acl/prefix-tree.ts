@@ -2,7 +2,10 @@ interface TreeNode<Value> {
   /** The characters between the parent and this node. */
   label: string
   value: Value | undefined
-  /** The first character of each child's label, in the order of `children`. A map for each node would miss the CPU's cache. */
+  /**
+   * The first character of each child's label, in the order of `children`. A `Map` per node would cause more CPU cache
+   * misses.
+   */
   firsts: string
   children: TreeNode<Value>[]
 }

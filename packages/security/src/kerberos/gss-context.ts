@@ -24,8 +24,8 @@ const ERROR_BITS = 0xffff_0000
 const FLAGS = { mutual: 2, sequence: 8, integrity: 32, anonymous: 64 }
 
 /**
- * Calls that read files or contact the KDC run on libuv's pool, one at a time per side, so that threads stay free for
- * disk I/O.
+ * One mutex for the client side and one for the server side. GSS-API calls that read files or contact the KDC run on
+ * libuv's thread pool, one at a time per side, so that threads stay free for disk I/O.
  */
 const lanes = { client: new Lane(), server: new Lane() }
 

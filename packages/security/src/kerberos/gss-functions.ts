@@ -28,7 +28,7 @@ interface Koffi {
 
 export type GssFunctions = ReturnType<typeof bind>
 
-/** MIT Kerberos. Heimdal's structures differ on some systems. */
+/** The GSS-API library of MIT Kerberos. Heimdal is not used, because its C structures differ on some systems. */
 const LIBRARY = 'libgssapi_krb5.so.2'
 
 let loaded: GssFunctions | undefined

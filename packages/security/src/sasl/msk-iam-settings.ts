@@ -3,7 +3,10 @@ import { SecurityConfigError } from '../security-config-error.ts'
 import type { MskIamLogin } from './msk-iam.ts'
 
 const SUPPORTED = ['awsProfileName', 'awsRoleArn', 'awsRoleSessionName']
-/** These only tune how Amazon's Java library fetches credentials, so the client logs in as the same identity without them. */
+/**
+ * JAAS options that only tune how Amazon's Java library fetches credentials. They can be ignored, because the client
+ * logs in as the same identity without them.
+ */
 const TUNING = ['awsStsRegion', 'awsDebugCreds', 'awsMaxRetries', 'awsMaxBackOffTimeMs', 'awsAddDefaultProviders']
 
 /** Whether a callback handler class is the one of Amazon's Java library for OAUTHBEARER. */

@@ -77,7 +77,10 @@ const tokenLoginOptions: Readonly<Record<string, readonly string[]>> = {
   AWS_MSK_IAM: ['region', 'credentials', 'profile', 'roleArn', 'roleSessionName', 'timeoutMs', 'signer'],
 }
 
-/** These logins work without most of their options, so a misspelt one would change the identity unnoticed. */
+/**
+ * Warns about unknown login options. Some mechanisms work without most of their options, so a misspelt option would
+ * change the client's identity unnoticed.
+ */
 function warnOfUnknownOptions(mechanism: string, options: object, { logger }: SaslWorld): void {
   const known = tokenLoginOptions[mechanism]
   if (known === undefined) return

@@ -61,7 +61,8 @@ export class ScramServer {
     const credential = this.#credential
     if (match === null || credential === undefined) throw this.refusal()
     const [, withoutProof = '', header = '', nonces, proofText = ''] = match
-    // librdkafka before 2.6.1 repeats its own nonce in front. The server's fresh part is still checked in full.
+    // librdkafka before 2.6.1 prepends its client nonce to the combined nonce a second time, so that form is accepted
+    // too. The server's part of the nonce is still checked in full.
     const isSameNonce = nonces === this.#nonces || nonces === this.#clientNonce + this.#nonces
     const isSameLogin = Buffer.from(header, 'base64').toString() === this.#header && isSameNonce
     const proof = Buffer.from(proofText, 'base64')

@@ -57,7 +57,7 @@ async function requestToken(
     const { message, cause } = error as Error
     const problem = `no token from ${url}: ${cause instanceof Error ? cause.message : message}`
     const masked = maskUrlPasswords(problem)
-    // The error of fetch quotes the URL too, so it is not kept if that has a password.
+    // The original `fetch` error also quotes the URL, so it is not kept as the cause if the URL contains a password.
     throw new Error(masked, masked === problem ? { cause: error } : {})
   } finally {
     timer.cancel()

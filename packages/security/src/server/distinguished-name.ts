@@ -69,7 +69,7 @@ function objectIdOf(bytes: Buffer): string {
     arcs.push(arc)
     arc = 0n
   }
-  // The first number holds two arcs.
+  // The first encoded number of an object identifier holds its first two arcs.
   const [both = 0n, ...rest] = arcs
   const first = both < 80n ? both / 40n : 2n
   return [first, both - first * 40n, ...rest].join('.')

@@ -4,7 +4,10 @@ import { compileRulePattern, inLetterCase } from './rule-pattern.ts'
 
 const SETTING = 'sasl.kerberos.principal.to.local.rules'
 const RULE = /^RULE:\[([12]):([^\]]*)\](?:\(([^)]*)\))?(?:s\/([^/]*)\/([^/]*)\/(g)?)?\/?([LU])?$/
-/** A name with an escaped separator does not match, so that it cannot pass for another. */
+/**
+ * Matches a Kerberos principal. A name with an escaped `/` or `@` does not match, so that it cannot be mistaken for
+ * another principal.
+ */
 const PRINCIPAL = /^([^/@\\]+)(?:\/([^/@\\]+))?@([^/@\\]+)$/
 
 /**

@@ -14,7 +14,10 @@ export interface SaslStep {
   readonly reply: Uint8Array
   /** Present when the login is complete. */
   readonly identity?: SaslIdentity
-  /** Why the reply rejects the credential. The login has failed for this reason if the client disconnects now. */
+  /**
+   * Set if the server's reply rejects the credential. If the client disconnects after that reply, the login has failed
+   * with this error.
+   */
   readonly rejection?: KafkaError
 }
 

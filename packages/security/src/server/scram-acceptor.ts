@@ -12,7 +12,10 @@ export interface ScramAccount {
 export type ScramLookup = (request: ScramRequest) => ScramAccount | Promise<ScramAccount>
 
 const NONCE_BYTES = 16
-/** Real messages have a few hundred bytes. The server keeps the first one until the login ends. */
+/**
+ * The size limit for a SCRAM message. Real messages have a few hundred bytes, and the server keeps the client's first
+ * message in memory until the login ends.
+ */
 const MESSAGE_BYTES_MAX = 8 * 1024
 
 export class ScramAcceptor implements SaslAcceptor {

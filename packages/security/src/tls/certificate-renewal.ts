@@ -7,7 +7,10 @@ export interface RenewalProblem {
   readonly retryAtMs: number
 }
 
-/** Why `after` must not replace `before`: peers accept the old certificate now, and would reject the new one. */
+/**
+ * Returns the reason why certificate `after` must not replace `before`, if there is one: peers accept the old
+ * certificate now, but would reject the new one.
+ */
 export function findRenewalProblem(
   before: TlsIdentity | undefined,
   after: TlsIdentity | undefined,

@@ -1,4 +1,4 @@
-/** What a store holds, whichever format it has. */
+/** The certificates and private keys in a key store of any format. */
 export interface StoreContent {
   /** The certificates in DER. */
   readonly certificates: readonly Uint8Array[]

@@ -36,8 +36,8 @@ export class TlsSource {
   #options: Promise<TlsClientOptions> | undefined
 
   /**
-   * `onUnreadable` is called if changed files cannot be used; the old content then stays in use. With `clock`, that includes a
-   * certificate that is not valid now.
+   * `onUnreadable` is called if changed files cannot be used; the old content then stays in use. If `clock` is given, a
+   * certificate that is outside its validity period also counts as unusable.
    */
   constructor(
     settings: TlsSettings,

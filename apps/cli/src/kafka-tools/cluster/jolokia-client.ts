@@ -6,7 +6,7 @@ export interface JolokiaAccess {
   /** A JMX service URL, of which only the host and port are used, or the HTTP URL of a Jolokia agent. */
   readonly url: string
   readonly isTls: boolean
-  /** `user=password` */
+  /** The credentials for the Jolokia endpoint, as `user=password`. */
   readonly login: string | undefined
 }
 

@@ -150,7 +150,8 @@ async function fetchFrom(
     partitions: ones.map(({ partition, offset }) => ({ partition, fetchOffset: offset, partitionMaxBytes })),
   }))
   try {
-    // A broker that was down at the start is not in the metadata.
+    // Refreshes the metadata if the broker is missing from it, which happens if the broker was down when the tool
+    // started.
     if (!client.metadata.brokers.has(brokerId)) await client.cluster.refresh({ topics: [] })
     const connection = await client.cluster.connection(brokerId, 'fetch:verification')
     const request = { replicaId: DEBUGGING_REPLICA_ID, maxWaitMs, minBytes: 1, maxBytes: RESPONSE_BYTES, topics }

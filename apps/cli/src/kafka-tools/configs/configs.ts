@@ -83,8 +83,9 @@ function runKafkaConfigs(options: KafkaConfigsOptions): Promise<void> {
 }
 
 /**
- * Picks the part of a user and client pair that Kafka names in its output: the first `--entity-type`, otherwise a named
- * part before a default, and the client before the user.
+ * For a quota entity with both a user and a client id, picks the one that kafka-configs names in its output. That is
+ * the first `--entity-type`, if that flag was used. Otherwise a specific name is preferred to a default, and the client
+ * id to the user.
  */
 function reportedPart(parts: readonly EntityPart[], { entityFlags }: ConfigsOptions): EntityPart {
   if (entityFlags.some(({ flag }) => flag === 'entity-type')) return parts[0]!

@@ -60,7 +60,7 @@ async function consume(client: Client, sorted: SettingsByOwner, options: Options
     const offsets = records.map(({ offset }) => offset)
     await emit('records_consumed', summaryOf(topic, records[0]!.partition, offsets))
     for (const record of records) record.accept()
-    // `onAcknowledged` has printed the failure.
+    // A failed commit is ignored here, because `onAcknowledged` has already printed the failure.
     if (options.acknowledgementMode === 'sync') await consumer.commit().catch(() => undefined)
   }
   await consumer.close()

@@ -27,8 +27,8 @@ export function isTrue(settings: ReadonlyMap<string, string>, name: string): boo
 }
 
 /**
- * Runs `work` until Ctrl-C or SIGTERM, then sets the exit code to 130 or 143, like a JVM. A second signal later on ends
- * the process.
+ * Runs `work` until Ctrl-C or SIGTERM, then sets the exit code to 130 or 143, like a JVM. A second signal ends the
+ * process, unless it immediately follows the first.
  */
 export async function untilSignal(work: (stop: AbortSignal) => Promise<void>): Promise<void> {
   const stop = new AbortController()
