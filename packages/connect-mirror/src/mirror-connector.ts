@@ -30,7 +30,8 @@ export interface MirrorDefinition<Config extends FlowConfig> {
   /** The fields of a source partition in the offset store, with their JavaScript types. */
   readonly partitionFields: Readonly<Record<string, 'string' | 'number'>>
   /**
-   * Prepares the target cluster and returns each task's specific settings. Calling `retrySoon` schedules another call.
+   * Prepares the target cluster and returns each task's specific settings. Calling `retrySoon` schedules another call
+   * of `plan`.
    */
   plan(flow: Flow<Config>, tasksMax: number, retrySoon: () => void): Promise<readonly Properties[]>
   periodicJobs?(flow: Flow<Config>, replan: () => void): readonly PeriodicJob[]
@@ -45,7 +46,8 @@ export function mirrorConnector<Def extends ConfigDef>(
   definition: MirrorDefinition<ConfigOf<Def> & FlowConfig>,
 ): SourcePlugin {
   const parse = (properties: Properties) => parseConfig(def, properties) as ConfigOf<Def> & FlowConfig
-  // The worker passes one context object to `watch` and to all later calls of `taskConfigs`.
+  // The connectors whose latest `plan` call asked for a retry, identified by their context objects. The worker passes
+  // the same context object to `watch` and to all later calls of `taskConfigs`.
   const incompletePlans = new WeakSet<object>()
   return {
     kind: 'source',

@@ -166,7 +166,7 @@ export type TopicConfig = FlowConfig & ConfigOf<typeof topicSettings>
 export type SourceConfig = ConfigOf<typeof sourceConfig>
 export type CheckpointConfig = ConfigOf<typeof checkpointConfig>
 
-/** An interval of 0 must not become a busy loop. */
+/** The minimum interval of a periodic job, so that a configured interval of 0 does not cause a busy loop. */
 const INTERVAL_MIN_MS = 100
 
 /**

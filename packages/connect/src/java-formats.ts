@@ -1,4 +1,7 @@
-/** Connect's errors for the formats of `@ottla/java-compat`. The worker reports an error by its class and its `javaClass`. */
+/**
+ * Wraps the date and regex parsers of `@ottla/java-compat` so that they throw Connect's errors. The worker needs those,
+ * because it reports an error by its class and its `javaClass`.
+ */
 import { type PatternPart, parseDatePattern } from '@ottla/java-compat/dates'
 import { JavaFormatError, JavaPattern as Pattern } from '@ottla/java-compat/regex'
 import { ConfigError, ConnectError } from './errors.ts'

@@ -1,4 +1,4 @@
-/** The strings and bytes of `BigDecimal` and `BigInteger`. */
+/** Converts numbers to and from the string and byte formats of Java's `BigDecimal` and `BigInteger`. */
 
 /** The exact number `unscaled` × 10^-`scale`: 12.34 is 1234 with scale 2. Connect's `Decimal` has this shape. */
 export interface DecimalParts {

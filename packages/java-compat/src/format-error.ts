@@ -1,4 +1,4 @@
-/** A date pattern, zone id, regular expression or replacement is not valid. */
+/** Thrown for an invalid date pattern, zone ID, regular expression or replacement string. */
 export class JavaFormatError extends Error {
   /** The exception that Java throws in this case. Connect reports it in dead letter headers. */
   readonly javaClass: string

@@ -34,18 +34,23 @@ export function shortestFloat(value: number): number {
   const float = Math.fround(value)
   if (float === 0 || !Number.isFinite(float)) return float
   if (float < 0) return -shortestFloat(-float)
-  // A normal float preserves six digits, so rounding to six also finds every shorter form.
+  // Start at six digits for a normal (not subnormal) float. It always preserves six digits, so if a shorter decimal
+  // identifies the float, rounding to six digits yields that decimal.
   for (let digits = float < FLOAT_MIN_NORMAL ? 2 : 6; ; digits++) {
     const closest = Number(float.toPrecision(digits))
     if (Math.fround(closest) === float) return closest > float ? breakTie(float, digits, closest) : closest
-    // The rounding interval of a power of two is wider above it than below, so the farther neighbour may still fit.
+    // The range of decimals that round to a power of two is wider above it than below. If the closest decimal is below
+    // and does not round back to the float, the next decimal above still might.
     if (closest > float || !Number.isInteger(Math.log2(float))) continue
     const above = Number((closest + 10 ** (Math.floor(Math.log10(closest)) - digits + 1)).toPrecision(digits))
     if (Math.fround(above) === float) return above
   }
 }
 
-/** JavaScript rounds a tie up. Java rounds it to the even digit. */
+/**
+ * Applies Java's rule when a float is exactly halfway between two decimals: Java picks the one with the even last
+ * digit, whereas JavaScript rounds up.
+ */
 function breakTie(float: number, digits: number, roundedUp: number): number {
   const longer = float.toExponential(digits)
   if (!/[02468]5e/.test(longer) || Number(longer) !== float) return roundedUp

@@ -36,7 +36,7 @@ export function parseProperties(text: string): Properties {
   return { entries, repeated: [...repeated], malformed: [...malformed] }
 }
 
-/** A file that `parseProperties`, and Java, read back as the same entries. */
+/** Formats entries as a `.properties` file that both `parseProperties` and Java read back as the same entries. */
 export function formatProperties(
   entries: Iterable<readonly [string, string]>,
   comments: readonly string[] = [],
@@ -70,7 +70,10 @@ function splitEntry(line: string): { key: string; value: string } {
   return { key: unescaped(key), value: unescaped(value) }
 }
 
-/** Skips complete escapes, so that an escaped backslash does not start a new one. */
+/**
+ * Matches a string that has a `\u` without four hex digits. Complete escapes are skipped, so that an escaped backslash
+ * does not start a new escape.
+ */
 const MALFORMED = /^(?:[^\\]|\\[^u]|\\u[0-9a-fA-F]{4})*\\u(?![0-9a-fA-F]{4})/s
 
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' }

@@ -4,7 +4,7 @@ export { JavaFormatError }
 
 const DAY_MS = 86_400_000
 const CACHED_DAYS_MAX = 50_000
-/** Intl accepts only the range of a Date. */
+/** The largest instant that `Intl` accepts, which is the limit of a Date. */
 const INSTANT_MS_MAX = 8.64e15
 
 /**
@@ -111,7 +111,7 @@ function lookUpDay(format: Intl.DateTimeFormat, day: number): number | DayOffset
   const beforeMs = lookUp(format, low)
   const afterMs = lookUp(format, high)
   if (beforeMs === afterMs) return beforeMs
-  // Offsets change at a full second.
+  // Stop the binary search at one second, because a zone's offset changes only on a full second.
   while (high - low > 1000) {
     const middle = low + Math.floor((high - low) / 2000) * 1000
     if (lookUp(format, middle) === beforeMs) low = middle

@@ -1,7 +1,8 @@
 /**
- * Filters see Avro values in their readable form. These two adapters let a filter written for Avro's JSON encoding
- * match the same records: `value.note.string` refers to a union wrapper that the readable form lacks, and `value.at >
- * 1700000000000` compares a readable time with a number.
+ * Adapters for record filters on Avro data. Filters see Avro values in their readable form, in which unions have no
+ * wrapper object and times are ISO 8601 strings. The two adapters let a filter written for Avro's standard JSON
+ * encoding match the same records. One supports `value.note.string`, which refers to a union wrapper. The other
+ * supports `value.at > 1700000000000`, which compares a time with a number.
  */
 
 /** The name of the function that `withStoredNumbers` inserts into an expression. */
@@ -35,7 +36,8 @@ const STRING_BEFORE = new RegExp(String.raw`["'\x60]\s*\+\s*(?:${OPERAND}\s*(?:\
  * arithmetic goes through `STORED_NUMBER`.
  */
 export function withStoredNumbers(expression: string): string {
-  // A Date that the expression converts to a string is meant to be compared with the readable form.
+  // A comparison with a Date counts as numeric, unless the expression converts Dates to strings. Such a string is meant
+  // to be compared with the record's ISO 8601 string.
   const date = /toISOString|toJSON/.test(expression) ? '' : String.raw`|Date\.|new Date`
   const numberAfter = new RegExp(
     String.raw`^\s*(?:${COMPARISON}[\s(+]*(?:-?\d|timestamp\b${date})|[-*%](?![-=])|[+/]\s*\d)`,
@@ -58,9 +60,10 @@ export function withStoredNumbers(expression: string): string {
 }
 
 /**
- * Source that runs in the script engine and returns `storedNumber` and `select`. `select(names, texts)` makes the next
- * record's union branch names act as properties that return the value itself. They are defined on `Object.prototype`,
- * so strings and numbers have them too and `===` still works.
+ * JavaScript source that runs in the script engine and returns the functions `storedNumber` and `select`.
+ * `select(names, texts)` turns the next record's union branch names into properties that return the value itself, so
+ * that `value.note.string` equals `value.note`. The properties are defined on `Object.prototype`, so strings and
+ * numbers have them too and `===` still works.
  */
 export const AVRO_ADAPTER = String.raw`(() => {
   "use strict"

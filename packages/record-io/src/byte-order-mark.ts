@@ -26,8 +26,8 @@ export class ByteOrderMark {
     if (head.subarray(0, 3).equals(utf8Mark)) return head.subarray(3)
     const encoding =
       head[0] === 0xff && head[1] === 0xfe ? 'utf-16le' : head[0] === 0xfe && head[1] === 0xff ? 'utf-16be' : ''
-    // UTF-16 text has a zero byte by the end of its first line. Without one, the data only happens to start like a
-    // mark.
+    // Real UTF-16 text has a zero byte by the end of its first line. If there is none, the input's first bytes only
+    // happen to look like a byte-order mark.
     if (encoding === '' || !head.includes(0)) return head
     this.#decoder = new TextDecoder(encoding, { fatal: true })
     return this.#decoded(head)

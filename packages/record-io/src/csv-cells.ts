@@ -24,7 +24,7 @@ const FORMULA = /^\s*[=+\-@]|^[\t\r]/
 export function cellOf(bytes: Uint8Array | null): readonly [cell: string, encoding: string] {
   if (bytes === null) return ['', 'null']
   const buffer = bufferOf(bytes)
-  // Uses hex, because Base64 can start with `+` like a formula.
+  // Encode binary data as hex, because Base64 can start with `+`, which a spreadsheet would evaluate as a formula.
   if (!isUtf8(buffer) || buffer.includes(0)) return [buffer.toString('hex'), 'hex']
   const text = buffer.toString()
   return FORMULA.test(text) && !/^-\d+(\.\d+)?$/.test(text) ? [`'${text}`, 'escaped'] : [text, 'text']

@@ -13,7 +13,10 @@ export interface CsvOptions extends RowOptions {
   readonly encoding?: string
 }
 
-/** About twice the largest record that the producer accepts, since hex doubles the size. */
+/**
+ * The maximum length of a CSV row. It is about twice the size of the largest record that the producer accepts, because
+ * hex encoding doubles the size.
+ */
 const ROW_CHARACTERS_MAX = 500 * 1024 * 1024
 const HEADER_CHARACTERS_MAX = 1024 * 1024
 const DELIMITERS = [',', ';', '\t', '|']

@@ -4,15 +4,15 @@ const textOf = (bytes: Uint8Array | null) => (bytes === null ? null : bufferOf(b
 const hexOf = (bytes: Uint8Array | null) => (bytes === null ? null : bufferOf(bytes).toString('hex'))
 
 /**
- * Returns a key or value as text. Avro uses its JSON encoding, so that a text search does not depend on the display
- * form.
+ * Returns a key or value as text. Avro data is returned in Avro's standard JSON encoding, so that a text search does
+ * not depend on how the record is displayed.
  */
 const unparsed = (record: ShownRecord, part: 'key' | 'value') =>
   record.avro?.standardJson(part) ?? record[`${part}Json`] ?? textOf(record[part])
 
 /**
- * Returns a key or value for the engine to parse. A decoded string is wrapped in an array, which tells the engine not
- * to parse it again.
+ * Returns a key or value for the script engine to parse. A string that a schema has already decoded is wrapped in an
+ * array, which tells the engine not to parse it again.
  */
 function parsable(record: ShownRecord, part: 'key' | 'value', expression: string): string | null | [string] {
   const json = record[`${part}Json`]
@@ -56,7 +56,10 @@ export const VARIABLE_NAMES: readonly string[] = Object.keys(variables)
 export interface FilterInput extends Pick<ShownRecord, 'topic' | 'partition' | 'offset'> {
   /** A JSON array with the value of each variable that the expression uses. */
   readonly json: string
-  /** For readable Avro, the record's unwrapped union branches that the expression mentions. */
+  /**
+   * The names of the Avro union branches that the expression mentions and that the record's displayed JSON shows
+   * without their wrapper object.
+   */
   readonly avroBranches?: readonly string[] | undefined
 }
 

@@ -27,9 +27,14 @@ export type FilterAnswer =
   | { readonly verdicts: readonly boolean[]; readonly failures: FilterFailures; readonly tookMs: number }
   | { readonly problem: string; readonly isUsage: boolean }
 
-/** The watchdog restarts after this much work, so that its timeout applies to roughly one record. */
+/**
+ * The watchdog timer is restarted after this much filtering time, so that its timeout applies to roughly one record.
+ */
 const SLICE_MS = 20
-/** The engine cannot interrupt its own built-in functions, so Node terminates them after this time. */
+/**
+ * The watchdog timeout. The script engine cannot interrupt its own built-in functions, so Node terminates them after
+ * this time.
+ */
 const WATCHDOG_MS = 2_000
 
 const nowMs = () => process.uptime() * 1_000

@@ -18,8 +18,8 @@ export interface GuardedFilterOptions {
 }
 
 /**
- * Limits for one message to the thread: the estimated work, based on earlier records, the record count and the text
- * size.
+ * Limits for one batch of records sent to the filter thread: its run time as estimated from earlier records, its record
+ * count and its text size.
  */
 const PORTION_MS = 50
 const PORTION_RECORDS_MAX = 2_000

@@ -1,6 +1,9 @@
 import { InputError } from './user-errors.ts'
 
-/** Longer than any record that a broker accepts, but small enough to hold in memory. */
+/**
+ * The maximum length of an input line. It is longer than any record that a broker accepts, but small enough to hold in
+ * memory.
+ */
 const LINE_BYTES_MAX = 256 * 1024 * 1024
 const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d

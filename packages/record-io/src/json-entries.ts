@@ -7,8 +7,8 @@ import { isExport, keyIndexOf, keyOfJson, type RowOptions } from './row-records.
 import { UsageError } from './user-errors.ts'
 
 /**
- * Returns a function that parses each line of a JSON lines file. The first line determines whether the file is an
- * export.
+ * Returns a function that parses each line of a JSON lines file. The first line determines whether the lines are
+ * exported Kafka records or plain rows.
  */
 export function jsonLineReader(options: RowOptions): (line: Buffer) => RecordToProduce | undefined {
   let isExported: boolean | undefined

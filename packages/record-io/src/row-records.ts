@@ -9,14 +9,14 @@ export interface Entry {
 
 export interface RowOptions {
   /**
-   * `records` means that the file is an export; `rows` turns each row into a JSON value. By default, it is inferred
-   * from the columns.
+   * How to read the file. `records` treats it as exported Kafka records, and `rows` turns each row into the JSON value
+   * of a record. By default, this is inferred from the columns.
    */
   readonly as?: 'records' | 'rows'
   readonly keyColumn?: string
 }
 
-/** Whether a file with these columns is an export. */
+/** Whether a file with these columns holds exported Kafka records rather than plain rows. */
 export function isExport(columns: readonly string[], { as, keyColumn }: RowOptions): boolean {
   if (as === 'records' && !columns.includes('value') && !columns.includes('payload')) {
     throw new UsageError(`--as records needs a column named value; the file has ${columns.join(', ')}`)

@@ -21,9 +21,15 @@ export const FILTER_LIMITS: FilterLimits = { timeMs: 1_000, memoryBytes: 256 * 1
 const PAGE_BYTES = 64 * 1024
 /** The initial memory size that the engine's WebAssembly build requires. */
 const INITIAL_PAGES = 256
-/** Small enough that the engine detects infinite recursion before Node's own stack overflows. */
+/**
+ * The script engine's stack size. It is small enough that the engine detects infinite recursion before Node's own stack
+ * overflows.
+ */
 const STACK_BYTES = 128 * 1024
-/** The engine holds several copies of a record: as it was passed, as text, and parsed. */
+/**
+ * The number of copies of a record that the script engine holds in memory, such as the record as it was passed, as
+ * text, and parsed.
+ */
 const COPIES_OF_RECORD = 4
 
 declare const WebAssembly: { Memory: new (limits: { initial: number; maximum: number }) => never }

@@ -9,7 +9,10 @@ export interface JsonTexts {
 }
 
 export interface ReadableAvro {
-  /** The union branches that are shown without their wrapper. */
+  /**
+   * The names of the union branches whose values are shown directly, without the wrapper object that Avro's JSON
+   * encoding puts around them.
+   */
   readonly branches: readonly string[]
   /** Returns the key or value in Avro's JSON encoding, or `undefined` if it is not Avro. */
   standardJson(part: 'key' | 'value'): string | undefined

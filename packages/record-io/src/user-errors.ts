@@ -1,5 +1,5 @@
-/** The user's request is invalid, for example an option, an expression or a line of input. */
+/** Thrown if the user's request is invalid, for example an option, an expression or a line of input. */
 export class UsageError extends Error {}
 
-/** The data or resource to work on cannot be read or used. */
+/** Thrown if the data or resource to work on cannot be read or used. */
 export class InputError extends Error {}

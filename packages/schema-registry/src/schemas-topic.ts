@@ -50,7 +50,7 @@ export class SchemasTopic {
       isolationLevel: 'read_uncommitted',
       apply,
       logger,
-      // The leader would assign ids from an incomplete state.
+      // Do not skip an invalid record, because the leader would then assign schema IDs from an incomplete state.
       stopsAtInvalidRecord: true,
     })
   }
@@ -112,8 +112,8 @@ export class SchemasTopic {
 }
 
 /**
- * Creates or checks the topic. It must be compacted, or schemas would be lost, and have one partition, or their order
- * would be.
+ * Creates or checks the topic. It must be compacted, or schemas would be lost. It must have exactly one partition, or
+ * the order of its records would be lost.
  */
 async function prepareTopic(options: SchemasTopicOptions): Promise<Uuid | undefined> {
   const { client, topic } = options
@@ -145,7 +145,10 @@ async function createTopic(options: SchemasTopicOptions): Promise<boolean> {
   throw refusal(created.error, `There is no topic ${topic}, and it cannot be created; ${advice}`)
 }
 
-/** If a whole platform starts at once, the first broker responds before the others have registered. */
+/**
+ * Chooses the replication factor of a new topic. If one is configured, waits for that many brokers: when all services
+ * start at once, the first broker responds before the others have registered.
+ */
 async function chooseReplicationFactor({
   client,
   topic,

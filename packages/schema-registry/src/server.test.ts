@@ -12,7 +12,7 @@ const start = () =>
   SchemaRegistryServer.start({ ...kafka.platform, client, listeners: [{ host: '127.0.0.1', port: 0 }] })
 
 beforeAll(async () => {
-  // Otherwise a new group would wait for more members.
+  // Disable the initial rebalance delay, or the new group would wait for more members.
   kafka = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
   client = await connect({ bootstrapServers: kafka.bootstrap })
   registry = await start()

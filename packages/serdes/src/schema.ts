@@ -69,10 +69,10 @@ export interface ReferencedSchema extends SchemaReference {
   readonly isRemote?: boolean
 }
 
-/** The schema is invalid. The message has the location and suggests a fix. */
+/** Thrown for an invalid schema. The message has the location and suggests a fix. */
 export class InvalidSchemaError extends Error {}
 
-/** The schema refers to another schema that is not among its references. */
+/** Thrown if a schema refers to another schema that is not among its references. */
 export class UnknownSchemaError extends InvalidSchemaError {
   /** The URI of the missing schema. */
   readonly address: string
@@ -83,5 +83,5 @@ export class UnknownSchemaError extends InvalidSchemaError {
   }
 }
 
-/** Two schemas are too large or too deeply nested to be compared. */
+/** Thrown if two schemas are too large or too deeply nested to be compared. */
 export class TooManyTypesError extends Error {}

@@ -131,7 +131,8 @@ export class CdcTask implements SourceTask {
         `the slot ${settings['slot.name']} is gone, and with it the changes since the stored offset. Reset the connector's offsets to take a new snapshot`,
       )
     }
-    // A new slot, or a new snapshot, starts at the slot's position.
+    // Ignore the stored offset if the slot is new or a snapshot is about to be taken. Streaming then starts at the
+    // slot's position.
     if (!exists || snapshot !== undefined) this.#offset = undefined
     await slot.checkNotAhead(this.#offset?.commitLsn ?? 0n)
     await ensurePublication(client, settings)
@@ -141,8 +142,8 @@ export class CdcTask implements SourceTask {
         'the publication has no table that the settings capture',
       )
     }
-    // Keep an existing slot. Its changes overlap with the snapshot, but they are the only record of rows deleted in the
-    // meantime.
+    // Keep an existing slot when taking a snapshot. The slot's changes overlap with the snapshot, but only those
+    // changes show which rows were deleted since the slot was last read.
     if (exists) await snapshot?.begin()
     else await slot.create(this.#options, this.#context.signal, async (exported) => snapshot?.begin(exported))
     this.#reliesOnSlot = true

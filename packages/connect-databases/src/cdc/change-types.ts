@@ -55,7 +55,7 @@ function numberReader({ name, modifier }: PostgresType, settings: CdcSettings): 
     case 'money': {
       const scale = settings['money.fraction.digits']
       const { schema, read } = decimalReader({ scale }, settings)
-      // Money is formatted with the symbols and separators of the server's locale.
+      // PostgreSQL formats `money` values with the symbols and separators of the server's locale.
       const amount = (text: string) =>
         new Decimal(BigInt(text.replace(/\D/g, '')) * (/[-(]/.test(text) ? -1n : 1n), scale)
       return reader(schema, (text) => read(amount(text).toPlainString()))

@@ -156,7 +156,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
   it('resumes after any record, including within a COPY and between a delete and its tombstone', async () => {
     await sql('CREATE TABLE resumed (id int PRIMARY KEY); INSERT INTO resumed VALUES (0)')
     const task = await start('resumed')
-    // The first transaction writes first and commits last.
+    // Two transactions overlap: the one that writes first commits last.
     await sql(`BEGIN; COPY resumed FROM STDIN;\n1\n2\n3\n\\.\nPREPARE TRANSACTION 'late'; INSERT INTO resumed VALUES (9); COMMIT PREPARED 'late';
       DELETE FROM resumed WHERE id = 0`)
     const all = await take(task, 7)

@@ -22,7 +22,7 @@ export const postgresCdc = defineSource({
         throw new ConnectError('the server of a partition has to be topic.prefix')
       parseCdcOffset(offset)
     }
-    // The replication slot keeps its own position, which this change does not move.
+    // Altering the stored offset does not move the replication slot, which keeps its own position.
     return false
   },
   start: (settings, context) => {

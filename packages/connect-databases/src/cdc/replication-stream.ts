@@ -46,7 +46,8 @@ export class ReplicationStream {
     this.#client = client
     this.#safe = safe
     this.#timer = setInterval(() => this.#tick(statusIntervalMs), statusIntervalMs).unref()
-    // The driver passes what the server sends to an object of this shape, as it does for COPY.
+    // The PostgreSQL driver accepts a query object with these handlers, and passes the server's messages to them, as it
+    // does for COPY.
     const query = {
       submit: (connection: unknown) => (connection as { query(text: string): void }).query(command),
       handleCopyData: ({ chunk }: { chunk: Buffer }) => this.#receive(chunk),

@@ -32,7 +32,7 @@ export class MysqlConnection implements Connection {
   readonly #driver: Driver
   readonly #areZeroDatesNull: boolean
   #failure: SqlError | undefined
-  /** Wakes the pending call. It is needed because the driver does not invoke callbacks after `destroy`. */
+  /** Wakes the call that is waiting for the driver. The driver itself does not invoke callbacks after `destroy`. */
   #interrupt: (() => void) | undefined
 
   static async open(options: ConnectionOptions): Promise<Connection> {

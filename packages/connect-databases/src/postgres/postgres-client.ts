@@ -108,7 +108,8 @@ interface DriverError {
 export function postgresError(cause: unknown, prefix = ''): SqlError {
   if (cause instanceof SqlError) return new SqlError(prefix + cause.message, { kind: cause.kind, code: cause.code })
   const { severity, code, detail, hint, where } = cause as DriverError
-  // "Failing row contains ..." would copy the whole row into logs and statuses.
+  // Omit the detail of NOT NULL and CHECK violations. Its "Failing row contains ..." text would copy the whole row into
+  // logs and statuses.
   const more = [code === '23502' || code === '23514' ? undefined : detail, hint].filter(Boolean).join(' ')
   const parameter = /\$(\d+)/.exec(code?.startsWith('22') ? (where ?? '') : '')?.[1]
   return new SqlError(`${prefix}${messageOf(cause)}${more && ` (${more})`}`, {

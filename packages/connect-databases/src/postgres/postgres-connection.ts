@@ -20,7 +20,10 @@ const TABLES = `SELECT n.nspname, c.relname, current_database(), CASE c.relkind 
   WHERE c.relkind IN ('r', 'v', 'p', 'm', 'f') AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema'
   ORDER BY 1, 2`
 
-/** Each prepared statement holds memory in the server until the connection ends. */
+/**
+ * The maximum number of prepared statements per connection. Each one holds memory in the server until the connection
+ * ends.
+ */
 const PREPARED_MAX = 32
 const COUNTED_MAX = 64
 

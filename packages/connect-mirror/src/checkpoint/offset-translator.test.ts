@@ -13,7 +13,7 @@ test('a group skips no record, regardless of gaps and duplicates in the two logs
       const copies: { upstreamOffset: number; downstreamOffset: number }[] = []
       let index = -1
       for (const { upstream, gap, isSynced } of steps) {
-        // A restart reads some records again.
+        // A step whose `upstream` is below -17 simulates a task restart, which copies some records again.
         index = upstream < -17 ? Math.max(0, index + upstream) : index + 1
         source[index] ??= (source.at(-1) ?? 0) + 1 + Math.max(0, upstream)
         const copy = {

@@ -2,7 +2,7 @@ import type { TopicPartition } from '@ottla/client'
 import type { OffsetSync } from '../records.ts'
 
 interface History {
-  /** The syncs, in ascending order of both offsets. */
+  /** The offset syncs, in ascending order of both source offset and target offset. */
   syncs: OffsetSync[]
   thinAt: number
 }
@@ -37,8 +37,8 @@ export class OffsetTranslator {
   translate(partition: TopicPartition, upstreamOffset: number): number | undefined {
     const sync = this.#histories.get(idOf(partition))?.syncs.findLast((one) => one.upstreamOffset <= upstreamOffset)
     if (sync === undefined) return undefined
-    // Compaction and transaction markers leave gaps in both logs, so the distance from the sync cannot be added to the
-    // target offset.
+    // Compaction and transaction markers leave gaps in both logs, so N offsets past the sync in the source are not
+    // always N offsets past it in the target. Advance by at most one.
     return sync.downstreamOffset + (upstreamOffset === sync.upstreamOffset ? 0 : 1)
   }
 

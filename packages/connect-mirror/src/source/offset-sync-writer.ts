@@ -35,7 +35,8 @@ export class OffsetSyncWriter {
 
   copied(progress: CopyProgress, upstreamOffset: number, downstreamOffset: number): void {
     const { syncedOffset } = progress
-    // One of the topics was truncated or recreated, so earlier syncs are no longer valid.
+    // An offset that does not advance means that the source or remote topic was truncated or recreated, so earlier
+    // offset syncs are no longer valid.
     const hasRewound = upstreamOffset <= progress.upstreamOffset || downstreamOffset <= progress.downstreamOffset
     progress.upstreamOffset = upstreamOffset
     progress.downstreamOffset = downstreamOffset

@@ -124,7 +124,8 @@ export class ReplicationTask implements SourceTask {
     for (const one of this.#byName.values()) {
       const id = metadata.topic(one.topic)?.id
       if (id === undefined) continue
-      // Seeking to offset 0 needs no request. If that offset has been deleted, `auto.offset.reset` applies.
+      // A changed topic ID means that the topic was recreated, so seek to offset 0, which needs no request to the
+      // broker. If that offset has been deleted, `auto.offset.reset` applies.
       if (id !== (one.topicId ?? id)) {
         await this.#consumer.seek(one, 0)
         recreated.add(one.topic)

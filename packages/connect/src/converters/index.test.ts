@@ -33,7 +33,10 @@ const order = {
 const orderJson =
   '{"type":"struct","fields":[{"type":"int64","optional":false,"field":"id"},{"type":"double","optional":false,"field":"price"},{"type":"string","optional":true,"default":"none","field":"note"}],"optional":false,"name":"Order"}'
 
-/** Values and the bytes that Java's converters write for them and read them from. */
+/**
+ * Test cases that pair a value with its bytes. Java's converters write the value as those bytes, and read the bytes as
+ * that value.
+ */
 const bothWays: readonly Case[] = [
   [
     'a struct in an envelope',

@@ -72,7 +72,7 @@ export function encodingOf(name: string): Encoding {
     const characters = new TextDecoder(name).decode(allBytes)
     if (characters.length === 256) return singleByte(characters)
   } catch {
-    // TextDecoder does not support the encoding either, so the error below is thrown.
+    // TextDecoder does not support this encoding. Fall through to the error below.
   }
   throw new ConnectError(`${JSON.stringify(name)} is not an encoding that is supported`, {
     javaClass: 'org.apache.kafka.common.errors.SerializationException',

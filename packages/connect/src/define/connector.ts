@@ -68,8 +68,8 @@ export interface SourcePlugin extends ConnectorPlugin {
   /** Whether tasks use `context.transaction`, as `transaction.boundary=connector` demands. */
   definesTransactions?(properties: Properties): boolean
   /**
-   * Validates offsets that a user sets or resets, and throws to reject them. Return true if nothing else must be
-   * changed manually.
+   * Validates offsets that a user sets or resets, and throws to reject them. Returns true if the user does not also
+   * have to change offsets manually in the external system.
    */
   alterOffsets?(properties: Properties, offsets: readonly PlaceOffset[], context?: ConnectorContext): Promise<boolean>
 }
@@ -81,7 +81,7 @@ export interface SinkPlugin extends ConnectorPlugin {
   startTask(properties: Properties, context: SinkContext): Promise<SinkTask>
   /**
    * Validates offsets that a user sets or resets, and throws to reject them. A sink that stores offsets in its target
-   * system updates them here. Return true if nothing else must be changed manually.
+   * system updates them here. Returns true if the user does not also have to change offsets manually in that system.
    */
   alterOffsets?(properties: Properties, offsets: readonly AlteredOffset[], context?: ConnectorContext): Promise<boolean>
 }
@@ -183,7 +183,8 @@ export interface SinkContext extends TaskContext {
   /** Resumes delivering records from paused partitions. */
   resume(partitions: readonly TopicPartition[]): void
   /**
-   * Sets how long the worker waits before retrying `put`, or at most for new records. It applies only to the next wait.
+   * Sets the backoff before the worker retries a failed `put`, or otherwise the maximum time that it waits for new
+   * records. The value applies only to the next wait.
    */
   timeout(waitMs: number): void
 }

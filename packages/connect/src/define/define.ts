@@ -35,8 +35,8 @@ interface ConnectorDefinition<Shape extends SettingsShape, Offset> {
     context: ConnectorContext,
   ): SettingProblems | undefined | Promise<SettingProblems | undefined>
   /**
-   * Validates offsets that a user sets or resets, and throws to reject them. Return true if nothing else must be
-   * changed manually.
+   * Validates offsets that a user sets or resets, and throws to reject them. Returns true if the user does not also
+   * have to change offsets manually in the external system.
    */
   alterOffsets?(
     settings: SettingsOf<Shape>,

@@ -99,7 +99,10 @@ export class CooperativeAssignor {
   }
 }
 
-/** A member's count of either connectors or tasks. The two kinds are balanced separately. */
+/**
+ * The number of connectors, or the number of tasks, that one group member runs. Connectors and tasks are balanced
+ * separately.
+ */
 interface Load {
   readonly share: Share
   readonly kept: readonly Job[]

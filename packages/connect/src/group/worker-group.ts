@@ -39,7 +39,10 @@ export class WorkerGroup implements Membership {
   readonly #changes = new Changes()
   #rebalancingSinceMs: number | undefined
   #isStopped = false
-  /** During a rebalance, the deadline for stopping all jobs. After a rebalance, the timer for the scheduled rejoin. */
+  /**
+   * During a rebalance, this timer stops all jobs if the rebalance takes too long. After a rebalance, it triggers the
+   * scheduled rejoin.
+   */
   #timer: Timer | undefined
 
   constructor(options: WorkerGroupOptions) {
@@ -145,7 +148,8 @@ export class WorkerGroup implements Membership {
     const isCaughtUp = await this.#catchUp(assignment.configOffset)
     if (this.#member.generation !== generation) return
     if (!isCaughtUp) return this.#backOff()
-    // If the worker stopped all its jobs during the join, its metadata listed jobs that it no longer runs.
+    // If the worker stopped all its jobs while it was joining, its JoinGroup metadata listed jobs that it no longer
+    // runs.
     const hasGivenUp = this.assignment === undefined && this.generation >= 0
     this.assignment = assignment
     this.generation = generation.generationId

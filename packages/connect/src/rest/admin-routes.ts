@@ -6,7 +6,10 @@ import { parseBody, type RestRequest, RestResponse, type Route, route } from './
 
 const levelBody = z.object({ level: z.string() })
 const levelQuery = z.object({ scope: z.enum(['worker', 'cluster']).optional() })
-/** Bounds memory, because the worker keeps every logger name that a request sets. */
+/**
+ * The maximum number of loggers. It bounds memory, because the worker keeps every logger name whose level a request
+ * sets.
+ */
 const LOGGERS_MAX = 1_000
 
 export const adminRoutes: readonly Route[] = [

@@ -72,7 +72,8 @@ function jsonResponse(status: number, body: unknown): HttpResponse {
 }
 
 async function handle(route: Route, request: RestRequest) {
-  // Behind a load balancer, a client may ask for a connector that another worker has only just created.
+  // If this follower does not know the connector, read the config topic first. Behind a load balancer, a client may ask
+  // for a connector that another worker has only just created.
   const isUnknown =
     route.path.startsWith('/connectors/') && !request.herder.parts.configs.state.connectors.has(request.name)
   if (isUnknown && !request.herder.isLeader) await catchUp(request)

@@ -4,7 +4,7 @@ import type { RestConfig } from '../settings/rest-settings.ts'
 
 /** Adds the CORS headers and those of `response.http.headers.config`. Throws a ConfigError for a rule that is not valid. */
 export function responseHeaders(config: RestConfig, now: () => number): (server: FastifyInstance) => void {
-  // A rule that contains a comma is quoted.
+  // Rules are separated by commas, so a rule that contains a comma is enclosed in double quotes.
   const texts = config['response.http.headers.config'].match(/"[^"]*"|[^,\s][^,]*/g) ?? []
   const rules = texts.map((text) => parseRule(text.replace(/^"(.*)"$/, '$1').trim()))
   return (server) => {
@@ -26,7 +26,8 @@ function parseRule(text: string) {
 }
 
 function allowOrigin(config: RestConfig, reply: FastifyReply): void {
-  // WebGuard has already set this header if it allows the origin.
+  // WebGuard, the HTTP server's cross-origin check, has already set `access-control-allow-origin` if it allows the
+  // request's origin.
   if (!reply.raw.hasHeader('access-control-allow-origin')) return
   reply.headers({
     'access-control-allow-methods': config['access.control.allow.methods'].join(',') || 'GET,POST,HEAD',

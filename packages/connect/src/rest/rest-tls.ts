@@ -26,8 +26,8 @@ export function tlsSettings(properties: Properties, setting: 'listeners' | 'admi
 }
 
 /**
- * Creates a reloading TLS source. With `platform`, a currently invalid certificate does not replace a valid one, and
- * unusable files are logged.
+ * Creates a source of TLS certificates that reloads its files. If `platform` is given, a certificate that is not
+ * currently valid does not replace a valid one, and unusable files are logged.
  */
 export function tlsSource(settings: Properties, disk: Disk, platform?: Pick<Platform, 'clock' | 'logger'>): TlsSource {
   const stores = {

@@ -3,7 +3,7 @@ import { isPlainObject } from '../values/struct.ts'
 
 const HIDDEN = '[hidden]'
 const DEPTH_MAX = 8
-/** A trace must fit into a record of the status topic. */
+/** The maximum length of an error trace, which must fit into a record of the status topic. */
 const TRACE_LENGTH_MAX = 32_000
 
 export function redact(text: string, secrets: readonly string[]): string {

@@ -12,7 +12,7 @@ export type Total = (typeof totals)[number]
 export type Sample = (typeof samples)[number]
 export type TaskCall = (typeof taskCalls)[number]
 
-/** Each sample uses three slots: a count, a sum and a maximum. */
+/** Each sampled metric uses three slots of the shared array: a count, a sum and a maximum. */
 const SAMPLE_SLOTS = 3
 const SIZE_BYTES = (totals.length + samples.length * SAMPLE_SLOTS) * Float64Array.BYTES_PER_ELEMENT
 

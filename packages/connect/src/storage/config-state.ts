@@ -2,7 +2,7 @@ import type { Properties } from '../config/config-def.ts'
 import type { ConfigRecord, SessionKey, TargetState } from './config-record.ts'
 import { CONNECTOR, type Job, jobOf, parseJob } from './job.ts'
 
-/** The task configs of one commit record. */
+/** A connector's task configs, as completed by one commit record in the config topic. */
 export interface TaskSet {
   readonly configs: readonly Properties[]
   /** The connector's settings at the time of the commit. */
@@ -103,7 +103,8 @@ export class ConfigState {
     const configs = Array.from({ length: count }, (_, task) => written?.get(task))
     const isComplete = configs.every((config) => config !== undefined)
     if (count > 1 || (isComplete ? count : 0) !== countBefore) this.jobsOffset = this.offset
-    // Compaction after an interrupted write can leave a commit without its tasks. The connector then writes them again.
+    // Compaction after an interrupted write can leave a commit record without all of its task configs. Discard the
+    // incomplete set, so that the connector writes its task configs again.
     if (isComplete) this.taskSets.set(name, { configs, connectorProperties, jobsOffset: this.jobsOffset })
     else this.taskSets.delete(name)
     this.unfenced.add(name)

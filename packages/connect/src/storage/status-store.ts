@@ -33,7 +33,8 @@ export class StatusStore {
     const { connector, task } = parseJob(job)
     if (this.#topics.get(connector)?.has(topic)) return
     const record = { topic, connector, use: { task, discoverTimestamp: this.#platform.clock.now() } }
-    // Apply the record now. Otherwise every batch would write it again until it is read back.
+    // Apply the topic usage record to the local state now. Otherwise every batch would write the record again until it
+    // is read back from the status topic.
     this.#apply(record)
     this.#writeLater(record)
   }

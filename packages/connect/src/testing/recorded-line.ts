@@ -122,8 +122,8 @@ function recordText(record: ConnectRecord | null): string {
 }
 
 /**
- * Whether a recording lacks the converter's input: the buffer had been consumed before it was recorded, although the
- * converter wrote its bytes.
+ * Whether a recorded converter call has an empty ByteBuffer as its input but non-empty output. The Java converter had
+ * already consumed the buffer when the input was recorded, so the real input is missing.
  */
 export function lacksInput({ op, value, hex }: ConverterLine): boolean {
   return op === 'from' && hex !== '' && JSON.stringify(value) === '{"buffer":""}'

@@ -43,8 +43,8 @@ export const cast = keyAndValueTransforms('Cast', settings, ({ spec, 'replace.nu
     if (value === null) return undefined
     if (whole !== undefined) {
       const result = castValue(value, schema, whole)
-      // As in Java, the schema keeps its name. If that names a date or decimal type, a TypedNumber marks the value as a
-      // plain number.
+      // As in Java, the schema keeps its name after the cast. If the name is that of a date or decimal logical type,
+      // wrap the result in a TypedNumber, so that it is treated as a plain number.
       const isMisnamed = schema !== null && logicalTypeOf(schema) !== undefined && typeof result === 'number'
       return {
         schema: schema === null ? null : schemaWith(schema),

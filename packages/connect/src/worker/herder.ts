@@ -197,8 +197,8 @@ export class Herder {
     const target =
       initialState ?? (stored === undefined && state.targetState(name) !== 'STARTED' ? 'STARTED' : undefined)
     const records: ConfigRecord[] = target === undefined ? [] : [{ type: 'target-state', name, state: target }]
-    // Restart instead of rewriting an unchanged config. After compaction the rewritten config would follow its task
-    // configs, and new workers would ignore those tasks.
+    // If the config is unchanged, restart the connector instead of writing the config again. After compaction, a
+    // rewritten config record would come after its task config records, and new workers would ignore those tasks.
     if (stored !== undefined && sameProperties(stored, properties))
       records.push({ type: 'restart-connector', name, includeTasks: false, onlyFailed: false })
     else records.push({ type: 'connector', name, properties })

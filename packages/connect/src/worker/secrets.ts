@@ -14,7 +14,10 @@ export interface Resolved {
   readonly secrets: readonly string[]
 }
 
-/** Redacting a shorter value, such as a task count from the environment, would garble every message. */
+/**
+ * The minimum length of a value that is redacted. Redacting a shorter one, such as a task count from the environment,
+ * would garble every message.
+ */
 const SECRET_LENGTH_MIN = 3
 const SECRET_NAME = /(password|secret|jaas\.config|keystore\.key|user\.info)$/i
 const REFERENCE = /\$\{[^{}]*\}/g

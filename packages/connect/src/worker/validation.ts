@@ -106,7 +106,7 @@ class Validation {
   #chain(title: 'Transforms' | 'Predicates', known: ReadonlyMap<string, Plugin<{ close?(): void }>>): void {
     const list = title.toLowerCase()
     const aliases = [...new Set(listOf(this.#properties[list]))]
-    // Aliases appear in the response, so they must not come from a config provider.
+    // Transform and predicate aliases appear in the validation response, so they must not come from a config provider.
     if (aliases.length > 0 && this.#given[list] !== this.#properties[list]) {
       this.#add(list, `${list} cannot come from a config provider`)
       return
@@ -183,7 +183,8 @@ class Validation {
       const { name } = value
       const raw = this.#given[name]
       const isProvided = typeof raw === 'string' && raw !== this.#properties[name]
-      // Replace the errors of a provided value. They quote it in escaped or parsed form, which redaction would miss.
+      // If the value came from a config provider, replace its error messages with a generic one. They quote the value
+      // in escaped or parsed form, which redaction would miss.
       const own = isProvided ? value.errors.map(() => `${name} is ${raw}, whose value is not valid`) : value.errors
       const errors = [
         ...own,

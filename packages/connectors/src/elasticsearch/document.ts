@@ -28,8 +28,8 @@ export function bulkLines(record: SinkRecord, settings: ElasticsearchSettings): 
   const id = ignoresKey ? `${originalTopic}+${originalPartition}+${originalOffset}` : idOf(record.key)
   const target = `"_index":${JSON.stringify(indexOf(record.topic))},"_id":${JSON.stringify(id)}`
   const isUpsert = settings['write.method'] === 'UPSERT'
-  // An external version keeps a redelivered record from replacing a newer document. Updates cannot have one, and
-  // increment the version themselves.
+  // An external document version prevents a redelivered record from replacing a newer document. Upserts cannot have an
+  // external version; the server increments their version itself.
   const version = ignoresKey || isUpsert ? '' : `,"version_type":"external","version":${versionOf(record, settings)}`
   if (value === null) return `{"delete":{${target}${version}}}\n`
   if (!isPlainObject(value))

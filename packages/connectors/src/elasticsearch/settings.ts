@@ -49,7 +49,10 @@ export const elasticsearchSettings = {
   ...tlsSettings('elastic.https.'),
 }
 
-/** The settings of Aiven's connector, which began as a fork of Confluent's and differs only in these. */
+/**
+ * The settings of Aiven's OpenSearch connector. It began as a fork of Confluent's Elasticsearch connector, and only the
+ * settings overridden here differ.
+ */
 export const openSearchSettings = {
   ...elasticsearchSettings,
   'index.write.method': writeMethod,

@@ -6,7 +6,7 @@ import { RequestError } from './retrying-client.ts'
 import type { HttpSinkSettings } from './settings.ts'
 import { type Entry, SinkRequests } from './sink-requests.ts'
 
-/** Limits the response body that is copied into a report, which must fit in a Kafka record. */
+/** The maximum size of a response body that is copied into a reporter record, which must fit in a Kafka record. */
 const REPORT_BYTES_MAX = 256 * 1024
 
 /** Sends one request at a time. When `put` returns, the API has accepted all of its records. */
@@ -82,7 +82,8 @@ export class HttpSinkTask implements SinkTask {
     const placed = recordError(records[0]!, error)
     if (behavior === 'log') this.#context.logger.error({ error: placed, count: records.length }, 'skipped records')
     if (behavior !== 'fail') return
-    // An outage or rejected credentials must not send the whole topic to the dead letter queue.
+    // Only errors caused by the record's data go to the dead letter queue. Otherwise an outage or rejected credentials
+    // would send the whole topic there.
     const isAboutData = response !== undefined && [400, 404, 409, 410, 413, 422].includes(response.status)
     if (!isAboutData || !this.#context.canReportErrors) throw new ConnectError(placed.message)
     for (const record of records) await this.#context.reportError(record, recordError(record, error))

@@ -309,7 +309,7 @@ test.each([1, 2])('writes the same objects with and without crashes and lost req
         next += batch.length
       } catch (error) {
         if (!(error instanceof RetriableError)) throw error
-        // A worker would retry the batch, which the multipart test covers. Here the task crashes instead.
+        // A worker would retry the batch, as the multipart test does. This test simulates a task crash instead.
         break
       } finally {
         if (random.chance(0.6)) committed = (await task.preCommit!(taken(next)))[0]?.offset ?? committed

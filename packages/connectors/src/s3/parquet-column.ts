@@ -21,7 +21,9 @@ export interface ParquetColumn {
   convert(value: ConnectValue, size: { bytes: number }): unknown
 }
 
-/** The largest decimal precision that Spark, Athena and DuckDB can read. It fits in 16 bytes. */
+/**
+ * The largest decimal precision that Spark, Athena and DuckDB can read. A decimal of this precision fits in 16 bytes.
+ */
 const PRECISION_MAX = 38
 
 export function parquetColumn(name: string, schema: ConnectSchema | null | undefined): ParquetColumn {

@@ -57,7 +57,7 @@ export async function parquetFormat(settings: S3Settings): Promise<ObjectFormat<
       let bytes = 0
       const writeGroup = (isLast: boolean) => {
         const columnData = names.map((name) => ({ name, data: rows.map(({ cells }) => cells[name]) }))
-        // Both calls are synchronous with an in-memory writer.
+        // `write` and `finish` need no await, because they are synchronous when the output is in memory.
         if (rows.length > 0) void writer.write({ columnData, rowGroupSize: rows.length })
         if (isLast) void writer.finish()
         write(output.getBytes().slice())

@@ -128,7 +128,8 @@ export class PartitionWriter {
     const intervalMs = settings['rotate.interval.ms']
     const isLater = timeMs - span.firstTimeMs >= intervalMs || (partitioner.isByTime && !span.folders.has(path))
     if (intervalMs > 0 && isLater) return false
-    // Keys have their own schema versions and are never projected.
+    // `schema.compatibility` applies only to values. Keys have their own schema versions and are never projected onto
+    // another version.
     return parts.every((part, index) =>
       fitsInto(span.schemas[index]!, part.schemaOf(record), index === 0 ? settings['schema.compatibility'] : 'NONE'),
     )

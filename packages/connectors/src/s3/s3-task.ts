@@ -54,8 +54,8 @@ export class S3Task implements SinkTask {
   preCommit(offsets: readonly PartitionOffset[]): PartitionOffset[] {
     return offsets.flatMap((taken) => {
       const writer = this.#writers.get(idOf(taken))
-      // Commit nothing if the writer is ahead of the worker after a failed `put`, because part of a span must not be
-      // committed.
+      // After a failed `put`, the partition writer may hold records beyond the worker's offset. Commit nothing then,
+      // because offsets may be committed only at a file rotation, never between two.
       if (writer === undefined || writer.nextOffset > taken.offset) return []
       const offset = writer.isEmpty ? taken.offset : writer.storedOffset
       return offset === undefined ? [] : [{ ...taken, offset }]

@@ -15,7 +15,7 @@ export interface RowData {
 export interface Row {
   /** The row's position in the file, starting at 1. */
   readonly offset: number
-  /** The row's content for the file checksum. */
+  /** The row's text, which is added to the file's running checksum. */
   readonly text: string
   /** Converts the row. Throws a DataError that names the line and the column. */
   read(): RowData

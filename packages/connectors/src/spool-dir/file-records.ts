@@ -85,7 +85,8 @@ async function openText({ file, format, settings, context }: FileJob): Promise<T
 async function resumeOffset({ file, stored, format, context }: FileJob, text: TextFile): Promise<number> {
   if (stored === null) return 0
   const offset = Number(stored.offset)
-  // Java's connector and `ottla connect offsets --set` store no checksum.
+  // A stored offset without a checksum is trusted, because Java's connector and `ottla connect offsets --set` store
+  // none.
   if (stored.checksum !== undefined && (await checksumAt(offset, format, text)) !== Number(stored.checksum)) return 0
   context.logger.info({ file: file.path, offset }, 'skipping the rows that are already in the topic')
   return offset

@@ -34,7 +34,7 @@ export class FolderTask implements SourceTask {
   readonly #open = new Map<string, OpenFile>()
   /** The latest offsets by file name, which the worker may not have stored yet. */
   readonly #recent = new Map<string, SourcePosition>()
-  /** The stamps of finished files that stay in the directory, so that they are not read again. */
+  /** The fingerprint of each finished file that stays in the directory, so that the file is not read again. */
   readonly #kept = new Map<string, string>()
   /** The files waiting to be read, in reverse order. */
   #queue: InputFile[] = []

@@ -39,7 +39,7 @@ export class InputFolder {
     return files
       .filter((file) => file !== undefined)
       .filter(({ modifiedMs }) => {
-        // A file server's clock may be ahead of ours.
+        // The age can be negative, because a file server's clock may be ahead of this machine's.
         const ageMs = nowMs - modifiedMs
         return Math.abs(ageMs) >= AGE_MIN_MS && (ageMinMs === 0 || ageMs >= ageMinMs)
       })

@@ -11,7 +11,8 @@ type JsonObject = Readonly<Record<string, JsonNode>>
 type ReadNode = (node: JsonNode | undefined) => ConnectValue
 
 /**
- * Limits a generated schema. Each new field creates a new schema, so objects keyed by IDs would get slower and slower.
+ * The maximum number of fields in a generated schema. Each new field creates a new schema, so reading JSON objects
+ * whose keys are IDs would otherwise get slower and slower.
  */
 const GENERATED_FIELDS_MAX = 2000
 const stringSchema = schemas.string()

@@ -15,8 +15,8 @@ import { textReader } from '../text/value-reader.ts'
 
 /** Parses `key.schema` or `value.schema`, such as `{"type": "STRUCT", "fieldSchemas": {"id": {"type": "INT64"}}}`. */
 export function parseSchemaSetting(text: string): ConnectSchema {
-  // Mark numeric keys such as "2024". JavaScript objects would move them to the front, but field order must match
-  // column order.
+  // Prefix numeric keys such as "2024" with a NUL before parsing. JavaScript objects would otherwise move them to the
+  // front, but field order must match column order.
   const marked = text.replace(/"(\d+"\s*:\s*\{)/g, '"\\u0000$1')
   const schema = schemaOf(new JsonParser(marked).parseWhole(), 'the schema')
   if (schema.type !== 'struct') throw new ConfigError('the schema has to be a STRUCT')

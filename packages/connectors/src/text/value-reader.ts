@@ -4,7 +4,7 @@ import type { DateReader } from './date-reader.ts'
 
 export interface Spelling {
   readonly dates: DateReader
-  /** If empty, a point is the decimal separator and `1,234` is rejected as ambiguous. */
+  /** The decimal separator. If it is empty, a point is the separator and `1,234` is rejected as ambiguous. */
   readonly decimalSeparator: '' | '.' | ','
 }
 

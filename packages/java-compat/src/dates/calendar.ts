@@ -1,10 +1,11 @@
 /**
- * `GregorianCalendar`, and so `SimpleDateFormat` and `java.sql`, is `julian-gregorian`: Julian before 15 October 1582.
- * `java.time`, Joda-Time and JavaScript are `iso`: Gregorian in all years.
+ * The calendar system. `julian-gregorian` is Julian before 15 October 1582, and is used by `GregorianCalendar`,
+ * `SimpleDateFormat` and `java.sql`. `iso` is Gregorian in all years, and is used by `java.time`, Joda-Time and
+ * JavaScript.
  */
 export type Calendar = 'julian-gregorian' | 'iso'
 
-/** Months run from 1 to 12, and the year before 1 is 0. */
+/** A calendar date. Months run from 1 to 12, and the year before 1 is 0. */
 export interface CalendarDay {
   readonly year: number
   readonly month: number
@@ -15,7 +16,7 @@ export interface CalendarDay {
 export const DAY_MS = 86_400_000
 /** 1970-01-01 as a Julian day number. */
 const EPOCH = 2_440_588
-/** 1582-10-15. */
+/** The first day of the Gregorian calendar, 1582-10-15, in days since 1970-01-01. */
 const GREGORIAN_START = -141_427
 
 /** Converts days since 1970-01-01 to a year, month and day. */
@@ -44,12 +45,12 @@ export function toEpochDay({ year, month, day }: CalendarDay, calendar: Calendar
   return calendar === 'iso' || gregorian >= GREGORIAN_START ? gregorian : daysUntil(year, month, false) + day
 }
 
-/** The days before the first of a month. */
+/** Returns the number of days from 1970-01-01 to the first day of a month. */
 function daysUntil(year: number, month: number, isGregorian: boolean): number {
   const months = month - 1
   const wholeYear = year + Math.floor(months / 12)
   const monthInYear = months - 12 * Math.floor(months / 12) + 1
-  // Years begin with March here, so that the day of a leap year is the last one.
+  // This calculation starts each year in March, so that 29 February is the last day of a leap year.
   const shift = monthInYear <= 2 ? 1 : 0
   const years = wholeYear + 4800 - shift
   const days = Math.floor((153 * (monthInYear + 12 * shift - 3) + 2) / 5) + 365 * years + Math.floor(years / 4)
@@ -57,7 +58,7 @@ function daysUntil(year: number, month: number, isGregorian: boolean): number {
   return days + centuries - EPOCH
 }
 
-/** From 0 for Sunday to 6. */
+/** Returns the day of the week, from 0 for Sunday to 6 for Saturday. */
 export function weekdayOf(epochDay: number): number {
   return (((epochDay + 4) % 7) + 7) % 7
 }

@@ -7,7 +7,10 @@ export type PatternPart = { readonly text: string } | PatternField
 export interface PatternField {
   readonly letter: string
   readonly count: number
-  /** Whether another number follows directly, so that this one ends after `count` digits. */
+  /**
+   * Whether another numeric field follows directly, as in `yyyyMM`, so that parsing this field stops after `count`
+   * digits.
+   */
   readonly isAbutting: boolean
 }
 

@@ -11,7 +11,10 @@ export interface Moment extends CalendarDay {
 
 export type PrintField = (moment: Moment) => string
 
-/** The pattern letters of one Java library. Each creates a printer from the number of times the letter is repeated. */
+/**
+ * The pattern letters of one Java date library. Each letter maps to a function that takes the letter's repeat count and
+ * returns a printer for that field.
+ */
 export type Dialect = Readonly<Record<string, (count: number) => PrintField>>
 
 /** Compiles a pattern to a function that formats an instant at an offset. A bigint instant may use all 64 bits. */
@@ -39,7 +42,7 @@ function toMoment(instantMs: number | bigint, offsetMs: number, calendar: Calend
   return { year, month, day, epochDay, dayOfYear, timeMs: Math.floor(restMs + offsetMs - carry * DAY_MS), offsetMs }
 }
 
-/** A number that is padded with zeros to the length of its field. */
+/** Defines a pattern letter that prints a number, padded with zeros to the letter's repeat count. */
 export function numberField(read: (moment: Moment) => number): Dialect[string] {
   return (count) => (moment) => {
     const value = read(moment)
@@ -47,7 +50,10 @@ export function numberField(read: (moment: Moment) => number): Dialect[string] {
   }
 }
 
-/** A year, of which a field of two letters prints the last two digits. */
+/**
+ * Defines a pattern letter that prints a year. If the letter is repeated exactly twice, only the last two digits are
+ * printed.
+ */
 export function yearField(read: (moment: Moment) => number): Dialect[string] {
   return (count) => numberField(count === 2 ? (moment) => read(moment) % 100 : read)(count)
 }
@@ -58,7 +64,7 @@ export function yearOfEra({ year }: Moment): number {
 
 const hourOf = ({ timeMs }: Moment) => Math.floor(timeMs / 3_600_000)
 
-/** The letters that mean the same in all libraries. */
+/** The pattern letters that mean the same in all Java date libraries. */
 export const sharedLetters = {
   d: numberField(({ day }) => day),
   D: numberField(({ dayOfYear }) => dayOfYear),

@@ -14,9 +14,12 @@ import {
 } from './date-printer.ts'
 
 export interface SimpleDateFormatOptions {
-  /** The default is UTC. */
+  /** The time zone in which dates are formatted and parsed. The default is UTC. */
   readonly zone?: TimeZone
-  /** A two-digit year is parsed as one from 80 years before this instant to 20 years after it. The default is 1970. */
+  /**
+   * The reference time for two-digit years, which are parsed as a year from 80 years before this instant to 20 years
+   * after it. The default is 1970.
+   */
   readonly nowMs?: number
 }
 
@@ -94,7 +97,10 @@ function weekNumber({ epochDay }: Moment, dayInPeriod: number): number {
   return Math.ceil((dayInPeriod + weekdayOf(epochDay - dayInPeriod + 1)) / 7)
 }
 
-/** This differs from the day of the month in October 1582, which lacks ten days. */
+/**
+ * Returns the day's position within its month. That differs from the day of the month only in October 1582, which lacks
+ * ten days.
+ */
 function dayInMonth({ epochDay, year, month }: Moment): number {
   return epochDay - toEpochDay({ year, month, day: 1 }) + 1
 }

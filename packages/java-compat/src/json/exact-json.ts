@@ -1,7 +1,7 @@
 /** Ordinary JavaScript values as JSON, with bigints for 64-bit integers such as ids and log sequence numbers. */
 import { JsonReader } from './json-reader.ts'
 
-/** The sign and the digits of the longest int64. */
+/** Matches an integer of at most 20 characters, which is the length of the longest int64 including its sign. */
 const INT64 = /^(?=.{1,20}$)-?\d+$/
 
 /**

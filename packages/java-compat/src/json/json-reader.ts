@@ -1,6 +1,6 @@
 import { type Json, JsonNumber } from './json-tree.ts'
 
-/** The message starts with the line and the column of the problem. */
+/** Thrown for invalid JSON. The message starts with the line and the column of the problem. */
 export class InvalidJsonError extends Error {}
 
 export interface JsonReaderOptions {
@@ -62,7 +62,7 @@ export class JsonReader {
   readonly #options: JsonReaderOptions
   #position = 0
   #depth = 0
-  /** Set while plain values are read. */
+  /** The number conversion that was passed to `readPlain`, or undefined after a call of `readTree`. */
   #createNumber: ((text: string) => unknown) | undefined
 
   constructor(text: string, options: JsonReaderOptions = {}) {
@@ -250,7 +250,10 @@ export class JsonReader {
   }
 }
 
-/** Reading past the end of a string would make V8 discard the optimized code. */
+/**
+ * Returns the character code at a position, with a bounds check. Reading past the end of a string would make V8 discard
+ * the optimized code.
+ */
 function codeAt(text: string, position: number): number {
   return position < text.length ? text.charCodeAt(position) : END
 }

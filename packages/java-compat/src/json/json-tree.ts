@@ -6,13 +6,16 @@ export class JsonNumber {
     this.text = text
   }
 
-  /** Whether it is written without a fraction and without an exponent. */
+  /** Whether the number is written without a fraction and without an exponent. */
   get isWhole(): boolean {
     return /^-?\d+$/.test(this.text)
   }
 }
 
-/** A Map keeps the order of all keys. A JavaScript object would move keys such as "2024" to the front. */
+/**
+ * A JSON object as a Map, which keeps the order of all keys. A JavaScript object would move keys such as "2024" to the
+ * front.
+ */
 export type JsonObject = ReadonlyMap<string, Json>
 
 /** A JSON value that keeps the digits of its numbers and the order of its keys. */

@@ -26,19 +26,28 @@ export function formatJsonDouble(value: number): string {
   return Number.isFinite(value) ? formatDouble(value) : `"${value}"`
 }
 
-/** Control characters, the quote, the backslash and surrogates. */
+/**
+ * Matches the characters that may need escaping in a JSON string: control characters, the quote, the backslash and
+ * surrogates.
+ */
 const SPECIAL = /[^ !#-[\]-\ud7ff\ue000-\uffff]/
 const ALL_SPECIAL = /[^ !#-[\]-\ud7ff\ue000-\uffff]/g
 const CONTROL_OR_QUOTING = /[^ !#-[\]-\uffff]/g
 
-/** Quotes a string as Jackson does when it writes a string. An unpaired surrogate is escaped, because UTF-8 cannot encode it. */
+/**
+ * Quotes a string as Jackson does when its output is a Java string. An unpaired surrogate is escaped, because UTF-8
+ * cannot encode it.
+ */
 export function quoteJson(text: string): string {
   if (!SPECIAL.test(text)) return `"${text}"`
   const escaped = text.replace(CONTROL_OR_QUOTING, escapeCharacter)
   return `"${escaped.replace(/\p{Surrogate}/gu, (half) => `\\u${half.charCodeAt(0).toString(16)}`)}"`
 }
 
-/** Quotes a string as Jackson does when it writes bytes: it also escapes characters beyond U+FFFF, such as emoji. */
+/**
+ * Quotes a string as Jackson does when its output is UTF-8 bytes: characters beyond U+FFFF, such as emoji, are escaped
+ * too.
+ */
 export function quoteJsonUtf8(text: string): string {
   return SPECIAL.test(text) ? `"${text.replace(ALL_SPECIAL, escapeCharacter)}"` : `"${text}"`
 }

@@ -51,7 +51,10 @@ export function elementsOf(array: string): string[] {
   return elements
 }
 
-/** A value without white space and needless escapes, so that equal values from different writers have equal bytes. */
+/**
+ * Removes white space and unnecessary escapes from a JSON value, so that equal values from different writers have equal
+ * bytes.
+ */
 export function compactOf(value: string): string {
   const hasEscapes = /\\[u/]/.test(value)
   let compact = ''
@@ -78,7 +81,7 @@ export function bytesOfString(text: string): Buffer {
   const bytes = Buffer.from(text, 'latin1')
   if (!text.includes('\\')) return bytes.subarray(1, -1)
   if (isUtf8(bytes)) return Buffer.from(charactersOf(bytes.toString()))
-  // A character beyond U+FFFF is two escapes.
+  // A character beyond U+FFFF is written as two `\u` escapes, a surrogate pair, which must be matched together.
   const escapes = /\\u[dD][89abAB]..\\u[dD][c-fC-F]..|\\u....|\\./g
   const plain = text.replace(escapes, (written) => Buffer.from(charactersOf(`"${written}"`)).toString('latin1'))
   return Buffer.from(plain, 'latin1').subarray(1, -1)
@@ -91,7 +94,7 @@ function charactersOf(text: string): string {
   return characters
 }
 
-/** A lone surrogate, such as remains when a string is cut in the middle of an emoji. */
+/** Thrown for a lone surrogate, which remains, for example, when a string is cut in the middle of an emoji. */
 export class HalfCharacterError extends Error {
   constructor(half: string) {
     super(`\\u${half.charCodeAt(0).toString(16)} is half a character, for which UTF-8 has no bytes`)

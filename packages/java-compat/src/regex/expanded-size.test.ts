@@ -38,7 +38,8 @@ describe('expandedSize', () => {
         const size = programSize(pattern)
         if (size === undefined) return
         const estimate = expandedSize(pattern)
-        // Two instructions belong to the whole program. What is repeated may be simplified to less, never to more than twice.
+        // Every compiled program has two extra instructions. The compiler may simplify a repetition to less than the
+        // estimate, but never expands it to more than twice the estimate.
         expect(size).toBeLessThanOrEqual(2 * estimate + 4)
       }),
       { numRuns: 2000 },

@@ -7,7 +7,10 @@ interface OpenGroup {
 const COUNTED_REPEAT = /\{(\d+)(?:(,)(\d*))?\}/y
 const GROUP_FLAGS = /\?(?:P?<[^>]*>|[a-zA-Z-]*:|[a-zA-Z-]*(?=\)))/y
 const PROPERTY = /[pP](?:\{[^}]*\}|[^{])/y
-/** A property is a class of hundreds of ranges: as much to compile as ten instructions, or more. */
+/**
+ * The estimated size of a Unicode property such as `\p{L}`. It is a class of hundreds of ranges, which costs at least
+ * as much to compile as ten instructions.
+ */
 const PROPERTY_SIZE = 10
 const CODE_POINT = /x\{[^}]*\}/y
 
@@ -28,7 +31,8 @@ export function expandedSize(pattern: string): number {
     if (character === '\\' && pattern[at + 1] === 'Q') {
       const end = pattern.indexOf('\\E', at + 2)
       const quotedEnd = end === -1 ? pattern.length : end
-      // Each character is a separate part, because a repetition applies only to the last one.
+      // The characters between `\Q` and `\E` are literals. Count the last one separately, because a following
+      // repetition applies only to it.
       if (quotedEnd > at + 2) {
         part(quotedEnd - at - 3)
         part(1)

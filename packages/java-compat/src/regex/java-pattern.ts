@@ -2,7 +2,7 @@ import { JavaFormatError } from '../format-error.ts'
 import { translatePattern } from './pattern-syntax.ts'
 
 export interface JavaPatternOptions {
-  /** Like `CASE_INSENSITIVE | UNICODE_CASE`. */
+  /** Whether to ignore case, like Java's flags `CASE_INSENSITIVE | UNICODE_CASE`. */
   readonly ignoresCase?: boolean
 }
 
@@ -29,7 +29,8 @@ export class JavaPattern {
   constructor(pattern: string, { ignoresCase = false }: JavaPatternOptions = {}) {
     try {
       const { source, flags } = translatePattern(ignoresCase ? `(?iu)${pattern}` : pattern, 'java')
-      // This comes first because the group around the source could balance a stray parenthesis.
+      // Compile the pattern on its own first. The whole-string form wraps it in a group, which could balance a stray
+      // parenthesis and hide the syntax error.
       this.#all = new RegExp(source, `${flags}g`)
       this.whole = new RegExp(`^(?:${source})$`, flags)
     } catch (cause) {

@@ -8,25 +8,28 @@
 import { RE2JS, RE2JSException, RE2JSSyntaxException } from 're2js'
 import { expandedSize } from './expanded-size.ts'
 
-/** Longer expressions are rejected. Compiling one of this length already takes a few tenths of a second. */
+/** The maximum length of a pattern. Compiling a pattern of this length already takes a few tenths of a second. */
 export const MAX_PATTERN_LENGTH = 10_000
 
-/** Larger programs are rejected. The worst accepted one takes about 150 ms on the longest topic name. */
+/**
+ * The maximum number of instructions in a compiled pattern. The slowest accepted pattern takes about 150 ms to match
+ * the longest topic name.
+ */
 export const MAX_PROGRAM_SIZE = 5_000
 
 /**
- * The number of steps before yielding to other work. That is about 10 ms for the worst expression. Most expressions are a
- * thousand times faster.
+ * The number of matching steps to run before yielding to other work. They take about 10 ms for the worst expression.
+ * Most expressions are a thousand times faster.
  */
 export const STEPS_PER_TURN = 100_000
 
 const QUOTED_LENGTH = 200
 
-/** A pattern has a syntax error or is too large. */
+/** Thrown if a pattern has a syntax error or is too large. */
 export class InvalidRegexError extends Error {}
 
 export interface LinearRegex {
-  /** Instructions. */
+  /** The number of instructions in the compiled pattern. */
   readonly programSize: number
   /** The maximum number of steps in `matches`: the program size for each character and for the end of input. */
   stepsOf(text: string): number

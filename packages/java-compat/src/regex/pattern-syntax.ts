@@ -9,7 +9,7 @@ export interface Translation {
   readonly source: string
   /** The flags that JavaScript needs for the source. */
   readonly flags: string
-  /** Whether it has nested classes, which need JavaScript's `v` flag. */
+  /** Whether the pattern has nested character classes, which need JavaScript's `v` flag. */
   readonly hasClassSets: boolean
   readonly hasBackReference: boolean
   /** The number of choices that a match may backtrack into; infinite if a group is repeated. */
@@ -123,7 +123,8 @@ class Translator {
   }
 
   #countChoice(quantifier: string, repeated: string): void {
-    // A two-way choice costs much less than a choice between all lengths.
+    // An optional element (`?`) counts as a quarter of a choice, because its two alternatives cost much less
+    // backtracking than a repetition of any length.
     if (quantifier.startsWith('?')) this.#choices += 0.25
     else if (repeated.endsWith(')')) this.#choices = Number.POSITIVE_INFINITY
     else if (!/^\{\d+\}/.test(quantifier)) this.#choices++
@@ -147,7 +148,7 @@ class Translator {
     if (reference !== undefined) {
       this.#hasBackReference = true
       if (this.#isExact && this.#flags.includes('i')) {
-        // JavaScript can ignore the case of a back reference only together with that of the whole pattern.
+        // JavaScript can match a backreference case-insensitively only if the whole pattern has the `i` flag.
         this.#needsIgnoreCase = /^\^?\(\?\w*i\w*\)(?!.*\(\?\w*-)/s.test(this.#text)
         if (!this.#needsIgnoreCase) this.#approximate('a back reference in a case-insensitive part')
       }
@@ -159,7 +160,10 @@ class Translator {
     return anchor === 'Z' && this.#isExact ? `(?:${INPUT_END})` : anchors[anchor]!
   }
 
-  /** The exact meaning of `.`, `^` and `$` in Java, where it differs from the approximation. */
+  /**
+   * Translates `.`, `^` or `$` to its exact meaning in Java, if that differs from the meaning in the `approximate-java`
+   * dialect.
+   */
   #lineTerm(symbol: string | undefined): string | undefined {
     const isMultiline = this.#flags.includes('m')
     if (symbol === '.' && !this.#flags.includes('s')) return `[^${LINE_END}]`
@@ -215,7 +219,7 @@ class Translator {
     return this.#range(from, isRange ? this.#character() : from)
   }
 
-  /** A class such as `\d` or `\p{Alpha}`. */
+  /** Reads a named character class such as `\d` or `\p{Alpha}`. */
   #namedSet(): { readonly members: string; readonly isNegated: boolean } | undefined {
     const [, letter] = this.#take(this.#isJava ? /\\([dwshv])/iy : /\\([dws])/iy) ?? []
     if (letter !== undefined) {
@@ -274,7 +278,7 @@ function inBothCases(members: string): string {
   return members.replace(/^\\p\{L[lut]\}$/, '\\p{LC}').replace(/^\\p\{(?:Low|Upp)ercase\}$/, '\\p{Cased}')
 }
 
-/** The other cases of the characters in a range that are not ASCII. */
+/** Returns the upper-case and lower-case counterparts of the non-ASCII characters in a range. */
 function unicodeCases(from: number, to: number): string {
   let members = ''
   for (let code = Math.max(from, 0x80); code <= Math.min(to, LAST_CASED); code++) {
@@ -286,7 +290,10 @@ function unicodeCases(from: number, to: number): string {
   return members
 }
 
-/** Java writes categories, binary properties and scripts alike as `IsName`. A block `InName` is taken for the script. */
+/**
+ * Translates the name in Java's `\p{...}`. Java writes categories, binary properties and scripts alike as `IsName`. A
+ * Unicode block, written `InName`, is treated as the script of that name.
+ */
 function javaProperty(name: string): string {
   const known = javaClasses.get(name)
   if (known !== undefined) return known

@@ -65,8 +65,8 @@ function toRights(permissions: Permissions): Rights {
 export type Authenticate = (authorization: string | undefined, clientHost: string) => Promise<Permissions | undefined>
 
 /**
- * Creates access control for users that Kafka authenticates. No users file grants access to keys, so a KEK needs the
- * same permission as the cluster's config.
+ * Creates access control for users that Kafka authenticates. In this mode there is no users file to grant access to
+ * encryption keys, so a key encryption key (KEK) needs the same permission as the global config.
  */
 export function accessByKafka(authenticate: Authenticate): Pick<Access, 'rightsOf'> {
   return {

@@ -67,8 +67,9 @@ export function undeleteKek(state: KeyState, name: string): Change<undefined> {
 }
 
 /**
- * Signals that the registry must generate the material for a DEK under a shared KEK. Calling the KMS is slow, so it
- * happens outside the store's change.
+ * Signals that the registry must generate the key material for a data encryption key (DEK), because its key encryption
+ * key (KEK) is shared with the registry. Calling the KMS is slow, so the caller does it outside the store's change and
+ * then tries again.
  */
 export class MaterialNeededError extends Error {
   readonly kek: KeyEncryptionKey

@@ -10,7 +10,7 @@ let kafka: DiskBroker
 let client: Client
 
 beforeAll(async () => {
-  // Otherwise a new group would wait for more members.
+  // Disable the initial rebalance delay, or the new group would wait for more members.
   kafka = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
   client = await connect({ bootstrapServers: kafka.bootstrap })
 })

@@ -4,7 +4,7 @@ import type { Candidate } from './candidate.ts'
 /** The metadata property that lists, separated by commas, names that no field of the schema may have. */
 const RESERVED = 'confluent:reserved'
 
-/** Confluent's error types for the two findings, which tools parse. */
+/** Confluent's error types for the two kinds of reserved-field violation. Tools parse these names. */
 const kinds = {
   JSON: { removed: 'RESERVED_PROPERTY_REMOVED', conflict: 'RESERVED_PROPERTY_CONFLICTS_WITH_PROPERTY' },
   others: { removed: 'RESERVED_FIELD_REMOVED', conflict: 'FIELD_CONFLICTS_WITH_RESERVED_FIELD' },

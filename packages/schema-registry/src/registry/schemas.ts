@@ -40,7 +40,8 @@ export function register(state: RegistryState, subject: string, request: SchemaR
   }
   const taggedAt = candidate.metadata?.properties?.[VERSION_PROPERTY]
   if (taggedAt !== undefined && (request.metadata ?? null) === null && taggedAt !== String(next)) {
-    // The version property was inherited from the previous version, so update it to this version's number.
+    // The `confluent:version` metadata property was inherited from the previous version, so update it to this version's
+    // number.
     return register(state, subject, { ...request, metadata: withVersion(candidate.metadata, String(next)) })
   }
   checkNew(candidate, { isStrict: configOf(state, subject).validateNewSchemas })

@@ -157,7 +157,8 @@ export class RegistryState {
     const guid = typeof value.md5 === 'string' ? guidFromBase64(value.md5) : guidOf(schema, references, extras)
     const context = this.#context(contextOf(subject))
     const [same] = context.byId.get(id) ?? []
-    // This happens if two nodes both acted as leader. The first schema wins, because data has been written with it.
+    // Two different schemas can have the same ID if two nodes both acted as leader. The first schema wins, because data
+    // has been written with it.
     if (same !== undefined && same.guid !== guid && same !== old) return `id ${id} belongs to another schema already`
     if (old !== undefined) this.#remove(old)
     const isDeleted = deleted === true
@@ -210,7 +211,7 @@ export class RegistryState {
     if (context.idByGuid.get(guid) === id) context.idByGuid.delete(guid)
   }
 
-  /** A context with schemas stays, whatever the record says. */
+  /** Removes a context, unless it still has schemas. In that case the context's tombstone is ignored. */
   #removeContext(name: string): void {
     if (this.#contexts.get(name)?.byId.size === 0) this.#contexts.delete(name)
   }

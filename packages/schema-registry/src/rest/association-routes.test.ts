@@ -8,7 +8,7 @@ let client: Client
 let registry: SchemaRegistryServer
 
 beforeAll(async () => {
-  // Otherwise a new group would wait for more members.
+  // Disable the initial rebalance delay, or the new group would wait for more members.
   kafka = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
   client = await connect({ bootstrapServers: kafka.bootstrap })
   const listeners = [{ host: '127.0.0.1', port: 0 }]

@@ -87,7 +87,7 @@ export function associationRoutes(registry: SchemaRegistry, answers: Responses):
     'PUT /associations': put,
     'PUT /associations/resources/:id': put,
     'DELETE /associations/resources/:id': (call) => remove(call, call.params.id ?? '', call.query),
-    // A double colon is a literal colon.
+    // In a route name, a double colon stands for a literal colon in the path.
     'POST /associations::batchGet': (call) =>
       batch(call, async (request) => {
         const { resourceName, resourceNamespace, resourceId } = request

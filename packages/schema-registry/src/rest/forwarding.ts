@@ -9,7 +9,10 @@ import { NotLeaderError } from '../topic-store.ts'
 
 /** Confluent's header for forwarded requests. A request that has it is not forwarded again. */
 const FORWARDED = 'x-forward'
-/** Long enough for the group to notice that a leader was killed and to elect another. */
+/**
+ * The time limit for forwarding a request to the leader. It is long enough for the group to notice that a leader was
+ * killed and to elect another.
+ */
 const FORWARD_WITHIN_MS = 30_000
 const RETRY_AFTER_MS = 100
 /**

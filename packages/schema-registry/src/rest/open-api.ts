@@ -3,7 +3,10 @@ import { parseRouteName, type Routes } from './call.ts'
 import { type JsonSchemaPart, partOf, schemas } from './open-api-schemas.ts'
 import { routeTexts } from './route-texts.ts'
 
-/** Query parameters that are integers. `texts` lists the strings, and all others are booleans. */
+/**
+ * The names of the query parameters that are integers. `texts` lists those that are strings, and all others are
+ * booleans.
+ */
 const numbers = new Set(['offset', 'limit'])
 const texts = new Set([
   ...['subjectPrefix', 'format', 'referenceFormat', 'subject', 'key', 'value', 'context', 'algorithm'],

@@ -82,7 +82,7 @@ async function serve(
   if (found === undefined) return new HttpResponse(204)
   if (found instanceof HttpResponse) return found
   const text = typeof found === 'string' ? found : JSON.stringify(found)
-  // Cache only without access control, because responses then depend on the user.
+  // Cache the response only if access control is off. With access control, responses depend on the user.
   if (rights === undefined) ready.keep(request.raw, { body: text, type, revision })
   return new HttpResponse(200, text)
 }

@@ -6,7 +6,7 @@ import { compileJsonPrinter, type JsonStyle } from '../avro/codec/to-json.ts'
 import type { AvroType } from '../avro/type.ts'
 import { addLength, removeLength } from '../serde/avro-type.ts'
 
-/** JSON that is not a value of the schema; the message has the JSON path. */
+/** Thrown for JSON that is not a valid value of the schema. The message includes the JSON path of the problem. */
 export class JsonValueError extends Error {}
 
 /** Converts the Avro payload of a Kafka record to JSON text and back. */

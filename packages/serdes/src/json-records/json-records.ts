@@ -94,8 +94,9 @@ export class JsonRecords {
   }
 
   /**
-   * Describes the Avro parts of a record, or returns `undefined` if it has none. `decoded` is what `read` returned for
-   * it. JSON that the record already has comes from another decoder, such as that for binary keys.
+   * Describes a record's Avro key and value for searches, or returns `undefined` if neither is Avro. `decoded` is what
+   * `read` returned for the record. A key or value that already has JSON in the record is skipped, because that JSON
+   * comes from another decoder, such as the one for binary keys.
    */
   readableAvroOf(record: RecordBytes, decoded: DecodedParts): ReadableAvro | undefined {
     const avroOf = (part: SerdeContext['part']) => {
@@ -186,7 +187,8 @@ async function jsonCodec(schema: SchemaText, registry: RegistryClient): Promise<
       try {
         problem = problemOf(JSON.parse(text))
       } catch (error) {
-        // The value has a comment, or has reached a limit of the validator.
+        // A SyntaxError means that the JSON has a comment, and a RangeError that it has reached a limit of the
+        // validator. Both are reported as an invalid value.
         if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error
         problem = error.message
       }

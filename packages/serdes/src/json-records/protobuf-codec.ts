@@ -7,7 +7,7 @@ import { messageAt, messageNamed, pathOf } from '../protobuf-values/message-inde
 import { type MessagePath, writeMessagePath } from '../serde/message-path.ts'
 import { JsonValueError } from './avro-json.ts'
 
-/** The message type that a caller chose does not exist in the schema. */
+/** Thrown if the message type that a caller chose does not exist in the schema. */
 export class MessageTypeError extends TypeError {}
 
 /**

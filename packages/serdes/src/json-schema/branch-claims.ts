@@ -7,7 +7,8 @@ export function branchClaims(writer: ResolvedNode, reader: ResolvedNode, oracle:
   if (writer.kind !== 'combined') return intoBranches(writer, reader as CombinedNode, oracle)
   if (reader.kind !== 'combined') return outOfBranches(writer, reader, oracle)
   const { claims, isCompatible } = betweenBranches(writer, reader, oracle)
-  // The old schema as a whole may have become one alternative, as when an enum of strings is made nullable.
+  // If the branches do not match one by one, the writer's whole schema may have become one alternative of the reader's,
+  // as when an enum of strings is made nullable.
   return (isCompatible || reader.criterion === 'allOf' ? undefined : asAlternative(writer, reader, oracle)) ?? claims
 }
 
@@ -19,13 +20,15 @@ function intoBranches(writer: ResolvedNode, reader: CombinedNode, oracle: Oracle
 }
 
 function asAlternative(writer: ResolvedNode, { branches }: CombinedNode, { accepts }: Oracle): Claim[] | undefined {
-  // Check all branches at once; otherwise each one that turns out incompatible would cause another evaluation.
+  // Call `accepts` for all branches now, not only up to the first match. Otherwise each branch that later turns out to
+  // be incompatible would cause this pair of schemas to be evaluated again.
   const [found] = branches.filter(({ node }) => mayContain(resolved(node), writer) && accepts(writer, node))
   return found && [{ writer, reader: found.node, path: '' }, difference('SUM_TYPE_EXTENDED')]
 }
 
 /**
- * A writer's sum is only matched against a reader's sum, because comparing all pairs of branches would be quadratic.
+ * Whether a branch of the reader's schema is worth comparing with the writer's schema. A writer's `anyOf` or `oneOf` is
+ * compared only with a branch that is one too, because comparing all pairs of branches would be quadratic.
  */
 function mayContain(reader: ResolvedNode, writer: ResolvedNode): boolean {
   const isSum = (node: ResolvedNode) => node.kind === 'combined' && node.criterion !== 'allOf'
@@ -68,7 +71,10 @@ function betweenBranches(writer: CombinedNode, reader: CombinedNode, oracle: Ora
   return { claims: [...claims, ...obligations], isCompatible: isCountCompatible }
 }
 
-/** Whether data that satisfied the writer's criterion satisfy the reader's, provided that the branches match. */
+/**
+ * Whether data that satisfied the writer's combining keyword (`allOf`, `anyOf` or `oneOf`) also satisfies the reader's,
+ * provided that the branches match.
+ */
 function isLooser(writer: CombinedNode, reader: CombinedNode): boolean {
   const [wasSingle, isSingle] = [writer.branches.length === 1, reader.branches.length === 1]
   if (reader.criterion === 'allOf') return wasSingle && isSingle

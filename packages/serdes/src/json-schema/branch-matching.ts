@@ -32,7 +32,10 @@ export function matchBranches(
     }
   }
 
-  /** Searches breadth first for a chain of reassignments that ends at a free reader, and applies it. */
+  /**
+   * Searches breadth first for a chain of reassignments that ends at an unmatched branch of the reader's schema, and
+   * applies it.
+   */
   const augment = (start: number): void => {
     const reachedFrom = new Map<number, number>()
     const queue = [start]
@@ -59,7 +62,10 @@ export function matchBranches(
   return readerOf
 }
 
-/** The features by which the branches of real schemas differ. */
+/**
+ * A summary of a branch, used to guess which branches of two schema versions correspond. It has the features by which
+ * the branches of real schemas differ.
+ */
 interface Outline {
   /** The type, the title and the constants, which seldom change. */
   readonly rough: string

@@ -9,7 +9,10 @@ export interface Obligation {
   readonly path: string
 }
 
-/** One result of comparing two schemas without looking inside their subschemas. */
+/**
+ * One result of comparing two schemas at their top level: either a difference, or a pair of subschemas that must also
+ * be compatible.
+ */
 export type Claim = Difference | Obligation
 
 /** Provides the facts about subschemas on which the comparison of two schemas depends. */

@@ -6,7 +6,8 @@ type Verdict = 'fits' | 'lenient' | 'breaks'
 interface Explanation {
   readonly verdict: Verdict
   /**
-   * The description of the problem. `reader` and `writer` are the advice, depending on which schema is the newer one.
+   * The description of the problem. The fields `reader` and `writer` hold the advice to show when the reader's or the
+   * writer's schema is the newer one.
    */
   readonly problem: string
   readonly reader: string

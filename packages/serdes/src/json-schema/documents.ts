@@ -79,8 +79,8 @@ export class Documents {
   }
 
   /**
-   * Resolves a reference of `json`, which is at `outer`. Up to draft 7, an id next to `$ref` is ignored. Bundlers rely
-   * on it anyway, so it is used if the reference does not resolve without it.
+   * Resolves a `$ref` in the object `json`, which is located at `outer`. Up to draft 7, the specification ignores an ID
+   * next to `$ref`. Schema bundlers rely on that ID anyway, so it is used if the reference does not resolve without it.
    */
   findFrom(json: JsonObject, outer: Place, reference: string): Target | undefined {
     const place = this.enter(json, outer)

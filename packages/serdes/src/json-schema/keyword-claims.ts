@@ -12,7 +12,10 @@ type Kind = ResolvedNode['kind']
 type NodeOf<K extends Kind> = Extract<ResolvedNode, { kind: K }>
 type Rule<Node> = (writer: Node, reader: Node, oracle: Oracle) => readonly Claim[]
 
-/** Compares two schemas at their top level. Their subschemas become obligations. */
+/**
+ * Compares two schemas at their top level. Their subschemas are returned as pairs that remain to be compared
+ * (obligations).
+ */
 export function claimsAbout(writer: ResolvedNode, reader: ResolvedNode, oracle: Oracle): readonly Claim[] {
   if (writer.kind === 'never') return []
   if (reader.kind === 'any') return noteClaims(writer.notes, reader.notes)
@@ -75,7 +78,7 @@ const rules: { readonly [K in Kind]?: readonly Rule<NodeOf<K>>[] } = {
         : [difference(`UNIQUE_ITEMS_${isUnique ? 'REMOVED' : 'ADDED'}`, '/uniqueItems')],
   ],
   not: [
-    // The roles are swapped: the writer must exclude all that the reader excludes.
+    // For `not`, reader and writer swap roles: the writer's schema must exclude everything that the reader's excludes.
     ({ refused: before }, { refused: now }, { accepts }) => {
       if (!accepts(now, before)) return [difference('NOT_TYPE_EXTENDED', '/not')]
       return accepts(before, now) ? [] : [difference('NOT_TYPE_NARROWED', '/not')]
@@ -100,7 +103,10 @@ function noteClaims(before: Notes, now: Notes): Claim[] {
   return changes.flatMap((kind) => (kind ? [difference(kind)] : []))
 }
 
-/** A rule for a keyword that may be absent. `changeOf` returns the suffix of the difference if both schemas have it. */
+/**
+ * Creates a comparison rule for a keyword that may be absent. If both schemas have the keyword, `changeOf` returns the
+ * suffix that is appended to `prefix` to name the kind of difference.
+ */
 function optional<Keyword extends string, Value extends string | JsonNumber>(
   keyword: Keyword,
   prefix: string,

@@ -4,8 +4,9 @@ import { escaped } from './documents.ts'
 import { type ArrayNode, type ObjectNode, type Rest, resolved, type SchemaNode } from './node.ts'
 
 /**
- * The content model for one member, which is a property or a tuple item. If only one schema declares the member, the
- * other governs it by the matching `patternProperties`, or else by its schema for additional members.
+ * Whether a schema accepts any value (`open`), no value (`closed`) or some values (`partial`) for a property or tuple
+ * item that it does not declare. The matching `patternProperties` decide that, or else the schema for additional
+ * properties or items.
  */
 type Model = 'open' | 'closed' | 'partial'
 type Noun = 'PROPERTY' | 'ITEM'
@@ -90,7 +91,11 @@ function addedProperty(
   return [...values, difference(`${presence}_ADDED_TO_UNOPEN_CONTENT_MODEL`, member.path)]
 }
 
-/** Existing data satisfied all of the governing schemas, so it is enough if the new one accepts any of them. */
+/**
+ * Checks a property or item that the reader's schema adds where the writer's schema accepted only some values. Existing
+ * data satisfied every writer's subschema that applied to it, so the new subschema only has to accept the values of one
+ * of them.
+ */
 function addedToPartial(noun: Noun, { node, path, others }: Member, { accepts }: Oracle): Claim[] {
   const covering = others.find((writer) => accepts(writer, node))
   return [
@@ -121,7 +126,10 @@ const restPrefixes = {
   unevaluatedItems: 'UNEVALUATED_ITEMS',
 } as const
 
-/** The suffix of the difference, by the writer's model and then the reader's. */
+/**
+ * The suffix of the difference kind for a change in additional properties or items. It is indexed by the writer's
+ * content model and then by the reader's.
+ */
 const restChanges = {
   open: { open: undefined, partial: 'NARROWED', closed: 'REMOVED' },
   partial: { open: 'EXTENDED', partial: undefined, closed: 'REMOVED' },

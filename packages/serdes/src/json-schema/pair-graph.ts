@@ -11,7 +11,7 @@ interface Pair {
   readonly reader: ResolvedNode
   claims: readonly Claim[]
   isBroken: boolean
-  /** The pairs whose claims assume that this one is not broken. */
+  /** The pairs of subschemas whose comparison assumed that this pair is compatible. */
   readonly dependents: Set<Pair>
 }
 
@@ -35,8 +35,8 @@ export class PairGraph {
   readonly #pairs = new Map<ResolvedNode, Map<ResolvedNode, Pair>>()
   readonly #patterns = new Map<string, Pattern | undefined>()
   /**
-   * Pairs not yet evaluated. They go first, so that a parent is re-evaluated only once for all of its broken
-   * subschemas.
+   * Pairs of subschemas that have not been evaluated yet. They are evaluated first, so that a parent pair is evaluated
+   * again only once for all of its incompatible subschemas.
    */
   readonly #unseen: Pair[] = []
   readonly #stale = new Set<Pair>()
@@ -102,7 +102,8 @@ export class PairGraph {
     }
     pair.claims = claimsAbout(pair.writer, pair.reader, oracle)
     this.#spend(pair.claims.length)
-    // All obligations are looked up, not only those before the first failure, because the report follows them all.
+    // Check every pair of subschemas instead of stopping at the first failure, because the report of differences visits
+    // them all.
     const failures = pair.claims.filter((claim) =>
       'kind' in claim ? !this.isTolerated(claim) : !oracle.accepts(claim.writer, claim.reader),
     )

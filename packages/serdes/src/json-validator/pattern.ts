@@ -4,10 +4,13 @@ import { RULE_MS_MAX, withinLimit } from '../serde/rules/time-limit.ts'
 
 export class InvalidPatternError extends TypeError {}
 
-/** A match was stopped at its time limit. */
+/** Thrown when a match exceeds its time limit. */
 export class SlowPatternError extends RangeError {}
 
-/** The largest worst case that may run without a time limit: a few milliseconds of work. */
+/**
+ * The largest estimated number of backtracking steps for which a match runs without a time limit. That is a few
+ * milliseconds of work.
+ */
 const BACKTRACKING_STEPS_MAX = 2_000_000
 const LINEAR_STEPS_MAX = 100_000
 
@@ -64,8 +67,8 @@ export class Pattern {
   }
 
   /**
-   * Estimates the worst case of backtracking. The base is at least 16, so each quarter of the degree at least doubles
-   * it.
+   * Estimates the worst-case number of backtracking steps as the string's length to the power of `#degree`. The length
+   * counts as at least 16, so each 0.25 added to the exponent at least doubles the estimate.
    */
   #backtrackingSteps(text: string): number {
     return Math.max(text.length, 16) ** this.#degree

@@ -32,7 +32,10 @@ export class Validator {
   readonly #formats: Formats | undefined
   readonly #links = new Map<Json, Link>()
   readonly #pending: Link[] = []
-  /** The compiled schemas, because a reference may point into one. */
+  /**
+   * The checks compiled so far, keyed by schema object. They are kept because a reference may point to a subschema that
+   * is already compiled.
+   */
   readonly #compiled = new Map<JsonObject, Check>()
   /** The checks that follow a reference. Only these can nest deeper than their document, so only these track depth. */
   readonly #referring = new Set<Check>()
@@ -138,8 +141,8 @@ export class Validator {
   }
 
   /**
-   * Resolves a dynamic reference: if its target has the matching anchor, it refers to the outermost entered resource
-   * with that anchor.
+   * Resolves a dynamic reference. If its static target has the matching anchor, the reference points to the outermost
+   * schema resource with that anchor that the validation has entered.
    */
   #overrideFinder(keyword: string, reference: string, initial: Json): ((run: Run) => Link | undefined) | undefined {
     const name = reference.split('#')[1] ?? ''
@@ -157,8 +160,8 @@ export class Validator {
   }
 
   /**
-   * Resolves a reference to a meta-schema. A fragment of one accepts every value, because ours is structured
-   * differently from the official one.
+   * Resolves a reference to a meta-schema. A reference to a fragment of a meta-schema accepts every value, because the
+   * simplified meta-schema used here is structured differently from the official one.
    */
   #metaSchema(reference: string): Target {
     const draft = draftOfUri(reference)

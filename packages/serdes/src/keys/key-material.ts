@@ -2,8 +2,8 @@ import type { Random } from '@ottla/platform'
 import type { Algorithm } from './key.ts'
 
 /**
- * The key formats of Google Tink, which all Confluent clients read: a Protobuf message whose version, 0, is omitted.
- * `field` is the tag of its only field, the key.
+ * The key formats of Google Tink, which all Confluent clients read. Each key is a Protobuf message whose version, 0, is
+ * omitted. `field` is the tag of the only remaining field, which holds the key's bytes.
  */
 const forms: Readonly<Record<Algorithm, { readonly size: number; readonly field: number }>> = {
   AES128_GCM: { size: 16, field: 0x1a },

@@ -4,7 +4,7 @@ import { FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt'
 
 export type AnyField = DescField | DescExtension
 
-/** The nesting limit of Google's libraries. */
+/** The maximum nesting depth of messages, as in Google's Protobuf libraries. */
 export const DEPTH_MAX = 100
 
 export function checkDepth(depth: number): void {

@@ -25,7 +25,9 @@ import { type Scalar, scalarForms } from './json-scalars.ts'
 import { ANY_BYTES, knownTypes, typeOfUrl } from './known-types.ts'
 import { parseDuration, parseTimestamp, type Time } from './time-text.ts'
 
-/** JSON that is not a valid message. The error message starts with the path of the invalid value. */
+/**
+ * Thrown for JSON that is not a valid Protobuf message. The error message starts with the path of the invalid value.
+ */
 export class ProtobufJsonError extends Error {}
 
 export interface EncodeOptions {

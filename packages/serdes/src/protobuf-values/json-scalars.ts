@@ -5,7 +5,7 @@ import { type Json, JsonNumber } from '@ottla/java-compat/json'
 export type Scalar = number | bigint | boolean | string | Uint8Array
 
 interface ScalarForm {
-  /** Completes "expected ..." in an error message. */
+  /** A description of a valid value, which follows the word "expected" in an error message. */
   readonly expected: string
   /** Returns `undefined` if the JSON is not a value of this type. */
   parse(json: Json): Scalar | undefined

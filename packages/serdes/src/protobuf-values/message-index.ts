@@ -32,7 +32,8 @@ export function messageAt(file: DescFile, path: MessagePath): DescMessage {
     follow(file, path, (parent, index) =>
       parent.nestedMessages.find(({ proto }) => proto === parent.proto.nestedType[index]),
     ) ??
-    // A record is never a map entry, so a path to one comes from a writer that does not count map entries.
+    // A Kafka record never holds a map entry message. An index path that leads to one must come from a producer that
+    // does not count map entries, so resolve it again without them.
     follow(file, path, (parent, index) => parent.nestedMessages[index])
   if (found !== undefined) return found
   throw new TypeError(`the data are of message ${path.join('.')}, which the schema does not have`)

@@ -80,7 +80,7 @@ class MessageReader {
     const wireType = wireTypeOf(scalarOf(field))
     const readOne = valueReader(field, store)
     const readers: [number, ReadField][] = [[tagOf(field.number, wireType), readOne]]
-    // Lists are accepted in both encodings, whichever the schema declares.
+    // A repeated field is accepted both packed and unpacked, whichever the schema declares.
     if (field.fieldKind === 'list' && wireType !== WireType.LengthDelimited) {
       const readPacked: ReadField = (target, input, depth) => {
         const end = input.delimitedEnd()
@@ -94,7 +94,7 @@ class MessageReader {
 
   #childReader(field: AnyField, type: DescMessage): ReadChild {
     const endTag = isGroup(field) ? tagOf(field.number, WireType.EndGroup) : undefined
-    // Looked up on first use, because a message may contain itself.
+    // The nested message's field readers are looked up on first use, because a message may contain itself.
     let readers: FieldReaders | undefined
     const read = (input: Input, depth: number, previous: unknown): Target => {
       readers ??= this.#readersOf(type)

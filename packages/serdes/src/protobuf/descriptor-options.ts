@@ -62,7 +62,8 @@ function optionValue(field: AnyField, value: unknown): OptionValue {
   const values = [...(value as ReflectMap)].map(([key, one]): OptionValue => {
     const keyValue: OptionValue = { kind: field.mapKey === ScalarType.STRING ? 'text' : 'word', text: String(key) }
     const parts = [['key', keyValue] as const, ['value', singleValue(field, one)] as const]
-    // Confluent's registry prints value before key for these two parameters, and the text determines the schema id.
+    // Confluent's registry prints `value` before `key` for the parameters `precision` and `scale`. Do the same,
+    // because the schema's text determines its ID.
     const isTurned = field.parent?.typeName === 'confluent.Meta' && (key === 'precision' || key === 'scale')
     return { kind: 'message', fields: isTurned ? parts.reverse() : parts }
   })

@@ -225,7 +225,10 @@ class Writer {
   }
 }
 
-/** The nested messages, then those of groups, unless a group states its index. */
+/**
+ * Orders a message's nested types for a descriptor: its nested messages first, then the messages of its groups. A group
+ * that has a `messageIndex` is placed at that index instead.
+ */
 function inIndexOrder(message: Message): readonly Message[] {
   const ordered = [...message.messages]
   const indexOf = ({ messageIndex = Number.MAX_SAFE_INTEGER }: Group) => messageIndex

@@ -55,8 +55,9 @@ export interface Group {
   readonly options: readonly Option[]
   readonly message: Message
   /**
-   * The index of the group's message among the nested types, which records refer to. It is set if the schema was
-   * registered as a descriptor in which the groups do not come last. The text keeps it in a comment.
+   * The index of the group's message among the nested types, by which Kafka records identify their message type. It is
+   * set if the schema was registered as a descriptor in which the groups do not come last. The .proto text stores the
+   * index in a comment.
    */
   readonly messageIndex?: number
 }

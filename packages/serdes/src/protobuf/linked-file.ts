@@ -173,7 +173,8 @@ function innermost<T>(name: string, scope: string, lookUp: (fullName: string) =>
 }
 
 function checkEnum({ enum: { constants }, fullName, file }: LinkedEnum): void {
-  // Negative constants are skipped, because a normalized file sorts them before zero.
+  // Find the first non-negative enum constant. Negative constants are skipped, because a normalized file sorts them
+  // before zero.
   const first = constants.find(({ number }) => number >= 0)
   if (file.file.syntax === 'proto3' && first?.number !== 0) {
     throw new InvalidSchemaError(`${fullName}: in proto3 the first constant has to be 0`)

@@ -41,7 +41,10 @@ class AvroFormat implements Format {
   readonly hasPath = false
   readonly #registry: RegistryClient
   readonly #form: ValueForm
-  /** The value form for rules. They see the underlying types, so that they behave the same in every application. */
+  /**
+   * The JavaScript representation of Avro values that data contract rules see. Logical types are not converted, so that
+   * a rule behaves the same in every application.
+   */
   readonly #ruleForm: ValueForm
   readonly #output = new AvroOutput()
   readonly #given: GivenSchema | undefined
@@ -143,7 +146,10 @@ function payloadDecoder(written: AvroType, reader: AvroType, form: ReadForm): De
   return written.kind === 'bytes' ? (bytes, start) => decode(addLength(bytes.subarray(start))) : decode
 }
 
-/** Creates a conversion through the binary encoding, which also validates the value. */
+/**
+ * Creates a function that converts a value between two JavaScript representations by encoding and decoding it, which
+ * also validates the value.
+ */
 function converter(from: Representation, to: Representation): (value: unknown) => unknown {
   const encode = compileAvroEncoder(from.type, from.form)
   const decode = compileAvroDecoder(from.type, { ...to.form, reader: to.type })

@@ -170,7 +170,7 @@ function tlsOf(read: Settings): RegistryClientOptions['tls'] {
     sslEnabledProtocols: list('enabled.protocols', ['TLSv1.2', 'TLSv1.3']),
     sslCipherSuites: list('cipher.suites', []),
   }
-  // The clock keeps an expired certificate from replacing a valid one.
+  // Pass a clock, so that a reload does not replace a valid certificate with an expired one.
   const source = new TlsSource(settings, new NodeDisk(), undefined, new NodeClock())
   return () => source.options()
 }

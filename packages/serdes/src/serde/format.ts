@@ -53,7 +53,10 @@ export interface Encoder extends Values {
   readonly path: Uint8Array
   /** Validates and encodes a value, and returns it after the prefix. */
   encode(value: unknown, output: PrefixedWriter, prefix: Uint8Array): Uint8Array
-  /** Present if rules see values in another form than the application: the conversion to that form, and its encoder. */
+  /**
+   * Present if data contract rules see values in a different representation than the application does. Returns the
+   * conversion to the rules' representation, and the encoder for that representation.
+   */
   forRules?(): { readonly encoder: Encoder; convert(value: unknown): unknown }
 }
 
@@ -64,6 +67,9 @@ export interface Decoder extends Values {
   decode(bytes: Uint8Array, start: number): unknown
   /** Converts a migrated value to the type that the application receives. */
   settle?(value: unknown): unknown
-  /** Present if rules see values in another form than the application: the decoder of that form, and the conversion from it. */
+  /**
+   * Present if data contract rules see values in a different representation than the application does. Returns the
+   * decoder for the rules' representation, and the conversion from it to the application's.
+   */
   forRules?(): { readonly decoder: Decoder; convert(value: unknown): unknown }
 }

@@ -83,7 +83,7 @@ function targetOf(reference: string, from: Place, documents: JsonDocuments) {
   for (const step of pointer.split('/').slice(1)) {
     schema = (Object(schema) as Schema)[decodeURIComponent(step).replace(/~1/g, '/').replace(/~0/g, '~')]
   }
-  // Ignoring the reference could leave fields unencrypted that a rule has to encrypt.
+  // Throw if the `$ref` cannot be resolved. Ignoring it could leave fields unencrypted that a rule has to encrypt.
   if (schema === undefined || (pointer !== '' && !pointer.startsWith('/'))) {
     throw new TypeError(
       `rules cannot follow the reference ${reference}; use one with a path, such as #/definitions/Order`,

@@ -77,15 +77,15 @@ export interface TopicPart {
   readonly kafkaClusterId?: string
 }
 
-/** The registry rejected a request, or none of its nodes responded. */
+/** Thrown if the registry rejects a request, or if none of its nodes responds. */
 export class RegistryClientError extends Error {
   /** The registry's error code, such as 40403 for an unknown schema. Undefined if no node responded. */
   readonly code: number | undefined
   /** The HTTP status of the response, if there was one. */
   readonly status: number | undefined
   /**
-   * False only if the registry rejected the schema or id itself. After an outage, a rate limit or a failed login, the
-   * record may be valid, so consumers do not skip it.
+   * Whether the failure may be temporary. It is false only if the registry rejected the schema or ID itself. After an
+   * outage, a rate limit or a failed login, the record may be valid, so consumers do not skip it.
    */
   readonly isTransient: boolean
 

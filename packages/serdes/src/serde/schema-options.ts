@@ -23,7 +23,10 @@ export interface SerdeOptions extends SubjectOptions {
   readonly latestTtlMs?: number
   /** Whether the registry treats schemas that differ only in order and formatting as the same. Default: false. */
   readonly normalize?: boolean
-  /** Whether `schema` must be compatible with the registry's schema that is used for writing instead. Default: true. */
+  /**
+   * Whether to check that `schema` is compatible with the registry's schema, when values are written with the
+   * registry's schema instead. Default: true.
+   */
   readonly isChecked?: boolean
   /**
    * How written records identify their schema: by an id prefix (the default) or by a GUID header. Both are always

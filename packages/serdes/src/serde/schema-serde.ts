@@ -129,7 +129,8 @@ export class SchemaSerde<T> implements Serde<T> {
     const route = `/subjects/${encodeURIComponent(subject)}/versions`
     for (const version of await registry.request<number[]>('GET', `${route}?deleted=true`)) {
       const schema = await registry.request<{ id: number }>('GET', `${route}/${version}?deleted=true`)
-      // An unreadable old version may not occur in the store at all, so only reading a value of it fails.
+      // Tolerate an old schema version that cannot be read, because the state store may have no values of that version.
+      // Reading such a value fails later.
       await load(schema.id).catch((error: unknown) => {
         if (error instanceof RegistryClientError) throw error
       })
@@ -187,7 +188,8 @@ export class SchemaSerde<T> implements Serde<T> {
     const own = writesGiven(this.#options) ? await given?.encoder() : undefined
     const subject = await this.#subjects.find(context, given === undefined ? typeName : await given.recordName())
     const schema = await schemaToWrite(subject, given && (() => given.text()), this.#options)
-    // The index of a nested Protobuf message depends on the registry's text, from which normalizing removes map entries.
+    // For a nested Protobuf message, the index path must come from the registry's copy of the schema, because
+    // normalization removes map entry messages and so changes the indexes.
     const isNested = own !== undefined && this.#format.hasPath && readMessagePath(own.path, 0).path.length > 1
     const encoder = own === undefined || isNested ? await this.#format.encoder(schema, typeName) : own
     const { part } = context

@@ -48,8 +48,8 @@ export class AvroTypes {
   }
 
   #named(type: NamedType): string {
-    // The key includes the definition, because several schemas may contain the same type, or different types with one
-    // name.
+    // The key that identifies a declared type includes its definition, because several schemas may contain the same
+    // type, or different types with one name.
     const key = `${fullName(type)} ${canonicalText(type, new Set())}`
     return this.#module.name(key, [type.name, fullName(type)], (name) => {
       const doc = comment(type.doc)

@@ -20,7 +20,10 @@ export class TypeModule {
     return name
   }
 
-  /** Refers to a global type. A schema that declares the same name later gets another one. */
+  /**
+   * Returns the name of a global type and reserves it, so that a schema that later declares the same name gets a
+   * different one.
+   */
   global(name: string): string {
     if (this.#taken.has(name) && !this.#globals.has(name)) return `globalThis.${name}`
     this.#taken.add(name)

@@ -59,7 +59,8 @@ export class JdbcSinkTask implements SinkTask {
       if (!(error instanceof SqlError)) throw error
       const wasFresh = this.#isFresh
       await this.#reset()
-      // The server may have closed an idle connection, or the table may have changed.
+      // Retry at once if the connection and row plans were created before this `put`. The server may have closed the
+      // idle connection, or the table may have changed.
       if (!wasFresh) return this.put(records)
       throw this.#retryOrFail(error)
     }
@@ -108,7 +109,8 @@ export class JdbcSinkTask implements SinkTask {
         last.rows.push({ record, plan, values })
       } catch (error) {
         if (!(error instanceof DataError)) throw error
-        // The column may have been widened since the plan was made.
+        // If the row plan was cached before this `put`, the column may have been widened since then. Throw a SqlError,
+        // so that the batch is retried with a new plan.
         if (plan !== undefined && !this.#isFresh) throw new SqlError(error.message, { kind: 'row' })
         await this.#report(record, plan, error.message)
       }
@@ -129,7 +131,8 @@ export class JdbcSinkTask implements SinkTask {
             isSame(known.valueSchema, valueSchema) &&
             (!hasKeys || isSame(known.keySchema, keySchema)),
         )
-    // Converters reuse one object per schema, but a transform may create a new one for each record.
+    // Compare schemas by identity first, because converters reuse one object per schema. Then compare by value, because
+    // a transform may create a new schema object for each record.
     return (find(Object.is) ?? find(isDeepStrictEqual))?.plan
   }
 

@@ -16,7 +16,10 @@ export interface PlannedRow {
   readonly values: SqlRow
 }
 
-/** Well below MySQL's smallest default max_allowed_packet, even after escaping. A larger row gets its own statement. */
+/**
+ * The size limit of a statement that writes several rows. It is well below MySQL's smallest default max_allowed_packet,
+ * even after escaping. A larger row gets its own statement.
+ */
 const STATEMENT_LENGTH_MAX = 1_000_000
 /** The maximum number of rows in one DELETE. Its conditions nest, and SQLite limits the expression depth to 1,000. */
 const DELETED_MAX = 500

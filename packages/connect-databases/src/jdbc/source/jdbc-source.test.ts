@@ -188,7 +188,7 @@ function sourceTests(kind: DatabaseKind): void {
       typesOf(
         (await poll(await start({ mode: 'bulk', 'table.whitelist': 'sums', 'numeric.mapping': mapping })))[0]!,
       ).join(' ')
-    // MySQL has only DECIMAL, which the setting does not affect.
+    // MySQL reports all of these columns as DECIMAL, which `numeric.mapping` does not affect.
     if (kind === 'MariaDB') return expect(await typesFor('best_fit')).toBe(await typesFor('none'))
     expect(await typesFor('none')).toBe('Decimal? Decimal? Decimal? Decimal? Decimal?')
     expect(await typesFor('precision_only')).toBe('int8? int32? int64? Decimal? Decimal?')
@@ -253,7 +253,7 @@ function sourceTests(kind: DatabaseKind): void {
       await database.sql(
         `CREATE TABLE large (id int NOT NULL PRIMARY KEY, filling text); INSERT INTO large SELECT seq, 'x' FROM ${numbers}`,
       )
-      // The result is larger than the socket buffers.
+      // The query is chosen so that its result does not fit in the socket buffers.
       const task = await start({
         mode: 'incrementing',
         query: `SELECT id, repeat(filling, 10000) AS filling FROM large`,

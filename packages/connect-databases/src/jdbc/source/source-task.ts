@@ -47,7 +47,8 @@ export class JdbcSourceTask implements SourceTask {
 
   async poll(): Promise<SourceRecordInput[]> {
     const { platform, signal } = this.#context
-    // A reader with an open query keeps its due time until the query ends, so it stays first in this order.
+    // Table readers run in order of due time. A reader with an open query keeps its due time until the query ends, so
+    // it stays first.
     const nowMs = platform.clock.monotonicMs()
     for (const reader of this.#readers
       .filter(({ dueAtMs }) => dueAtMs <= nowMs)

@@ -106,8 +106,8 @@ export class Watermark {
   }
 
   /**
-   * Returns the SQL for the upper time bound. SQLite interprets a timestamp string as UTC, so strings are compared with
-   * the zone's wall-clock time.
+   * Returns the SQL for the latest timestamp that the query selects. SQLite interprets a timestamp string as UTC, so a
+   * value stored as a string is compared with the wall-clock time in the configured zone.
    */
   #upperBound(ms: number): string {
     if (!this.#isSqlite) return this.#literal({ ms, nanos: 0 })
@@ -173,7 +173,10 @@ class ColumnChoice {
     throw this.#error(`has no column ${name}; it has ${this.#columns.map((one) => one.name).join(', ')}`)
   }
 
-  /** Rejects columns that are all nullable, because no poll would ever find a row in which they are null. */
+  /**
+   * Throws unless at least one of the given incrementing or timestamp columns is NOT NULL. No poll would ever find a
+   * row in which all of them are null.
+   */
   #checkNotNullable(columns: readonly Column[]): void {
     if (this.#table === undefined || !this.#options.settings['validate.non.null']) return
     if (columns.some(({ isNullable }) => !isNullable)) return

@@ -4,7 +4,10 @@ import type { ConnectValue } from '../../values/value.ts'
 import { HeaderParser } from './header-parser.ts'
 import { formatHeader } from './header-text.ts'
 
-/** Writes headers as strings and infers their types when reading: `5` is an int8, and `1,2` is read as 1. */
+/**
+ * Writes header values as strings and infers their types when reading. For example, the string `5` is read as an int8,
+ * and the string `1,2` is read as the number 1.
+ */
 export class SimpleHeaderConverter implements HeaderConverter {
   fromConnectHeader(
     _topic: string,

@@ -8,7 +8,10 @@ const envelope = (schema: unknown, payload: unknown) => Buffer.from(JSON.stringi
 const wide = envelope({ type: 'struct', fields: [id, note] }, { id: 1, note: 'größer' })
 const read = (converter: JsonConverter, bytes: Buffer) => converter.toConnectData('orders', bytes)
 
-/** Reading a schema twice enables the fast path for records that start with the same bytes. */
+/**
+ * Returns a converter that has read the same record twice. That enables its fast path for records that start with the
+ * same schema bytes.
+ */
 function converterAfterWideRecords(): JsonConverter {
   const converter = new JsonConverter({})
   read(converter, wide)

@@ -5,7 +5,7 @@ import { recursiveStructs } from '../../values/recursion.ts'
 import { type ConnectSchema, type Field, type SchemaType, structOf } from '../../values/schema.ts'
 import type { ConnectValue } from '../../values/value.ts'
 
-/** Type names that differ in JsonConverter's schema format. */
+/** The schema types that have a different name in JsonConverter's schema format, mapped to that name. */
 const namesInJson: Partial<Record<SchemaType, string>> = { float32: 'float', float64: 'double' }
 
 /** Serializes a schema as JSON. `writeDefault` serializes a schema's default value. */

@@ -73,7 +73,7 @@ function writeItems<T>(items: readonly T[], output: AvroOutput, write: (item: T)
   output.long(0)
 }
 
-/** Limits nesting, because each level of lists or maps uses a stack frame. */
+/** The maximum nesting depth of a schemaless value. Each level of lists or maps uses a stack frame. */
 const DEPTH_MAX = 1000
 
 export function readAnything(input: AvroInput, depth = 0): ConnectValue {

@@ -93,8 +93,8 @@ class AvroMapping implements SchemaMapping {
 }
 
 /**
- * Returns top-level bytes without a length prefix, as Confluent's converter writes them. Returns undefined for other
- * types.
+ * For a top-level Avro `bytes` value, returns the bytes without Avro's length prefix, as Confluent's converter writes
+ * them. Returns undefined for other types.
  */
 function rawBytes(type: AvroType, schema: ConnectSchema | null, value: ConnectValue): Uint8Array | undefined {
   if (type.kind !== 'bytes' || schema === null) return undefined

@@ -113,7 +113,7 @@ function entriesReader({ fields: [key, item] }: RecordType, schema: ConnectSchem
 function structReader({ fields }: RecordType, schema: ConnectSchema): ReadAvro {
   const readers = fields.map(({ name, type }) => ({ name, read: avroReader(type, fieldOf(schema, name)!.schema) }))
   return (input) => {
-    // StructCompiler limits the depth.
+    // Pass a depth of 0, because StructCompiler already limits the nesting depth.
     input.enter(0, readers.length)
     const struct = {}
     for (const { name, read } of readers) setOwn(struct, name, read(input))

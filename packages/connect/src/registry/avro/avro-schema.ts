@@ -118,7 +118,7 @@ function baseOf(type: Exclude<AvroType, { kind: 'union' }>, context: Context): C
     case 'record':
       return recordOf(type, context)
     case 'null':
-      // Connect has no null type, and every sink can store an optional string.
+      // Connect has no null type, so Avro's null becomes an optional string, which every sink can store.
       return { type: 'string' }
   }
 }

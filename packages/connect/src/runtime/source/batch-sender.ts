@@ -10,7 +10,7 @@ import type { Tolerance } from '../tolerance.ts'
 import type { SourceBatch, WrittenBatch } from './delivery.ts'
 import { topicCreation } from './topic-creation.ts'
 
-/** Records of one topic that go to the producer in one call. */
+/** Records of one topic that are passed to the producer in one call. */
 interface Run {
   readonly topic: string
   readonly records: EncodedRecord[]
@@ -37,8 +37,8 @@ export class BatchSender {
   readonly #requestBytesMax: number
   #inFlightBytes = 0
   /**
-   * The chain of batch reports. It stays rejected after a failure, so that no later batch is reported and no offset
-   * advances past a lost record.
+   * A promise chain that reports acknowledged batches in order. It stays rejected after a failure, so that no later
+   * batch is reported and no offset advances past a lost record.
    */
   #reported: Promise<void> = Promise.resolve()
 
@@ -139,8 +139,8 @@ export class BatchSender {
       if (error instanceof PartialSendError) return error.outcomes
       this.#toleranceFor(topic, error)
       if (records.length === 1) return [{ partition: -1, error }]
-      // The error does not identify the record. Sending each one separately may duplicate some, but skips only the bad
-      // ones.
+      // The producer's error does not say which record was rejected, so send each record again separately. That may
+      // duplicate some records, but only the bad ones are skipped.
       const outcomes: RecordOutcome[] = []
       for (const record of records) outcomes.push(...(await this.#outcomesOf(topic, [record])))
       return outcomes

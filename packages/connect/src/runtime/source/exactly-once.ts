@@ -28,14 +28,21 @@ export class ExactlyOnce implements Delivery {
   #afterBatch: Outcome | undefined
   #task!: SourceTask
   #open = emptyTransaction()
-  /** Set after a step fails. The open transaction may then be missing records, so it must never be committed. */
+  /**
+   * Set once an operation on a transaction has failed. The open transaction may then be missing records, so it must
+   * never be committed.
+   */
   #isBroken = false
 
-  /** Opens the delivery and fences the task's previous incarnation. Stored offsets are final only after that. */
+  /**
+   * Creates the delivery and begins a transaction, which fences the task's previous incarnation. Until then, that
+   * incarnation can still change the stored offsets.
+   */
   static async open(scope: TaskScope): Promise<ExactlyOnce> {
     const delivery = new ExactlyOnce(scope)
     await delivery.#producer.begin()
-    // A task that stalled before `begin` has missed being fenced, and would write concurrently with its successors.
+    // Check that this task has not been replaced. A task that stalled before `begin` had no producer to fence, and
+    // would now write concurrently with its successors.
     await scope.host.checkCurrent()
     return delivery
   }

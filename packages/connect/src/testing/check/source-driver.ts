@@ -41,7 +41,7 @@ export class SourceDriver {
   tombstoneCount = 0
   /** The number of polls that have returned or thrown a RetriableError. */
   pollCount = 0
-  /** After this many records, further records are polled but never delivered. */
+  /** The maximum number of records that the driver delivers. Further records are polled but never delivered. */
   acceptsUpTo = Infinity
   readonly #trial: SourceTrial
   readonly #offsets = new Map<string, string>()

@@ -83,9 +83,9 @@ class JsonWriter {
   }
 
   /**
-   * Reports a decimal in quotes. The standard encoding reads `"19.99"` as five bytes, which are the decimal
-   * 2114127281.21. That is rarely intended, so it is accepted only if the whole value is in that encoding and the bytes
-   * are within the precision.
+   * Returns an error message if the JSON had a decimal in quotes. Avro's standard JSON encoding reads `"19.99"` as five
+   * bytes, which are the decimal 2114127281.21. That is rarely intended, so a quoted decimal is accepted only if the
+   * whole value is in the standard encoding and the bytes are within the precision.
    */
   quotedDecimalProblem(): string | undefined {
     if (this.#isStandard || this.#quotedDecimal === undefined) return undefined

@@ -66,7 +66,8 @@ export const writeReadable: WriteScalar = (type, json, output) => {
 }
 
 /**
- * Writes a field default as Java interprets it. This selects the branch of a union, in which `"NaN"` is not a double.
+ * Writes a field's default value as Java interprets it. Its result selects the branch of a union, and the string
+ * `"NaN"` does not match a double branch.
  */
 export const writeDefault: WriteScalar = (type, json, output) => {
   if (type.kind === 'float' || type.kind === 'double') {

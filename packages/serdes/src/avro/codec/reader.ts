@@ -14,7 +14,8 @@ export type ReadValue = (input: AvroInput, depth: number) => unknown
 
 export interface ReadForm extends ValueForm {
   /**
-   * Rejects values written with another scale or time unit. For callers that apply the reader's logical types later.
+   * Whether to reject values that were written with a different decimal scale or time unit than the reader's schema
+   * has. It is meant for callers that apply the reader's logical types later.
    */
   readonly rejectsOtherUnits?: boolean
 }

@@ -24,8 +24,9 @@ function aliasNames(aliases: readonly string[]): string[] {
 }
 
 /**
- * Returns a function that finds the reader's branch for a writer's type: by alias, then by type or full name, then the first
- * that the type can be promoted to or that has its short name. `written` are all the types that the writer has at this position.
+ * Returns a function that finds the branch of the reader's union for one of the writer's types. It matches by alias
+ * first, then by type or full name. Failing that, it takes the first branch to which the type can be promoted or that
+ * has the same short name. `written` lists all the types that the writer has at this position.
  */
 export function branchMatcher(
   reader: UnionType,
@@ -35,8 +36,8 @@ export function branchMatcher(
   const byName = new Map(reader.branches.map((branch) => [branchName(branch), branch]))
   const byAlias = new Map<string, AvroType>()
   for (const branch of reader.branches) {
-    // A writer that already has the new name postdates the rename. If it also has the old name, that is a different
-    // type.
+    // Ignore a branch's aliases if the writer's schema already has the branch's current name. That schema was written
+    // after the rename, so a type with the old name in it is a different type.
     if (!isNamed(branch) || writtenNames.has(fullName(branch))) continue
     for (const alias of aliasNames(branch.aliases)) byAlias.set(alias, branch)
   }
@@ -47,7 +48,8 @@ export function branchMatcher(
     )
     if (exact !== undefined) return exact
     const candidates = reader.branches.filter((branch) => canResolve(writer, branch))
-    // Among records of the same short name, Java takes the last that fits.
+    // If several record branches have the writer's short name, Java takes the last one whose fields can be read from
+    // the writer's.
     const fitting = candidates.length > 1 ? candidates.findLast((branch) => fieldsFit(writer, branch)) : undefined
     return fitting ?? candidates[0]
   }
@@ -65,14 +67,16 @@ function fieldsFit(writer: AvroType, reader: AvroType): boolean {
 }
 
 /**
- * Maps each of the reader's fields that the data have to the writer's fields that match it; more than one is ambiguous.
- * A writer's field goes to the field that has its name as an alias, and only otherwise to the field of the same name.
+ * Maps each field of the reader's schema to the writer's fields that match it. Fields without a match are omitted, and
+ * more than one match is ambiguous. A writer's field matches the reader's field that lists its name as an alias, or
+ * else the reader's field of the same name.
  */
 export function matchFields(writer: RecordType, reader: RecordType): Map<Field, Field[]> {
   const written = new Map(writer.fields.map((field) => [field.name, field]))
   const targets = new Map(reader.fields.map((field) => [field.name, field]))
   for (const field of reader.fields) {
-    // A writer with the same alias on the same field postdates the rename, and may use the old name for a new field.
+    // Ignore an alias that the writer's schema also has on the same field. That schema was written after the rename,
+    // and may use the old name for a new field.
     const applied = new Set(written.get(field.name)?.aliases)
     for (const alias of field.aliases) if (!applied.has(alias)) targets.set(alias, field)
   }

@@ -2,7 +2,10 @@ import type { TemporalType } from './logical-type.ts'
 
 const DAY_SECONDS = 86_400
 const DAY_MS = 86_400_000
-/** From 0000-01-01 to 9999-12-31: the years that ISO 8601 writes with four digits, and that sort as strings. */
+/**
+ * The supported range of seconds since the Unix epoch, from 0000-01-01 to 9999-12-31. ISO 8601 writes these years with
+ * four digits, so they sort as strings.
+ */
 const SECONDS_MIN = -62_167_219_200
 const SECONDS_MAX = 253_402_300_799
 const DATE_MS_MAX = 8.64e15

@@ -107,7 +107,8 @@ class PrinterCompiler {
       if (branch.kind === 'null') return print
       const name = branchName(branch)
       const prefix = `{${JSON.stringify(name)}:`
-      // An object whose only key is the branch name would be taken for the wrapper when it is written again.
+      // Keep the union's wrapper object if the branch is a record whose only field has the branch's name. Without it,
+      // the record would be mistaken for the wrapper when the JSON is converted back to Avro.
       if (!isUnwrapped || hasOnlyField(branch, name)) return (input, depth) => `${prefix}${print(input, depth)}}`
       this.#unwrapped.add(name)
       if (branch.kind !== 'map') return print
@@ -156,7 +157,8 @@ function logicalPrinter(type: AvroType, logical: LogicalType): Print {
 function realText(value: number): string {
   if (!Number.isFinite(value)) return `"${value}"`
   if (value === 0) return Object.is(value, -0) ? '-0.0' : '0'
-  // String() pads such a number with zeros, and a parser that keeps integers exact would read another value.
+  // Use an exponent beyond the safe integer range. `String()` pads such a number with zeros, and a JSON parser that
+  // keeps integers exact would then read a different value.
   return Math.abs(value) > Number.MAX_SAFE_INTEGER ? value.toExponential() : String(value)
 }
 

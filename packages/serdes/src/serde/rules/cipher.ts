@@ -7,7 +7,10 @@ type AesSiv = Awaited<ReturnType<typeof loadAesSiv>>
 
 const VECTOR_BYTES = 12
 const TAG_BYTES = 16
-/** Tink passes the associated data as one empty component, which differs from passing none. */
+/**
+ * The empty associated data for AES-SIV. Tink passes it as one empty component, which gives a different result than
+ * passing no component.
+ */
 const NOTHING = new Uint8Array(0)
 
 /**

@@ -38,11 +38,10 @@ const AZURE_PREFIX = 'azure:v1:'
 const AZURE_VERSION_LENGTH = 32
 
 /**
- * Creates the key service for keys of type `azure-kms`. `keyOf` returns the client for a key id, such as `new
- * CryptographyClient(id, credential)`.
- *
- * Azure's ciphertext does not identify the key version, so a rotation makes it unreadable. If the key's `kmsProps`
- * enable `encrypt.azure.key.version.save`, it is stored as `azure:v1:VERSION:CIPHERTEXT`.
+ * Creates the key service for keys of type `azure-kms`. `keyOf` returns the client for a key ID, such as `new
+ * CryptographyClient(id, credential)`. Azure's ciphertext does not identify the key version, so a key rotation makes it
+ * unreadable. If the key's `kmsProps` enable `encrypt.azure.key.version.save`, the ciphertext is stored with the
+ * version, as `azure:v1:VERSION:CIPHERTEXT`.
  */
 export function azureKeys(keyOf: (id: string) => AzureKey): KeyService {
   return {
@@ -110,7 +109,10 @@ export function googleKeys(client: GoogleKms): KeyService {
 
 /** Options of `vaultKeys`. */
 export interface VaultOptions {
-  /** The URL of Vault. Key ids at any other origin are rejected, because a schema could use one to obtain the token. */
+  /**
+   * The URL of Vault. A key ID with any other origin is rejected, because a schema could otherwise name an attacker's
+   * server and have the Vault token sent there.
+   */
   readonly url: string
   readonly token: string
   readonly namespace?: string

@@ -5,8 +5,8 @@
 import { TransientError } from '@ottla/platform'
 
 /**
- * An optional package is not installed. This counts as an outage rather than bad data, so that no record is skipped or
- * written without its rule.
+ * Thrown if an optional package is not installed. This counts as an outage rather than bad data, so that no record is
+ * skipped or written without its rule.
  */
 export class MissingLibraryError extends TransientError {}
 

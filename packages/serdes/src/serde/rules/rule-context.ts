@@ -42,7 +42,7 @@ export function parameterOf(rule: Rule, { schema }: RulePlace, name: string): st
   return rule.params?.[name] ?? schema.metadata?.properties?.[name]
 }
 
-/** A rule is invalid or has failed, or a condition does not hold. */
+/** Thrown if a rule is invalid or has failed, or if a condition rule does not hold. */
 export class RuleError extends Error {
   constructor(message: string, options?: ErrorOptions) {
     super(message, options)

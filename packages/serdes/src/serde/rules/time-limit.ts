@@ -1,8 +1,8 @@
 import { createContext, Script } from 'node:vm'
 
 /**
- * The time limit of a rule, which any client that may register schemas can supply. A rule that exceeds it fails the
- * record.
+ * The time limit for running one rule. It is needed because any client that may register schemas can supply a rule. A
+ * rule that exceeds the limit fails the record.
  */
 export const RULE_MS_MAX = 1000
 
