@@ -1,7 +1,7 @@
 import type { GroupSample, Sample } from '../watch/sample.ts'
 
 /**
- * A group counts as behind only if it lags by more than this many seconds. A smaller lag is normal, because consumers
+ * A group counts as behind only if it lags by at least this many seconds. A smaller lag is normal, because consumers
  * commit every five seconds by default.
  */
 const BEHIND_SECONDS = 30

@@ -62,7 +62,7 @@ interface Owner {
   readonly subject: string
   readonly kind: string
   readonly path: string
-  /** The name and schema of the response field that identifies the topic or broker to which a config belongs. */
+  /** The name and schema of the response field that identifies the resource to which a config belongs. */
   readonly field: readonly [name: string, shape: z.ZodType]
   valueOf(resource: ConfigResource): unknown
   placeOf(cluster: ResourceLocation, resource: ConfigResource, setting: string): ResourceLocation
