@@ -33,9 +33,11 @@ export function commits(end) {
 }
 
 /**
+ * Serves requests until standard input closes.
+ *
  * @param {{ version: string, cannot: Record<string, string> }} hello
  * @param {Record<string, (args: any) => unknown>} verbs
- * @param {(error: any) => unknown} refuse turns the client's own error into a Refused where it holds Kafka's code
+ * @param {(error: any) => unknown} refuse converts a client error to a Refused if it has a Kafka error code
  */
 export async function serve(hello, verbs, refuse) {
   // Keep running after a background client error. The affected request reports it.

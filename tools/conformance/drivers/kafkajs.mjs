@@ -231,7 +231,7 @@ const verbs = {
     await (commits(end) ? transaction.commit() : transaction.abort())
   },
 
-  /** What a group has committed of a topic, by partition. */
+  /** Returns a group's committed offsets for a topic, by partition. */
   async committed({ group, topic }) {
     const [found] = await (await connectedAdmin()).fetchOffsets({ groupId: group, topics: [topic] })
     const committed = found.partitions.filter(({ offset }) => Number(offset) >= 0)
@@ -247,7 +247,7 @@ const verbs = {
   async offset_for_time({ topic, partition, timestamp }) {
     const all = await (await connectedAdmin()).fetchTopicOffsetsByTimestamp(topic, timestamp)
     const found = Number(all.find((entry) => entry.partition === partition).offset)
-    // KafkaJS answers with the end of the partition where the broker found nothing.
+    // KafkaJS returns the end offset if the broker found no record for the timestamp.
     const { latest } = await verbs.offsets({ topic, partition })
     return found < 0 || found === latest ? null : found
   },
@@ -273,7 +273,7 @@ await serve(
   (error) => {
     const root = error?.cause ?? error
     if (typeof root?.code === 'number' && root.type !== undefined) return new Refused(root.code, root.message)
-    // An error of the admin client about several topics or partitions holds one error for each.
+    // An admin client error for several topics or partitions wraps one error for each.
     const [first] = error?.errors ?? root?.partitions?.map((partition) => partition.error) ?? []
     return first === undefined ? error : new Refused(first.code ?? first.cause?.code ?? null, first.message)
   },

@@ -12,7 +12,7 @@ export class Membership {
     this.#assignment = places
   }
 
-  /** `message` is the record as the client gave it, for clients that commit messages. */
+  /** Buffers a record. `message` is the client's own object for it, which some clients need in order to commit. */
   take(record, message) {
     this.#waiting.push({ record, message })
   }
@@ -34,14 +34,14 @@ export class Membership {
     return this.#owned().map(({ record: { topic, partition, offset } }) => ({ topic, partition, offset: offset + 1 }))
   }
 
-  /** The same, as pairs of a topic and its partitions. */
+  /** Returns the member's positions as pairs of a topic and its partitions. */
   positionsByTopic() {
     const topics = new Map()
     for (const { topic, ...place } of this.positions()) topics.set(topic, [...(topics.get(topic) ?? []), place])
     return [...topics]
   }
 
-  /** The last message of each of those partitions. */
+  /** Returns the last polled message of each assigned partition. */
   newestMessages() {
     return this.#owned().map(({ message }) => message)
   }

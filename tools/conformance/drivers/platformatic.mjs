@@ -57,7 +57,7 @@ const verbs = {
   },
 
   async create_topics({ topics }) {
-    // Settings are given per call here, and not per topic.
+    // This client takes topic configs per call, not per topic.
     for (const [configs, alike] of Map.groupBy(topics, ({ configs }) => JSON.stringify(configs))) {
       await admin().createTopics({
         topics: alike.map(({ name, partitions, replicas = 1 }) => ({ topic: name, partitions, replicas })),
@@ -98,7 +98,7 @@ const verbs = {
       compression: codec,
       messages: messages.map((record) => asMessage(topic, record)),
     })
-    // Without acknowledgement the producer does not know the offsets.
+    // With `acks=0`, the producer does not learn the offsets.
     if (answer.offsets === undefined) return { offsets: null }
     // The response has only the first offset of each partition. Later messages follow consecutively.
     const next = new Map(answer.offsets.map(({ partition, offset }) => [partition, Number(offset)]))
@@ -277,10 +277,10 @@ function asMessage(topic, { partition, key, value, headers, timestamp }) {
   return {
     topic,
     partition,
-    // What is left out is null on the wire.
+    // The client sends an omitted key or value as null.
     ...(key === null ? {} : { key }),
     ...(value === null ? {} : { value }),
-    // The keys are buffers, so two headers of one name are two entries of the map.
+    // Buffer keys let the map hold two headers with the same name.
     headers: new Map(headers.map(([name, bytes]) => [Buffer.from(name), bytes ?? undefined])),
     ...(timestamp === undefined ? {} : { timestamp: BigInt(timestamp) }),
   }

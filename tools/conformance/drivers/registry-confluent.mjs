@@ -1,6 +1,7 @@
 /**
- * Driver for @confluentinc/schemaregistry, Confluent's own client. OTTLA_CLIENTS names the folder that it was installed into.
- * Avro and JSON are registered and then used as the newest of their subject; Protobuf registers itself, as a descriptor.
+ * Driver for Confluent's @confluentinc/schemaregistry, installed in the folder that OTTLA_CLIENTS names. Avro and JSON
+ * schemas are registered first and then used as the subject's latest version. The Protobuf serializer registers its own
+ * descriptor.
  */
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -23,7 +24,7 @@ const newest = { useLatestVersion: true, autoRegisterSchemas: false }
 const types = { int32: 5, int64: 3, string: 9 }
 let client
 
-/** Each message in a file of its own, as `message` in ../src/registry/order-schemas.ts has them. */
+/** Builds Protobuf file descriptors, one file per message, to match `message` in ../src/registry/order-schemas.ts. */
 function filesOf({ name, fields, imports }) {
   const field = fields.map(([name, type], index) => {
     const known = types[type]

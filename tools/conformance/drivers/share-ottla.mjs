@@ -1,4 +1,4 @@
-/** Driver for the share consumer of @ottla/client. It is a process like the others, so that it can be killed. */
+/** Driver for the share consumer of @ottla/client. It runs in its own process so that scenarios can kill it. */
 import { connect, string } from '@ottla/client'
 import { Refused, serve } from './driver.mjs'
 

@@ -1,5 +1,6 @@
-// One instance of the application of `conformance streams-mixed`, on @ottla/streams.
-// StreamsInstance.java has the same topology. Arguments: bootstrap server, state directory, group protocol, endpoint.
+// An @ottla/streams instance of the `conformance streams-mixed` application. StreamsInstance.java has the same
+// topology.
+// Arguments: bootstrap server, state directory, group protocol, endpoint.
 import { string } from '@ottla/client'
 import { JoinWindows, KafkaStreams, SessionWindows, StreamsBuilder, TimeWindows } from '@ottla/streams'
 

@@ -37,7 +37,7 @@ export class OwnClient implements ForeignClient {
   #patience = patience
   #sessionTimeoutMs = 10_000
   readonly #members = new Map<string, Consumer>()
-  /** Producers by scenario name if they are transactional, otherwise by their options. */
+  /** Producers by the name that the scenario gave them if they are transactional, otherwise by their options. */
   readonly #producers = new Map<string, Producer>()
 
   lacks(ability: Ability): string | undefined {
@@ -242,10 +242,13 @@ export class OwnClient implements ForeignClient {
   }
 }
 
-/** No scenario waits for longer. */
+/** The default producer timing settings, with timeouts long enough for every scenario. */
 const patience = { lingerMs: 0, maxBlockMs: 60_000, deliveryTimeoutMs: 120_000 }
 
-/** KafkaJS has one assignor, which does what others call `roundrobin` under a name of its own. */
+/**
+ * Returns the assignors to offer. `roundrobin` is also offered under KafkaJS's name for it, so that the two clients can
+ * share a group.
+ */
 function assignorsOf({ assignor }: JoinOptions) {
   if (assignor !== 'roundrobin') return [assignor]
   return [assignors.roundrobin, { ...assignors.roundrobin, name: 'RoundRobinAssigner' }]

@@ -45,7 +45,7 @@ const toolCommands = Array.from({ length: TOOL_GROUPS }, (_, group) => {
   return `tools tools --in-process --quick --setup ${setups.join(' ')}`
 })
 
-// These spend much of their time waiting, so they run side by side, each in a process of its own.
+// These replays mostly wait, so they run concurrently, each in its own process.
 describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, () => {
   test.for([
     'acl-matrix security/acl-matrix.jsonl',
@@ -57,7 +57,7 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
     'tls security/tls.jsonl',
     'quotas security/quotas.jsonl --quick',
     'metrics metrics/metrics-broker.jsonl',
-  ])('agrees with Kafka: conformance %s', async (command, { expect }) => {
+  ])('matches Kafka: conformance %s', async (command, { expect }) => {
     const [name, path, ...flags] = command.split(' ')
     const args = [join(import.meta.dirname, '../bin/conformance.js'), name!, recording(path!), ...flags]
     const replay = () => runProgram(process.execPath, args, { timeoutMs: 600_000 })
@@ -70,7 +70,7 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
     expect(result.code, `${result.stdout}${result.stderr}`).toBe(0)
   })
 
-  test('the PostgreSQL CDC connector agrees with Debezium in as many records as before', async ({ expect, skip }) => {
+  test('the PostgreSQL CDC connector matches Debezium in the expected number of records', async ({ expect, skip }) => {
     skip(findPostgres() === undefined, 'PostgreSQL is not installed')
     const results = [...(await replayDebezium(recording('debezium')))]
     const lines = results.map(([name, { equalCount, equalRowCount }]) => `${name}\t${equalCount}\t${equalRowCount}\n`)

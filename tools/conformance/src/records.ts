@@ -10,7 +10,10 @@ export const firstTimestamp = 1_700_000_000_000
 /** Delays retention, so that topics with default settings keep these old records. */
 export const keepingOldRecords = { 'log.initial.task.delay.ms': '86400000' } as const
 
-/** Also speeds up groups, with no initial rebalance delay and two heartbeats per second. */
+/**
+ * Broker settings for scenarios. They keep old records, and speed up groups with no initial rebalance delay and two
+ * heartbeats per second.
+ */
 export const stageSettings = {
   ...keepingOldRecords,
   'group.initial.rebalance.delay.ms': '0',
@@ -112,7 +115,7 @@ function randomBytes(random: () => number, size: number): Buffer {
   return Buffer.from(Array.from({ length: size }, () => Math.floor(random() * 256)))
 }
 
-/** A small generator of numbers in [0, 1) that a seed repeats. */
+/** Returns a seeded generator of pseudorandom numbers in [0, 1). */
 export function randomOf(seed: number): () => number {
   let state = seed
   return () => {

@@ -18,8 +18,8 @@ export interface Company {
   /** Creates topics for clients without an admin API. */
   readonly administrator: ForeignClient
   /**
-   * Other clients that read back what the tested client wrote, so that its producer and consumer cannot share a bug. In
-   * order of preference.
+   * Other clients, in order of preference, that read back the tested client's records. They expose bugs that its
+   * producer and consumer share.
    */
   readonly witnesses: readonly ForeignClient[]
 }

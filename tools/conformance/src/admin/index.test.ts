@@ -8,7 +8,7 @@ beforeAll(async () => {
 })
 afterAll(() => broker.stop())
 
-/** What the broker does not serve yet. `pnpm conformance admin --broker kafka` runs it. */
+/** The checks that the test broker may skip as unsupported. `pnpm conformance admin --broker kafka` runs them all. */
 const notHere = /access rules|Kafka Streams/
 
 it.each(adminChecks.map((check) => [check.name, check] as const))('the admin client %s', async (name, check) => {

@@ -141,7 +141,7 @@ export class BrokerCluster {
     })
   }
 
-  /** Waits until this broker's partitions have other leaders. */
+  /** Waits until other brokers lead all of this broker's partitions. */
   async leadersWithout(broker: BrokerProcess): Promise<void> {
     const id = [...this.brokers].find(([, one]) => one === broker)![0]
     await until(`others lead what ${broker.name} has led`, async () =>

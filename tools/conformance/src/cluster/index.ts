@@ -8,7 +8,7 @@ import { moveByReassignment, moveInPlace } from './move.ts'
 import { type ClusterStage, type Note, stageOf } from './stage.ts'
 import { PARTITIONS, topics, Worker } from './worker.ts'
 
-/** One step of a scenario, and what went wrong in it. */
+/** One step of a scenario and the problems that it found. */
 export interface ClusterStep {
   readonly scenario: string
   readonly step: string
@@ -54,7 +54,7 @@ export const clusterScenarios: readonly ClusterScenario[] = ['4.3.1', '3.9.1'].f
 ])
 
 export interface ClusterOptions {
-  /** Only scenarios whose name contains this. */
+  /** Runs only the scenarios whose name contains this string. */
   readonly only?: string
   /** Limits failover to this broker. Migration scenarios always use all brokers. */
   readonly brokerId?: number | undefined
@@ -107,7 +107,7 @@ async function judge(scenario: ClusterScenario, note: Note, brokerId: number | u
 async function createTopics(cluster: BrokerCluster): Promise<void> {
   const { admin } = await cluster.client()
   const ids = [...cluster.brokers.keys()]
-  // Each leads one partition and follows the two others.
+  // Each broker leads one partition and follows the other two.
   const assignment = Array.from({ length: PARTITIONS }, (_, index) => [...ids.slice(index), ...ids.slice(0, index)])
   const compaction = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01', 'segment.ms': '3000' }
   succeeded(

@@ -6,7 +6,7 @@ import { PATIENCE_MS } from './broker-cluster.ts'
 export const topics = { plain: 'plain', compacted: 'compacted', transactional: 'transactional' } as const
 export const PARTITIONS = 3
 
-/** The outcome of a write. After an error it is `unknown`. */
+/** The outcome of a write, which is `unknown` after an error. */
 export type Fate = 'written' | 'aborted' | 'unknown'
 
 export interface SentRecord {

@@ -10,7 +10,7 @@ it('documents each known difference', () => {
   for (const { title } of knownDifferences) expect(page).toContain(`\n| ${title} |`)
 })
 
-it('excuses a step only if all its differences are known', () => {
+it('treats a step as known only if all its differences are known', () => {
   const step = { name: 'plain v3', apiKey: 18, version: 3, outcome: { kind: 'taken' } } as const
   const meant = { path: 'apiKeys.8', expected: {}, found: undefined }
   const other = { path: 'errorCode', expected: 'NONE', found: 'INVALID_REQUEST' }

@@ -1,11 +1,14 @@
 /** The normalized outcome of a request. */
 export type Outcome =
   | { readonly kind: 'answer'; readonly value: Plain }
-  /** The broker ended the connection. */
+  /** The broker closed the connection. */
   | { readonly kind: 'closed' }
   /** The broker neither responded nor closed the connection within the timeout. */
   | { readonly kind: 'silence' }
-  /** A request without a response was accepted: the next request on the connection got a response. */
+  /**
+   * The broker accepted the request, and no response is compared. For a request that has no response, the next request
+   * on the connection got one.
+   */
   | { readonly kind: 'taken' }
   /** The case could not continue, because an earlier response lacked required data. */
   | { readonly kind: 'stuck'; readonly reason: string }

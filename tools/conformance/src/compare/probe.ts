@@ -33,9 +33,9 @@ export interface Topic {
 export interface AskOptions {
   /** The response timeout, after which the outcome is `silence`. */
   readonly timeoutMs?: number
-  /** Bytes after the end of the request, inside its frame. */
+  /** Extra bytes to append to the request, inside its frame. */
   readonly tail?: Uint8Array
-  /** Changes the bytes of the frame, its length prefix included, before they are sent. */
+  /** Modifies the frame, including its length prefix, before it is sent. */
   readonly change?: (frame: Buffer) => Buffer
   /** Whether the request has no response. */
   readonly isUnanswered?: boolean
@@ -61,7 +61,7 @@ export class Probe {
     this.#prefix = prefix
   }
 
-  /** Sends a request and returns its response. The case is stuck if there is none. */
+  /** Sends a request and records the outcome as a step. Returns the response, or undefined if there is none. */
   async ask<Request, Response>(
     step: string,
     api: ApiSpec<Request, Response>,

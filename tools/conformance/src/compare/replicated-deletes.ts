@@ -8,7 +8,7 @@ type ProgramOf = (node: ClusterNodeOptions) => BrokerProgram | Promise<BrokerPro
 
 const TOPIC = 'shortened'
 const [LEADER, FOLLOWER] = [1, 2]
-/** A frozen follower counts as alive for this long, and stays in the ISR. */
+/** The broker session timeout. A frozen follower stays unfenced and in the ISR for this long. */
 const SESSION_MS = 20_000
 const SETTINGS = { 'broker.session.timeout.ms': `${SESSION_MS}`, 'replica.lag.time.max.ms': '120000' }
 const PATIENT_MS = 60_000

@@ -4,7 +4,7 @@ import { BrokerProcess, kafkaMirror, MirrorProcess, ottla, ottlaMirror } from '@
 import { LIGHT_JVM } from './mixed-group.ts'
 
 const RECORDS_PER_TURN = 500
-/** The source starts here, so that no offset of the copy equals that of its original. */
+/** The source's log start offset, which makes each mirrored record's offset differ from the original's. */
 const FIRST_OFFSET = 100
 const SETTINGS = [
   'sync.group.offsets.enabled=true',
@@ -13,7 +13,10 @@ const SETTINGS = [
   'b.offset.flush.interval.ms=500',
 ]
 
-/** Runs our MirrorMaker, then Apache Kafka's, then ours again, on the same topics. Each has to continue the work of the last. */
+/**
+ * Runs Ottla's MirrorMaker, then Apache Kafka's, then Ottla's again on the same topics. Each must resume from the
+ * previous one's offsets.
+ */
 export async function runMirrorHandover(kafkaVersion: string, say: (line: string) => void): Promise<void> {
   const programs = [ottlaMirror(), await kafkaMirror(kafkaVersion, LIGHT_JVM), ottlaMirror()]
   const launch = () => BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })

@@ -10,7 +10,7 @@ export interface MixedGroupOptions {
 export const LIGHT_JVM = ['-Xmx512M', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 const LINES_PER_STEP = 100
 
-/** Runs a worker of Apache Kafka and one of ours in one group, with each of them as the leader in turn. */
+/** Runs an Apache Kafka and an Ottla Connect worker in one group, with each as the leader in turn. */
 export async function runMixedGroup(options: MixedGroupOptions, say: (line: string) => void): Promise<void> {
   const kafka = await kafkaConnect(options.kafkaVersion, LIGHT_JVM)
   const broker = await BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })

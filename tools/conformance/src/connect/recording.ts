@@ -33,13 +33,13 @@ export class Tally {
     this.#hasFailed ||= difference !== undefined
   }
 
-  /** A line that differs on purpose, or cannot be compared. */
+  /** Counts a line that differs intentionally or cannot be compared. */
   excuse(reason: string): void {
     this.#count += 1
     this.#excused.set(reason, (this.#excused.get(reason) ?? 0) + 1)
   }
 
-  /** Prints the result, and says whether no line differs unexpectedly. */
+  /** Prints the totals. Returns true if some lines matched and none differed unexpectedly. */
   close(file: string): boolean {
     this.#tell(`${file}: ${this.#agreeing} of ${this.#count} lines agree`)
     for (const [reason, count] of this.#excused) this.#tell(`  ${count}: ${reason}`)

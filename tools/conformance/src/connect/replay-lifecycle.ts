@@ -12,7 +12,7 @@ interface Life {
   readonly connector: string
   readonly config: Properties
   readonly status?: ConnectorStatus
-  /** `MS ACTOR.METHOD DETAIL` */
+  /** The recorded calls, each formatted as `MS ACTOR.METHOD DETAIL`. */
   readonly calls: readonly string[]
 }
 
@@ -36,7 +36,7 @@ const intended: Readonly<Record<string, { reason: string; adjust: (calls: string
   },
 }
 
-/** The dead letters of each queue, by its topic. */
+/** The records of each dead letter queue, by topic. */
 export type DeadLetters = Map<string, { key: string; value: string; headers: { key: string; value: string }[] }[]>
 
 export async function replayLifecycle(

@@ -1,4 +1,7 @@
-/** Sends recorded requests to our workers in their order: one plain worker, and a leader and a follower with exactly-once sources. */
+/**
+ * Replays recorded REST requests in order against three Ottla workers: a plain worker, and a leader and a follower with
+ * exactly-once sources.
+ */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -16,11 +19,13 @@ const GROUPS = [
 ] as const
 const READ_ATTEMPTS = 300
 const PAUSE_MS = 100
-/** The recorded tasks had written all their records before these requests. */
+/**
+ * Requests that were recorded after the tasks had written all their records, so the replay waits before sending them.
+ */
 const AFTER_WORK = /\/(stop|topics\/reset)$/
 const WORK_MS = 3_000
 
-/** `sessionKey` is the one that the recorded signatures were made with. */
+/** Replays a REST recording. `sessionKey` is the key that signed the recorded requests. */
 export async function replayRest(file: string, sessionKey: string, tell: (line: string) => void): Promise<boolean> {
   const broker = await BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })
   const workers = new Map<number, RunningWorker>()
@@ -65,7 +70,7 @@ async function replay(
   for (let attempt = 1; ; attempt += 1) {
     const ours = await send(line, url)
     const difference = differenceOf(essenceOf(line.request, ours), essenceOf(line.request, line))
-    // A new connector has no status for a moment, which must not pass for the intended 404 of a deleted one.
+    // A new connector briefly has no status. Do not mistake that 404 for the intentional 404 of a deleted connector.
     const isEarly = isRead && ours.status === 404 && herder.connectorNames().includes(line.request.split('/')[2] ?? '')
     const intent = isEarly ? undefined : difference && intentOf(line, ours)
     if (intent !== undefined) {

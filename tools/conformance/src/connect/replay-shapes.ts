@@ -1,4 +1,4 @@
-/** Replays requests whose recording holds the shape of each answer, with type names in place of values. */
+/** Replays REST requests whose recorded responses are JSON shapes, with type names in place of values. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -46,14 +46,17 @@ async function replay(line: ShapeLine, url: string): Promise<{ status: number; d
   }
 }
 
-/** A shape is a list of type names such as `null|string`, an array of shapes, or an object. A key in braces stands for any key. */
+/**
+ * Describes how a value differs from a shape, or returns undefined if it matches. A shape is a union of type names such
+ * as `null|string`, an array of shapes, or an object. A key in braces matches any key.
+ */
 function misfit(value: unknown, shape: unknown, place: string): string | undefined {
   const wrong = `${place} is ${JSON.stringify(value)}, not ${JSON.stringify(shape)}`.slice(0, 400)
   if (shape === null || typeof shape === 'string')
     return String(shape).split('|').includes(typeNameOf(value)) ? undefined : wrong
   if (typeNameOf(value) !== typeNameOf(shape)) return wrong
   const parts = Object.entries(value as object)
-  // The recording merges the shapes of all items and all connectors, so a list that one has may be empty in another.
+  // The recording merges the shapes of all items and connectors, so a recorded list may be empty for some of them.
   if (parts.length === 0 && Array.isArray(shape) && /\.\d+\.|\.(status|info)\./.test(place)) return undefined
   const shapes = shape as Readonly<Record<string, unknown>>
   const anyKey = Array.isArray(shape) ? '0' : Object.keys(shapes).find((key) => key.startsWith('{'))

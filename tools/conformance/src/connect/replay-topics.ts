@@ -1,4 +1,6 @@
-/** Recorded records of the internal topics and recorded group requests: each is parsed and written again, byte for byte. */
+/**
+ * Checks that recorded internal topic records and group requests can be parsed and serialized back to the same bytes.
+ */
 import { rewriteInternalRecord, rewriteMemberBytes } from '@ottla/connect/testing'
 import { differenceOf, readLines, Tally } from './recording.ts'
 import type { DeadLetters } from './replay-lifecycle.ts'
@@ -40,7 +42,7 @@ export function replayInternalTopics(file: string, deadLetters: DeadLetters, tel
 }
 
 function recordOf({ keyHex, valueHex, value }: Line) {
-  // A value whose stack trace was cut has no bytes in the recording.
+  // The recording omits the raw bytes of a value whose stack trace was truncated.
   return { key: textOf(keyHex), value: value === null ? null : valueHex ? textOf(valueHex) : JSON.stringify(value) }
 }
 

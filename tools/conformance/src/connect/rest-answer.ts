@@ -22,7 +22,7 @@ const FREE_FIELDS = ['message', 'trace', 'worker_id', 'last_modified']
 /** Reduces a response to the parts that must match. Lists are compared as sets. */
 export function essenceOf(request: string, { status, response }: RestAnswer): unknown {
   if (status >= 400) return { status }
-  // These list the classes of the worker's own implementation.
+  // Logger and plugin listings name implementation-specific classes, so their contents are not compared.
   if (/^(PUT \/admin|GET \/admin\/loggers$|GET \/connector-plugins(\?|$)|OPTIONS)/.test(request))
     return { status, isList: Array.isArray(response) }
   if (request.endsWith('/validate')) {
@@ -30,7 +30,7 @@ export function essenceOf(request: string, { status, response }: RestAnswer): un
     const invalid = named ?? configs.map(({ value }) => value).filter(({ errors }) => errors.length > 0)
     return { status, invalid: invalid.map(({ name }) => name).sort() }
   }
-  // Whether the answer to a new config shows the old tasks or the new is a race.
+  // The response to a config change may list either the old or the new tasks, depending on timing.
   const isWrite = /^(POST \/connectors$|(PUT|PATCH) .*config$)/.test(request)
   return { status, response: normalized(isWrite ? { ...(response as object), tasks: [] } : (response ?? null)) }
 }

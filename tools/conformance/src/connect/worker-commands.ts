@@ -13,31 +13,33 @@ import { replayInternalTopics } from './replay-topics.ts'
 
 const tell = (line: string) => void process.stdout.write(`${line}\n`)
 
-/** `fromHere` resolves a path that the user has typed. */
+/** Adds the Connect worker commands. `fromHere` resolves a path argument against the user's directory. */
 export function addConnectWorkerCommands(program: Command, fromHere: (path: string) => string): void {
   program
     .command('connect-worker')
     .argument('<folder>', 'a folder with lifecycle.jsonl, internal-topics.jsonl and rest-more.jsonl')
-    .description('what another Connect worker called, stored and answered, to hold against ours')
+    .description(
+      "compare Ottla's Connect worker with the recorded calls, internal records and REST responses of another",
+    )
     .action((folder: string) => replayWorker(fromHere(folder)))
   program
     .command('connect-rest')
-    .argument('<file>', 'requests to another Connect worker, with the shapes of its answers')
-    .description('the status and the shape of each answer, held against ours')
+    .argument('<file>', 'recorded requests to another Connect worker, with the shapes of its responses')
+    .description('compare the status and JSON shape of each REST response with a recording')
     .action(async (file: string) => {
       if (!(await replayShapes(fromHere(file), tell))) throw new ToolError('the worker differs from the recording')
     })
   program
     .command('connect-group')
-    .description("Apache Kafka's Connect worker and ours in one group; needs Java")
-    .option('--kafka-version <version>', 'which Apache Kafka', '4.3.1')
+    .description('run an Apache Kafka and an Ottla Connect worker in one group; needs Java')
+    .option('--kafka-version <version>', 'the Apache Kafka version', '4.3.1')
     .option('--protocol <name>', 'eager, compatible or sessioned', 'sessioned')
-    .option('--exactly-once', 'with exactly-once sources')
+    .option('--exactly-once', 'enable exactly-once sources')
     .action((options: MixedGroupOptions) => runMixedGroup(options, tell))
   program
     .command('mirror-maker')
-    .description("our MirrorMaker and Apache Kafka's continue each other's work; needs Java")
-    .option('--kafka-version <version>', 'which Apache Kafka', '4.3.1')
+    .description("check that the Ottla and Apache Kafka MirrorMakers resume each other's work; needs Java")
+    .option('--kafka-version <version>', 'the Apache Kafka version', '4.3.1')
     .action(({ kafkaVersion }: { kafkaVersion: string }) => runMirrorHandover(kafkaVersion, tell))
 }
 
@@ -53,7 +55,9 @@ async function replayWorker(folder: string): Promise<void> {
   if (results.includes(false)) throw new ToolError('the worker differs from the recording')
 }
 
-/** The session key changed during the recording. This finds the one that signed the requests with an empty body. */
+/**
+ * Finds the session key that signed the recorded requests with an empty body. The key was rotated during the recording.
+ */
 function signingKeyOf(topicsFile: string, requests: string): string {
   const records = readLines<{ key: unknown; value: { key: string } }>(topicsFile)
   const keys = records.filter(({ key }) => key === 'session-key').map(({ value }) => value.key)

@@ -1,4 +1,4 @@
-/** Debezium's recorded scenarios, and the form in which their records are compared with ours. */
+/** The format of Debezium's recorded scenarios, and the comparison of their records with Ottla's. */
 
 export interface Scenario {
   readonly name: string
@@ -30,9 +30,11 @@ export interface TextRecord {
 }
 
 export interface Comparison {
-  /** The records that are equal byte for byte. */
+  /** The number of byte-identical records. */
   readonly equalCount: number
-  /** The records whose key and value have equal payloads, apart from `source`. Schemas and headers may differ. */
+  /**
+   * The number of records whose key and value payloads are equal, apart from `source`. Schemas and headers may differ.
+   */
   readonly equalRowCount: number
   readonly differences: readonly string[]
 }

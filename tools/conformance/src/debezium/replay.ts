@@ -45,7 +45,7 @@ export async function replayDebezium(folder: string, only = ''): Promise<Map<str
   return new Map(scenarios.map(({ name }) => [name, results.get(name)!]))
 }
 
-/** Resolves to the reason if the connector is rejected or fails. */
+/** Runs a scenario's connector and SQL statements. Returns the reason if the connector is rejected or fails. */
 async function capture(
   { name, config, setup, steps }: Scenario,
   postgres: DatabaseServer,
@@ -82,7 +82,7 @@ async function capture(
       failure = [status.connector, ...status.tasks].find(({ state }) => state === 'FAILED')?.trace?.split('\n')[0]
       return failure !== undefined
     })
-  // A marker that is written before the slot is consistent would become part of the snapshot.
+  // Wait until the replication slot is consistent, because an earlier marker row would become part of the snapshot.
   const slotQuery = `SELECT 1 FROM pg_replication_slots WHERE slot_name = '${database}' AND confirmed_flush_lsn IS NOT NULL`
   await untilOrFailed('the replication slot', async () => (await run([slotQuery])).length > 0)
   const markerTopic = `${config['topic.prefix']}.public.${MARKER_TABLE}`

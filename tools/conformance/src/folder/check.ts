@@ -12,7 +12,7 @@ const CLUSTER = 'the cluster'
 
 export interface CheckOptions {
   readonly expectation: Expectation
-  /** The folder before a broker opened it. */
+  /** The path of the data directory as it was before a broker opened it. */
   readonly original: string
   /** Producers whose last write is before this time may have expired. */
   readonly forgottenBeforeMs: number

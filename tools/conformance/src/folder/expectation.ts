@@ -16,11 +16,11 @@ export interface ExpectedPartition {
 export interface Expectation {
   readonly partitions: readonly ExpectedPartition[]
   readonly topics: readonly { readonly name: string; readonly id: string; readonly partitions: number }[]
-  /** A topic's own settings, by topic. */
+  /** Config overrides by topic. */
   readonly topicConfigs: ReadonlyMap<string, Readonly<Record<string, string>>>
   /** Committed offsets by group, then by topic and partition. */
   readonly groupOffsets: Readonly<Record<string, Readonly<Record<string, CommittedOffset>>>>
-  /** Transactional ids, each with its state. */
+  /** Each transactional ID with its transaction state. */
   readonly transactions: readonly string[]
 }
 

@@ -2,7 +2,7 @@ import { lineOf, type PlainRecord } from '../view/plain-record.ts'
 
 /** The result of one comparison. */
 export interface Finding {
-  /** A partition, or a property of the whole data directory. */
+  /** The partition, topic, group or cluster that was checked. */
   readonly subject: string
   readonly aspect: string
   readonly count: number

@@ -14,7 +14,7 @@ const silentKinds = new Map([
   [18, 'ACL'],
 ])
 
-/** ACLs, quotas and credentials that a folder's metadata holds, each as the bytes of its record. */
+/** Returns the encoded ACL, quota, SCRAM credential and delegation token records in a data directory's metadata log. */
 export async function silentMetadata(data: string): Promise<string[]> {
   const folder = join(data, '__cluster_metadata-0')
   const files = readdirSync(folder).filter((name) => name.endsWith('.log') || name.endsWith('.checkpoint'))
@@ -31,7 +31,7 @@ export async function silentMetadata(data: string): Promise<string[]> {
   return [...found].sort()
 }
 
-/** The newest value of each key in the files of a partition. */
+/** Reads the latest value of each key from a partition's segment files. */
 export async function newestValues(data: string, topicPartition: string): Promise<Map<string | null, string | null>> {
   const newest = new Map<string | null, string | null>()
   const folder = join(data, topicPartition)

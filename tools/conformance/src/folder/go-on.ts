@@ -11,7 +11,7 @@ export interface GoOnOptions {
   readonly topic: string
   readonly partition: number
   readonly forgottenBeforeMs: number
-  /** The time of the records that are written. */
+  /** The timestamp of the produced records. */
   readonly timestampMs: number
 }
 

@@ -5,7 +5,7 @@ import { judgeFolder } from './index.ts'
 const testdata = join(import.meta.dirname, '../../testdata/kafka-3.9.1')
 
 test.each(['clean', 'killed'])(
-  'serves what Apache Kafka 3.9.1 left in its folder: %s',
+  'serves a data directory written by Apache Kafka 3.9.1: %s',
   { timeout: 120_000 },
   async (name) => {
     const rounds = await judgeFolder(join(testdata, `${name}.tar.gz`), join(testdata, 'expected.jsonl.gz'))

@@ -10,9 +10,9 @@ import { goOn } from './go-on.ts'
 import { programAtTime } from './program-at-time.ts'
 
 export interface FolderOptions {
-  /** A version of Apache Kafka to open the folder with, instead of Ottla. */
+  /** An Apache Kafka version that opens the data directory instead of Ottla. */
   readonly kafka?: string
-  /** Uses the real clock and sets all expiration times to their maximum instead. */
+  /** Uses the real clock, instead of shifting it to the time of the newest record. */
   readonly clockNow?: boolean
 }
 
@@ -24,7 +24,10 @@ export interface FolderRound {
 
 const INT32_MAX = 2 ** 31 - 1
 
-/** Producer state lasts at most 24.8 days, so an old directory's producers may still expire with the real clock. */
+/**
+ * The largest expiry settings. Producer state lasts at most 24.8 days, so an old directory's producers may still expire
+ * with the real clock.
+ */
 const largestExpiry = {
   'producer.id.expiration.ms': String(INT32_MAX),
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': String(INT32_MAX),

@@ -2,7 +2,10 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type BrokerProgram, lastLines, ottla, runProgram } from '@ottla/rig'
 
-/** Describes Ottla with its directory formatted for a release, such as `3.9` for compatibility with Kafka 3.9. */
+/**
+ * Returns an Ottla broker program that formats its data directory for a release, such as `3.9` for compatibility with
+ * Kafka 3.9.
+ */
 export function formattedOttla(release: string | undefined): BrokerProgram {
   const program = ottla()
   return {

@@ -31,7 +31,10 @@ const OFFSET_FETCH_BY_NAME = 9
 const LIVING_CLASSIC = 'living-classic'
 const LIVING_CONSUMER = 'living-consumer'
 
-/** Creates groups of every kind: offsets only, classic, and consumer protocol if it is supported. */
+/**
+ * Creates groups of every kind: offsets only, classic and, if the broker supports them, consumer, share and streams
+ * groups.
+ */
 export async function fillGroups(client: Client, topic: string, by: string): Promise<void> {
   await fillShareGroup(client, `${LIVING_SHARE}-${by}`)
   await commit(client, `offsets-of-${by}`, topic, [11, 22])

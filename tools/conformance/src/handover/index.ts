@@ -10,7 +10,7 @@ import { groupsLoaded, patientGroups } from './groups.ts'
 import { carriedOut, isPrepared, prepare } from './transactions.ts'
 import { lineCount, viewDifferences, viewWhole, type WholeView } from './whole-view.ts'
 
-/** One step of a handover, and what it shows. */
+/** One step of a handover and the differences that it found. */
 export interface HandoverStep {
   readonly handover: string
   readonly step: string
@@ -29,7 +29,7 @@ const handovers: readonly { readonly release: string | undefined; readonly kafka
 ]
 
 export interface HandoverOptions {
-  /** Only handovers whose name contains this. */
+  /** Runs only the handovers whose name contains this string. */
   readonly only?: string
   readonly onStep: (step: HandoverStep) => void
 }
@@ -153,7 +153,10 @@ async function withoutPrepared(broker: BrokerProcess, by: string, options: Group
   )
 }
 
-/** A 3.9 directory has no `group.version`, so later brokers keep its consumer groups but do not describe them. */
+/**
+ * A directory formatted for 3.9 has no `group.version`, so newer brokers keep its consumer groups but do not describe
+ * them.
+ */
 function viewOf(release: string | undefined): GroupViewOptions {
   return { withoutConsumerMembers: release !== undefined }
 }

@@ -20,11 +20,14 @@ export const patientShareGroups = {
 } as const
 
 const memberId = 'worker'
-/** Accept, release, reject, accept. */
+/** The acknowledgement types for offsets 0 to 3: accept, release, reject, accept. */
 const VERDICTS = [1, 2, 3, 1]
 const TRIES = 100
 
-/** Leaves a share group with a member, and a topic of the group's name in which only offset 1 of the first four is unfinished. */
+/**
+ * Creates a share group with one member, and a topic of the same name with four records. Only offset 1 remains
+ * available for delivery.
+ */
 export async function fillShareGroup(client: Client, groupId: string): Promise<void> {
   if (!(await servesShareGroups(client))) return
   succeeded(await client.admin.topics.create([{ name: groupId, partitions: 1 }]))
@@ -59,7 +62,9 @@ export async function goOnInShareGroup(client: Client, groupId: string): Promise
   throw new KafkaError('UNKNOWN_SERVER_ERROR', `epoch ${before} became ${memberEpoch}; acquired ${JSON.stringify(old)}`)
 }
 
-/** One session: fetches until there are records, acknowledges, and closes. */
+/**
+ * Runs one share session: fetches until it acquires records, then acknowledges and closes. Returns the acquired ranges.
+ */
 async function work(
   client: Client,
   groupId: string,

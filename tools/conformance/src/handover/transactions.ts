@@ -49,9 +49,7 @@ export async function fillTransactions(client: Client, topic: string, by: string
   await begin(client, `open-by-${by}`, { topic, partition: 1 })
 }
 
-/**
- * Adds a batch to the open transactions and commits those that another broker left open. Returns the problems found.
- */
+/** Appends a batch to each transaction that another broker left open, and commits it. Returns the problems found. */
 export async function goOnInTransactions(client: Client, topic: string, by: string): Promise<string[]> {
   for (const [transactionalId, text] of await viewTransactions(client)) {
     if (!text.startsWith('Ongoing') || transactionalId.endsWith(`-by-${by}`)) continue
@@ -66,8 +64,8 @@ export async function goOnInTransactions(client: Client, topic: string, by: stri
 }
 
 /**
- * Creates a prepared transaction on its own topic by writing the decision record behind the coordinator's back. The
- * broker must be stopped or killed afterwards.
+ * Creates a prepared transaction on its own topic by writing a PrepareCommit record directly to `__transaction_state`,
+ * bypassing the coordinator. The broker must be stopped or killed afterwards.
  */
 export async function prepare(client: Client, by: string): Promise<void> {
   const topic = preparedTopic(by)
@@ -119,7 +117,7 @@ async function notCarriedOut(client: Client, by: string): Promise<string[]> {
   return differences
 }
 
-/** Whether the subject belongs to the prepared transaction. */
+/** Whether an entry of the cluster view belongs to the prepared transaction. */
 export function isPrepared(subject: string, by: string): boolean {
   return subject.includes(`prepared-by-${by}`)
 }

@@ -5,7 +5,7 @@ import { type GroupViewOptions, viewGroups, viewTransactions } from '../view/coo
 import { viewPartition } from '../view/partition-view.ts'
 import { lineOf } from '../view/plain-record.ts'
 
-/** All that a client can see of a cluster, as lines by subject, so that two brokers can be compared. */
+/** The cluster state that a client can observe, as lines of text by subject, for comparing two brokers. */
 export type WholeView = ReadonlyMap<string, readonly string[]>
 
 export async function viewWhole(client: Client, options: GroupViewOptions = {}): Promise<WholeView> {

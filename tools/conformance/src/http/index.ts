@@ -4,7 +4,7 @@ import { bringWithPip } from '../brought-clients.ts'
 
 type Tell = (line: string) => void
 
-/** Clients of Confluent's REST API v2 and v3, of server-sent events and of WebSocket, and a checker of OpenAPI documents. */
+/** Clients for Confluent's REST API v2 and v3, server-sent events and WebSocket, and an OpenAPI validator. */
 const packages = [
   'kafka-bridge-client==0.7.1',
   'pymapr-kafkarest==0.1.1',
@@ -30,7 +30,7 @@ export async function judgeRestProxy(program: BrokerProgram, tell: Tell): Promis
     await ottla().prepare({ folder: broker.folder, ports: [], settings: {} })
     const proxy = await startRestProcess(broker.bootstrap)
     const driver = join(workspaceFolder(), 'tools/conformance/drivers/rest-clients.py')
-    // One of the clients keeps settings in the home folder.
+    // Override HOME, because one of the clients stores settings there.
     const options = { env: { HOME: broker.folder }, cwd: broker.folder, timeoutMs: 300_000 }
     const { code, stdout, stderr } = await runProgram(python, ['-P', driver, proxy.url], options).finally(() =>
       proxy.process.stop(),

@@ -74,7 +74,7 @@ it('describes and changes settings as KafkaJS does', async () => {
   await both((admin) => admin.describeConfigs({ resources: [{ ...topic, name: 'none' }], includeSynonyms: false }))
 })
 
-it('looks up and sets offsets, also of groups that KafkaJS has reset', async () => {
+it('fetches and sets offsets, including those of groups that KafkaJS has reset', async () => {
   await admins.ours.createTopics({ topics: [{ topic: 'offsets', numPartitions: 2 }] })
   const producer = new ours.Kafka({ brokers: [broker.bootstrap], logLevel: 0 }).producer()
   await producer.connect()

@@ -54,7 +54,7 @@ async function answersOf({ Kafka, PartitionAssigners }: Library, groupId: string
   return answers
 }
 
-it('gives assigners the cluster that KafkaJS gives them', async () => {
+it('passes assigners the same cluster object as KafkaJS', async () => {
   const kafka = new ours.Kafka({ brokers: [broker.bootstrap], logLevel: 0 })
   const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])

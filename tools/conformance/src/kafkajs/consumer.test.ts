@@ -138,7 +138,7 @@ describe('eachMessage', () => {
     expect(consumer.paused()).toEqual([])
   })
 
-  it('seeks, back and forth, also right after run', async () => {
+  it('seeks backward and forward, including right after run', async () => {
     const topic = await topicOf(['a', 'b', 'c'])
     const consumer = await consumerOf(topic)
     const seen: string[] = []
@@ -163,7 +163,7 @@ describe('eachMessage', () => {
     await until(() => expect(seen).toEqual(['b', 'c']))
   })
 
-  it('commits by threshold before the next message', async () => {
+  it('commits before the next message once autoCommitThreshold is reached', async () => {
     const topic = await topicOf(['a', 'b', 'c'])
     const consumer = await consumerOf(topic)
     const committed: number[][] = []
@@ -176,7 +176,7 @@ describe('eachMessage', () => {
 })
 
 describe('eachBatch', () => {
-  it('gets several partitions at once, each in order', async () => {
+  it('processes partitions concurrently, each in order', async () => {
     const values = Array.from({ length: 40 }, (_, index) => String(index))
     const topic = await topicOf(values, 4)
     const consumer = await consumerOf(topic)
@@ -263,7 +263,7 @@ describe('eachBatch', () => {
     await until(() => expect([...seen].sort()).toEqual(['a', 'b', 'c', 'd']))
   })
 
-  it('stops after the message that is being handled', async () => {
+  it('stops after the current message', async () => {
     const topic = await topicOf(['a', 'b', 'c'])
     const consumer = await consumerOf(topic)
     const seen: string[] = []

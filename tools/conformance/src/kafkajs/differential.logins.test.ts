@@ -33,10 +33,10 @@ it.each<[string, string, object]>([
   ['a mechanism that is not enabled', 'rejected', { mechanism: 'scram-sha-512', username: 'a', password: 'b' }],
   ['no token provider', 'rejected', { mechanism: 'oauthbearer' }],
   ['no token', 'rejected', { mechanism: 'oauthbearer', oauthBearerProvider: async () => ({}) }],
-])('a login with %s ends as in KafkaJS', async (_, kind, sasl) => {
+])('has the same outcome as KafkaJS for a login with %s', async (_, kind, sasl) => {
   const outcome = await sideBySide(async ({ Kafka }) => {
     const brokers = [`127.0.0.1:${broker.broker.listeners[1]!.port}`]
-    // KafkaJS modifies the object.
+    // Copy the SASL options, because KafkaJS modifies them.
     const admin = new Kafka({ brokers, logLevel: 0, connectionTimeout: 20_000, sasl: { ...sasl } as Untyped }).admin()
     try {
       await admin.connect()

@@ -24,13 +24,13 @@ interface Stage {
   readonly library: Library
   readonly kafka: Untyped
   readonly admin: Untyped
-  /** The name of a topic with two partitions, of which the first has three records. It also serves as the group id. */
+  /** A topic with two partitions and three records in the first. Its name is also the group ID. */
   readonly topic: string
-  /** A connected consumer. */
+  /** Creates a connected consumer. */
   consumer(config?: object): Promise<Untyped>
 }
 
-/** Gives each side a topic of its own, and disconnects its clients afterwards. */
+/** Runs a scenario with KafkaJS and with Ottla, each on its own topic, and disconnects the clients afterwards. */
 function compare(scenario: (stage: Stage) => Promise<unknown>): Promise<unknown> {
   count += 1
   const prefix = `topic-${count}`
@@ -54,7 +54,7 @@ function compare(scenario: (stage: Stage) => Promise<unknown>): Promise<unknown>
         timestamp: String(1_700_000_000_000 + n),
         headers: { trace: 'abc', tag: ['a', 'b'] },
       }))
-      // The same writer on both sides, so that the record batches are identical.
+      // Produce with KafkaJS for both libraries, so that the record batches are identical.
       await write(topic, messages)
       return await scenario({ library, kafka, admin, topic, consumer })
     } finally {
@@ -110,7 +110,7 @@ it('returns the same results and broker errors from the admin', async () => {
       offsets: async () => byPartition(await admin.fetchTopicOffsets(topic)),
       offsetsAt: async () => byPartition(await admin.fetchTopicOffsetsByTimestamp(topic, 1_700_000_000_001)),
       noCommits: () => admin.fetchOffsets({ groupId: topic, topics: null }),
-      // KafkaJS's own setOffsets runs a consumer for five seconds.
+      // Commit directly, because KafkaJS's setOffsets runs a consumer for five seconds.
       set: () => commit(topic, '2'),
       commits: () => admin.fetchOffsets({ groupId: topic, topics: [topic] }),
       groups: () => admin.describeGroups(['none']),
@@ -164,7 +164,7 @@ it('returns the same results from the producer, also for unusual options', async
   expect(outcome).toHaveProperty('result.1.result.0.baseOffset', '0')
 })
 
-it('hands eachBatch the same messages, offsets and events', async () => {
+it('passes the same messages and offsets to eachBatch, and emits the same events', async () => {
   const outcome = await compare(async ({ topic, consumer: create }) => {
     const consumer = await create()
     const events = record(
@@ -238,7 +238,7 @@ it('delivers nothing from the old position after a seek to the end, and commits 
   expect(outcome).toEqual({ result: [[], '0'] })
 })
 
-it('pauses right after a run that is not awaited, and reports its fetch loop meanwhile', async () => {
+it('pauses right after a run that is not awaited, and keeps emitting fetch events', async () => {
   const outcome = await compare(async ({ topic, consumer: create }) => {
     const consumer = await create()
     const fetches = record(consumer, 'FETCH_START')
@@ -268,7 +268,7 @@ it('consumes after a subscribe that is not awaited, with intervals of 0', async 
   expect(outcome).toEqual({ result: ['0', '1', '2'] })
 })
 
-it('commits uncommittedOffsets in a transaction, and marks its messages', async () => {
+it('commits uncommittedOffsets in a transaction, and marks its messages as transactional', async () => {
   const outcome = await compare(async ({ kafka, admin, topic, consumer: create }) => {
     const producer = kafka.producer({ transactionalId: topic })
     await producer.connect()
@@ -370,7 +370,7 @@ it.each(['takes back a higher offset', 'comes after the handler has returned'])(
   },
 )
 
-it('takes offsets that a transaction has committed out of uncommittedOffsets', async () => {
+it('removes offsets that a transaction has committed from uncommittedOffsets', async () => {
   const outcome = await compare(async ({ kafka, topic, consumer: create }) => {
     const [producer, consumer] = [kafka.producer({ transactionalId: topic }), await create()]
     await producer.connect()

@@ -74,7 +74,7 @@ it('emits the same events as KafkaJS', async () => {
   }
 })
 
-it('removes listeners, and survives what they throw', async () => {
+it('removes listeners, and logs errors that listeners throw', async () => {
   const log: string[] = []
   const logCreator: ours.logCreator = () => (entry) => log.push(`${entry.namespace}: ${entry.log.message}`)
   const kafka = new ours.Kafka({ brokers: [broker.bootstrap], logLevel: ours.logLevel.ERROR, logCreator })

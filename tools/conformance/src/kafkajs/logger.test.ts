@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 
 type Library = Pick<typeof ours, 'Kafka'>
 
-/** What a log creator gets to see, without the time. */
+/** Returns the entries that a log creator receives, without timestamps. */
 function entriesOf({ Kafka }: Library): unknown[] {
   const entries: unknown[] = []
   const logCreator: ours.logCreator = (level) => {
@@ -28,7 +28,7 @@ function entriesOf({ Kafka }: Library): unknown[] {
   return entries
 }
 
-it('logs what KafkaJS logs, at the levels that KafkaJS does', () => {
+it('logs the same entries at the same levels as KafkaJS', () => {
   const entries = entriesOf(ours)
   expect(entries).toEqual(entriesOf(kafkajs as unknown as Library))
   expect(entries).toHaveLength(1 + 2 + 2 + 4 + 1)

@@ -58,7 +58,9 @@ async function leaderOfSettled(): Promise<string> {
   return leaders[0]!.maker
 }
 
-it('shares a group with KafkaJS while members come and go, whichever leads', { timeout: 240_000 }, async () => {
+it('shares a group with KafkaJS while members join and leave, with either library as the leader', {
+  timeout: 240_000,
+}, async () => {
   const kafka = new ours.Kafka({ brokers: [broker.bootstrap], logLevel: 0 })
   const admin = kafka.admin()
   await admin.createTopics({ topics: [{ topic: 'shared', numPartitions: PARTITIONS }] })
@@ -76,7 +78,7 @@ it('shares a group with KafkaJS while members come and go, whichever leads', { t
     await until(() => expect(new Set(seen).size).toBe(count))
   }
 
-  /** Messages are written and read while the group shares its partitions out. */
+  /** Produces and consumes during a rebalance, and returns the group leader. */
   const settle = async () => (await Promise.all([leaderOfSettled(), write()]))[0]
 
   const first = await join('theirs')

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 
 const valuesOf = (from: object) => Object.entries(from).sort(([left], [right]) => (left < right ? -1 : 1))
 
-it('has every name of KafkaJS, and the same constants', () => {
+it('has all exports of KafkaJS, with the same constants', () => {
   const missing = Object.keys(kafkajs).filter((name) => !(name in ours))
   expect(missing).toEqual([])
   for (const [name, value] of valuesOf(kafkajs)) {
@@ -29,7 +29,7 @@ it.each([
   'src/consumer/assignerProtocol',
   'src/consumer/assigners',
   'src/producer/partitioners/index.js',
-])('has every name of kafkajs/%s', async (path) => {
+])('has all exports of kafkajs/%s', async (path) => {
   const { default: whole, ...named } = await import(/* @vite-ignore */ `@ottla/kafkajs/${path}`)
   const names = Object.keys(require(`kafkajs/${path}`)).sort()
   expect([Object.keys(named).sort(), Object.keys(whole).sort()]).toEqual([names, names])
@@ -40,7 +40,7 @@ it("has KafkaJS's name, message and retriability for each error code", () => {
   expect(errorCodes).toEqual(theirs.map(({ helpUrl: _, ...error }) => error))
 })
 
-it('has a version that libraries accept for KafkaJS', () => {
+it('reports a 2.x version, for libraries that check the KafkaJS version', () => {
   expect(require('@ottla/kafkajs/package.json').version).toMatch(/^2\./)
 })
 
@@ -79,7 +79,7 @@ it('creates errors with the same shape as those of KafkaJS', () => {
         message,
         ...fields
       } = { ...error, message: error.message } as Error & { helpUrl?: string }
-      // What KafkaJS leaves undefined is left out here.
+      // Ignore fields that KafkaJS sets to undefined.
       const defined = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
       return { ...defined, message, chain: chainOf(error) }
     }

@@ -34,7 +34,7 @@ async function recordsOf(topic: string, partition: number) {
 }
 
 describe('the producer of the KafkaJS API', () => {
-  it('writes what KafkaJS writes, to the partitions that KafkaJS chooses', async () => {
+  it('writes the same records to the same partitions as KafkaJS', async () => {
     const messages = Array.from({ length: 50 }, (_, index) => ({
       key: index % 7 === 0 ? Buffer.from([0xff, index]) : `key ${index} ü`,
       value: index % 5 === 0 ? null : `value ${index}`,

@@ -10,7 +10,7 @@ const authority = new TestAuthority()
 let broker: DiskBroker
 let server: tls.Server
 
-/** The broker behind TLS: all of its addresses lead here. */
+/** Starts a broker that clients can reach only through TLS. */
 beforeAll(async () => {
   const { certificate: cert, key } = authority.issue({ name: 'broker', hosts: ['127.0.0.1'] })
   server = tls.createServer({ cert, key }, (socket) => {

@@ -4,11 +4,11 @@ import { expect } from 'vitest'
 
 export type Library = typeof ours
 
-/** Calls with invalid arguments do not compile against the real types. */
+/** An untyped value, because calls with invalid arguments do not compile against the real types. */
 // biome-ignore lint/suspicious/noExplicitAny: see above
 export type Untyped = any
 
-/** Runs a scenario with KafkaJS and with the facade, and expects the same result or error. Returns the outcome. */
+/** Runs a scenario with KafkaJS and with @ottla/kafkajs, and expects the same result or error. Returns the outcome. */
 export async function sideBySide(scenario: (library: Library, side: string) => unknown): Promise<unknown> {
   const run = async (library: Library, side: string) => {
     const outcome = await outcomeOf(() => scenario(library, side))
@@ -19,7 +19,7 @@ export async function sideBySide(scenario: (library: Library, side: string) => u
   return actual
 }
 
-/** What a call returns, throws synchronously, or rejects with. */
+/** Captures a call's outcome: its result, a synchronous exception or a rejection. */
 export async function outcomeOf(call: () => unknown): Promise<unknown> {
   let pending: unknown
   try {
@@ -34,13 +34,14 @@ export async function outcomeOf(call: () => unknown): Promise<unknown> {
   }
 }
 
-/** Turns errors into plain objects, and removes the name of the side from the names of topics and groups. */
+/** Converts errors to plain objects, and removes the per-library part from topic and group names. */
 function comparable(value: unknown, side: string): unknown {
   if (typeof value === 'string') return value.replaceAll(side, 'side')
   if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return value
   if (Array.isArray(value)) return value.map((item) => comparable(item, side))
   if (value instanceof Error) {
-    // `detail` is an addition of the facade, `helpUrl` points to KafkaJS's site, and `retryTime` is random.
+    // Ignore `detail`, which only Ottla has, `helpUrl`, which points to the KafkaJS site, and `retryTime`, which is
+    // random.
     const { detail: _, helpUrl: _url, retryTime: _time, stack: _stack, cause: _cause, ...fields } = value as Untyped
     return comparable({ ...fields, class: value.constructor.name, name: value.name, message: value.message }, side)
   }

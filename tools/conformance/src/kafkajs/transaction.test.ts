@@ -26,7 +26,7 @@ async function producerOf(transactionalId: string): Promise<Producer> {
   return producer
 }
 
-/** Values that readers of committed data see. */
+/** Starts a read-committed consumer and returns a live array of the values that it receives. */
 async function reading(topic: string): Promise<string[]> {
   const consumer = kafka.consumer({ groupId: `reader of ${topic}`, maxWaitTimeInMs: 100 })
   open.push(consumer)
@@ -49,7 +49,7 @@ it('exposes committed records and hides aborted ones', async () => {
     expect(transaction.isActive()).toBe(false)
     await expect(transaction.send({ topic: 'written', messages: [{ value }] })).rejects.toThrow('once ended')
   }
-  // Outside of a transaction a producer writes as any other.
+  // A transactional producer can also send outside a transaction.
   await producer.send({ topic: 'written', messages: [{ value: 'd' }] })
   await until(() => expect(seen).toEqual(['a', 'aa', 'c', 'cc', 'd']))
 })
@@ -68,7 +68,7 @@ it('continues after a transaction that cannot be committed', async () => {
   await until(() => expect(seen).toEqual(['kept']))
 })
 
-it('is fenced off by a producer that takes over', async () => {
+it('is fenced by a new producer with the same transactional ID', async () => {
   const [before, after] = [await producerOf('three'), await producerOf('three')]
   const old = await before.transaction()
   await old.send({ topic: 'third', messages: [{ value: 'old' }] })

@@ -5,7 +5,7 @@
 import * as ours from '@ottla/kafkajs'
 import type * as theirs from 'kafkajs'
 
-/** Each call compiles where the second type can be used for the first. */
+/** A call compiles only if its argument is assignable to `Wanted`. */
 declare function takes<Wanted>(value: Wanted): void
 declare function some<T>(): T
 
@@ -52,7 +52,7 @@ takes<theirs.KafkaJSError>(some<ours.KafkaJSError>())
 takes<theirs.KafkaJSProtocolError>(some<ours.KafkaJSProtocolError>())
 takes<theirs.KafkaJSNumberOfRetriesExceeded>(some<ours.KafkaJSNumberOfRetriesExceeded>())
 
-// Values that have types of their own.
+// Exported values that have their own declared types.
 takes<ours.PartitionAssigner>(some<theirs.PartitionAssigner>())
 takes<theirs.PartitionAssigner>(ours.PartitionAssigners.roundRobin)
 takes<ours.ICustomPartitioner>(some<theirs.ICustomPartitioner>())

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { BrokerProcess, freePorts, ottla, ottlaFile, runProgram, ToolError } from '@ottla/rig'
 import { readLines, Tally, type ToolRun } from './recorded-lines.ts'
 
-/** The state that the recording calls `configs`. */
+/** CLI commands that recreate the recording's `configs` setup. */
 const SETUP = [
   ...['orders', 'empty', 'events'].map((topic) => `topics create ${topic}`),
   'configs set --topic events retention.ms=-1 max.message.bytes=2000000',
@@ -59,7 +59,7 @@ export async function replayKafkaConfigs(file: string): Promise<boolean> {
   return tally.finish()
 }
 
-/** Kafka prints quotas in the order of a hash table. */
+/** Sorts quota output, because Kafka prints quotas in hash table order. */
 function comparable(text: string): string {
   if (!text.startsWith('Quota')) return text
   return text

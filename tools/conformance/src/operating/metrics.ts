@@ -47,7 +47,7 @@ export async function checkMetrics(file: string): Promise<boolean> {
   return counts.served > 0 && counts.missing === 0
 }
 
-/** Some objects exist only after their first use. */
+/** Generates traffic, because some MBeans exist only after their first use. */
 async function makeTraffic(bootstrap: string): Promise<void> {
   for (const command of ['quotas set --user-defaults producer_byte_rate=1GB', 'topics create t', 'produce t']) {
     const { code, stderr } = await runProgram(process.execPath, [ottlaFile(), ...command.split(' '), '-b', bootstrap], {
@@ -57,7 +57,10 @@ async function makeTraffic(bootstrap: string): Promise<void> {
   }
 }
 
-/** Share group metrics appear with the first share consumer. This one stays open, with a record in flight. */
+/**
+ * Opens a share consumer and leaves a record in flight, because share group metrics appear only with the first share
+ * consumer.
+ */
 async function useShareGroup(client: Client): Promise<void> {
   const consumer = client.shareConsumer({ groupId: 'workers', topics: ['t'] })
   for (let polls = 0; polls < 2; ) {
@@ -66,10 +69,13 @@ async function useShareGroup(client: Client): Promise<void> {
   }
 }
 
-/** An object with a name is one metric and needs all of its attributes. Otherwise each attribute is one. */
+/**
+ * Lists an MBean family's metrics and whether each is served. An MBean with a `name` is one metric and needs all its
+ * attributes. Otherwise each attribute is a metric.
+ */
 async function metricsOf({ domain, type, name, tags, attributes }: Family, url: string): Promise<[string, boolean][]> {
   const properties = [`type=${type}`, ...(name === null ? [] : [`name=${name}`]), ...tags.map((tag) => `${tag}=*`)]
-  // The star makes it a pattern, whose answer is by object name.
+  // The `*` makes this a pattern query, so the response is keyed by object name.
   const response = await fetch(url, {
     method: 'POST',
     body: JSON.stringify({ type: 'read', mbean: `${domain}*:${properties.join()}` }),

@@ -15,7 +15,10 @@ export interface RequestLine {
 
 const MATCH_TYPES = ['exact', 'default', 'any']
 
-/** Sends the AlterClientQuotas of a line. Returns the fields `answer` and `then` as the recording has them. */
+/**
+ * Sends a recorded AlterClientQuotas request. Returns the response (`answer`) and the resulting quotas (`then`) in the
+ * recording's format.
+ */
 export async function replayAlter(stage: QuotaStage, line: RequestLine): Promise<object> {
   await stage.removeAll()
   const entries = (await entriesOf(stage, line)).map(({ entity, ops }) => ({
@@ -49,7 +52,7 @@ export async function replayDescribe(stage: QuotaStage, line: RequestLine): Prom
 async function entriesOf(stage: QuotaStage, { entity, set, entries }: RequestLine) {
   if (entries !== undefined) return entries as { entity: string; ops: Operation[] }[]
   if (entity !== undefined) return [{ entity, ops: Object.entries(set!) }]
-  // The recording has only the name of this case: remove-one-of-two.
+  // The recording has only a name for the case remove-one-of-two, so its steps are written out here.
   await stage.set('user=u', 'producer_byte_rate', 1e9)
   await stage.set('user=u', 'consumer_byte_rate', 2e9)
   return [{ entity: 'user=u', ops: [['producer_byte_rate', 'remove'] as const] }]
@@ -78,7 +81,7 @@ function entityText(entity: Entity): string {
     .join(' ')
 }
 
-/** As `%g` of printf. */
+/** Formats a number like printf's `%g`. */
 function shortNumber(value: number): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? 'nan' : 'inf'
   const rounded = Number(value.toPrecision(6))

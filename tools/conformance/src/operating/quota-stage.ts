@@ -9,7 +9,7 @@ const LISTENERS = ['ADMIN', 'USERS', 'LIMITED'] as const
 
 export type Entity = { entityType: string; entityName: string | null }[]
 
-/** A broker with the listeners of the recording, and users that it has never seen. */
+/** A broker with the recording's listeners and a supply of unused users. */
 export class QuotaStage {
   admin!: Connection
   readonly #broker: BrokerProcess
@@ -55,7 +55,7 @@ export class QuotaStage {
     return connection
   }
 
-  /** The client id is the name of the user. */
+  /** Opens an authenticated connection whose client ID is the user name. */
   async logIn(user: string): Promise<Connection> {
     const connection = await this.connect('USERS', user)
     await connection.send(messages.saslHandshakeApi, { mechanism: 'PLAIN' })
@@ -84,7 +84,7 @@ export class QuotaStage {
   }
 }
 
-/** From the notation of the recording: `user=u client-id=<default>`. */
+/** Parses a quota entity in the recording's notation, such as `user=u client-id=<default>`. */
 export function entityOf(text: string): Entity {
   return (text === '' ? [] : text.split(/ (?=(?:user|client-id|ip)=)/)).map((part) => {
     const name = part.slice(part.indexOf('=') + 1)

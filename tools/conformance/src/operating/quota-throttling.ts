@@ -9,14 +9,17 @@ export type Observations = AsyncGenerator<readonly [name: string, seen: object]>
 const TOPIC = 'metered'
 const BY_NAME = { versionMax: 12 }
 const LATE_MS = 250
-/** Limits that give the recorded throttle times for a request of 80,000 bytes, from the first level to the last. */
+/**
+ * The byte rate for each quota precedence level, in order. They produce the recorded throttle times for an 80,000-byte
+ * request.
+ */
 const LEVEL_LIMITS = [100, 170, 290, 490, 840, 1420, 2400, 4100]
 
 export async function createMeteredTopic(stage: QuotaStage): Promise<void> {
   await stage.admin.send(messages.createTopicsApi, topicsOf(TOPIC, [1]))
 }
 
-/** The recording describes these cases in words, so each is written out here. */
+/** Runs the throttling cases. The recording describes them only in words, so each is implemented here. */
 export async function* observeThrottling(stage: QuotaStage): Observations {
   for (const observe of [fetches, produces, requestTime, mutations, connectionRates]) {
     await stage.removeAll()
@@ -24,7 +27,10 @@ export async function* observeThrottling(stage: QuotaStage): Observations {
   }
 }
 
-/** For a case such as `precedence/2+4`. */
+/**
+ * Sets quotas at the precedence levels in a case name such as `precedence/2+4`, and returns the resulting throttle
+ * time.
+ */
 export async function observePrecedence(stage: QuotaStage, name: string): Promise<object> {
   await stage.removeAll()
   const user = stage.newUser()
@@ -124,7 +130,7 @@ async function outcomeOfConnecting(connecting: Promise<Connection>): Promise<str
   }
 }
 
-/** Two connections of a new user with this quota. */
+/** Creates a user with the given quota and opens two connections for it. */
 async function limited(stage: QuotaStage, key: string, value: number) {
   const user = stage.newUser()
   await stage.set(`user=${user}`, key, value)

@@ -3,21 +3,21 @@ import { QuotaStage } from './quota-stage.ts'
 import { createMeteredTopic, observePrecedence, observeThrottling } from './quota-throttling.ts'
 import { readLines, Tally } from './recorded-lines.ts'
 
-/** The rows of docs/migrate/differences.md that explain a case. */
+/** Maps cases to the rows of docs/migrate/differences.md that explain their differences. */
 const KNOWN: Readonly<Record<string, string>> = {
   'alter/same-entity-twice': 'Client quotas',
   'fetch/over': 'Fetch over a quota',
   'fetch/next': 'Fetch over a quota',
 }
 
-/** The recording rounds its times, and both sides measured them on a real clock. */
+/** Comparison tolerances, because times are measured on a real clock and the recording rounds them. */
 const TOLERANCE = { ms: 600, share: 0.01, count: 2 }
 
 const UNTIMED_CASE = /^(alter|value|describe|precedence)\//
 
 /**
- * Replays a `quotas.jsonl` against a broker process, and resolves to whether it agrees. `quick` leaves out the cases that measure
- * delays, which need an idle machine.
+ * Replays `quotas.jsonl` against a broker process and returns whether the results match. `quick` skips the cases that
+ * measure delays, which need an idle machine.
  */
 export async function replayQuotas(file: string, { quick = false } = {}): Promise<boolean> {
   const lines = readLines<RequestLine & Record<string, unknown>>(file).filter(
@@ -53,7 +53,10 @@ async function replay(stage: QuotaStage, line: RequestLine): Promise<object> {
   return kind === 'precedence' ? observePrecedence(stage, line.case) : {}
 }
 
-/** Lists may have any order, and so may the parts of an entity. A throttle time of 0 has to be exactly that. */
+/**
+ * Compares an observed value with the recorded one. The order of lists and entity parts is ignored. Numbers have a
+ * tolerance, but a recorded throttle time of 0 must match exactly.
+ */
 function agrees(field: string, seen: unknown, recorded: unknown): boolean {
   if (typeof seen === 'number' && typeof recorded === 'number') {
     if (field === 'throttle_time_ms' && recorded === 0) return seen === 0

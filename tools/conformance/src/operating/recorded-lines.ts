@@ -22,7 +22,7 @@ export function readLines<Line>(file: string): Line[] {
 export class Tally {
   readonly #counts = { agree: 0, known: 0, differ: 0 }
 
-  /** `known` says why a difference is intended. */
+  /** Counts one result. `known` is the reason if the difference is intentional. */
   add(name: string, difference: string | undefined, known?: string): void {
     if (difference === undefined) this.#counts.agree += 1
     else this.#counts[known === undefined ? 'differ' : 'known'] += 1

@@ -8,7 +8,7 @@ import { readMetadataFolder, storyDifferences } from './metadata-folder.ts'
 import { type Make, MixedCluster, type MixedClusterOptions } from './mixed-cluster.ts'
 import { askTools, shellDifferences } from './tools.ts'
 
-/** One step of a scenario, and what went wrong in it. */
+/** One step of a scenario and the problems that it found. */
 export interface QuorumStep {
   readonly scenario: string
   readonly step: string
@@ -38,7 +38,7 @@ export const quorumScenarios: readonly QuorumScenario[] = ['3.9.1', '4.3.1'].fla
 )
 
 export interface QuorumOptions {
-  /** Only scenarios whose name contains this. */
+  /** Runs only the scenarios whose name contains this string. */
   readonly only?: string
   readonly onStep: (step: QuorumStep) => void
 }
@@ -133,7 +133,7 @@ async function killLeader(cluster: MixedCluster): Promise<{ id: number; epoch: n
   return { id, epoch, node }
 }
 
-/** The allowed follower lag, for records that arrive during the request. */
+/** The allowed follower lag in offsets, for records that are appended during the DescribeQuorum request. */
 const NEARLY = 5
 
 /** Checks that a topic whose only replica is on this broker can be produced to and consumed. */

@@ -18,7 +18,7 @@ export class MetadataChanges {
     return this.#retention.size
   }
 
-  /** Changes that ended with an error: they may have been made. */
+  /** The number of changes that failed and may or may not have been applied. */
   get unknownCount(): number {
     return this.#unknownCount
   }

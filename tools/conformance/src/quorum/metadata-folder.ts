@@ -80,6 +80,6 @@ const POSITION: readonly (keyof MetadataImage)[] = ['offset', 'epoch', 'timestam
 
 /** Converts an image part to a plain Map, because its own map class would compare equal to any other. */
 function contentOf(part: MetadataImage[keyof MetadataImage]): unknown {
-  // Snapshots of Kafka 3.9 say that there was no migration from ZooKeeper, also where no record of the log does.
+  // Treat a missing value as 0: Kafka 3.9 snapshots record "no ZooKeeper migration" even if the log has no such record.
   return typeof part === 'object' ? new Map([...part.entries()] as [unknown, unknown][]) : (part ?? 0)
 }

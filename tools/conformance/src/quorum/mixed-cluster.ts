@@ -15,7 +15,7 @@ export interface MixedClusterOptions {
 
 const CLUSTER_ID = 'bWl4ZWQtcXVvcnVtLXRlc3'
 const FIRST_BROKER_ID = 4
-/** On a busy machine five nodes, some of them in Java, take their time. */
+/** The startup timeout. Five nodes, some of them JVMs, start slowly on a busy machine. */
 const READY_WITHIN_MS = 240_000
 
 /** Frequent snapshots, so that a one-minute run also trims the log, and long timeouts for busy machines. */
@@ -107,7 +107,7 @@ export class MixedCluster {
   }
 }
 
-/** Kafka's ids do not begin with a dash, which would look like a flag. */
+/** Returns a random directory ID. Like Kafka's IDs, it never starts with a dash, which would look like a flag. */
 function randomDirectoryId(): string {
   return `d${randomBytes(16).toString('base64url').slice(1)}`
 }

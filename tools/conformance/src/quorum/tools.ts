@@ -8,7 +8,7 @@ export interface ToolAnswer {
   readonly problems: readonly string[]
 }
 
-/** Runs Kafka's tools against the quorum through each broker and controller, and on the controllers' directories. */
+/** Runs kafka-metadata-quorum and kafka-features against each broker and controller. */
 export async function askTools(cluster: MixedCluster, kafkaVersion: string): Promise<ToolAnswer[]> {
   const { java } = await findJava()
   const tools = new ConsoleTools(java, await kafkaJars(kafkaVersion), kafkaVersion)
@@ -37,7 +37,7 @@ export async function askTools(cluster: MixedCluster, kafkaVersion: string): Pro
   return [...answers, ...(await Promise.all(askFeatures))]
 }
 
-/** Paths that only one of two shells shows: Kafka's and ours. */
+/** Lists the snapshot paths that only Kafka's or only Ottla's metadata shell shows. */
 export async function shellDifferences(kafkaVersion: string, snapshot: string): Promise<string[]> {
   const { java } = await findJava()
   const jars = [await kafkaShellJars(kafkaVersion), await kafkaJars(kafkaVersion)]

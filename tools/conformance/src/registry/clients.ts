@@ -4,7 +4,7 @@ import { bringWithNpm, bringWithPip } from '../brought-clients.ts'
 import { Driver, type DriverCommand } from '../driver-client.ts'
 import { OwnSerdes, type RegistryDriver } from './own-serdes.ts'
 
-/** Brought once into the cache folder, with npm or pip. */
+/** The third-party registry clients, which npm and pip install into the cache folder on first use. */
 const npmPackages = ['@confluentinc/schemaregistry@1.10.1', '@kafkajs/confluent-schema-registry@3.9.0']
 const pythonPackage = 'confluent-kafka[avro,json,protobuf,schemaregistry]==2.16.2'
 
@@ -21,7 +21,7 @@ export async function startRegistryClients(onProgress: (line: string) => void): 
   ]
 }
 
-/** The path of a Python that has a recent confluent-kafka. */
+/** Installs a recent confluent-kafka and returns the path of the Python interpreter that has it. */
 export function bringConfluentPython(onProgress: (line: string) => void): Promise<string> {
   return bringWithPip([pythonPackage], onProgress)
 }

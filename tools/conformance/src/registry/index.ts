@@ -60,7 +60,8 @@ class Judge {
     for (const [driver, name] of this.#drivers) all.push(...(await this.#write(driver, name, type)))
     for (const [driver, name] of this.#drivers) {
       for (const { by, topic, version, payload } of all) {
-        // This client omits the Protobuf message index, so only it can read its data, with any registry.
+        // The KafkaJS registry client omits the Protobuf message index, so no other client can read its data, whichever
+        // registry is used.
         if (type === 'PROTOBUF' && by.startsWith('@kafkajs') && by !== name) continue
         await this.#check(`${type}: ${name} reads what ${by} wrote`, async () => {
           const { value: _value, ...asked } = version
@@ -147,7 +148,10 @@ const ways: readonly Way[] = [
   { name: 'encrypted data', rule: { type: 'ENCRYPT_PAYLOAD', params: {} } },
 ]
 
-/** The Python client is excluded, because it would install Tink and every cloud SDK. */
+/**
+ * The clients that are tested with schema headers and encryption. The Python client is excluded, because it would
+ * install Tink and every cloud SDK.
+ */
 const versatileClients = ['@ottla/schema-registry', '@confluentinc/schemaregistry']
 
 async function registerFor(

@@ -1,11 +1,11 @@
 export const typeNames = ['AVRO', 'JSON', 'PROTOBUF'] as const
 export type TypeName = (typeof typeNames)[number]
 
-/** One schema in the forms that clients take, and a value of it. */
+/** A schema in the formats that the clients accept, with a sample value. */
 export interface Version {
   readonly schema: string
   readonly references: readonly { readonly name: string; readonly subject: string; readonly version: number }[]
-  /** For clients whose Protobuf begins with a message that is there already. */
+  /** The schema as a message description, for clients that derive a Protobuf schema from a message type. */
   readonly message: Message
   readonly value: Readonly<Record<string, unknown>>
 }
@@ -13,7 +13,7 @@ export interface Version {
 interface Message {
   readonly name: string
   readonly fields: readonly (readonly [name: string, type: string])[]
-  /** Messages of other files, which fields name as their type. */
+  /** The messages from other files that are used as field types. */
   readonly imports: readonly Message[]
 }
 

@@ -1,6 +1,6 @@
 import { BrokerProcess, freePort, ottla, RegistryProcess } from '@ottla/rig'
 
-/** A schema registry with a broker of its own, for the time that a run takes. */
+/** A schema registry with a dedicated broker, for the duration of one run. */
 export class OwnRegistry {
   readonly url: string
   readonly #broker: BrokerProcess

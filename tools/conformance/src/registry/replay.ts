@@ -10,7 +10,7 @@ interface Change {
   readonly update_schema: unknown
   readonly original_dependencies?: readonly Dependency[]
   readonly update_dependencies?: readonly Dependency[]
-  /** Kinds and places of all differences, in their order. */
+  /** The kind and path of each difference, in order. */
   readonly changes: readonly string[]
   readonly compatible: boolean
   /** The result under the LENIENT policy, if it differs. */

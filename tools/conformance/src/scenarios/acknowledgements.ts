@@ -13,7 +13,7 @@ export const acknowledgements: Scenario = {
       const records = someRecords(client, 20, { partition })
       await client.produce(topic, records, { acks })
       const [reader] = stage.readers()
-      // The broker does not say when a record without acknowledgement has arrived.
+      // With `acks=0` there is no response, so wait until the records have arrived.
       await until('all records are there', async () => (await reader!.offsets({ topic, partition })).latest === 20)
       await stage.assertHolds({ topic, partition }, records)
     }

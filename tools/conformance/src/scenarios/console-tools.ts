@@ -8,7 +8,7 @@ import { someRecords } from '../records.ts'
 import type { Scenario } from '../scenario.ts'
 import type { Stage } from '../stage.ts'
 
-/** Kafka's own command-line tools, as an operator types them. */
+/** Scenarios that run Kafka's command-line tools as an operator would. */
 export const consoleScenarios: readonly Scenario[] = [
   {
     name: 'console: topics',
@@ -61,7 +61,7 @@ export const consoleScenarios: readonly Scenario[] = [
       const reading = ['print.headers=true', 'print.key=true', 'null.literal=NULL'].flatMap((p) => ['--property', p])
       const from = ['--partition', '0', '--offset', '0', '--max-messages', '3']
       const read = await tools.run('consumer', [...server, '--topic', topic, ...from, ...reading])
-      // The consumer has a word of its own for a record without headers.
+      // The console consumer prints NO_HEADERS for a record without headers.
       const expected = [...lines.slice(0, 2), 'NO_HEADERS\tNULL\tNULL']
       const records = read.split('\n').filter((line) => line.includes('\t'))
       assert.deepEqual(records, expected)
@@ -97,7 +97,7 @@ export const consoleScenarios: readonly Scenario[] = [
       await group.commit()
       const of = [...server, '--group', group.name]
       const members = await tools.run('groups', [...of, '--describe', '--members', '--verbose'])
-      // 3.9 leaves the name of the topic out.
+      // The Kafka 3.9 tool omits the topic name.
       assert.match(members, new RegExp(`${group.name}.*[:(]0,1`))
       await group.leaveAll()
       assert.ok((await tools.run('groups', [...server, '--list'])).split('\n').includes(group.name))

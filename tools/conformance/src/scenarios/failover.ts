@@ -25,7 +25,10 @@ function groupFailover(protocol: 'classic' | 'consumer') {
     consumeThroughCrash(stage, (group) => stage.cluster.killCoordinator('group', group), { protocol })
 }
 
-/** For three nodes. The killed node stays away while the client goes on, so the client has to find its successor. */
+/**
+ * Scenarios for a three-node cluster. The killed node stays down, so the client must find the new leader or
+ * coordinator.
+ */
 export const failoverScenarios: readonly Scenario[] = [
   failover('leader', 'a producer finds the next leader, and what was acknowledged is there in order', [], (stage) =>
     produceThroughCrashes(stage, (place) => stage.cluster.killLeader(place)),

@@ -24,7 +24,7 @@ async function topicWith(
   return { topic, sent, group: new GroupOnStage(stage, topic, partitions) }
 }
 
-/** A few more records for every partition. */
+/** Produces another set of records to every partition and returns them. */
 async function produceMore(
   stage: Stage,
   client: ForeignClient,
@@ -137,7 +137,7 @@ export const groupMixed: Scenario = {
   },
 }
 
-/** How often members come and go in one scenario. */
+/** The number of membership changes in the rebalance scenario. */
 const rebalances = 10
 
 export const groupRebalanced: Scenario = {
@@ -173,7 +173,7 @@ export const groupRebalanced: Scenario = {
       await group.readUntil(all.length)
       await group.commit()
     }
-    // What is written while partitions move may be read by the old owner and again by the new one.
+    // Records produced during a rebalance may be consumed by both the old and the new owner of a partition.
     const places = new Set(group.read.map(placeOf))
     assertReadOnce(
       group.read.filter((record) => places.delete(placeOf(record))),
@@ -277,7 +277,10 @@ export const groupKilled: Scenario = {
   },
 }
 
-/** Two members read and commit, `crash` kills their coordinator, and they must go on from what they had committed. */
+/**
+ * Has two members consume and commit, kills their coordinator with `crash`, and checks that they resume from the
+ * committed offsets.
+ */
 export async function consumeThroughCrash(
   stage: Stage,
   crash: (group: string) => Promise<void>,
@@ -297,7 +300,7 @@ export async function consumeThroughCrash(
   const more = await produceMore(stage, stage.company.administrator, topic, 2)
   await group.readUntil(sent.length + more.length)
   await group.settle()
-  // A member that had to join again may read again what it had not committed, but nothing else.
+  // A member that rejoined may consume uncommitted records again, but never committed ones.
   const after = group.read.slice(before)
   const again = after.filter(({ offset }) => offset < perPartition)
   assert.deepEqual(again, [], 'what had been committed was read again')

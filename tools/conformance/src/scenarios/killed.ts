@@ -53,7 +53,7 @@ export async function produceThroughCrashes(stage: Stage, crash: (place: Place) 
     if (wanted === undefined || sameRecord(record, wanted)) continue
     assert.fail(`offset ${record.offset} was acknowledged as ${describe(wanted)} and holds ${describe(record)}`)
   }
-  // A client may have written a record twice, but each must be there, and the first copies in order.
+  // Retries may duplicate records, but every acknowledged record must exist, and the first copies must be in order.
   let next = 0
   for (const record of held) {
     if (next < acknowledged.length && sameRecord(record, acknowledged[next]!)) next++

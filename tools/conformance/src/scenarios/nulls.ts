@@ -13,7 +13,7 @@ export const nulls: Scenario = {
     emptyKey!.key = emptyValue!.value = Buffer.alloc(0)
     const records = [noKey!, tombstone!]
     if (client.lacks('empty record') === undefined) records.push(neither!)
-    // A client of lines of text cannot tell empty from null.
+    // A text-based client such as kcat cannot distinguish empty from null.
     if (client.lacks('binary') === undefined) records.push(emptyKey!, emptyValue!)
     await client.produce(topic, records)
     await stage.assertHolds({ topic, partition: 0 }, records)

@@ -10,7 +10,7 @@ export const sameFolder: Scenario = {
   needs: ['console tools'],
   async run(stage) {
     const { client } = stage
-    // An older Kafka refuses metadata of a version that it does not know, its own newer releases' too.
+    // An older Kafka rejects a metadata version that it does not know, even if a newer Kafka wrote it.
     if (!client.version.startsWith('4.'))
       throw new NotHere(`Apache Kafka ${client.version} does not know 4.x's metadata`)
     const broker = await stage.useOwnBroker()

@@ -20,7 +20,7 @@ export const topics: Scenario = {
     await until('the deleted topic is gone', async () => !(name in (await client.cluster()).topics))
     await assertRefused('UNKNOWN_TOPIC_OR_PARTITION', client.deleteTopics([name]))
 
-    // A new topic of the old name begins empty.
+    // A topic that is recreated with the same name starts empty.
     await stage.createTopics([{ name, partitions: 1, configs: {} }])
     const [reader] = stage.readers()
     assert.deepEqual(await reader!.offsets({ topic: name, partition: 0 }), { earliest: 0, latest: 0 })

@@ -117,7 +117,10 @@ export const transactionsKilled: Scenario = {
   },
 }
 
-/** Commits and aborts before and after `crash` kills the coordinator; only what was committed may show. */
+/**
+ * Commits and aborts transactions before and after `crash` kills the coordinator, and checks that only committed
+ * records are visible.
+ */
 export async function transactThroughCrash(
   stage: Stage,
   crash: (transactionalId: string) => Promise<void>,

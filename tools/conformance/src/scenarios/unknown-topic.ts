@@ -8,7 +8,7 @@ export const unknownTopic: Scenario = {
   needs: [],
   async run(stage) {
     await stage.useOwnBroker({ settings: { 'auto.create.topics.enable': 'false' } })
-    // Some clients fail only when their patience ends.
+    // Use a short retry timeout, because some clients report the error only when it expires.
     await stage.open(undefined, 4_000)
     const { client } = stage
     const topic = stage.topicName()

@@ -16,7 +16,7 @@ import {
   WITH_AUTHORIZER,
 } from './secured-broker.ts'
 
-/** What is compared of a response: its errors, the resources that it reveals, and the rights that it lists. */
+/** The compared parts of a response: its errors, the resource names that it reveals, and its authorized operations. */
 interface Gist {
   readonly errors: readonly string[]
   readonly names: readonly string[]
@@ -26,15 +26,17 @@ interface Gist {
 const NAMES = [...SHARED_TOPICS, 'readers', 'till', 'team', 'sales', 'old', 'new', 'newer', '__consumer_offsets']
 const NOT_ASKED = -(2 ** 31)
 
-/** The rows of docs/migrate/differences.md that explain a case. */
+/** Maps cases to the rows of docs/migrate/differences.md that explain their differences. */
 const KNOWN: readonly (readonly [RegExp, string])[] = [
   [/^fetchsnapshot.*SNAPSHOT_NOT_FOUND.*UNKNOWN_SERVER_ERROR/, 'Errors where Kafka stumbles'],
 ]
 
-/** Their state cannot be rebuilt from the masked recording, so only their authorization errors are compared. */
+/**
+ * Cases whose broker state cannot be rebuilt from the masked recording. Only their authorization errors are compared.
+ */
 const RIGHTS_ONLY = /^(brokerheartbeat|allocateproducerids|alterpartition|assignreplicastodirs)\//
 
-/** Replays an `acl-matrix.jsonl`: each API as a user with each single right. */
+/** Replays `acl-matrix.jsonl`, which calls each API as users with one permission each. */
 export async function replayAclMatrix(file: string, only = ''): Promise<boolean> {
   const lines = readLines<MatrixLine>(file)
   const requests = new Map(lines.flatMap((line) => (line.request ? [[line.case, line.request] as const] : [])))
@@ -102,7 +104,8 @@ async function send(disk: DiskBroker, attempt: MatrixTry, line: MatrixLine): Pro
   try {
     caller.raw.send(frame)
     if (line.case.startsWith('produce/acks-0')) {
-      // The broker starts the next request before the first one has failed, so only a third shows the outcome.
+      // The broker starts the second request before the Produce has failed, so only a third request shows whether it
+      // closed the connection.
       const isOpen =
         (await caller.ask(messages.apiVersionsApi, {}, 0)) && (await caller.ask(messages.apiVersionsApi, {}, 0))
       return `no answer; connection ${isOpen ? 'stays' : 'closed'}`
@@ -145,7 +148,7 @@ function gistOfRecorded(answer: unknown): Gist | string {
   }
 }
 
-/** How many internal topics there are depends on what ran before. */
+/** Deduplicates the authorized operations, because the number of internal topics depends on earlier cases. */
 function distinct(operations: readonly number[]): number[] {
   return [...new Set(operations)].filter((bits) => bits !== NOT_ASKED).sort()
 }

@@ -22,7 +22,10 @@ interface Line {
 const RULE = /^(\S+) (.*) from (.*) (\S+) on (\S+) (\S+) (.*)$/s
 export const EVERY_RULE = filterOf('any null from null ANY on ANY ANY null')
 
-/** Replays an `acl-rules.jsonl`: decisions against the policy itself, requests against a broker. */
+/**
+ * Replays `acl-rules.jsonl`. Authorization decisions run directly against `AclPolicy`, and requests run against a
+ * broker.
+ */
 export async function replayAclRules(file: string, only = ''): Promise<boolean> {
   const lines = readLines<Line>(file)
   const base = lines.find(({ set }) => set === 'wire-base')?.rules ?? []
@@ -41,7 +44,7 @@ export async function replayAclRules(file: string, only = ''): Promise<boolean> 
   return tally.finish()
 }
 
-/** The rows of docs/migrate/differences.md that explain a line. */
+/** Returns the row of docs/migrate/differences.md that explains a difference, if any. */
 function knownReason(seen: string, recorded: string): string | undefined {
   if (recorded === '"IllegalArgumentException"' && seen === '"denied"') return 'A user named *'
   const isRefusedAlike = seen === recorded.replaceAll('UNKNOWN_SERVER_ERROR(-1)', 'INVALID_REQUEST(42)')

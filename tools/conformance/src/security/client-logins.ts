@@ -4,18 +4,18 @@ import { connect } from '@ottla/client'
 import { findJava, kafkaJars, lastLines, runProgram, workspaceFolder } from '@ottla/rig'
 import { Kafka, Partitioners, type SASLOptions } from 'kafkajs'
 
-/** One way to connect, in no client's words. */
+/** A client-independent description of how to connect and authenticate. */
 export interface Login {
   readonly bootstrap: string
   readonly protocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
-  /** PEM, and a file that has it. `own` holds key and certificate. */
+  /** The trusted CA certificate. `own` has the client's key and certificate. */
   readonly trusted?: Pem
   readonly own?: Pem
   readonly mechanism?: string
   readonly username?: string
   readonly password?: string
   readonly isToken?: boolean
-  /** Of an unsigned OAUTHBEARER token. */
+  /** The scope claim of an unsigned OAUTHBEARER token. */
   readonly scope?: string
   readonly kerberos?: { readonly serviceName: string; readonly jaas: string }
 }
@@ -25,7 +25,10 @@ export interface Pem {
   readonly file: string
 }
 
-/** Writes a record to `orders` with each login. An outcome is `ok`, the error, or undefined where the client lacks the mechanism. */
+/**
+ * Produces a record to `orders` with each login. Each outcome is `ok`, the error message, or undefined if the client
+ * does not support the mechanism.
+ */
 type Writer = (logins: readonly Login[], folder: string) => Promise<(string | undefined)[]>
 
 const WAIT_MS = 8_000

@@ -10,14 +10,18 @@ import { replayToolRuns } from './tool-runs.ts'
 type Replay = (file: string, only: string | undefined) => Promise<boolean>
 
 const REPLAYS: readonly (readonly [name: string, description: string, replay: Replay])[] = [
-  ['acl-matrix', 'send each API as a user with each single right, as recorded from Kafka', replayAclMatrix],
-  ['acl-rules', 'decide by, create, find and delete ACLs as recorded from Kafka', replayAclRules],
-  ['sasl', 'repeat SASL exchanges that were recorded from Kafka', replaySasl],
-  ['tls', 'repeat TLS handshakes that were recorded from Kafka', replayTls],
+  [
+    'acl-matrix',
+    'call each API as users with one permission each, and compare with a recording of Kafka',
+    replayAclMatrix,
+  ],
+  ['acl-rules', 'evaluate, create, describe and delete ACLs, and compare with a recording of Kafka', replayAclRules],
+  ['sasl', 'replay SASL exchanges recorded from Kafka', replaySasl],
+  ['tls', 'replay TLS handshakes recorded from Kafka', replayTls],
   ['kafka-acls', 'run the recorded command lines of kafka-acls and kafka-delegation-tokens', replayToolRuns],
 ]
 
-/** `judge` takes whether all has held. */
+/** Adds the security commands. `judge` receives whether all checks of a command passed. */
 export function addSecurityCommands(
   program: Command,
   pathOf: (path: string) => string,
@@ -34,11 +38,13 @@ export function addSecurityCommands(
   program
     .command('secure-clients')
     .argument('[client]', 'only ottla, kafkajs, kcat or java')
-    .description('real clients over each kind of listener and mechanism, with right and wrong credentials')
+    .description(
+      'connect real clients through each listener type and SASL mechanism, with valid and invalid credentials',
+    )
     .action(async (only: string | undefined) => judge(await judgeSecureClients(only)))
   program
     .command('secure-cluster')
-    .argument('[controller]', 'only under a controller of kafka or ottla')
-    .description('a broker of Ottla and one of Apache Kafka replicate over TLS and SASL; needs Java')
+    .argument('[controller]', 'only with this controller: kafka or ottla')
+    .description('replicate between an Ottla and an Apache Kafka broker over TLS and SASL; needs Java')
     .action(async (only: string | undefined) => judge(await judgeSecureCluster(only)))
 }

@@ -8,8 +8,13 @@ import { expect, onTestFinished, test } from 'vitest'
 import { FolderCopy } from '../folder/folder-copy.ts'
 import { addressOf, Caller, errorCodesIn, WITH_AUTHORIZER } from './secured-broker.ts'
 
-/** The folder lets alice read the topics that begin with `pla`, limits what she writes to 1 MiB/s, and has her SCRAM credential. */
-test('enforces the ACLs, SCRAM users and quotas in a folder of Apache Kafka 3.9.1', { timeout: 120_000 }, async () => {
+/**
+ * The data directory has alice's SCRAM credential, an ACL that lets her read topics with the prefix `pla`, and her 1
+ * MiB/s produce quota.
+ */
+test('enforces the ACLs, SCRAM users and quotas in a data directory of Apache Kafka 3.9.1', {
+  timeout: 120_000,
+}, async () => {
   const copy = await FolderCopy.of(join(import.meta.dirname, '../../testdata/kafka-3.9.1/clean.tar.gz'))
   const settings = {
     ...listenerSettings({ MAIN: 'SASL_PLAINTEXT' }),
@@ -38,7 +43,7 @@ test('enforces the ACLs, SCRAM users and quotas in a folder of Apache Kafka 3.9.
   const challenge = await stranger.must(messages.saslAuthenticateApi, { authBytes: Buffer.from('n,,n=alice,r=abc') })
   expect(Buffer.from(challenge.authBytes).toString()).toMatch(/,i=8192$/)
 
-  // Quotas count a refused request too. This one is more than the windows of her quota hold.
+  // Rejected requests also count against quotas. This batch exceeds alice's quota over all its windows.
   const batch = new RecordBatchBuilder()
   batch.append(0, null, new Uint8Array(15_000_000))
   const request = { acks: 1, topicData: [{ name: 'plain', partitionData: [{ records: batch.buildSync() }] }] }

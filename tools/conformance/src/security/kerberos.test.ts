@@ -52,14 +52,14 @@ describe.skipIf(missingForRealm !== undefined)('GSSAPI with a real KDC', { timeo
   const userOf = async (login: Parameters<typeof logIn>[0]) =>
     (await (await logIn(login)).send(createDelegationTokenApi, {})).principalName
 
-  it('maps the principal of tickets and of a keytab, and refuses one that no rule matches', async () => {
+  it('maps principals from the ticket cache and from a keytab, and rejects one that matches no rule', async () => {
     const keytab = realm.keytab('more')
     expect(await userOf({})).toBe('ann')
     expect(await userOf({ principal: 'App/web', keytab })).toBe('app-web')
     await expect(logIn({ principal: 'job/night', keytab })).rejects.toThrow('invalid credentials')
   })
 
-  it('refuses a ticket for another service, a replayed ticket, and bytes that are not a ticket', async () => {
+  it('rejects a ticket for another service, a replayed ticket, and bytes that are not a ticket', async () => {
     await expect(logIn({ serviceName: 'other' })).rejects.toThrow('invalid credentials')
     const { clock, random } = disk.platform
     const mechanism = saslMechanism({ mechanism: 'GSSAPI', serviceName: 'kafka' }, { clock, random, fetch })
@@ -83,7 +83,7 @@ describe.skipIf(missingForRealm !== undefined)('GSSAPI with a real KDC', { timeo
     expect(errorCodes).toEqual([0, 58, 58, 58, 58])
   })
 
-  it('lets a second broker join and replicate, with a key that is newer than the first broker', async () => {
+  it('lets a second broker join and replicate with a key that was created after the first broker started', async () => {
     await realm.addKey(service, 'broker')
     const own = { 'node.id': '2', 'process.roles': 'broker', listeners: 'MAIN://127.0.0.1:0' }
     const second = await startDiskBroker({

@@ -2,7 +2,7 @@ import { type ApiSpec, type MessageInput, UnsupportedFieldError } from '@ottla/p
 
 type Fields = Record<string, unknown>
 
-/** Our names for a field that the recording, in the words of franz-go, calls otherwise. The first that a message has counts. */
+/** Maps the franz-go field names in the recording to Ottla's. The first alias that a message has is used. */
 const ALIASES: Readonly<Record<string, readonly string[]>> = {
   Topic: ['name', 'topicName'],
   Topics: ['topicData', 'topicPartitions'],
@@ -35,7 +35,7 @@ const ALIASES: Readonly<Record<string, readonly string[]>> = {
   ProducerID: ['v3AndBelowProducerId'],
 }
 
-/** Where the recording leaves out a default of franz-go that is not ours. */
+/** The franz-go defaults that the recording omits and that differ from Ottla's. */
 const THEIR_DEFAULTS: Fields = {
   timeoutMs: 15_000,
   patternTypeFilter: 3,
@@ -54,15 +54,19 @@ const NULL_LISTS: Readonly<Record<string, Fields>> = {
   CreatePartitions: { assignments: null },
 }
 
-/** Gives the value for a masked or per-try text. `parent` is the recorded object that it stands in. */
+/**
+ * Resolves a masked or case-specific string in the recording to its real value. `parent` is the recorded object that
+ * contains it.
+ */
 export type Unmask = (text: string, field: string, parent: Fields) => unknown
 
-/** A recorded request with our field names. Throws for a field that has no counterpart. */
+/** Converts a recorded request to Ottla's field names. Throws if a field has no counterpart. */
 export function requestOf(api: ApiSpec<unknown, unknown>, recorded: Fields, unmask: Unmask): Fields {
   const translate = (object: Fields, shapeOf: (own: Fields) => Fields): Fields => {
     const shape = shapeOf({})
     const defaults = Object.entries({ ...THEIR_DEFAULTS, ...NULL_LISTS[api.name] }).filter(([name]) => name in shape)
-    // franz-go knows topic ids in versions that no broker serves yet.
+    // Drop `TopicID` if Ottla's message lacks it, because franz-go has topic IDs in versions that no broker supports
+    // yet.
     const given = Object.entries(object).filter(([field]) => field !== 'TopicID' || 'topicId' in shape)
     const entries = given.map(([field, value]) => {
       const name = nameIn(shape, field)
@@ -87,7 +91,10 @@ function nameIn(shape: Fields, field: string): string | undefined {
   return own ?? [...(ALIASES[field] ?? []), `v3AndBelow${field}`].find((name) => name in shape)
 }
 
-/** Encodes without the fields that the version lacks, which franz-go leaves out and our codecs refuse. */
+/**
+ * Encodes a request, dropping the fields that its version lacks. franz-go omits them silently, but Ottla's codecs
+ * reject them.
+ */
 export function encodeLeniently(request: Fields, encode: (request: MessageInput<unknown>) => Uint8Array): Uint8Array {
   for (;;) {
     try {
@@ -98,7 +105,7 @@ export function encodeLeniently(request: Fields, encode: (request: MessageInput<
   }
 }
 
-/** Removes the outermost fields of that name; false where there is none. */
+/** Removes the outermost fields with this name. Returns false if there are none. */
 function remove(value: unknown, field: string): boolean {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return false
   if (field in value) return delete (value as Fields)[field]

@@ -26,7 +26,10 @@ const CHANGES_TILL =
   /^(produce\/trans|initproducerid\/trans|add.*totxn|endtxn|txnoffset|writetxn|describetransactions\/ong)/
 const partition = (name: string) => [{ name, partitions: [0] }]
 
-/** The state of the broker for one line of the matrix. It has its own topics, groups and user where the line changes them. */
+/**
+ * The broker state for one line of the ACL matrix. Topics, groups and users that the request may change are private to
+ * the line.
+ */
 export class MatrixTry {
   readonly #disk: DiskBroker
   readonly #admin: Caller
@@ -98,7 +101,7 @@ export class MatrixTry {
     await this.#admin.must(messages.createAclsApi, { creations: this.#rules().map((rule) => this.#creationOf(rule)) })
   }
 
-  /** Leaves no rule, token or topic that a later line could see. */
+  /** Deletes the ACLs, delegation tokens and topics that could affect later lines. */
   async cleanUp(): Promise<void> {
     await this.#admin.must(messages.deleteAclsApi, { filters: [EVERY_RULE] })
     if (this.#line.case.includes('delegationtoken')) {
@@ -123,7 +126,7 @@ export class MatrixTry {
     if (field === 'RequestPrincipal' && text !== 'junk') return this.#forwardedPrincipal(text)
     if (field === 'PrincipalName' && text === 'admin') return this.user
     if (text === '<id>') return this.#idOf(field, parent.Topic as string | undefined)
-    // The recording masks the id of its own node and that of a broker that does not exist alike.
+    // The recording uses the same mask for its own node ID and for the ID of a nonexistent broker.
     if (text === '<node>') return /^(fetch|unregister|brokerreg|.*quorumepoch)/.test(name) ? 77 : 1
     const masks: Record<string, unknown> = {
       '[<node>]': [1],
@@ -134,7 +137,7 @@ export class MatrixTry {
       '<cluster>': this.#disk.broker.clusterId,
       '<host>': '127.0.0.1',
       '<port>': addressOf(this.#disk, 'MAIN').port,
-      // An epoch that is not the broker's, so that the request cannot fence it.
+      // Use a wrong broker epoch, so that the request cannot fence the broker.
       '<n>': 1_000_000,
     }
     return masks[text] ?? this.nameOf(text)
@@ -150,7 +153,10 @@ export class MatrixTry {
     return (field === 'TopicID' ? this.#ids.get(this.nameOf(meant)) : undefined) ?? UNKNOWN_ID
   }
 
-  /** Where another user has rules, it has them for the shared resources too. */
+  /**
+   * Returns the ACLs to create. If the line has ACLs for another user, that user also gets ACLs on the shared
+   * resources.
+   */
   #rules(): readonly string[] {
     const { acls } = this.#line
     if (this.#line.case.includes('on-the-token-id')) return [...acls, 'allow DelegationToken:x:Describe']
@@ -188,7 +194,7 @@ export class MatrixTry {
     return batch.buildSync()
   }
 
-  /** A coordinator answers with errors until it has loaded its partition. */
+  /** Retries a request until the coordinator has loaded its partition and responds without errors. */
   async #whenLoaded<Response>(
     key: string,
     keyType: number,
@@ -250,7 +256,7 @@ export class MatrixTry {
     await this.#admin.must(messages.shareGroupHeartbeatApi, member)
   }
 
-  /** An earlier try has made the topic of the share coordinator. */
+  /** Initializes share partition state. An earlier line has already created the share state topic. */
   #initializeShareState(): Promise<unknown> {
     const topics = [{ topicId: this.#ids.get('shop')!, partitions: [{ partition: 0 }] }]
     return this.#admin.must(messages.initializeShareGroupStateApi, { groupId: this.nameOf('pickers'), topics })

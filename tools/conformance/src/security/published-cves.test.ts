@@ -17,7 +17,10 @@ import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { ScramReplay } from './sasl-tokens.ts'
 import { addressOf, Caller, errorCodesIn, WITH_AUTHORIZER } from './secured-broker.ts'
 
-/** The classes of Kafka's published CVEs that show on the wire. docs/operate/security.md lists the tests of the others. */
+/**
+ * Tests the kinds of published Kafka CVEs that are observable on the wire. docs/operate/security.md lists the tests for
+ * the others.
+ */
 
 const { SASL_AUTHENTICATION_FAILED, TOPIC_AUTHORIZATION_FAILED, INVALID_REQUEST } = errorCodes
 const rule = { resourceType: 2, resourceName: 'orders', principal: 'User:ann', host: '*', permissionType: 3 }
@@ -79,7 +82,7 @@ async function writeErrors(records: Uint8Array): Promise<number[]> {
 it.each([
   ['PLAIN', 'admin\0ann\0ann-secret'],
   ['SCRAM-SHA-256', 'n,a=admin,n=ann,r=abc'],
-])('CVE-2017-12610: a user of %s cannot name another as who it acts for', async (mechanism, token) => {
+])('CVE-2017-12610: a %s user cannot impersonate another through the authorization ID', async (mechanism, token) => {
   expect((await (await beginLogin(mechanism))(token)).errorCode).toBe(SASL_AUTHENTICATION_FAILED)
 })
 
@@ -87,13 +90,13 @@ it('CVE-2018-1288: a consumer cannot fetch as a replica', async () => {
   expect([await fetchErrors('ann'), await fetchErrors('ann', 2)]).toEqual([[], [TOPIC_AUTHORIZATION_FAILED]])
 })
 
-it('CVE-2018-17196: a transactional batch needs its right although the request names no transaction', async () => {
+it('CVE-2018-17196: a transactional batch is authorized even if the request has no transactional ID', async () => {
   const batch = new RecordBatchBuilder({ producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true })
   batch.append(0, null, null)
   expect(await writeErrors(batch.buildSync())).toEqual([errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED])
 })
 
-it('CVE-2021-38153: every password is compared in constant time at one length, that of an unknown user too', async () => {
+it('CVE-2021-38153: passwords are compared in constant time at a fixed length, even for unknown users', async () => {
   const compare = vi.spyOn(crypto, 'timingSafeEqual')
   syncBuiltinESMExports()
   onTestFinished(() => {
@@ -110,14 +113,14 @@ it.each([
   ['a frame of 50 MB', '02faf080'],
   ['a mechanism of 32 KB in 12 bytes', '0000000c0011000100000001ffff7fff'],
   ['two billion tagged fields', '0000000f0012000300000001ffffffffffff07'],
-])('CVE-2022-34917: announcing %s before the login only closes the connection', async (_what, hex) => {
+])('CVE-2022-34917: announcing %s before authentication only closes the connection', async (_what, hex) => {
   const { raw } = await open()
   raw.send(Buffer.from(hex, 'hex'))
   await expect(raw.nextFrame()).rejects.toThrow('closed')
   expect(await fetchErrors('ann')).toEqual([])
 })
 
-it('CVE-2023-34455: a Snappy block that announces 2 GB is refused', async () => {
+it('CVE-2023-34455: a Snappy block that declares 2 GB is rejected', async () => {
   const bomb = Buffer.from('ffffffff07000a', 'hex')
   const batch = new RecordBatchBuilder()
   batch.append(0, null, null)
@@ -128,7 +131,7 @@ it('CVE-2023-34455: a Snappy block that announces 2 GB is refused', async () => 
   expect(await writeErrors(bytes)).toHaveLength(1)
 })
 
-it('CVE-2024-27309: removing one rule of a resource leaves its others in force', async () => {
+it('CVE-2024-27309: removing one ACL of a resource keeps its other ACLs in force', async () => {
   const own = { ...rule, principal: 'User:bob' }
   const creations = [READ, WRITE].map((operation) => ({ ...own, operation, permissionType: 2 }))
   await admin.must(messages.createAclsApi, { creations: [...creations, { ...own, operation: READ }] })
@@ -143,7 +146,7 @@ it('CVE-2024-27309: removing one rule of a resource leaves its others in force',
   expect(await fetchErrors('bob')).toEqual([])
 })
 
-it('CVE-2024-56128: the last SCRAM message must have the nonce of its own login', async () => {
+it('CVE-2024-56128: the final SCRAM message must have the nonce of its own exchange', async () => {
   const logIn = async (last: (own: string) => string) => {
     const [send, scram] = [await beginLogin('SCRAM-SHA-256'), new ScramReplay('SCRAM-SHA-256')]
     scram.receive((await send(scram.send('n,,n=ann,r=abc', ''))).token, 'r=NONCE')

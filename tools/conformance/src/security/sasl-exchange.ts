@@ -16,7 +16,7 @@ export interface SaslStep {
 export interface ExchangeSetup {
   readonly name: string
   readonly caller: Caller
-  /** In place of the token that the recording has used. */
+  /** The delegation token that replaces the recorded one. */
   readonly token: { readonly tokenId: string; readonly hmac: Uint8Array }
   readonly jwtsBeganAt: number
 }
@@ -29,7 +29,7 @@ const QUIET_MS = 1_200
 const PATIENCE_MS = 15_000
 const LIFETIME_TOLERANCE_MS = 3_000
 
-/** One recorded connection. It sends the recorded bytes, but for nonces, proofs, tokens and times. */
+/** Replays one recorded SASL connection. It sends the recorded bytes with fresh nonces, proofs, tokens and times. */
 export class SaslExchange {
   readonly #setup: ExchangeSetup
   readonly #asked: Asked[] = []
@@ -54,7 +54,7 @@ export class SaslExchange {
       raw.nextFrame().catch(() => 'closed'),
       delay(wanted === 'open' ? QUIET_MS : PATIENCE_MS, 'open', { signal: quiet.signal }),
     ]).finally(() => quiet.abort())
-    // A loaded machine is late anyway, so only a missing delay counts.
+    // Check only that the response is not early, because a loaded machine can make any response late.
     const isEarly = step.late && performance.now() - this.#sentMs < FAILURE_DELAY_MS * 0.9
     const difference =
       typeof next === 'string' || step.receive === undefined
@@ -118,7 +118,10 @@ export class SaslExchange {
   }
 }
 
-/** The mechanisms of a handshake, and the owner and the lifetimes of a new token. */
+/**
+ * Extracts the compared fields: the mechanisms of a SaslHandshake response, or the owner and lifetimes of a new
+ * delegation token.
+ */
 function factsOf(response: unknown): unknown {
   const {
     mechanisms,

@@ -1,6 +1,6 @@
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto'
 
-/** A SCRAM client of a few lines, apart from the product's, that follows a recorded exchange with the broker's new nonce. */
+/** A minimal SCRAM client, independent of Ottla's, that replays a recorded exchange with the broker's new nonce. */
 export class ScramReplay {
   readonly #hash: 'sha256' | 'sha512'
   #firstBare = ''
@@ -16,7 +16,7 @@ export class ScramReplay {
     return (/^n=([^,]*)/.exec(this.#firstBare)?.[1] ?? '').replaceAll('=2C', ',').replaceAll('=3D', '=')
   }
 
-  /** The recorded message of the client, with the nonce and the proof of this exchange. */
+  /** Returns the recorded client message with the nonce and proof of the current exchange. */
   send(recorded: string, password: string): string {
     if (!recorded.startsWith('c=')) {
       this.#firstBare = recorded.split(',').slice(2).join()
@@ -36,7 +36,10 @@ export class ScramReplay {
     return `${withoutProof},p=${Buffer.from(clientKey.map((byte, index) => byte ^ mask[index]!)).toString('base64')}`
   }
 
-  /** Both tokens of a broker without what is random in them. A wrong signature stays, and so differs. */
+  /**
+   * Masks the random parts of the actual and the recorded server message. An invalid signature is left unmasked, so
+   * that it shows as a difference.
+   */
   receive(seen: string, recorded: string): [seen: string, recorded: string] {
     if (seen.startsWith('r=')) this.#challenge = seen
     if (recorded.startsWith('r=')) this.#recordedNonce = recorded.slice('r='.length).split(',')[0]!
@@ -48,10 +51,15 @@ export class ScramReplay {
   }
 }
 
-/** A token that was issued this much after the first one was issued in the future on purpose. */
+/**
+ * The maximum duration of the recording. A JWT whose issue time is further from the first JWT's was misdated on
+ * purpose.
+ */
 const RECORDING_SECONDS = 300
 
-/** Moves the times of an unsigned JWT from the recording to now. `beganAt` is when the first one was issued. */
+/**
+ * Shifts the times in a recorded unsigned JWT to the present. `beganAt` is the issue time of the recording's first JWT.
+ */
 export function withTimesOfNow(message: string, beganAt: number): string {
   return message.replace(/(?<=\.)eyJ[\w-]+/, (part) => {
     const claims = claimsIn(part)

@@ -24,7 +24,7 @@ const MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
 const PARALLEL = 4
 const SHORT_TOKEN_MS = 3_500
 
-/** The rows of docs/migrate/differences.md that explain a case. */
+/** Maps cases to the rows of docs/migrate/differences.md that explain their differences. */
 const KNOWN: readonly (readonly [RegExp, string])[] = [
   [
     /(unknown-user|only-512-stored|without-tokenauth|tokenauth-false|unknown-id|user-with-tokenauth) .*errors \[\], recorded \[58\]/,

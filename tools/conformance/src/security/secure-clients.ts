@@ -13,11 +13,14 @@ type Case = readonly [name: string, isRight: boolean, login: Login]
 
 const SCRAM = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
 const SASL_LISTENERS = ['SASL_PLAINTEXT', 'SASL_SSL'] as const
-/** A wrong login has to fail for its own reason, and not for a mistake in the set-up. */
+/** The errors that are expected from an invalid login. Any other error indicates a mistake in the setup. */
 const REFUSAL =
   /authenticat|authoriz|may not|invalid_|insufficient_scope|ssl|tls|certificate|closed|disconnect|reset|EPIPE|not present in metadata|brokers are down|SASL state/i
 
-/** Each client writes over each kind of listener and mechanism, with right and with wrong credentials. Only `ann` has a rule. */
+/**
+ * Has each client produce through each listener type and SASL mechanism, with valid and invalid credentials. Only `ann`
+ * has an ACL.
+ */
 export async function judgeSecureClients(only = ''): Promise<boolean> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-logins-'))
   const authority = new TestAuthority()
@@ -77,7 +80,7 @@ function settingsOf(authority: TestAuthority, realm: TestRealm | undefined): Rec
   }
 }
 
-/** Resolves to the login of a delegation token of ann. */
+/** Creates the topic, SCRAM credentials and ACL, and returns the credentials of a delegation token for ann. */
 async function prepare(disk: DiskBroker): Promise<Pick<Login, 'username' | 'password'>> {
   const sasl = { mechanism: 'PLAIN', username: 'admin', password: 'admin-secret' } as const
   const client = await connect({ bootstrapServers: disk.bootstrap, securityProtocol: 'SASL_PLAINTEXT', sasl })

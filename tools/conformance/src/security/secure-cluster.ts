@@ -19,7 +19,10 @@ type Mixture = (typeof MIXTURES)[number]
 
 const PARTITIONS = [0, 1]
 
-/** A broker of each make under one controller, with TLS, a login and the authorizer on every listener. */
+/**
+ * Tests an Ottla and a Kafka broker under one controller, with TLS, authentication and the authorizer on every
+ * listener.
+ */
 export async function judgeSecureCluster(only = ''): Promise<boolean> {
   const tally = new Tally()
   for (const mixture of MIXTURES.filter(({ controller }) => controller.includes(only))) {
@@ -48,7 +51,10 @@ export async function judgeSecureCluster(only = ''): Promise<boolean> {
   return tally.finish()
 }
 
-/** The rig calls the brokers' listener PLAINTEXT, whatever it speaks. */
+/**
+ * Returns the security settings of every node. The test harness names the broker listener PLAINTEXT regardless of its
+ * protocol.
+ */
 function nodeSettings({ toBrokers, toController }: Mixture, authority: TestAuthority): Record<string, string> {
   return {
     ...WITH_AUTHORIZER,
@@ -76,7 +82,10 @@ function loginOf(user: string, { toBrokers }: Mixture, authority: TestAuthority)
   }
 }
 
-/** With a min ISR of 2, a write is answered only after the other make has fetched it. */
+/**
+ * Writes transactions to both brokers. With `min.insync.replicas=2`, a write is acknowledged only after the other
+ * implementation has replicated it.
+ */
 async function writeToBoth(cluster: BrokerCluster): Promise<void> {
   const client = await cluster.client()
   await until('both brokers serve', async () =>
@@ -84,7 +93,8 @@ async function writeToBoth(cluster: BrokerCluster): Promise<void> {
   )
   const assignment = PARTITIONS.map((partition) => [1 + partition, 2 - partition])
   succeeded(await client.admin.topics.create([{ name: 'orders', assignment }]))
-  // These ids hash to different coordinators, so each make verifies with and writes markers to the other.
+  // These IDs hash to different coordinators, so each implementation sends verification requests and markers to the
+  // other.
   for (const transactionalId of ['a', 'b', 'c']) {
     const producer = client.producer({ transactionalId })
     await producer.transaction(async (transaction) => {
@@ -108,7 +118,7 @@ async function missingMarkers(cluster: BrokerCluster): Promise<string[]> {
   )
 }
 
-/** The rule is forwarded to the controller by one of the brokers. */
+/** Checks that both brokers enforce an ACL that one of them forwarded to the controller. */
 async function enforcementProblems(cluster: BrokerCluster, login: Record<string, string>): Promise<string[]> {
   const { admin } = await cluster.client()
   const rule = { resourceType: 'topic', resourceName: 'orders', principal: 'User:ann', permission: 'allow' } as const

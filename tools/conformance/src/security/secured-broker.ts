@@ -18,7 +18,10 @@ export const apisByKey = new Map(
   ),
 )
 
-/** A broker in this process. Every user can log in by PLAIN with the password `NAME-secret`, unless it has another. */
+/**
+ * Starts an in-process broker. Any user can authenticate with PLAIN and the password `NAME-secret`, unless `passwords`
+ * overrides it.
+ */
 export function startSecured(
   settings: Readonly<Record<string, string>>,
   passwords: Readonly<Record<string, string>> = {},
@@ -75,7 +78,10 @@ export class Caller {
     return this.nextResponse(api, version)
   }
 
-  /** Undefined where the broker closes the connection, which is the only reason for `nextFrame` to reject. */
+  /**
+   * Reads the next response. Returns undefined if the broker closes the connection, which is the only reason for
+   * `nextFrame` to reject.
+   */
   async nextResponse<Request, Response>(
     api: ApiSpec<Request, Response>,
     version: number,
@@ -84,7 +90,7 @@ export class Caller {
     return frame.status === 'fulfilled' ? decodeResponse(api, version, frame.value.subarray(4)) : undefined
   }
 
-  /** For setting up: throws where the response has any error. */
+  /** Sends a setup request, and throws if the response contains any error. */
   async must<Request, Response>(
     api: ApiSpec<Request, Response>,
     request: MessageInput<Request>,
@@ -105,7 +111,7 @@ export function frameOf<Request, Response>(
   return joinBytes(encodeRequest(api, version, { correlationId: 1, clientId: 'behave' }, request))
 }
 
-/** Every field of a message that is not an object or a list, with its name. */
+/** Yields the name and value of every scalar field in a message, recursively. */
 export function* leavesOf(value: unknown, field = ''): Generator<[field: string, value: unknown]> {
   if (Array.isArray(value)) for (const element of value) yield* leavesOf(element, field)
   else if (typeof value !== 'object' || value === null || value instanceof Uint8Array) yield [field, value]

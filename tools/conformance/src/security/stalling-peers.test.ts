@@ -43,7 +43,7 @@ async function expectOthersServed(): Promise<void> {
   expect((await (await openTls('MAIN', 'ann')).must(metadataApi, { topics: [] })).brokers).toHaveLength(1)
 }
 
-it('closes peers that stop, or keep trickling, before they have logged in', async () => {
+it('closes connections that stall or trickle bytes before authenticating', async () => {
   const [silent, halfHello] = [await openTcp('HASTY'), await openTcp('HASTY')]
   halfHello.send(Buffer.from('1603010200010001fc0303', 'hex'))
   const [afterHandshake, trickling] = [await openTls('HASTY'), await openTls('HASTY')]
@@ -55,7 +55,7 @@ it('closes peers that stop, or keep trickling, before they have logged in', asyn
   await Promise.all([silent, halfHello, afterHandshake.raw, trickling.raw].map(({ closed }) => closed))
 })
 
-it('limits the unfinished logins of an address, and frees the place of a peer that has closed its half', async () => {
+it('limits unauthenticated connections per address, and frees the slot of a half-closed connection', async () => {
   const loggedIn = await openTls('FEW', 'ann')
   const waiting = [await openTls('FEW'), await openTls('FEW'), await openTls('FEW')]
   for (const caller of waiting) await caller.must(saslHandshakeApi, { mechanism: 'PLAIN' })
@@ -65,12 +65,12 @@ it('limits the unfinished logins of an address, and frees the place of a peer th
   await vi.waitFor(() => openTls('FEW', 'bob'), PATIENCE)
 })
 
-it('drops the oldest of many large unfinished frames before the login', async () => {
+it('drops the oldest of many large incomplete frames from unauthenticated connections', async () => {
   const frame = Buffer.alloc(500_000)
   frame.writeInt32BE(frame.length)
   const peers = await Promise.all(Array.from({ length: 30 }, () => openTls('MAIN')))
   for (const { raw } of peers) raw.send(frame)
-  // Together they are larger than the memory for all requests.
+  // Together, the frames exceed the broker's request memory.
   await vi.waitFor(
     () => expect(peers.filter(({ raw }) => !raw.socket.destroyed).length).toBeLessThanOrEqual(1),
     PATIENCE,
@@ -78,7 +78,7 @@ it('drops the oldest of many large unfinished frames before the login', async ()
   await expectOthersServed()
 })
 
-it('closes a client that announces an oversized request after its login, and answers one that closes its half', async () => {
+it('closes an authenticated connection that declares an oversized request, and responds on a half-closed one', async () => {
   const [oversized, halfOpen] = [await openTls('MAIN', 'ann'), await openTls('MAIN', 'ann')]
   oversized.raw.send(Buffer.from('00100000', 'hex'))
   await oversized.raw.closed
@@ -92,7 +92,7 @@ it('stops reading from a client that never reads, and serves the others', async 
   const topics = Array.from({ length: 400 }, (_, index) => ({ name: `${index}`.padEnd(240, 'x') }))
   const request = frameOf(metadataApi, { topics, allowAutoTopicCreation: false }, 4)
   raw.socket.pause()
-  // The buffers of both sockets take some megabytes.
+  // The socket buffers on both ends hold several megabytes.
   const bytesMax = 100_000_000
   let sentBytes = 0
   for (let isFlowing = true; isFlowing && sentBytes < bytesMax; sentBytes += request.length) {

@@ -15,13 +15,13 @@ export const missingForRealm = [`${SBIN}/krb5kdc`, `${SBIN}/kadmin.local`, '/usr
   ? undefined
   : 'MIT Kerberos is not installed (krb5-kdc, krb5-admin-server, krb5-user)'
 
-/** A KDC of its own on a loopback port. Until it stops, this process and its children use no other. */
+/** A private Kerberos KDC on a loopback port. This process and its children use only this KDC until it stops. */
 export class TestRealm {
   readonly folder = mkdtempSync(join(tmpdir(), 'ottla-realm-'))
   readonly #before = new Map<string, string | undefined>()
   #kdc: ChildProcess | undefined
 
-  /** `keytabs` has the principals of each keytab, by its name. */
+  /** Starts the KDC. `keytabs` maps each keytab name to its principals. */
   static async start(keytabs: Readonly<Record<string, readonly string[]>>): Promise<TestRealm> {
     const realm = new TestRealm()
     try {
@@ -37,13 +37,13 @@ export class TestRealm {
     return join(this.folder, `${name}.keytab`)
   }
 
-  /** A value for `sasl.jaas.config`. */
+  /** Returns a `sasl.jaas.config` value that logs in with a keytab. */
   login(principal: string, keytab: string): string {
     const options = `useKeyTab=true storeKey=true keyTab="${this.keytab(keytab)}" principal="${principal}"`
     return `com.sun.security.auth.module.Krb5LoginModule required ${options};`
   }
 
-  /** Gives the principal a new key, and writes it to the keytab. */
+  /** Generates a new key for the principal and writes it to the keytab. */
   async addKey(principal: string, keytab: string): Promise<void> {
     await must(`${SBIN}/kadmin.local`, ['ktadd', '-k', this.keytab(keytab), principal])
   }
@@ -79,7 +79,7 @@ export class TestRealm {
     }
     this.#kdc = spawn(`${SBIN}/krb5kdc`, ['-n'], { stdio: 'ignore' })
     adopt(this.#kdc)
-    // The tickets of the first principal stay in the cache, for clients that take no keytab.
+    // Keep the first principal's tickets in the credential cache, for clients that cannot use a keytab.
     const [keytab, [principal]] = Object.entries(keytabs)[0]!
     const deadline = performance.now() + READY_WITHIN_MS
     while ((await runProgram('kinit', ['-k', '-t', this.keytab(keytab), principal!])).code !== 0) {

@@ -30,10 +30,10 @@ type Address = { host: string; port: number }
 const IN_2020 = { notBefore: new Date('2020-01-01'), notAfter: new Date('2020-12-31') }
 const QUIET_MS = 1_500
 const SSL_LISTENERS = ['NONE', 'REQUESTED', 'REQUIRED', 'ELSEWHERE', 'OLDSERVER', 'MAPCN', 'MAPSOME']
-/** The row of docs/migrate/differences.md for a refusal that looks different to the client. */
+/** The row of docs/migrate/differences.md for failed handshakes in which the client sees a different TLS alert. */
 const ALERTS = 'TLS alerts'
 
-/** Replays a `tls.jsonl` with certificates of the same subjects. */
+/** Replays `tls.jsonl`, using new certificates with the recorded subjects. */
 export async function replayTls(file: string, only = ''): Promise<boolean> {
   const [good, other] = [new TestAuthority(), new TestAuthority('other')]
   const certificates = clientCertificates(good, other)
@@ -102,7 +102,10 @@ function clientCertificates(good: TestAuthority, other: TestAuthority): Map<stri
   ])
 }
 
-/** CreateDelegationToken names its caller, whether it succeeds or not. */
+/**
+ * Performs a TLS handshake and reports the authenticated principal. It uses CreateDelegationToken, whose response names
+ * the caller even if the request fails.
+ */
 async function shakeHands(
   line: Line,
   { host, port }: Address,

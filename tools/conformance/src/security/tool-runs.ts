@@ -25,7 +25,10 @@ const KNOWN: readonly (readonly [RegExp, string])[] = [
   [/^help$/, 'help goes to standard output'],
 ]
 
-/** Runs the recorded command lines of kafka-acls and kafka-delegation-tokens. It compares exit codes, and the output of those that succeed. */
+/**
+ * Runs the recorded command lines of kafka-acls and kafka-delegation-tokens. Compares exit codes, and the output of
+ * successful runs.
+ */
 export async function replayToolRuns(file: string, only = ''): Promise<boolean> {
   const runs = readLines<ToolRun>(file).filter(
     ({ tool }) => /^kafka-(acls|delegation-tokens)$/.test(tool) && new RegExp(only).test(tool),
@@ -68,7 +71,10 @@ export async function replayToolRuns(file: string, only = ''): Promise<boolean> 
 
 const HMAC = /[\w+/]{86}==/
 
-/** Kafka prints rules in the order of a hash table, and a space before the first. */
+/**
+ * Masks variable values and sorts the lines, because Kafka prints ACLs in hash table order, with a space before the
+ * first.
+ */
 function comparable(text: string): string[] {
   return text
     .replace(new RegExp(HMAC, 'g'), '<hmac>')

@@ -5,10 +5,10 @@ import { type Client, type ProducerOptions, succeeded } from '@ottla/client'
 import type { Job, ShareWorker, Verdict } from './share-worker.ts'
 
 const WITHIN_MS = 90_000
-/** How long a worker must get nothing before a queue counts as empty for it. */
+/** How long a poll must return no records for the queue to count as empty. */
 const QUIET_MS = 1_500
 
-/** A topic and a share group of one scenario. Its records are the numbers from 0, as text. */
+/** The topic and share group of one scenario. Record values are consecutive numbers from 0, as strings. */
 export class ShareQueue {
   readonly topic = `jobs-${randomUUID()}`
   readonly groupId = `workers-${randomUUID()}`
@@ -61,12 +61,12 @@ export class ShareQueue {
     this.#open.delete(worker)
   }
 
-  /** Closes the workers that are left. After a failure they may hang, so they are killed. */
+  /** Closes the remaining share consumers. After a failure they may hang, so they are killed instead. */
   async end(hasFailed: boolean): Promise<void> {
     for (const worker of [...this.#open]) await (hasFailed ? this.kill(worker) : this.leave(worker))
   }
 
-  /** Polls until the worker has had `count` records. Without `verdictOf` it acknowledges none. */
+  /** Polls until the worker has received `count` records. Without `verdictOf`, the records are not acknowledged. */
   async take(worker: ShareWorker, count: number, verdictOf?: (job: Job) => Verdict): Promise<Job[]> {
     const taken: Job[] = []
     await until(
@@ -81,7 +81,7 @@ export class ShareQueue {
     return taken
   }
 
-  /** The group has no lag, and the worker gets nothing more. */
+  /** Asserts that the worker receives no more records and that the group's lag reaches zero. */
   async expectDone(worker: ShareWorker): Promise<void> {
     deepStrictEqual(await worker.poll(QUIET_MS), [], `${worker.name} got records that were finished`)
     await until(

@@ -14,7 +14,7 @@ interface ShareStage {
 
 export interface AloneScenario {
   readonly name: string
-  /** An ability that some client lacks. */
+  /** A required ability. Clients that lack it skip the scenario. */
   readonly needs?: string
   /** Runs the scenario. `witness` is a second group member that uses Ottla's client. */
   run(stage: ShareStage & { readonly worker: ShareWorker; readonly witness: ShareWorker }): Promise<void>
@@ -89,7 +89,8 @@ export const aloneScenarios: readonly AloneScenario[] = [
       const held = await queue.take(worker, 2)
       for (let round = 0; round < 6; round += 1) {
         await worker.acknowledge(held, () => 'renew')
-        // Java hands renewed records over again, and wants their next acknowledgement after that.
+        // The Java client returns renewed records from the next poll, and expects them to be acknowledged again only
+        // after that.
         await worker.poll(100)
         if (round === 0) await queue.join(witness)
         expectJobs(await witness.poll(LOCK_MS / 4), [])
@@ -145,17 +146,17 @@ export const aloneScenarios: readonly AloneScenario[] = [
 
 /** Runs workers that accept their records, and tracks each record's outcome. */
 class Crew {
-  /** By value: the workers whose acceptance the broker has confirmed. */
+  /** For each record value, the workers whose acceptance the broker confirmed. */
   readonly accepted = new Map<string, string[]>()
   readonly seen = new Set<string>()
   readonly refusals: string[] = []
   readonly #working: Promise<unknown>
   #isOver = false
 
-  /** Every tenth record is released at its first delivery. */
+  /** Starts the workers, which release every tenth record on its first delivery. */
   constructor(workers: readonly ShareWorker[]) {
     this.#working = Promise.all(workers.map((worker) => this.#work(worker)))
-    // `until` and `stop` report the failure.
+    // Avoid an unhandled rejection; `until` and `stop` report the failure.
     this.#working.catch(() => undefined)
   }
 
@@ -185,7 +186,7 @@ class Crew {
         this.refusals.push(error.message)
       }
       for (const value of accepted) this.seen.add(value)
-      // Work takes time, which leaves records to the others.
+      // Simulate processing time, so that other workers also get records.
       await delay(20)
     }
   }

@@ -27,13 +27,13 @@ export const shareClients: Readonly<Record<string, () => Promise<Omit<DriverComm
   async 'java 4.3.1'() {
     const quickStart = ['-Xmx256M', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
     const classPath = join(await kafkaJars('4.3.1'), '*')
-    // Without a configuration, log4j writes errors to standard output, among the answers.
+    // Disable log4j, which by default writes errors to standard output, among the driver's responses.
     const args = [...quickStart, '-Dlog4j2.level=OFF', '-cp', classPath, driverFile('ShareDriver.java')]
     return { file: (await findJava()).java, args }
   },
 }
 
-/** A share consumer in a process of its own. The process serves one consumer after the other. */
+/** A share consumer driver process, which runs one consumer at a time. */
 export class ShareWorker {
   readonly name: string
   /** The reasons for unsupported abilities, by ability name. */
@@ -44,7 +44,7 @@ export class ShareWorker {
     this.name = name
   }
 
-  /** Starts the process unless it runs. */
+  /** Starts the process if it is not running. */
   async start(): Promise<void> {
     if (this.#driver?.isAlive === true) return
     this.#driver = new Driver({ name: this.name, ...(await shareClients[this.name]!()) })
@@ -60,7 +60,9 @@ export class ShareWorker {
     return (await this.#ask('poll', { timeout_ms: timeoutMs })) as Job[]
   }
 
-  /** Acknowledges and commits. Throws a `ClientError` with Kafka's code where the broker refuses. */
+  /**
+   * Acknowledges the records and commits. Throws a `ClientError` with Kafka's error code if the broker rejects them.
+   */
   async acknowledge(jobs: readonly Job[], verdictOf: (job: Job) => Verdict): Promise<void> {
     const verdicts = jobs.map((job) => ({ partition: job.partition, offset: job.offset, type: verdictOf(job) }))
     await this.#ask('acknowledge', { verdicts })

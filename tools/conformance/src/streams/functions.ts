@@ -10,14 +10,14 @@ export function text(value: Any): string {
   return String(value ?? null)
 }
 
-/** Java's `split` drops empty strings at the end. */
+/** Splits a string at spaces like Java's `split`, which drops trailing empty strings. */
 function words(value: Value): string[] | null {
   if (value === null) return null
   const trimmed = (value as string).replace(/ +$/, '')
   return trimmed === '' && value !== '' ? [] : trimmed.split(' ')
 }
 
-/** Functions of key and value, by the names that the recordings have for them. */
+/** Key-value functions, by their names in the recordings. */
 export const mappers: Readonly<Record<string, (key: Key, value: Value) => Any>> = {
   upper: (_, v) => (v === null ? null : (v as string).toUpperCase()),
   upperKey: (k) => (k === null ? null : (k as string).toUpperCase()),

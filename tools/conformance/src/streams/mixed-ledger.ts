@@ -2,20 +2,22 @@ import type { Client } from '@ottla/client'
 
 export const PARTITION_COUNT = 2
 export const inputTopics = ['events', 'questions', 'answers', 'orders', 'customers']
-/** Only the last record of a key counts in these. In the other outputs, a key must occur once. */
+/**
+ * Output topics in which only the last record of a key counts. In the other output topics, each key must occur once.
+ */
 const tableTopics = ['digit-counts', 'session-counts', 'order-names']
 export const outputTopics = [...tableTopics, 'closed-windows', 'dialogs']
 
 const WINDOW_MS = 60_000
-/** Windows then stay open from one phase to the next. */
+/** The event time between phases. It is shorter than a window, so that windows stay open across phases. */
 const PHASE_MS = 25_000
 const customers = Array.from({ length: 20 }, (_, index) => `customer-${index}`)
 
-/** Writes input whose results depend on the state of earlier phases, and knows those results. */
+/** Produces input whose results depend on the state from earlier phases, and tracks the expected results. */
 export class MixedLedger {
   readonly #client: Client
   readonly #startMs = Math.floor(Date.now() / WINDOW_MS - 30) * WINDOW_MS
-  /** By `TOPIC KEY`. */
+  /** The expected values, keyed by `TOPIC KEY`. */
   readonly #expected = new Map<string, string>()
   #phase = 0
 
@@ -43,7 +45,7 @@ export class MixedLedger {
     for (const [index, customer] of customers.entries()) this.#expect(customer, index, phase)
   }
 
-  /** The first result that is wrong, repeated or missing in the committed output. */
+  /** Describes the first wrong, duplicate or missing result in the committed output, if any. */
   async difference(): Promise<string | undefined> {
     const found = new Map<string, string>()
     for (const topic of outputTopics) {

@@ -20,11 +20,11 @@ type Launch = (make: Make) => AppProcess
 interface Phase {
   readonly name: string
   readonly start?: Make
-  /** Ends the older instance. */
+  /** How to end the older instance at the start of the phase. */
   readonly end?: 'stop' | 'kill'
 }
 
-/** The older member of a classic group leads it, so each assignor gets to assign tasks to the other make. */
+/** The oldest member leads a classic group, so these phases make each implementation assign tasks to the other. */
 const phases: readonly Phase[] = [
   { name: 'Java alone', start: 'Java' },
   { name: 'TypeScript joins', start: 'TypeScript' },
@@ -42,7 +42,7 @@ export interface MixedOptions {
   readonly broker: 'ottla' | 'kafka'
 }
 
-/** In a streams group, the broker decides what the instances' own settings decide in a classic one. */
+/** Broker settings for a streams group, which replace the instance settings that a classic group uses. */
 const settings = {
   'group.initial.rebalance.delay.ms': '0',
   'group.streams.num.standby.replicas': '1',
@@ -52,7 +52,7 @@ const settings = {
   'group.streams.heartbeat.interval.ms': '1000',
 }
 
-/** Runs one application on Kafka's library and on ours, side by side. Rejects at the first wrong result. */
+/** Runs one application on Kafka Streams and Ottla Streams instances together. Rejects at the first wrong result. */
 export async function runMixedApplication(options: MixedOptions, tell: (line: string) => void): Promise<void> {
   const { kafkaVersion, protocol } = options
   const [{ java }, jars] = [await findJava(), await kafkaJars(kafkaVersion)]
@@ -124,7 +124,10 @@ function activeTasksOf({ output }: AppProcess): string[] {
   return [...output.matchAll(/^active (.*)\n/gm)].at(-1)?.[1]?.match(/\S+/g) ?? []
 }
 
-/** Each instance must know the addresses of all, and that each keeps standbys of the others' state. */
+/**
+ * Checks that each instance knows the addresses of all instances, and that each has standby tasks if there is more than
+ * one.
+ */
 function standbyProblem(running: readonly AppProcess[]): string | undefined {
   const expected = `${running.length} ${running.length > 1 ? running.length : 0}`
   const known = running.map(({ output }) => [...output.matchAll(/^hosts (.*)\n/gm)].at(-1)?.[1])

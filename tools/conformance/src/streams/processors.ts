@@ -204,7 +204,7 @@ function scheduleTick(context: Context, { every, by, startAt, cancelAfter, proce
       return
     }
     const times = `stream=${context.currentStreamTimeMs},wall=${context.currentSystemTimeMs}`
-    // Kafka's library has metadata here too, without a topic.
+    // Kafka Streams also has record metadata in a punctuator, though without a topic.
     return context.forward(new StreamRecord('tick', `tick${count}@${timestamp},${times},meta=true`, timestamp))
   })
 }

@@ -67,7 +67,7 @@ export function buildProgram({ program, config }: RecordedProgram, note: (text: 
   return builder.build()
 }
 
-/** A store supplier of Kafka's library, which is a set of options here. */
+/** A recorded Kafka Streams store supplier, which maps to store options in Ottla. */
 interface Supplier {
   readonly kind: string
   readonly name: string
@@ -265,7 +265,7 @@ function joinWindowsOf(step: Step): JoinWindows {
   return afterMs === undefined ? before : before.after(afterMs)
 }
 
-/** Key, value and time of the record, as the recorder's only transformer shows them. */
+/** Creates the recorder's only value transformer, which formats a record's key, value and timestamp. */
 function transformer(): ValueTransformer<unknown, unknown, unknown> {
   let context: FixedKeyProcessorContext<unknown, unknown>
   return {
@@ -385,7 +385,7 @@ function partitionerNamed(name: unknown): (() => number | number[] | undefined) 
   return { zero: () => 0, default: () => undefined, drop: () => [] }[name as 'zero']
 }
 
-/** The recordings show the class that chooses a topic by this name. */
+/** Creates a topic name extractor called `TopicBy`, the class name that appears in recorded topology descriptions. */
 function TopicBy(name: unknown): (key: unknown, value: unknown) => string {
   const mapper = named(mappers, name)
   const choose = (key: unknown, value: unknown) => `out-${text(mapper(key, value))}`

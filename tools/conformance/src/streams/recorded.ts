@@ -1,4 +1,4 @@
-/** A header: name, value in hex, and a mark where only its presence was recorded. */
+/** A recorded header: its name, its value in hex, and `present` if only its presence was recorded. */
 export type RecordedHeader = readonly [name: string, valueHex: string | null, mark?: 'present']
 
 export interface RecordedInput {
@@ -9,7 +9,7 @@ export interface RecordedInput {
   readonly headers: readonly RecordedHeader[]
   readonly commit?: boolean | { readonly at: never }
   readonly advanceWallClockMs?: number
-  /** Our driver restarts from the changelogs. Kafka's cannot, and only commits. */
+  /** Whether to restart. Ottla's test driver restores from the changelogs; Kafka's cannot restart and only commits. */
   readonly restart?: boolean
 }
 
@@ -43,7 +43,7 @@ export interface RecordedTopics {
   readonly changelogs: Readonly<Record<string, Readonly<Record<string, string>>>>
 }
 
-/** One call of the library. Which options there are depends on `op`. */
+/** One recorded Streams API call. Its options depend on `op`. */
 export interface Step {
   readonly op: string
   readonly on?: string

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import type { RecordedProgram } from './recorded.ts'
 import { replayProgram } from './replay.ts'
 
-/** Small programs that once differed, with the results of Kafka Streams 4.3.1. */
+/** Regression programs from the fuzzer, with the results of Kafka Streams 4.3.1. */
 const programs = readFileSync(join(import.meta.dirname, '../../testdata/streams/regressions.jsonl'), 'utf8')
   .trim()
   .split('\n')

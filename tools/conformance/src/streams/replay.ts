@@ -63,7 +63,7 @@ const differentByNature: Readonly<Record<string, string>> = {
   'list of double': 'the way in which Java writes a double as text',
 }
 
-/** A record in the form that is compared. */
+/** A record formatted for comparison. */
 export interface ShownRecord {
   readonly step: number
   readonly topic: string
@@ -72,7 +72,7 @@ export interface ShownRecord {
 
 export interface Replay {
   readonly differences: readonly string[]
-  /** The records of both libraries; empty if the program did not start. */
+  /** The records that Ottla and Kafka Streams wrote; empty if the program did not start. */
   readonly ours: readonly ShownRecord[]
   readonly theirs: readonly ShownRecord[]
 }
@@ -134,7 +134,10 @@ function play(input: RecordedProgram['input'][number], driver: TopologyTestDrive
   return driver.pipe(record, { commit: commit !== false })
 }
 
-/** The recorder's handler writes no dead letters. Java never asks it about a value of the wrong class. */
+/**
+ * Matches the recorder's production exception handler, which writes no dead letters. A TypeError still fails, because
+ * Java does not call the handler for a value of the wrong class.
+ */
 const productionContinue: FailureHandler = (_failed, error) => ({
   response: error instanceof TypeError ? 'fail' : 'continue',
   deadLetters: [],
@@ -170,7 +173,8 @@ function compareTopology(topology: Topology, recorded: RecordedProgram): string[
 
 function showRecords(written: readonly WrittenRecord[], steps: readonly number[], recorded: RecordedProgram) {
   const expected = [...recorded.output, ...recorded.internal].sort((a, b) => a.n - b.n)
-  // The order of a buffer's changelog records within a commit is arbitrary, and Kafka also writes them after a failure.
+  // Sort a suppression buffer's changelog records within a commit, because their order is arbitrary. Ignore them after
+  // a failure, when only Kafka writes them.
   const buffers = new Set(
     expected.flatMap(({ topic, headers }) =>
       headers.some(([name]) => name === 'v') || topic.includes('-SUPPRESS-') ? topic : [],

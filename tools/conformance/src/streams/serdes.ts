@@ -23,7 +23,7 @@ const refusing: Serde<string> = {
   },
 }
 
-/** As `int64`, with a bigint for what a number cannot hold. */
+/** An int64 serde that uses a bigint for values outside the safe integer range. */
 const anyInt64: Serde<number | bigint> = {
   ...bigint64(),
   serialize: (value, ...rest) => {

@@ -1,7 +1,7 @@
 import type { RecordedRun } from './recording.ts'
 import type { Printed } from './tool-runner.ts'
 
-/** What the placeholders of changing values match. */
+/** Regular expressions for the placeholders that mask variable values in recorded output. */
 const PATTERNS: Readonly<Record<string, string>> = {
   '<time>': '(?:\\d{13}|\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d[:,]\\d{3}|\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d)',
   '<uuid>': '(?:[0-9a-f-]{36}|[\\w-]{22})',
@@ -17,7 +17,7 @@ const PATTERNS: Readonly<Record<string, string>> = {
   ),
 }
 
-/** Tools that print in the order of a Java hash table. Ottla sorts. */
+/** Tools whose output is in Java hash table order in Kafka, and sorted in Ottla. */
 const UNORDERED =
   /^kafka-(topics|consumer-groups|share-groups|streams-groups|groups|acls|configs|client-metrics|delete-records|transactions|broker-api-versions|streams-application-reset|reassign-partitions|leader-election|storage)$/
 
@@ -26,8 +26,8 @@ const SENTENCE =
   /^(Error|ERROR|WARN|Warn|Option --|\* Group '.*' could not|(?:Could|Can) not \w+ \S+( to \d+)?\. |The regular expression .* is invalid)/
 
 /**
- * Compares what scripts depend on: the exit code, the data on standard output, and that a failure is reported.
- * Gives the first difference.
+ * Compares the behaviour that scripts depend on: the exit code, the data on standard output, and whether a failure is
+ * reported. Returns the first difference.
  */
 export function differenceOf(run: RecordedRun, printed: Printed, fill: (text: string) => string): string | undefined {
   if (printed.code !== run.exit)
@@ -50,7 +50,7 @@ export function differenceOf(run: RecordedRun, printed: Printed, fill: (text: st
   return linesDiffer(linesOf(fill(withoutTraces(run.stdout))), linesOf(printed.stdout), isUnordered)
 }
 
-/** Without stack traces and dumps of Java objects. */
+/** Removes stack traces and dumps of Java objects. */
 function withoutTraces(text: string): string {
   return text
     .replace(/^( at \[Source: |Bootstrap metadata: BootstrapMetadata\().*\n/gm, '')
@@ -80,7 +80,7 @@ function linesDiffer(
   printed: readonly string[],
   isUnordered: boolean,
 ): string | undefined {
-  // A placeholder shifts the columns of its whole table.
+  // Ignore column widths if the output has a placeholder, because it shifts the columns of the whole table.
   const isLoose = recorded.some((line) => /<[a-z-]+>/.test(line))
   const left = [...printed]
   for (const line of recorded) {

@@ -70,7 +70,7 @@ const KNOWN: readonly (readonly [RegExp, string])[] = [
   ],
 ]
 
-/** Why a run may differ from the recording. */
+/** Returns the reason if a run is known to differ from the recording. */
 export function knownReason({ tool, name }: RecordedRun): string | undefined {
   return KNOWN.find(([pattern]) => pattern.test(`${tool}: ${name}`))?.[1]
 }

@@ -6,7 +6,7 @@ import { CLUSTER_ID } from './tool-stage.ts'
 
 type Line = readonly [file: string, ...args: string[]]
 
-/** Ottla's node is formatted and started by the tools under test. */
+/** Returns an Ottla node that is formatted with `ottla kafka-storage` and started with `ottla kafka-server-start`. */
 export function ottlaByKafkaNames(): BrokerProgram {
   return program(
     'ottla',

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readLines } from '../operating/recorded-lines.ts'
 
-/** One run of a tool of Apache Kafka, with placeholders such as `<bootstrap>` in its texts. */
+/** A recorded run of an Apache Kafka tool. Its strings contain placeholders such as `<bootstrap>`. */
 export interface RecordedRun {
   readonly tool: string
   readonly name: string
@@ -14,7 +14,7 @@ export interface RecordedRun {
   readonly exit: number | null
   readonly files?: Readonly<Record<string, string>>
   readonly before?: readonly Step[]
-  /** The streams whose order, or whose text, differed between two recordings. */
+  /** The output streams whose line order (`order`) or content (`varies`) differed between two recordings of the run. */
   readonly order?: readonly string[]
   readonly varies?: readonly string[]
   readonly signal?: 'INT' | 'TERM' | 'KILL' | 'PIPE'
@@ -25,7 +25,7 @@ export type Step = { readonly do: string } & Readonly<Record<string, any>>
 
 export interface Setup {
   readonly broker: boolean
-  /** `name=value` */
+  /** Broker settings, each as `name=value`. */
   readonly settings: readonly string[]
   readonly steps: readonly Step[]
 }

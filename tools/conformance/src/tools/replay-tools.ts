@@ -19,7 +19,10 @@ export interface ReplayOptions {
 const CHANGING =
   /^(--)?(create|alter|delete|add|remove|execute|cancel|renew|expire|election-type|(up|down)grade|disable|abort)$/
 
-/** Runs the recorded command lines with Ottla's tools, each setup on a fresh broker. Resolves to whether all is as expected. */
+/**
+ * Replays the recorded command lines with Ottla's tools, using a fresh broker for each setup. Returns whether there
+ * were no unexpected differences.
+ */
 export async function replayTools(folder: string, options: ReplayOptions): Promise<boolean> {
   const { runs, setups } = readRecording(folder)
   await ottla().prepare({ folder, ports: [], settings: {} })
@@ -31,7 +34,7 @@ export async function replayTools(folder: string, options: ReplayOptions): Promi
   for (const [name, setup] of Object.entries(setups)) {
     const own = runs.filter((run) => run.setup === name && !(options.quick && dependsOnTime(run)))
     if (own.length === 0 || !(options.setup?.includes(name) ?? true)) continue
-    // Apache Kafka alone has no Jolokia agent.
+    // Plain Apache Kafka has no Jolokia agent.
     if (name === 'jmx' && options.kafka !== undefined) {
       own.forEach(skip)
       continue
@@ -58,7 +61,7 @@ export async function replayTools(folder: string, options: ReplayOptions): Promi
   return tally.finish()
 }
 
-/** These runs retry until a client timeout of up to a minute has passed, or print what happened in each interval. */
+/** Whether a run retries until a client timeout of up to a minute expires, or prints statistics at intervals. */
 function dependsOnTime({ name, args }: RecordedRun): boolean {
   return (
     name === 'read partition not there' ||
@@ -74,7 +77,7 @@ async function play(run: RecordedRun, stage: ToolStage, { inProcess }: ReplayOpt
     ports ? text.replace(/127\.0\.0\.1:\d+(\d)/g, (_address, last) => ports[last % 2]!) : text
   for (const [name, text] of Object.entries(run.files ?? {}))
     writeFileSync(join(stage.folder, name), stage.fill(ownPorts(text)))
-  // For the same reason, a tool that is given no address must not fall back on the default one.
+  // A tool without an address must not use the default one, on which another program may be listening.
   const hasAddress = run.args.some((word) => /^(--bootstrap-|-[bC]$)/.test(word))
   const env = {
     OTTLA_COMMAND_CONFIG: undefined,
@@ -94,7 +97,7 @@ async function play(run: RecordedRun, stage: ToolStage, { inProcess }: ReplayOpt
   return printed
 }
 
-/** In arguments, `<topic-id>` and `<hmac>` stand for the value that was printed last. */
+/** The most recently printed topic ID and HMAC, which replace `<topic-id>` and `<hmac>` in arguments. */
 const remembered = new WeakMap<ToolStage, Map<string, string>>()
 
 function remember(stage: ToolStage, stdout: string): void {

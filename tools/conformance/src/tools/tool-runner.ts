@@ -19,7 +19,7 @@ export interface Printed {
   readonly stderr: string
 }
 
-/** The recording sent its signals after about this long. */
+/** The approximate delay before a signal was sent in the recording. */
 const SIGNAL_AFTER_MS = 6_000
 const RUN_MS_MAX = 90_000
 
@@ -35,7 +35,7 @@ export async function inOwnProcess({ args, cwd, env, stdin, signal }: Call): Pro
       child.stdout.destroy()
     })
   }
-  // A tool that reads no input may have ended already.
+  // Ignore write errors, because a tool that reads no input may already have exited.
   child.stdin.on('error', () => child.stdin.destroy())
   const isStopped = signal !== undefined && signal !== 'PIPE'
   child.stdin[isStopped ? 'write' : 'end'](stdin)
@@ -60,7 +60,7 @@ export async function inThisProcess({ args, cwd, env, stdin }: Call): Promise<Pr
     value: Readable.from(stdin === '' ? [] : [Buffer.from(stdin)]),
     configurable: true,
   })
-  // A tool that waits for records listens for this signal.
+  // On timeout, call the SIGTERM handler that a tool installs while it waits for records.
   const timer = setTimeout(() => process.listeners('SIGTERM').at(-1)?.('SIGTERM'), RUN_MS_MAX)
   try {
     await main(args)

@@ -46,7 +46,7 @@ const recordOf = ([partition, timestampMs, key, value, headers]: Recorded) => ({
   headers,
 })
 
-/** A prepared state of the recording: a working folder, brokers, and the clients that stay connected. */
+/** Recreates one setup of the recording: a working directory, brokers and clients that stay connected. */
 export class ToolStage {
   readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'ottla-tools-')))
   /** The value of each placeholder. */
@@ -244,7 +244,7 @@ export class ToolStage {
     await consumer.close()
   }
 
-  /** An application that counts by key. Resolves when it has committed all of its input. */
+  /** Starts a Streams application that counts by key, and waits until it has committed its input offsets. */
   async #application({ 'application.id': id, input, output, protocol = 'streams', end }: Step): Promise<void> {
     const builder = new StreamsBuilder({ defaults: { key: string(), value: string() } })
     builder.stream(input).groupByKey().count({ store: 'counts' }).toStream().mapValues(String).to(output)

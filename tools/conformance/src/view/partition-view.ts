@@ -7,12 +7,12 @@ import { ProducerTrace } from './producer-trace.ts'
 
 export type Isolation = 'read_uncommitted' | 'read_committed'
 
-/** What one consumer sees of one partition, from its first offset to its last. */
+/** A consumer's view of a partition, from its start offset to its end offset. */
 export interface PartitionView {
   readonly start: number
   readonly end: number
   readonly records: readonly PlainRecord[]
-  /** The producers of the records, as the batches name them. */
+  /** The producer state derived from the batch headers. */
   readonly producers: ProducerTrace
 }
 

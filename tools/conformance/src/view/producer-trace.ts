@@ -9,7 +9,7 @@ export interface ProducerFacts {
   readonly coordinatorEpoch: number
   /** The first offset of the open transaction, or -1. */
   readonly currentTransactionStart: number
-  /** The producer's latest batch. Absent after a marker that bumped the epoch. */
+  /** The producer's latest batch, or null after a marker that bumped the epoch. */
   readonly newestBatch: { readonly baseOffset: number; readonly baseSequence: number; readonly count: number } | null
 }
 

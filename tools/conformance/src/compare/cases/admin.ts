@@ -26,7 +26,7 @@ const anyAcl = {
   permissionType: 1,
 }
 
-/** Version 0 has no pattern types. */
+/** Returns a filter that matches all ACLs. Version 0 of the ACL APIs supports only literal patterns. */
 const aclFilter = (version: number) => (version === 0 ? { ...anyAcl, patternTypeFilter: 3 } : anyAcl)
 
 const partitionsOf = (topicName: string, ...indexes: number[]) => ({

@@ -15,7 +15,8 @@ type Asked = readonly [feature: string, level: number, upgradeType?: number]
 
 function updatesOf(asked: readonly Asked[], version: number) {
   return asked.map(([feature, maxVersionLevel, upgradeType = UPGRADE]) =>
-    // No controller of a KRaft quorum takes the word of version 0 for a permission.
+    // Version 0 has `allowDowngrade` instead of `upgradeType`, but a KRaft controller does not accept it as permission
+    // to downgrade.
     version === 0
       ? { feature, maxVersionLevel, allowDowngrade: upgradeType !== UPGRADE }
       : { feature, maxVersionLevel, upgradeType },

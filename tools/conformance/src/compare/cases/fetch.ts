@@ -5,7 +5,10 @@ import { batchOf, batchWith, changed } from '../crafted-batch.ts'
 import { madeUpId, type Probe, type Topic, versionsOf } from '../probe.ts'
 import { fetch } from './produce-asks.ts'
 
-/** Three batches of three records in partition 0, one in partition 1, nothing in partition 2. */
+/**
+ * Creates a topic with three 3-record batches in partition 0, one 5-record batch in partition 1, and an empty partition
+ * 2.
+ */
 async function filledTopic(probe: Probe, suffix = 'a'): Promise<Topic> {
   const topic = await probe.createTopic(suffix, { partitions: 3 })
   for (let count = 0; count < 3; count += 1) await probe.fill(topic, batchOf(3))

@@ -41,7 +41,10 @@ function assignment(assignedPartitions: Owned, userData: Uint8Array | null = nul
   return writer.finish()
 }
 
-/** A test group that gets requests of both protocols. Classic members are identified by step name. */
+/**
+ * A test group that receives both classic and consumer protocol requests. Generated member IDs are compared by the name
+ * of the step that created them.
+ */
 class MixedGroup {
   readonly id: string
   readonly topic: string

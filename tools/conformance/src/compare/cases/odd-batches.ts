@@ -134,7 +134,7 @@ export function oddBatches(): Record<string, Buffer> {
     'record attributes 255': damagedRecord(good, 62, 0xff),
     'garbage records': changed(good, (b) => b.fill(0xff, 61)),
     'zero records bytes': changed(good, (b) => b.fill(0, 61)),
-    // attributes, timestamp delta, offset delta, key, value, count of headers
+    // A record body has attributes, timestamp delta, offset delta, key, value and header count.
     'body: plain': batchOfBody([0, 0, 0, 1, 1, 0]),
     'body: key length -2': batchOfBody([0, 0, 0, 3, 1, 0]),
     'body: value length -2': batchOfBody([0, 0, 0, 1, 3, 0]),

@@ -22,7 +22,10 @@ async function list(probe: Probe, step: string, topic: Pick<Topic, 'name'>, time
   await probe.ask(step, listOffsetsApi, version, { topics: [{ name: topic.name, partitions }], ...request })
 }
 
-/** Records at times that rise and fall, over several batches; partition 1 is empty, 2 starts late, 3 is stamped -1. */
+/**
+ * Creates a topic for timestamp lookups. Partition 0 has out-of-order timestamps in several batches, partition 1 is
+ * empty, partition 2 has a nonzero log start offset, and the records of partition 3 have timestamp -1.
+ */
 async function timedTopic(probe: Probe): Promise<Topic> {
   const topic = await probe.createTopic('timed', { partitions: 4 })
   const at = (...times: number[]) => batchWith(times.map((time) => ({ timestampMs: RECORD_MS + time })))

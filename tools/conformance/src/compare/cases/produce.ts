@@ -176,7 +176,7 @@ export const produceCases: readonly CompareCase[] = [
   ),
   oddBatchCase('any timestamps', ANY_TIMESTAMPS, 12),
   oddBatchCase('any timestamps, recompressed', { ...ANY_TIMESTAMPS, 'compression.type': 'gzip' }, 12),
-  // The release that serves version 2 takes any timestamp unless it is told otherwise.
+  // Kafka 3.9, the reference for Produce v2, accepts any timestamp by default.
   oddBatchCase('v2', ANY_TIMESTAMPS, 2),
   legacyCase(0, 'none', {}),
   legacyCase(1, 'none', {}),

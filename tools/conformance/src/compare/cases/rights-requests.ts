@@ -5,12 +5,12 @@ import { EVERY_RULE } from '../../security/acl-rules.ts'
 import { batchOf, batchWith } from '../crafted-batch.ts'
 import { madeUpId, type Topic } from '../probe.ts'
 
-/** What exists on the broker when a request is sent. */
+/** The topic, group and producer that exist on the broker when a request is sent. */
 export interface Scene {
   readonly topic: Topic
   readonly groupId: string
   readonly producer: { readonly transactionalId: string; readonly producerId: number; readonly producerEpoch: number }
-  /** A name that no other request uses, so that one user's change does not alter the next user's answer. */
+  /** A resource name unique to the request, so that one user's change does not affect the next user's response. */
   readonly own: string
 }
 
@@ -219,7 +219,7 @@ const transactions = [
       version: 4,
     },
   ),
-  // A wrong epoch ends nothing, so the answer does not depend on how soon markers are written.
+  // A wrong epoch leaves the transaction open, so the response does not depend on how soon markers are written.
   request(api.endTxnApi, ({ producer }) => ({ ...producer, producerEpoch: 99, committed: true })),
   request(api.writeTxnMarkersApi, ({ own }) => ({
     markers: [{ producerId: 1_000_000, topics: [{ name: own, partitionIndexes: [0] }] }],
@@ -284,7 +284,7 @@ const cluster = [
   request(api.pushTelemetryApi, () => ({ clientInstanceId: madeUpId(2) })),
 ]
 
-/** At least one request for each API that a broker serves after the login. */
+/** At least one request for each API that a broker serves after authentication. */
 export const guardedRequests: Readonly<Record<string, readonly GuardedRequest[]>> = {
   records,
   topics,

@@ -38,7 +38,7 @@ const rulesByUser = new Map<string, readonly Rule[]>([
 
 const settings = {
   ...WITH_AUTHORIZER,
-  // Kafka's broker reaches its own controller without a login.
+  // Kafka's broker connects to its own controller without authentication.
   'super.users': 'User:admin;User:ANONYMOUS',
   'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
   'inter.broker.listener.name': 'PLAINTEXT',
@@ -51,7 +51,7 @@ const settings = {
   'share.coordinator.state.topic.num.partitions': '1',
 }
 
-/** Every API of a broker, sent by each user. */
+/** Cases that send every broker API as each user. */
 export const rightsCases: readonly CompareCase[] = Object.entries(guardedRequests).map(([subject, requests]) => ({
   name: `rights: ${subject}`,
   settings,
@@ -95,7 +95,7 @@ async function grantRights({ side }: Probe): Promise<void> {
   )
 }
 
-/** A topic with records, a group with an offset there, a transactional id, and a delegation token. */
+/** Creates a topic with records, a group with a committed offset, a transactional ID and a delegation token. */
 async function prepareScene(probe: Probe): Promise<Omit<Scene, 'own'>> {
   const { side } = probe
   const topic = await probe.createTopic('topic')

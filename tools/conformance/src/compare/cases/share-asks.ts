@@ -17,13 +17,13 @@ export const [GAP, ACCEPT, RELEASE, REJECT, RENEW] = [0, 1, 2, 3, 4] as const
 export type Verdicts = readonly [firstOffset: number, lastOffset: number, ...types: number[]]
 
 const GROUP_RESOURCE = 32
-/** A broker applies a group's settings shortly after it has answered. */
+/** The time to wait for a group config change, which the broker applies shortly after it responds. */
 const SETTINGS_MS = 500
-/** A fetch that should find records waits for them this long, and one that should find none much less. */
+/** The maximum wait of a fetch that expects records. A fetch that expects none uses `BRIEFLY`. */
 const RECORDS_WAIT_MS = 10_000
 export const BRIEFLY = { maxWaitMs: 300 }
 
-/** A share group of a case, which reads from the first record. */
+/** A test share group, which starts at the earliest offset by default. */
 export class ShareGroup {
   readonly id: string
   readonly #probe: Probe
@@ -44,7 +44,7 @@ export class ShareGroup {
     this.id = probe.nameOf(suffix)
   }
 
-  /** A member that has been assigned the topic. How many heartbeats that takes is not compared. */
+  /** Joins the group and sends heartbeats until the member is assigned the topic. The heartbeats are not compared. */
   async member(memberId: string, topic: Topic, version = 2): Promise<ShareMember> {
     let memberEpoch = 0
     await until(`an assignment for ${memberId}`, async () => {
@@ -70,7 +70,7 @@ interface Membership {
   readonly version: number
 }
 
-/** A member with a connection and a share session of its own, for partition 0 of its topic. */
+/** A share group member with its own connection and share session, which consumes partition 0 of its topic. */
 export class ShareMember {
   readonly is: Membership
   sessionEpoch = 0

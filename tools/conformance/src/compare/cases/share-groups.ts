@@ -24,7 +24,7 @@ const settings = {
   'share.coordinator.state.topic.num.partitions': '2',
 }
 
-/** A topic with batches of these sizes, a group, and its first member. */
+/** Creates a topic with batches of the given sizes, a share group and its first member. */
 async function queue(probe: Probe, sizes: readonly number[], groupSettings: Record<string, string> = {}, version = 2) {
   const topic = await probe.createTopic(`jobs${version}`)
   for (const size of sizes) await probe.fill(topic, batchOf(size))

@@ -15,12 +15,12 @@ export type Subtopology = NonNullable<NonNullable<Heartbeat['topology']>['subtop
 type Tasks = Pick<StreamsGroupHeartbeatResponse, 'activeTasks' | 'standbyTasks' | 'warmupTasks'>
 
 const GROUP_RESOURCE = 32
-/** A coordinator learns of changed metadata shortly after the broker tells of it. */
+/** The time to wait for the group coordinator, which sees a metadata change shortly after the broker reports it. */
 const METADATA_MS = 500
 
 export const NO_TASKS: Tasks = { activeTasks: [], standbyTasks: [], warmupTasks: [] }
 
-/** One streams group of a case. It remembers the last epoch and tasks that each member was given. */
+/** A test streams group, which tracks the latest epoch and tasks of each member. */
 export class StreamsGroup {
   readonly id: string
   readonly #probe: Probe
@@ -56,7 +56,7 @@ export class StreamsGroup {
     return this.beat(step, memberId, 0, { ...own, ...NO_TASKS, ...more })
   }
 
-  /** A heartbeat that reports the tasks which the member was last given. */
+  /** Sends a heartbeat that reports the member's most recently assigned tasks. */
   confirm(step: string, memberId: string, more: Heartbeat = {}): Promise<void> {
     return this.beat(step, memberId, this.epochOf(memberId), { ...this.#given.get(memberId), ...more })
   }

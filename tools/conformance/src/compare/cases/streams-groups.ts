@@ -23,7 +23,7 @@ import type { Probe } from '../probe.ts'
 import { type Heartbeat, NO_TASKS, StreamsGroup, type Subtopology } from './streams-group-asks.ts'
 import { addOffsets, commitOffsets, coordinators, end, producer, until } from './transaction-asks.ts'
 
-/** Without delays, the order of requests alone decides what each member gets. */
+/** Disable assignment delays, so that assignments depend only on the order of requests. */
 const settings = {
   'group.streams.assignment.interval.ms': '0',
   'group.streams.initial.rebalance.delay.ms': '0',

@@ -178,7 +178,7 @@ export async function write(
 export interface WriteOptions {
   readonly version?: number
   readonly baseSequence?: number
-  /** The transactional id in the request. */
+  /** The transactional ID to send in the request. Defaults to the producer's. */
   readonly named?: string | null
 }
 

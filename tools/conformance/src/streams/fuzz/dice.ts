@@ -9,7 +9,7 @@ export class Dice {
     this.#block = createHash('sha512').update(seed).digest()
   }
 
-  /** An integer from `min` to `max`, both included. */
+  /** Returns an integer from `min` to `max` inclusive. */
   integer(min: number, max: number): number {
     if (this.#position === this.#block.length) {
       this.#block = createHash('sha512').update(this.#block).digest()

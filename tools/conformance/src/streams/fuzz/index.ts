@@ -16,7 +16,10 @@ export interface FuzzOptions {
   readonly save?: string | undefined
 }
 
-/** Runs random programs in Kafka's test driver and in ours. Returns false if one differs for an unknown reason. */
+/**
+ * Runs random programs in Kafka's TopologyTestDriver and in Ottla's. Returns false if any result differs for an unknown
+ * reason.
+ */
 export async function fuzzStreams(options: FuzzOptions, print: (line: string) => void): Promise<boolean> {
   const [first, last] = parseSeeds(options.seeds)
   const kafka = new KafkaRecorder(options.kafkaVersion)
@@ -59,8 +62,9 @@ async function compare(kafka: KafkaRecorder, trial: Trial) {
 }
 
 /**
- * A difference counts as known only if the program agrees after the known causes are removed from it. Otherwise the
- * result is that of the changed program, in which the known differences no longer hide the unknown one.
+ * Compares a program's results and classifies any difference. A difference is known only if the results match after the
+ * known causes are removed from the program. Otherwise, returns the modified program's result, in which known
+ * differences no longer hide the unknown one.
  */
 async function judge(kafka: KafkaRecorder, trial: Trial) {
   const original = await compare(kafka, trial)

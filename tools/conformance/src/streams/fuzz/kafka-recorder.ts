@@ -17,14 +17,16 @@ interface Jvm {
   timeoutMs: number
 }
 
-/** Some programs send Kafka's library into an endless loop. */
+/** The error recorded when a program sends Kafka Streams into an endless loop. */
 export const KAFKA_HANGS = 'no result in time'
 const PROGRAM_TIMEOUT_MS = 20_000
 const FIRST_PROGRAM_TIMEOUT_MS = 180_000
 
 const hashOf = (text: string) => createHash('sha256').update(text).digest('hex').slice(0, 24)
 
-/** Runs programs in Kafka's test driver. Results are cached on disk, and one JVM starts at the first miss. */
+/**
+ * Runs programs in Kafka's TopologyTestDriver. Results are cached on disk, and a JVM starts at the first cache miss.
+ */
 export class KafkaRecorder {
   readonly #version: string
   readonly #source = join(workspaceFolder(), 'tools/conformance/drivers/StreamsRecorder.java')
@@ -38,7 +40,7 @@ export class KafkaRecorder {
     if (!existsSync(this.#cacheFile)) return
     for (const line of readFileSync(this.#cacheFile, 'utf8').split('\n')) {
       const [key, result, end] = line.split('\t')
-      // A run that was killed may have left half a line.
+      // Ignore a partial line left by a killed run.
       if (end === 'end') this.#cache.set(key!, result!)
     }
   }
@@ -51,7 +53,7 @@ export class KafkaRecorder {
     if (result === undefined) {
       result = await this.#run(job)
       this.#cache.set(key, result)
-      // A busy machine may be the cause, so the next run tries again.
+      // Do not cache a timeout on disk, because a busy machine may have caused it.
       if (!result.includes(KAFKA_HANGS)) appendFileSync(this.#cacheFile, `\n${key}\t${result}\tend`)
     }
     return { stores: {}, ...JSON.parse(result), ...trial } as RecordedProgram

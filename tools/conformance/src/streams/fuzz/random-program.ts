@@ -8,10 +8,10 @@ export type Trial = Pick<RecordedProgram, 'name' | 'program' | 'config' | 'input
 const ON_DISK_PERCENT = 8
 const KEYS = ['a', 'a', 'b', 'b', 'c', 'ab']
 
-/** The same seed always makes the same program. */
+/** Generates a random program and its input. The same seed always produces the same program. */
 export function randomProgram(seed: number): Trial {
   const dice = new Dice(String(seed))
-  // With the larger unit, times cross the segments of window stores.
+  // With the 5-second unit, timestamps cross the segment boundaries of window stores.
   const unitMs = dice.pick(1, 1, 1, 5000)
   const isOnDisk = dice.chance(ON_DISK_PERCENT)
   const { steps } = new RandomTopology(dice, { unitMs, isOnDisk })

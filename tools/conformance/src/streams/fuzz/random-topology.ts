@@ -2,15 +2,15 @@ import type { Step } from '../recorded.ts'
 import type { Dice } from './dice.ts'
 
 export interface TopologyTraits {
-  /** Every duration is a small multiple of this. */
+  /** The time unit of the program. Every duration is a small multiple of it. */
   readonly unitMs: number
-  /** Kafka keeps the stores in RocksDB, which is slow to open but the only home of versioned stores. */
+  /** Whether Kafka uses RocksDB stores, which are slow to open but required for versioned stores. */
   readonly isOnDisk: boolean
 }
 
 type Options = Record<string, unknown>
 
-/** The steps of a random program. Every stream and table that a method returns has string keys and values. */
+/** Generates the steps of a random program. Every stream and table that a method returns has string keys and values. */
 export class RandomTopology {
   readonly steps: Step[] = []
   readonly #dice: Dice
@@ -106,7 +106,7 @@ export class RandomTopology {
   #process(input: string): string {
     const dice = this.#dice
     if (dice.chance(30)) return this.#add('process', input, { processor: dice.pick('twice', 'addHeader') })
-    // Stores reject null keys, and a repartition drops them.
+    // Repartition first to drop null keys, which stores reject.
     const on = this.#add('repartition', this.#add('selectKey', input, { fn: 'key' }))
     const retentionMs = this.#ms(5, 20)
     const [processor, builder, more] = dice.pick<[string, string, Options]>(
@@ -207,7 +207,7 @@ export class RandomTopology {
     return this.#add('mapValues', this.#add('count', on, { store }), { fn: 'text' })
   }
 
-  /** A table whose keys are windowed strings. */
+  /** Adds a table with windowed string keys. */
   #windowedTable(depth: number): string {
     const dice = this.#dice
     const size = dice.integer(2, 8)

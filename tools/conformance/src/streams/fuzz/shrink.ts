@@ -1,7 +1,7 @@
 import type { Step } from '../recorded.ts'
 import type { Trial } from './random-program.ts'
 
-/** Removes steps, settings and input for as long as `stillDiffers` holds. */
+/** Minimizes a program by removing steps, settings and input records for as long as `stillDiffers` returns true. */
 export async function shrink(trial: Trial, stillDiffers: (trial: Trial) => Promise<boolean>): Promise<Trial> {
   let smallest = trial
   for (let hasShrunk = true; hasShrunk; ) {
@@ -16,7 +16,7 @@ export async function shrink(trial: Trial, stillDiffers: (trial: Trial) => Promi
 }
 
 const OPTIONAL_SETTINGS = ['dsl.store.format', 'topology.optimization']
-/** Steps that return the same kind of stream or table as they get. */
+/** Operations that can be removed, because their output is the same kind of stream or table as their input. */
 const SKIPPABLE = /^(filter|filterNot|mapValues|flatMapValues|selectKey|map|flatMap|process|suppress|merge|.*[jJ]oin)$/
 
 function simplifications(trial: Trial): Trial[] {
