@@ -268,7 +268,7 @@ it('consumes after a subscribe that is not awaited, with intervals of 0', async 
   expect(outcome).toEqual({ result: ['0', '1', '2'] })
 })
 
-it('commits uncommittedOffsets in a transaction, and marks its messages as transactional', async () => {
+it('commits offsets in a transaction, and marks its messages as transactional', async () => {
   const outcome = await compare(async ({ kafka, admin, topic, consumer: create }) => {
     const producer = kafka.producer({ transactionalId: topic })
     await producer.connect()

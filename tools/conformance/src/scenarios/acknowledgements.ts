@@ -4,7 +4,7 @@ import { until } from '../stage.ts'
 
 export const acknowledgements: Scenario = {
   name: 'acks 0, 1 and all',
-  promise: 'records arrive whether the client wants no answer, one from the leader, or one from all',
+  promise: 'records are stored with acks=0, acks=1 and acks=all',
   needs: [],
   async run(stage) {
     const { client } = stage

@@ -24,7 +24,7 @@ const growthBytesMax = 256 * 1024 * 1024
 
 export const badInput: Scenario = {
   name: 'bad input beside it',
-  promise: 'garbage, foreign protocols, half frames and a peer that never reads do not disturb the others',
+  promise: 'garbage, other protocols, partial frames and a peer that never reads do not affect other clients',
   needs: [],
   async run(stage) {
     const { client } = stage

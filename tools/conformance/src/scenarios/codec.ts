@@ -7,7 +7,7 @@ export const codecScenarios: readonly Scenario[] = codecs.map(codecScenario)
 function codecScenario(codec: Codec): Scenario {
   return {
     name: `codec ${codec}`,
-    promise: `records written with ${codec} come back byte for byte, from each partition in order`,
+    promise: `records compressed with ${codec} are read back unchanged and in partition order`,
     needs: [`codec ${codec}`],
     async run(stage) {
       const topic = await stage.createTopic(3)

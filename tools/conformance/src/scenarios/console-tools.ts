@@ -70,7 +70,7 @@ export const consoleScenarios: readonly Scenario[] = [
   },
   {
     name: 'console: the broker',
-    promise: 'kafka-broker-api-versions and kafka-log-dirs understand what the broker says of itself',
+    promise: "kafka-broker-api-versions and kafka-log-dirs parse the broker's responses",
     needs: ['console tools'],
     run: withTools(async (tools, stage, server) => {
       const versions = await tools.run('apiVersions', server)
@@ -115,7 +115,7 @@ export const consoleScenarios: readonly Scenario[] = [
   },
   {
     name: 'console: transactions',
-    promise: 'kafka-transactions lists and describes transactional ids and producers, and finds nothing that hangs',
+    promise: 'kafka-transactions lists and describes transactional IDs and producers, and finds no hanging transaction',
     needs: ['console tools', 'transactions'],
     run: withTools(async (tools, stage, server) => {
       const topic = await stage.createTopic()
@@ -134,7 +134,7 @@ export const consoleScenarios: readonly Scenario[] = [
   },
   {
     name: 'console: features',
-    promise: 'kafka-features and kafka-metadata-quorum understand the levels and the quorum',
+    promise: 'kafka-features and kafka-metadata-quorum describe the feature levels and the quorum',
     needs: ['console tools'],
     run: withTools(async (tools, _stage, server) => {
       const features = await tools.run('features', [...server, 'describe'])
@@ -146,7 +146,7 @@ export const consoleScenarios: readonly Scenario[] = [
   },
   {
     name: 'console: files on disk',
-    promise: "kafka-dump-log reads the broker's segments and finds their indexes sound",
+    promise: "kafka-dump-log reads the broker's segments and finds their indexes valid",
     needs: ['console tools'],
     run: withTools(async (tools, stage) => {
       const settings = { 'log.index.interval.bytes': '1024', 'log.segment.bytes': '1048576' }

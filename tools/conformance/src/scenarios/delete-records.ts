@@ -5,7 +5,7 @@ import type { Scenario } from '../scenario.ts'
 
 export const deleteRecords: Scenario = {
   name: 'delete records',
-  promise: 'a partition begins where it was cut, and what is left is unharmed',
+  promise: 'DeleteRecords advances the log start offset and keeps the later records',
   needs: ['delete records'],
   async run(stage) {
     const { client } = stage

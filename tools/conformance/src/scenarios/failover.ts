@@ -30,24 +30,24 @@ function groupFailover(protocol: 'classic' | 'consumer') {
  * coordinator.
  */
 export const failoverScenarios: readonly Scenario[] = [
-  failover('leader', 'a producer finds the next leader, and what was acknowledged is there in order', [], (stage) =>
+  failover('leader', 'a producer finds the new leader, and acknowledged records are kept in order', [], (stage) =>
     produceThroughCrashes(stage, (place) => stage.cluster.killLeader(place)),
   ),
   failover(
     'group',
-    'members find the next coordinator, and go on from what they had committed',
+    'members find the new coordinator and resume from their committed offsets',
     ['group', 'commit'],
     groupFailover('classic'),
   ),
   failover(
     'consumer group',
-    'members of the consumer protocol find the next coordinator, and go on from what they had committed',
+    'consumer protocol members find the new coordinator and resume from their committed offsets',
     ['group', 'commit', 'consumer protocol'],
     groupFailover('consumer'),
   ),
   failover(
     'transactions',
-    'the same transactional producer goes on at the next coordinator, and its transactions are whole',
+    'a transactional producer continues with the new coordinator, and its transactions stay atomic',
     ['transactions'],
     (stage) => transactThroughCrash(stage, (id) => stage.cluster.killCoordinator('transaction', id)),
   ),

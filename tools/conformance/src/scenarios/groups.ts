@@ -60,7 +60,7 @@ const allRead = Object.fromEntries(Array.from({ length: partitions }, (_, partit
 
 export const groupAlone: Scenario = {
   name: 'group of one',
-  promise: 'a member reads all, and the next one of its group goes on where the committed offsets stand',
+  promise: 'a member consumes all records, and the next member resumes from the committed offsets',
   needs: ['group'],
   async run(stage) {
     const { topic, sent, group } = await topicWith(stage, stage.client)
@@ -81,7 +81,7 @@ export const groupAlone: Scenario = {
 
 export const groupShared: Scenario = {
   name: 'group shared',
-  promise: 'two members share the partitions; when one leaves, the other has them all, and nothing is read twice',
+  promise: 'two members share the partitions; when one leaves, the other takes over without duplicates',
   needs: ['group', 'commit'],
   async run(stage) {
     const { topic, sent, group } = await topicWith(stage, stage.client)
@@ -107,7 +107,7 @@ export const groupShared: Scenario = {
 
 export const groupMixed: Scenario = {
   name: 'group of two makes',
-  promise: 'a member of another make in the same group: each leads in turn, and the partitions are shared',
+  promise: 'members of two client libraries share the partitions, with each as the leader in turn',
   needs: ['group', 'commit', 'mixed group'],
   async run(stage) {
     const witness = stage.witness()
@@ -143,7 +143,7 @@ const rebalances = 10
 export const groupRebalanced: Scenario = {
   name: 'group of all makes, ten rebalances',
   promise:
-    'members of several makes come and go while records are written: none is skipped, and a settled group reads each once',
+    'members of several libraries join and leave under load: no record is skipped, and a stable group consumes each once',
   needs: ['group', 'commit', 'mixed group'],
   async run(stage) {
     const { client, company } = stage
@@ -190,7 +190,8 @@ export const groupRebalanced: Scenario = {
 
 export const groupStatic: Scenario = {
   name: 'static member',
-  promise: 'a static member that comes back has what it had and the others notice nothing; a twin fences it',
+  promise:
+    'a restarted static member keeps its partitions without a rebalance; a duplicate instance ID fences the old member',
   needs: ['group', 'commit', 'static member'],
   async run(stage) {
     const { group } = await topicWith(stage, stage.client)
@@ -214,7 +215,7 @@ export const groupStatic: Scenario = {
 
 export const groupCooperative: Scenario = {
   name: 'cooperative group',
-  promise: 'with the cooperative assignor a newcomer gets its share, and the others keep the rest of theirs throughout',
+  promise: 'with the cooperative assignor, existing members give up only the partitions that move to a new member',
   needs: ['group', 'commit', 'cooperative'],
   async run(stage) {
     const { topic, sent, group } = await topicWith(stage, stage.client)
@@ -241,7 +242,7 @@ export const groupCooperative: Scenario = {
 
 export const groupLatest: Scenario = {
   name: 'group without offsets',
-  promise: 'a group that has committed nothing begins at the end where its members ask for that',
+  promise: 'a group without committed offsets starts at the end with auto.offset.reset=latest',
   needs: ['group', 'commit'],
   async run(stage) {
     const { topic, group } = await topicWith(stage, stage.client)
@@ -266,7 +267,7 @@ export const groupLatest: Scenario = {
 
 export const groupKilled: Scenario = {
   name: 'group, broker killed',
-  promise: 'after a kill -9 of the broker the group goes on from what it had committed',
+  promise: 'after a kill -9 of the broker, the group resumes from its committed offsets',
   needs: ['group', 'commit'],
   async run(stage) {
     const broker = await stage.useOwnBroker()
@@ -315,7 +316,7 @@ export async function consumeThroughCrash(
 
 export const consumerProtocol: Scenario = {
   name: 'consumer group',
-  promise: 'members of the consumer protocol share what the broker assigns, and go on when one leaves',
+  promise: 'consumer protocol members share the broker-assigned partitions, and take over when one leaves',
   needs: ['group', 'commit', 'consumer protocol'],
   async run(stage) {
     const { topic, sent, group } = await topicWith(stage, stage.client)

@@ -3,7 +3,7 @@ import type { Scenario } from '../scenario.ts'
 
 export const headers: Scenario = {
   name: 'headers',
-  promise: 'headers keep their order, their doubles and their bytes',
+  promise: 'headers keep their order, duplicates and bytes',
   needs: ['headers'],
   async run(stage) {
     const { client } = stage

@@ -7,7 +7,7 @@ const cutsMax = 6
 
 export const idempotence: Scenario = {
   name: 'idempotent, with lost answers',
-  promise: 'an idempotent producer that must send again leaves each record once, in order',
+  promise: 'an idempotent producer that retries writes each record once, in order',
   needs: ['idempotence'],
   async run(stage) {
     const { client } = stage

@@ -10,7 +10,7 @@ const killCount = 2
 
 export const killed: Scenario = {
   name: 'kill -9 in between',
-  promise: 'what was acknowledged before a kill -9 is there after it, byte for byte, in the order it was written',
+  promise: 'records acknowledged before a kill -9 survive it, unchanged and in order',
   needs: [],
   async run(stage) {
     const broker = await stage.useOwnBroker()

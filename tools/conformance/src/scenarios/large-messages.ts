@@ -4,7 +4,7 @@ import type { Scenario } from '../scenario.ts'
 
 export const largeMessages: Scenario = {
   name: '1 MB message',
-  promise: 'a message of a million bytes goes through',
+  promise: 'a message of one million bytes is produced and consumed',
   needs: [],
   async run(stage) {
     const topic = await stage.createTopic()
@@ -17,7 +17,7 @@ export const largeMessages: Scenario = {
 
 export const tooLargeMessages: Scenario = {
   name: 'too large a message',
-  promise: 'a message above max.message.bytes is refused as such, and the next one is taken',
+  promise: 'a message above max.message.bytes is rejected with MESSAGE_TOO_LARGE, and the next one is accepted',
   needs: [],
   async run(stage) {
     const { client } = stage

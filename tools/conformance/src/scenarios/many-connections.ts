@@ -6,7 +6,7 @@ const connectionCount = 500
 
 export const manyConnections: Scenario = {
   name: '500 connections',
-  promise: 'a client is served among five hundred others, and all of those are still answered afterwards',
+  promise: 'a client is served alongside 500 other connections, which all keep working',
   needs: [],
   async run(stage) {
     const { client } = stage

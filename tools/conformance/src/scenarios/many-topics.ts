@@ -7,7 +7,7 @@ const partitionCount = 20
 
 export const manyTopics: Scenario = {
   name: '50 topics of 20 partitions',
-  promise: 'a thousand partitions are made, listed, written, read and deleted',
+  promise: 'topics with 1,000 partitions in total are created, listed, written, read and deleted',
   needs: [],
   async run(stage) {
     const { client, company } = stage

@@ -3,7 +3,7 @@ import type { Scenario } from '../scenario.ts'
 
 export const metadata: Scenario = {
   name: 'metadata',
-  promise: 'a client finds the brokers at the addresses it was given, and the topics with their partitions',
+  promise: 'a client discovers the brokers at their bootstrap addresses, and the topics with their partitions',
   needs: [],
   async run(stage) {
     const [one, seven] = [await stage.createTopic(1), await stage.createTopic(7)]

@@ -3,7 +3,7 @@ import type { Scenario } from '../scenario.ts'
 
 export const nulls: Scenario = {
   name: 'null keys and values',
-  promise: 'null is null and empty is empty, in keys and in values',
+  promise: 'null and empty keys and values stay distinct',
   needs: [],
   async run(stage) {
     const { client } = stage

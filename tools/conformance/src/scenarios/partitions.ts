@@ -5,7 +5,7 @@ import { until } from '../stage.ts'
 
 export const partitions: Scenario = {
   name: 'more partitions',
-  promise: 'a topic grows, never shrinks, and its new partitions take records',
+  promise: "a topic's partition count can grow but not shrink, and new partitions accept records",
   needs: ['administer'],
   async run(stage) {
     const topic = await stage.createTopic(1)

@@ -3,7 +3,7 @@ import type { Scenario } from '../scenario.ts'
 
 export const restarted: Scenario = {
   name: 'restart in between',
-  promise: 'after an orderly stop and start all is as it was, and the same client goes on',
+  promise: 'records survive a clean restart, and the same client continues',
   needs: [],
   async run(stage) {
     const { client } = stage

@@ -6,7 +6,8 @@ import type { Scenario } from '../scenario.ts'
 
 export const sameFolder: Scenario = {
   name: 'Apache Kafka on the same folder',
-  promise: 'Apache Kafka opens the folder of a killed broker, writes to it, is killed, and the broker opens it again',
+  promise:
+    "Apache Kafka opens a killed broker's data directory, writes to it and is killed; the broker then reopens it",
   needs: ['console tools'],
   async run(stage) {
     const { client } = stage
@@ -44,7 +45,7 @@ export const sameFolder: Scenario = {
 
 export const kafkaFolder: Scenario = {
   name: 'folder of Apache Kafka',
-  promise: 'the broker takes over the folder of a killed Apache Kafka, with its topics, settings and records',
+  promise: 'the broker takes over the data directory of a killed Apache Kafka, with its topics, configs and records',
   needs: ['console tools'],
   async run(stage) {
     const { client } = stage

@@ -5,7 +5,7 @@ import type { Scenario } from '../scenario.ts'
 
 export const seekByOffset: Scenario = {
   name: 'seek by offset',
-  promise: 'reading begins at exactly the offset that was asked for, in the middle of a batch too',
+  promise: 'a fetch starts at exactly the requested offset, even in the middle of a batch',
   needs: ['fetch'],
   async run(stage) {
     const { client } = stage
@@ -24,7 +24,7 @@ export const seekByOffset: Scenario = {
 
 export const offsetOutOfRange: Scenario = {
   name: 'offset out of range',
-  promise: 'reading from where nothing is, and will not be for long, is an error and not silence',
+  promise: 'a fetch far beyond the log end fails with OFFSET_OUT_OF_RANGE instead of waiting',
   needs: ['fetch', 'lost place'],
   async run(stage) {
     const { client } = stage
@@ -36,7 +36,7 @@ export const offsetOutOfRange: Scenario = {
 
 export const seekByTime: Scenario = {
   name: 'seek by time',
-  promise: 'a time leads to the first record that is not older, and beyond the last to nothing',
+  promise: 'a timestamp lookup returns the first record at or after that time, or nothing if there is none',
   needs: ['timestamps'],
   async run(stage) {
     const { client } = stage

@@ -3,7 +3,7 @@ import type { Scenario } from '../scenario.ts'
 
 export const tail: Scenario = {
   name: 'wait for records',
-  promise: 'a reader that waits at the end of a partition gets what comes, and does not wait for more',
+  promise: 'a consumer waiting at the end of a partition receives new records without waiting for more',
   needs: ['fetch'],
   async run(stage) {
     const { client, company } = stage

@@ -5,7 +5,7 @@ import { until } from '../stage.ts'
 
 export const topicSettings: Scenario = {
   name: 'topic settings',
-  promise: 'settings are described with their defaults, changed, and refused when they make no sense',
+  promise: 'topic configs are described with their defaults and altered, and invalid values are rejected',
   needs: ['administer'],
   async run(stage) {
     const { client } = stage

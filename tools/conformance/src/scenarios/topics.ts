@@ -5,7 +5,7 @@ import { until } from '../stage.ts'
 
 export const topics: Scenario = {
   name: 'create and delete',
-  promise: 'topics come and go, and what makes no sense is refused with the right error',
+  promise: 'topics are created and deleted, and invalid requests fail with the right error',
   needs: ['administer'],
   async run(stage) {
     const { client } = stage

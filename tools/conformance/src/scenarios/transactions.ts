@@ -21,7 +21,7 @@ async function assertShows(
 
 export const transactions: Scenario = {
   name: 'transactions',
-  promise: 'committed transactions are read whole, aborted ones are not read by who reads committed records',
+  promise: 'a read_committed consumer sees all records of committed transactions and none of aborted ones',
   needs: ['transactions'],
   async run(stage) {
     const { client } = stage
@@ -42,7 +42,7 @@ export const transactions: Scenario = {
 
 export const transactionsOfOthers: Scenario = {
   name: 'transactions of another make',
-  promise: 'who reads committed records sees what another client has committed, and nothing that it has aborted',
+  promise: "a read_committed consumer sees another library's committed transactions and not its aborted ones",
   needs: ['fetch', 'read committed'],
   async run(stage) {
     const writer = stage.witness(['transactions'])
@@ -61,7 +61,7 @@ export const transactionsOfOthers: Scenario = {
 
 export const transactionsFenced: Scenario = {
   name: 'transactional twin',
-  promise: 'a second producer of the same transactional id fences the first, which can write no more',
+  promise: 'a second producer with the same transactional ID fences the first',
   needs: ['transactions', 'transactional twin'],
   async run(stage) {
     const { client } = stage
@@ -81,7 +81,7 @@ export const transactionsFenced: Scenario = {
 
 export const transactionsWithOffsets: Scenario = {
   name: 'transactions with offsets',
-  promise: 'the offsets of a group are committed with the transaction that they were sent in, or not at all',
+  promise: 'group offsets sent in a transaction are committed only if the transaction commits',
   needs: ['transactions', 'group'],
   async run(stage) {
     const { client } = stage
@@ -105,7 +105,7 @@ export const transactionsWithOffsets: Scenario = {
 
 export const transactionsKilled: Scenario = {
   name: 'transactions, broker killed',
-  promise: 'after a kill -9 of the broker a transactional producer goes on, and its transactions are whole',
+  promise: 'after a kill -9 of the broker, a transactional producer continues and its transactions stay atomic',
   needs: ['transactions'],
   async run(stage) {
     const broker = await stage.useOwnBroker()

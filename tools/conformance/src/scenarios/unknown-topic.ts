@@ -4,7 +4,7 @@ import type { Scenario } from '../scenario.ts'
 
 export const unknownTopic: Scenario = {
   name: 'unknown topic',
-  promise: 'where topics do not make themselves, a client learns that there is none, and does not hang',
+  promise: 'without automatic topic creation, producing to an unknown topic fails instead of hanging',
   needs: [],
   async run(stage) {
     await stage.useOwnBroker({ settings: { 'auto.create.topics.enable': 'false' } })
@@ -20,7 +20,7 @@ export const unknownTopic: Scenario = {
 
 export const autoCreate: Scenario = {
   name: 'automatic topic',
-  promise: 'the first record for a topic makes it',
+  promise: 'producing to an unknown topic creates it',
   needs: ['auto-create'],
   async run(stage) {
     const { client } = stage
