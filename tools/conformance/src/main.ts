@@ -138,10 +138,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .argument('<expected>', 'the data that clients must see, as JSON lines, optionally gzipped')
     .description('open a data directory and compare what clients see with an expectation file')
     .option('--kafka <version>', 'open it with this version of Apache Kafka instead')
-    .option(
-      '--clock-now',
-      'use the real clock and the largest expiry settings, instead of the time of the newest record',
-    )
+    .option('--clock-now', 'use the real clock instead of the time of the newest record')
     .action(async (folder: string, expected: string, options: FolderOptions) => {
       const rounds = await judgeFolder(fromHere(folder), fromHere(expected), options)
       for (const round of rounds) process.stdout.write(`${renderRound(round)}\n`)
