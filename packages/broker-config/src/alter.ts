@@ -211,8 +211,8 @@ function brokerProblem(
   }
   for (const name of set) {
     const text = after.get(name) ?? ''
-    // A config provider reference would let the client read any file or environment variable of the broker
-    // (CVE-2024-31141).
+    // Reject references to config providers: through one, the client could read any file or environment variable of the
+    // broker (CVE-2024-31141).
     if (hasReference(text, [after, ...Object.values(broker.layers)])) {
       return invalidRequest(`${name} refers to a config provider; only the broker's own file may do that.`)
     }

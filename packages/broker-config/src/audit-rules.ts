@@ -18,7 +18,7 @@ export interface AuditFacts {
   readonly resourceName?: string | undefined
 }
 
-/** The allowed values of each field; undefined means any string. */
+/** The values that an audit rule may give for each field. `undefined` allows any string. */
 const FIELDS: Readonly<Record<keyof AuditFacts, readonly string[] | undefined>> = {
   event: ['authentication', 'authorization', 'change'],
   outcome: ['succeeded', 'failed', 'allowed', 'denied'],

@@ -35,7 +35,7 @@ export interface ResolvedSettings {
   readonly maxConnectionsPerIpOverrides: ReadonlyMap<string, number>
   /** The address of the metrics endpoint, or undefined if it is disabled. */
   readonly metricsListen: { readonly host: string; readonly port: number } | undefined
-  /** Never -1: Ottla replaces "no limit" with a limit of its own. */
+  /** `queued.max.request.bytes`. Never -1, because Ottla replaces "no limit" with a default limit of its own. */
   readonly queuedMaxRequestBytes: number
   readonly nodeId: number
   readonly logDirs: readonly string[]
@@ -46,7 +46,7 @@ export interface ResolvedSettings {
   readonly cordonedLogDirs: readonly string[]
   readonly logRollMs: number
   readonly logRollJitterMs: number
-  /** -1 retains records forever. */
+  /** The retention time of records, or -1 to retain them forever. */
   readonly logRetentionMs: number
   readonly logFlushIntervalMs: number
 }

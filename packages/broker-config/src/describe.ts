@@ -187,8 +187,9 @@ function describeBrokerSetting(name: string, setting: Setting | undefined, layer
 }
 
 /**
- * Lists the synonyms of a broker setting, with coarser units after finer ones. The list starts with the setting itself.
- * If that has no value, Kafka lists no synonyms: log.retention.ms is null even when log.retention.hours is set.
+ * Lists the synonyms of a broker setting: first the setting itself, then its variants in coarser units. If the setting
+ * itself has no value, Kafka lists no synonyms. For example, log.retention.ms is reported as null even when
+ * log.retention.hours is set.
  */
 function brokerSynonyms(name: string, layers: ConfigLayers): DescribedSynonym[] {
   const names = synonymNames(name)

@@ -16,8 +16,9 @@ const KNOWN_PREFIXES = [
 const PREFIX_SETTINGS = ['remote.log.storage.manager.impl.prefix', 'remote.log.metadata.manager.impl.prefix'] as const
 
 /**
- * Checks the names of the configured settings. Unknown names cause only a warning, because they may belong to plugins,
- * and so do settings that have no effect. A value with a `listener.name.` prefix is validated against its base setting.
+ * Checks the names of the configured settings. An unknown name causes only a warning, because it may belong to a
+ * plugin. A setting that has no effect also causes a warning. A value with a `listener.name.` prefix is validated
+ * against the setting without the prefix.
  */
 export function findKnownNames(texts: SettingTexts): { warnings: ConfigWarning[]; problems: ConfigProblem[] } {
   const problems: ConfigProblem[] = []

@@ -7,8 +7,9 @@ import { resolveBrokerSettings } from './rules.ts'
 export const LISTENER_SETTINGS = ['listeners', 'listener.security.protocol.map']
 
 /**
- * Returns the client listeners that `layers` configure, or the reason why the change is not allowed. Listeners can be
- * added and removed, but not altered. `started` is the config at startup, whose listeners the node always opens first.
+ * Returns the client listeners that should be open after a dynamic config change, or the reason why the change is not
+ * allowed. Listeners can be added and removed, but not altered. `layers` holds the settings after the change. `started`
+ * is the config at startup, whose listeners the node always opens first.
  */
 export function wantedListeners(
   started: BrokerConfig,

@@ -65,7 +65,7 @@ function parseTexts(texts: Map<string, string>, options: ParseOptions): ParsedBr
   const open = known.allowInsecureListeners ? [] : openListeners(resolved.listeners, texts)
   if (open.length > 0 && known.allowInsecureListeners === false) lines.push(openListenersProblem(open))
   else if (open.length > 0) warnings.push({ message: OPEN_LISTENERS_WARNING, settings: open })
-  // Only a warning, because only topics with schema validation need the registry.
+  // An invalid schema registry URL is only a warning, because only topics with schema validation need the registry.
   if (known.confluentSchemaRegistryUrl?.split(',').some((url) => !isHttpUrl(url.trim()))) {
     warnings.push({ message: REGISTRY_URL_WARNING, settings: ['confluent.schema.registry.url'] })
   }
@@ -102,7 +102,8 @@ function problemsAsWritten(
   names: { shared: string; written: string } | undefined,
 ): readonly ConfigProblem[] {
   if (names === undefined) return problems
-  // Prefer the problem of node.id, whose expected range is more precise.
+  // If both `node.id` and `broker.id` are invalid, report `node.id`, whose message states the expected range more
+  // precisely.
   const hasNodeIdProblem = problems.some(({ name }) => name === 'node.id')
   return problems
     .filter(({ name }) => !(hasNodeIdProblem && name === 'broker.id'))

@@ -16,8 +16,8 @@ export function topicRuleProblem(broker: BrokerConfig, own: SettingTexts): strin
 }
 
 /**
- * As in Kafka, tiered storage can be disabled only if `remote.log.delete.on.disable` accepts the loss of the remote
- * records.
+ * As in Kafka, a topic's tiered storage can be disabled only if `remote.log.delete.on.disable` is true, which confirms
+ * that the remote records may be deleted.
  */
 export function tieringChangeProblem(
   broker: BrokerConfig,

@@ -20,8 +20,8 @@ const MINUTE_MS = 60_000
 const HOUR_MS = 60 * MINUTE_MS
 
 /**
- * The limit on the bytes of all queued requests and unsent responses if none is configured. An overloaded broker must
- * stop reading requests instead of running out of memory.
+ * The default limit on the total bytes of queued requests and unsent responses. There is always a limit, because an
+ * overloaded broker must stop reading requests instead of running out of memory.
  */
 const QUEUED_REQUEST_BYTES = 128 * 1024 * 1024
 
@@ -243,7 +243,8 @@ function* checkListeners(settings: BrokerSettings, resolved: ResolvedSettings): 
     }
     return
   }
-  // A malformed listener has already been reported, and may be the one that the checks below would report as missing.
+  // Skip the remaining checks if a listener is malformed. It has already been reported, and they could report it again
+  // as missing.
   if (listeners.length < settings.listeners.length) return
   const forClients = names.filter((name) => !controllerListenerNames.includes(name))
   if (forClients.length === 0) yield `listeners=${settings.listeners}: expected one that is not the controller's`

@@ -176,7 +176,10 @@ const alerts: Readonly<Record<string, Alert>> = {
   },
 }
 
-/** `deploy/monitoring/alerts.yml`. JSON strings are valid YAML. */
+/**
+ * Generates the Prometheus alert rules in `deploy/monitoring/alerts.yml`. Strings are quoted as JSON, which is valid
+ * YAML.
+ */
 export function alertRules(): string {
   const rules = Object.entries(alerts).flatMap(([name, { query, during, severity, summary }]) => [
     `      - alert: ${name}`,
@@ -197,7 +200,7 @@ export function alertRules(): string {
   ].join('\n')
 }
 
-/** `docs/operate/runbooks.md` */
+/** Generates `docs/operate/runbooks.md`. */
 export function runbooksPage(): string {
   const sections = Object.entries(alerts).map(([name, { summary, steps }]) => {
     const list = steps.map((step, index) => `${index + 1}. ${step}`)

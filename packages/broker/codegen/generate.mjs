@@ -1,5 +1,5 @@
-// Writes the config, metrics and API reference, the runbooks, the dashboards and the alert rules. With `--check`, only
-// compares them.
+// Generates the config, metrics and API reference pages, the runbooks, the dashboards and the alert rules. With
+// `--check`, writes nothing and only checks that the files on disk are up to date.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -204,7 +204,7 @@ describe('Broker in the simulator', () => {
         .finally(() => {
           isDeleted = true
         })
-      // Keep one flush running and another queued, whenever the deletion happens.
+      // Keep one flush running and another queued at all times, so that the topic deletion always overlaps with both.
       const underWay: Promise<unknown>[] = []
       while (!isDeleted) {
         underWay.push(produce(connection, 'deleted', batchOf(['b'], 1000)), broker.flush())

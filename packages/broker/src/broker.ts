@@ -20,7 +20,8 @@ import type { SocketServer } from './server/socket-server.ts'
 
 /**
  * One node of a cluster: its log directories, plus the controller role, the broker role or both, as `process.roles`
- * says. The parts start in that order and stop in reverse. Nodes in the same process share no state.
+ * says. The log directories are opened first, then the controller starts, then the broker. They stop in reverse order.
+ * Nodes in the same process share no state.
  */
 export class Broker {
   readonly #options: BrokerOptions
@@ -91,7 +92,10 @@ export class Broker {
     return this.#monitor.syncHealth
   }
 
-  /** The permissions of a user by this node's authorizer, for servers that run in the same process. */
+  /**
+   * Returns a user's permissions according to this node's authorizer. Other servers that run in the same process use
+   * this.
+   */
   permissionsOf(user: Pick<AuthorizableRequest, 'principal' | 'clientHost'>): Permissions {
     return this.#authorization.permissionsOf(user)
   }
@@ -199,8 +203,8 @@ export class Broker {
 /** The maximum memory that is kept for reuse by large requests and reads. */
 const POOL_BYTES_MAX = 32 * 1024 * 1024
 /**
- * The smallest pooled buffer, just below a producer's default batch size of 16 KB. Batches stay cached for readers, so
- * without pooling only a full garbage collection would free them.
+ * The smallest buffer size that the pool serves, just below a producer's default batch size of 16 KB. Batches stay
+ * cached for readers and so live long. Without pooling, only a full garbage collection would free them.
  */
 const POOL_PIECE_BYTES_MIN = 12 * 1024
 const POOL_TRIM_INTERVAL_MS = 10_000

@@ -12,14 +12,17 @@ export interface SettingTimesOptions {
 
 export interface SettingTime {
   readonly timeMs: number
-  /** False if `timeMs` is the start of the metadata log, and the value was set earlier. */
+  /**
+   * False if the value was set before the oldest record in the metadata log. `timeMs` is then the time of that record.
+   */
   readonly isExact: boolean
 }
 
 type Changes = Map<string, Map<string, { readonly value: string; readonly timeMs: number }>>
 
 /**
- * The longest that a request waits for a large log to be read. The read continues, and a later request gets the times.
+ * The longest time that a request waits while a large metadata log is read. The read continues afterwards, so that a
+ * later request gets the change times of the settings.
  */
 const WAIT_MAX_MS = 2_000
 

@@ -10,8 +10,9 @@ import { TopicAccess } from './topics.ts'
 import { TransactionAccess } from './transactions.ts'
 
 /**
- * A handler's only route to resources that ACLs protect: topics, partitions, groups, transactional ids, configs and the
- * cluster. Each method takes the operation to authorize, and returns the resource or the authorization error.
+ * The only way for a request handler to reach resources that ACLs protect: topics, partitions, groups, transactional
+ * ids, configs and the cluster. Each method takes the operation to authorize, and returns the resource or the
+ * authorization error.
  */
 export class Access {
   readonly rights: Rights
@@ -32,7 +33,10 @@ export class Access {
     return new TransactionAccess(this.#broker, this.rights)
   }
 
-  /** Creates an access class from this folder that is loaded lazily, with the handlers that use it. */
+  /**
+   * Instantiates one of this folder's access classes, such as `ShareAccess`, for this request. The handler passes the
+   * class in, so that the class is loaded lazily together with the handlers that use it.
+   */
   part<Part>(Kind: new (broker: BrokerServices, rights: Rights) => Part): Part {
     return new Kind(this.#broker, this.rights)
   }
@@ -50,8 +54,8 @@ export class Access {
   }
 
   /**
-   * Returns all broker services if the caller may perform either operation on the cluster. Otherwise throws
-   * CLUSTER_AUTHORIZATION_FAILED.
+   * Returns all broker services if the caller is authorized for `operation` or `orElse` on the cluster. Otherwise
+   * throws CLUSTER_AUTHORIZATION_FAILED.
    */
   cluster(operation: AclOperation, orElse?: AclOperation): BrokerServices {
     if (orElse === undefined || !this.rights.sees(orElse, 'CLUSTER', CLUSTER_NAME)) {

@@ -17,8 +17,8 @@ export interface AuthorizedTopic extends TopicImage {
 }
 
 /**
- * The partitions of this broker, addressed by authorized topic ids. Log directory operations are excluded because they
- * need a cluster ACL.
+ * The operations on this broker's replicas, typed so that they accept only topic ids that have been authorized. Log
+ * directory operations are excluded because they need a cluster ACL.
  */
 export type AuthorizedReplicas = {
   readonly [Name in Exclude<keyof Replicas, 'alterLogDirs' | 'describeLogDirs' | 'endWaits'>]: (

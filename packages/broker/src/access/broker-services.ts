@@ -21,7 +21,9 @@ import type { Authorizer } from '../security/authorizer.ts'
 import type { SettingTimes } from '../setting-times.ts'
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 
-/** The node services that need no authorization. A handler reaches the others through `Access`. */
+/**
+ * The services of a node that a handler may use without authorization. It reaches all other services through `Access`.
+ */
 export interface OpenNodeServices {
   /** `node.id` */
   readonly brokerId: number
@@ -35,7 +37,7 @@ export interface OpenNodeServices {
     readonly image: Pick<MetadataImage, 'offset' | 'features' | 'brokers' | 'controllers' | 'quorumRecords'>
   }
   readonly apis: OfferedApis
-  /** Reports when each setting got its current value. Present only on brokers. */
+  /** Returns the time at which each setting got its current value. Present only on brokers. */
   readonly settingTimes?: () => Promise<SettingTimes>
   /** Rejects if this broker could not open, close or secure its listeners with the given dynamic settings. */
   readonly validateListeners?: (dynamicBroker: ReadonlyMap<string, string>) => Promise<void>
@@ -59,7 +61,7 @@ export interface OpenServices extends OpenNodeServices {
   readonly fetchSessions: FetchSessions
   readonly quotas: ClientQuotas
   readonly telemetry: ClientTelemetry
-  /** Absent while detailed metrics are off. */
+  /** Records per-topic metrics. `undefined` while detailed metrics are off. */
   readonly topicMeter: TopicMeter | undefined
   /** Looks up schema ids. Without it, topics that require schema validation reject all records. */
   readonly schemaIds: SchemaIds | undefined

@@ -23,8 +23,9 @@ export class GroupAccess {
   }
 
   /**
-   * Runs one operation on several groups (see `CoordinatorHost`). `failed` also builds the response for unauthorized
-   * groups.
+   * Runs one coordinator operation on those of the given groups that the caller is authorized for (see
+   * `CoordinatorHost.runForEach`). `failed` builds the response for a group that is unauthorized or whose operation
+   * failed.
    */
   async each<Response>(
     operation: AclOperation,

@@ -4,7 +4,7 @@ import { CLUSTER_NAME } from '../security/authorizer.ts'
 import type { Rights } from '../security/rights.ts'
 import type { BrokerServices } from './broker-services.ts'
 
-/** Gives access to the lag history of the groups and topics that the caller may describe. */
+/** Gives access to the consumer lag history of the groups and topics that the caller may describe. */
 export class LagAccess {
   readonly #broker: BrokerServices
   readonly #reader: LagReader

@@ -1,6 +1,6 @@
 import type { AuditFacts } from '@ottla/broker-config'
 
-/** One line of the audit log, without its time and node. No field ever holds a secret. */
+/** One line of the audit log, without the timestamp and node id. No field ever holds a secret. */
 export interface AuditEvent extends AuditFacts {
   readonly clientId?: string | null
   readonly correlationId?: number

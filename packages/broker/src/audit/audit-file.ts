@@ -3,7 +3,7 @@ import type { Disk, DiskFile } from '@ottla/platform'
 export interface AuditFileOptions {
   readonly disk: Disk
   readonly folder: string
-  /** Part of the file name, because brokers on one machine may share a directory. */
+  /** The node id is part of the file name, because brokers on one machine may share the audit directory. */
   readonly nodeId: number
   readonly bytesMax: number
   readonly backupCount: number

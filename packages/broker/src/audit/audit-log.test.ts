@@ -115,7 +115,8 @@ it.each(['drop', 'refuse'])('counts dropped events when the file fails, with the
   const { disk, file, logIn, admin, allowAnn, text } = await startAudited(settings)
   await allowAnn()
   const ann = await logIn('ann')
-  // Lines appear in the file before the write completes, and they occupy the queue until then.
+  // Wait for the metric rather than the file: a line appears in the file before its write completes, and stays in the
+  // audit queue until then.
   const written = () => disk.platform.metrics.snapshot().find(({ name }) => name === auditMetrics.written.name)
   await vi.waitFor(() => expect(written()).toMatchObject({ value: 3 }), PATIENCE)
   rmSync(file)

@@ -45,7 +45,10 @@ export class AuditLog implements DecisionLog, RequestAudit {
     if (this.#queues.size === 0) platform.logger.warn({}, 'a controller records audit events only with audit.log.dir')
   }
 
-  /** The lifecycle part that writes the audit file. It fails to start if the file cannot be written. */
+  /**
+   * Returns the component that writes the audit file, for the node to start and stop. Its start fails if the file
+   * cannot be written.
+   */
   fileParts(): Part[] {
     const { auditLogDir, nodeId, auditLogFileBytes: bytesMax, auditLogFileBackups: backupCount } = this.#config
     const queue = this.#queues.get('file')
@@ -55,7 +58,10 @@ export class AuditLog implements DecisionLog, RequestAudit {
     return [{ name: 'audit file', start, stop: () => queue.close() }]
   }
 
-  /** The lifecycle part that writes the audit topic. It must stop while the broker still leads its partitions. */
+  /**
+   * Returns the component that writes the audit topic, for the node to start and stop. It must stop while the broker
+   * still leads its partitions.
+   */
   topicParts(partsOf: () => AuditTopicParts): Part[] {
     const queue = this.#queues.get('topic')
     if (queue === undefined) return []
@@ -109,7 +115,8 @@ export class AuditLog implements DecisionLog, RequestAudit {
       if (lastMs !== undefined && nowMs - lastMs < this.#config.auditLogRepeatIntervalMs) return true
       if (!this.#isFull) this.#recordedMs.set(key, nowMs, nowMs)
     }
-    // Never deny replication: without it, the audit topic could not drain the queue.
+    // A full audit queue never denies CLUSTER_ACTION: replication needs it, and without replication the queue could not
+    // be written to the audit topic.
     const isRefused = outcome === 'allowed' && operation !== 'CLUSTER_ACTION' && this.#refuses(request)
     if (isRefused) this.#add({ ...event, outcome: 'denied', reason: FULL }, false)
     else this.#add({ ...event, reason: reason() }, false)
@@ -133,7 +140,7 @@ export class AuditLog implements DecisionLog, RequestAudit {
 
   onTopicsCreated(request: Request, body: unknown, response: unknown): void {
     const changes = changesByApi.get(createTopicsApi.key)!(body as never, response as never)
-    // Record only successful creations, because clients retry until the topic exists.
+    // Record only successful topic creations: clients retry until the topic exists, so failures would repeat.
     this.#addChanges(
       request,
       changes.filter(({ errorCode }) => errorCode === 0),
@@ -141,8 +148,9 @@ export class AuditLog implements DecisionLog, RequestAudit {
   }
 
   /**
-   * Whether an offset commit repeats one that was recently recorded for the same connection, topics and outcomes. A
-   * consumer without group membership looks like an admin tool, and commits every few seconds.
+   * Whether an offset commit repeats one that was recently recorded for the same connection, topics and outcomes.
+   * Repeats are common: a consumer that is not a group member commits every few seconds, and its commits look like an
+   * admin tool's offset resets.
    */
   #isRepeatedCommit(
     { connection }: Request,

@@ -16,7 +16,7 @@ const LINGER_MS = 100
 const RETRY_MS = 1_000
 const STOP_TIMEOUT_MS = 3_000
 const LOG_INTERVAL_MS = 60_000
-/** Half of the default `max.message.bytes`. */
+/** The size at which a batch of audit lines is closed and written: half of the default `max.message.bytes`. */
 const BATCH_BYTES_MAX = 512 * 1024
 
 /** A bounded queue of audit events for one destination. Requests never wait for it. */
@@ -46,7 +46,10 @@ export class AuditQueue {
     return this.#bytes >= this.#options.bytesMax
   }
 
-  /** An important event may fill the queue to twice its limit, so that a flood of failed logins cannot hide it. */
+  /**
+   * Queues an event. An important event may fill the queue to twice its limit, so that a flood of failed logins cannot
+   * cause it to be dropped.
+   */
   add(line: () => Uint8Array, isImportant: boolean): void {
     if (this.#bytes < this.#options.bytesMax * (isImportant ? 2 : 1)) {
       this.#push(line())

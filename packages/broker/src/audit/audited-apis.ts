@@ -26,7 +26,7 @@ export const adminTests: ReadonlyMap<number, (body: never, request: Request) => 
   number,
   (body: never, request: Request) => boolean
 >([
-  // An offset reset is a commit from outside the group.
+  // An OffsetCommit from a client that is not a member of the group counts as an administrative offset reset.
   [
     offsetCommitApi.key,
     ({ generationIdOrMemberEpoch, memberId }: OffsetCommitRequest) => generationIdOrMemberEpoch < 0 && memberId === '',

@@ -9,7 +9,7 @@ import type {
 } from '../security/authorizer.ts'
 
 export interface DecisionLog {
-  /** `audit.log.topic` */
+  /** The name of the audit topic (`audit.log.topic`), if one is set. */
   readonly topic: string | undefined
   /** Records an authorization decision. Returns false if the access must be denied because it cannot be recorded. */
   onDecision(
@@ -47,7 +47,8 @@ export function auditedAuthorizer(authorizer: Authorizer, log: DecisionLog, expl
       return authorizer.authorize(request, asked).map((decision, index) => {
         const action = actions[index]!
         const isAllowed = decision === 'ALLOWED'
-        // A broker's own write to the audit topic is not recorded, because each record would cause another write.
+        // A broker's own write to the audit topic is not audited, because each audit event would then cause another
+        // one.
         if (!(isAllowed ? asked[index]!.logIfAllowed : action.logIfDenied)) return decision
         const { operation, resource } = action
         const outcome = isAllowed ? 'allowed' : 'denied'

@@ -189,7 +189,7 @@ function ofPartitions<Partition extends { partitionIndex: number; errorCode: num
   )
 }
 
-/** Returns a function that describes what the request asked for a given partition. */
+/** Returns a function that describes, for a given partition, the change that the request asked for. */
 function byPartition<Partition extends { partitionIndex: number }>(
   topics: readonly { name: string; partitions: readonly Partition[] }[],
   describe: (partition: Partition) => string,

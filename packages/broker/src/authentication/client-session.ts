@@ -43,7 +43,7 @@ export class ClientSession implements Authenticator, LoginOwner {
   #mechanism: string | undefined
   #deadline: Timer | undefined
   #isDelaying = false
-  /** The session's expiry and its last re-authentication are both on the monotonic clock. */
+  /** The time at which the session expires. This and the time of the last re-authentication use the monotonic clock. */
   #expiresMs = NEVER
   #renewedMs = -NEVER
 
@@ -82,8 +82,8 @@ export class ClientSession implements Authenticator, LoginOwner {
     const { pending, settings } = this.#listener
     pending.setHeldBytes(this.#connection, heldBytes)
     if (announcedBytes <= settings.saslServerMaxReceiveSize) return this.#state !== 'failed'
-    // A large request may be pipelined after the messages that complete the login, so wait for those before rejecting
-    // it.
+    // The next request exceeds the size limit for unauthenticated clients. It may be pipelined after the messages that
+    // complete the login, so fail only once no earlier request is in progress.
     if (!hasRequests) this.fail(this.#tooLarge(announcedBytes))
     return false
   }
@@ -179,8 +179,8 @@ export class ClientSession implements Authenticator, LoginOwner {
     this.#state = state
     this.#deadline?.cancel()
     this.#deadline = undefined
-    // Clear the field first: closing the login may complete a request and start the next one, which must not see this
-    // login.
+    // Clear `#login` before closing it: closing may complete a request and start the next request, which must not see
+    // the closed login.
     const login = this.#login
     this.#login = undefined
     login?.close()

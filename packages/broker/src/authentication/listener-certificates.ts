@@ -104,8 +104,8 @@ function certificateOf({ certificateChain, key, keyPassword }: TlsIdentity): X50
 }
 
 /**
- * Rejects a new certificate with a different subject, which would break the broker's ACLs, or without a previous host
- * name, which would break clients (KIP-978).
+ * Rejects a new certificate if its subject differs from the old one's, which would break the broker's ACLs. Also
+ * rejects it if it lacks a host name of the old one, which would break clients (KIP-978).
  */
 function requireSameNames(
   { before, after }: Record<'before' | 'after', X509Certificate>,

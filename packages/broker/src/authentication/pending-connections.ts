@@ -10,7 +10,10 @@ const HELD_BYTES_MAX = 8 * 1024 * 1024
  */
 export class PendingConnections {
   readonly #countByHost = new Map<string, number>()
-  /** Bytes held per connection, ordered from the longest holder to the newest. */
+  /**
+   * The request memory that each connection holds, in bytes. The connection that has held memory the longest comes
+   * first.
+   */
   readonly #heldBytes = new Map<AuthenticatingConnection, number>()
   readonly #members = new Set<AuthenticatingConnection>()
   readonly #heldBytesMax: number
@@ -41,14 +44,14 @@ export class PendingConnections {
   }
 
   /**
-   * Records the memory that a connection holds. Above the limit, the longest holders are closed, since a real login
-   * holds memory only briefly.
+   * Records the request memory that a connection holds. While the total is above the limit, the connections that have
+   * held memory the longest are closed, since a real login holds memory only briefly.
    */
   setHeldBytes(connection: AuthenticatingConnection, heldBytes: number): void {
     if (!this.#members.has(connection)) return
     this.#record(connection, heldBytes)
     for (const oldest of this.#heldBytes.keys()) {
-      // A single connection is spared, because the maximum message size already limits it.
+      // The last remaining connection is not closed, because the maximum message size already limits its memory.
       if (this.#totalBytes <= this.#heldBytesMax || this.#heldBytes.size === 1) return
       this.#record(oldest, 0)
       oldest.close(`unauthenticated connections hold more than ${this.#heldBytesMax} bytes`)

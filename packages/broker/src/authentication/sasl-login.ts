@@ -15,7 +15,10 @@ import type { Request } from '../server/request.ts'
 import type { ServerMechanism } from './server-mechanisms.ts'
 
 export interface LoginOwner {
-  /** Returns the lifetime of the session, or 0 for no limit. Throws if the identity is not acceptable. */
+  /**
+   * Completes the login. Returns the lifetime of the session, or 0 for no limit. Throws if the identity is not
+   * acceptable.
+   */
   succeed(identity: SaslIdentity, mechanism: ServerMechanism): number
   /** Fails the login: waits for the failed authentication delay, calls `respond`, and closes the connection. */
   fail(error: unknown, respond?: () => void): void
@@ -28,8 +31,8 @@ const HEADER_BYTES_MIN = 8
 /** The first byte of a GSS-API token. Clients of Kafka 0.9 send one without a handshake. */
 const GSS_TOKEN_TAG = 0x60
 /**
- * An unexpected request up to this size is decoded to build its error response. A larger one only closes the
- * connection.
+ * A request that is not allowed during a SASL login is decoded, to build its error response, only up to this size. If
+ * it is larger, the connection is closed without a response.
  */
 const MISPLACED_BYTES_MAX = 8 * 1024
 /** The maximum number of tagged fields in a SASL request. The protocol defines none. */
@@ -103,7 +106,10 @@ export class SaslLogin {
     request?.endSilently()
   }
 
-  /** A client may repeat ApiVersions only after a version that the broker does not support. */
+  /**
+   * Whether a frame is an ApiVersions request with a version that the broker does not support. Only after such a
+   * request may the client send ApiVersions again.
+   */
   #isVersionProbe(frame: Uint8Array): boolean {
     if (apiKeyOf(frame) !== apiVersionsApi.key || this.#probesLeft === 0) return false
     if (frame.length > MISPLACED_BYTES_MAX) return false

@@ -60,9 +60,9 @@ export class ScramAccounts {
   }
 
   /**
-   * Builds a decoy credential that hides that a user does not exist. The salt looks real, and is the same on every
-   * broker and after a restart. Its seed contains the cluster id, which a client learns only after it has
-   * authenticated.
+   * Builds a decoy credential for an unknown user, so that a client cannot tell that the user does not exist. The salt
+   * looks real, and is the same on every broker and after a restart. Its seed contains the cluster id, which a client
+   * learns only after it has authenticated.
    */
   #decoyCredential(seed: string, { salt: model, iterations }: Shape): ScramCredential {
     const bytes = createHash('shake256', { outputLength: model.length }).update(seed).digest()
@@ -73,8 +73,8 @@ export class ScramAccounts {
   }
 
   /**
-   * Returns the salt and iteration count that decoys imitate: those of the alphabetically first user, so that all
-   * brokers agree.
+   * Returns the salt and iteration count that decoy credentials for unknown users imitate. They come from the
+   * alphabetically first user, so that all brokers agree.
    */
   #shapeOf(credentials: MetadataImage['scramCredentials']): Shape {
     let shape = this.#shapes.get(credentials)

@@ -34,7 +34,7 @@ export interface SecuredListenerOptions {
   readonly hooks: AuthenticationHooks
 }
 
-/** The state built from settings and files. It is replaced atomically. */
+/** The listener's security state that is built from its settings and store files. A reload replaces it atomically. */
 interface Loaded {
   readonly settings: ListenerSettings
   readonly certificates: ListenerCertificates | undefined
@@ -62,7 +62,7 @@ export class SecuredListener implements ListenerSecurity, SessionListener {
   #wanted: ListenerSettings
   /** A fingerprint of the settings and files at the last load attempt, so that a bad change is reported only once. */
   #stamp = ''
-  /** When a certificate that was rejected as not yet valid becomes valid. */
+  /** The time at which to reload a certificate that was rejected because its validity period had not started. */
   #retryAtMs = Number.POSITIVE_INFINITY
   #loaded: Loaded | undefined
 

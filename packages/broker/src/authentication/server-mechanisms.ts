@@ -73,7 +73,10 @@ function scramMechanism(name: ScramName): Acceptors {
   return { accept: (node) => new ScramAcceptor(name, (request) => accounts.lookUp(request, node), node.random) }
 }
 
-/** Sets up GSSAPI. It is Kafka's default mechanism, so the error also guides operators who have configured none. */
+/**
+ * Sets up GSSAPI. It is Kafka's default mechanism, so operators who have configured no mechanism also get here. The
+ * error for a missing JAAS login therefore also suggests naming other mechanisms.
+ */
 async function kerberosMechanism({ listener, settings, options }: MechanismSetup): Promise<Acceptors> {
   if (listener.loginFor('GSSAPI') === undefined) {
     const example = listener.exampleLogin(

@@ -36,7 +36,10 @@ interface Led<State extends Shard> {
   readonly runtime: PartitionRuntime<State>
 }
 
-/** Hosts one kind of coordinator: a runtime for each partition of its internal topic that this broker leads. */
+/**
+ * Hosts one kind of coordinator (group, transaction or share). Keeps one `PartitionRuntime` for each partition of the
+ * coordinator's internal topic that this broker leads.
+ */
 export class CoordinatorHost<State extends Shard> {
   readonly #options: CoordinatorHostOptions<State>
   readonly #led = new Map<number, Led<State>>()
@@ -114,8 +117,8 @@ export class CoordinatorHost<State extends Shard> {
   }
 
   /**
-   * Runs an operation on the shard that owns a key. Rejects with a `KafkaError` if the shard is on another broker or is
-   * still loading.
+   * Runs an operation on the shard (the coordinator state of one partition) that owns a key. Rejects with a
+   * `KafkaError` if the shard is on another broker or is still loading.
    */
   async run<Response>(key: string, operation: Operation<State, Response>): Promise<Response> {
     return this.runtimeOf(key).run(operation)

@@ -166,7 +166,7 @@ const TRANSACTION_STATES = [
 ] as const
 const PARTITION_STATES = ['loading', 'active', 'failed'] as const
 
-/** How long the counts from one scan of the shards are reused for gauges. */
+/** How long the gauges reuse the counts from one scan of the coordinators' state before it is scanned again. */
 const TALLY_MS = 1_000
 
 export type CoordinatorName = 'group' | 'transaction' | 'share'

@@ -126,9 +126,11 @@ test('a transaction completes as soon as a leader that lost power during the mar
         connection.close()
         return transactionStates[0]!.transactionState === 'CompleteCommit'
       })
-      // The broker session expires after 9 simulated seconds, whereas the request would time out after 30.
+      // The failed broker's session expires after 9 simulated seconds, which ends the wait. The request itself would
+      // time out only after 30.
       expect(world.nowMs - startedMs).toBeLessThan(20_000)
     },
-    // With one replica, committing the transaction's decision does not depend on the failed broker.
+    // The transaction state log has one replica, so that writing the commit decision does not depend on the failed
+    // broker.
     { 'transaction.state.log.replication.factor': '1', 'transaction.state.log.min.isr': '1' },
   ))

@@ -174,7 +174,8 @@ export class Coordinators {
     this.#notifyTopicChanges(image, delta)
     if (delta.removedTopics.size === 0) return
     const names = [...delta.removedTopics.values()].map(({ name }) => name)
-    // Metadata publishing does not wait for the deletion. Offsets that it misses are removed when they expire.
+    // Delete the committed offsets of the removed topics in the background, so that metadata publishing does not wait.
+    // Any offsets that this misses are removed when they expire.
     this.groups
       .runOnAll((shard) => shard.deleteTopics(names))
       .catch((error: unknown) => {

@@ -139,8 +139,9 @@ function topicFor(topic: CoordinatorTopic, config: BrokerConfig) {
 }
 
 /**
- * The share state topic is not compacted, because updates have the same key. Instead, the share coordinator deletes the
- * records that a snapshot replaces.
+ * Describes the share state topic. It is not compacted: successive updates of a share partition have the same key, so
+ * compaction would drop updates that are still needed. Instead, the share coordinator deletes the records that a
+ * snapshot replaces.
  */
 function shareStateTopic(config: BrokerConfig) {
   return {

@@ -78,9 +78,9 @@ export class OtherBrokers {
   }
 
   /**
-   * Abandons requests to brokers that are fenced or have restarted. A machine that loses power does not close its
-   * connections, so the request would block its transaction until `request.timeout.ms`, long after the partition has a
-   * new leader.
+   * Abandons in-flight requests to brokers that are fenced or have restarted. A machine that loses power does not close
+   * its connections. A request to it would otherwise block its transaction until `request.timeout.ms`, long after the
+   * partition has a new leader.
    */
   apply({ brokers }: MetadataImage): void {
     for (const pending of this.#pending) {

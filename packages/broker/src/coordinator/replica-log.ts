@@ -4,8 +4,9 @@ import type { FetchResult, PartitionId, Replicas } from '../replica/replicas.ts'
 
 const READ_BYTES = 4 * 1024 * 1024
 /**
- * How long a load waits for the high watermark to reach the log end. Followers normally need one fetch to find a new
- * leader. With too few in-sync replicas the wait times out and the load restarts.
+ * How long a coordinator that is loading a partition waits for the high watermark to reach the log end offset.
+ * Followers normally need one fetch to find a new leader. With too few in-sync replicas, the wait times out and loading
+ * starts again.
  */
 const COMMIT_WAIT_MS = 10_000
 
@@ -123,5 +124,8 @@ export class ReplicaLog implements CoordinatorLog {
 
 const EARLIEST = -2
 const LATEST = -1
-/** An owner id that no connection has, so `endWaits` never cancels these fetches. */
+/**
+ * The owner id of a coordinator's own fetches. No connection has this id, so `endWaits`, which ends the waiting fetches
+ * of a connection, never cancels them.
+ */
 const NOBODY = -1

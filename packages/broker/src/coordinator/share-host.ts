@@ -27,7 +27,7 @@ export interface ShareParts {
   readonly groups: CoordinatorHost<GroupShard>
   readonly topics: InternalTopics
   readonly others: OtherBrokers
-  /** Dead letters are charged and validated like produced records. */
+  /** Records written to a dead letter topic count against produce quotas and are validated, like produced records. */
   readonly quotas: Pick<ClientQuotas, 'chargeProduce'>
   readonly schemaTopics: SchemaTopics
   readonly schemaIds: SchemaIds | undefined
@@ -42,8 +42,8 @@ export interface ShareService {
 }
 
 /**
- * Hosts a broker's share coordinator and holds its share group service. The first handler that needs the service loads
- * it, so a broker without share groups never loads that code.
+ * Hosts a broker's share coordinator and holds its share group service. The service's code is loaded by the first
+ * handler that needs it, so a broker without share groups never loads it.
  */
 export class ShareHost {
   readonly parts: ShareParts

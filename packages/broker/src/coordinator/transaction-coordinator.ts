@@ -38,7 +38,10 @@ export interface TransactionAdmission {
 /** The transaction version from which a write adds its partition to the transaction implicitly. */
 const ADDING_VERSION = 2
 
-/** Transaction operations that need more than one step on the shard that owns the transactional id. */
+/**
+ * The transaction operations that take several steps, each of which runs on the coordinator state that owns the
+ * transactional id.
+ */
 export class TransactionCoordinator implements TransactionAdmission {
   readonly markers: TransactionMarkers
   readonly host: CoordinatorHost<TransactionShard>

@@ -7,8 +7,8 @@ import type { TransactionMarkers } from './transaction-markers.ts'
 /** The backoff before a failed marker write is retried. */
 const RETRY_MS = 100
 /**
- * The time within which a coordinator that was replaced during a network partition finds out, once it can reach other
- * brokers again.
+ * How long after a fenced marker this coordinator expects to learn that it has been replaced. A coordinator that was
+ * replaced during a network partition finds out within this time, once it can reach other brokers again.
  */
 const REPLACED_WITHIN_MS = 60_000
 
@@ -74,9 +74,9 @@ export class TransactionMarkerSender implements TransactionEffects {
   }
 
   /**
-   * Logs a fenced marker. Normally a newer coordinator has completed the transaction after a failover. An operator is
-   * needed only if this coordinator is not replaced, because the transactional id then cannot begin another
-   * transaction.
+   * Logs that a partition rejected a transaction marker because it has seen a newer epoch. Normally, a newer
+   * coordinator has completed the transaction after a failover. If this coordinator is not replaced in time, an error
+   * is logged too: the transactional id then cannot begin another transaction, and an operator must step in.
    */
   #reportRefusal({ transactionalId, producerId, producerEpoch }: DecidedEnd, errorName: ErrorName): void {
     const { clock, logger, coordinatorEpoch } = this.#options

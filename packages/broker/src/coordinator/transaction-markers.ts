@@ -21,8 +21,8 @@ export interface TransactionMarkersOptions {
   readonly image: () => MetadataImage
   readonly timeoutMs: () => number
   /**
-   * Returns the coordinator runtime of an internal topic partition, which is its only writer. Throws a `KafkaError` if
-   * this broker does not lead it.
+   * Returns the coordinator runtime for a partition of an internal topic. That runtime is the partition's only writer.
+   * Throws a `KafkaError` if this broker does not lead the partition.
    */
   readonly coordinatorPartition: (
     topic: CoordinatorTopic,

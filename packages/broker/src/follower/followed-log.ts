@@ -22,9 +22,9 @@ export function truncationOffset(
 }
 
 /**
- * Returns the leading complete batches of a fetch response, stopping before the first one with an epoch above
- * `leaderEpoch`. The last batch may be partial. Also, a leader that is deposed during the read may send batches from
- * its successor, which need not continue the earlier ones.
+ * Returns the complete batches at the start of a fetch response, stopping before the first one with an epoch above
+ * `leaderEpoch`. Both checks are needed: a response may end with a partial batch, and a leader that is deposed during
+ * the read may send batches from its successor, which need not continue the earlier ones.
  */
 export function acceptableBatches(records: Uint8Array, leaderEpoch: number): Uint8Array {
   const cursor = new BatchCursor(records)

@@ -37,7 +37,9 @@ export class FollowedPartition {
     return Math.max(0, this.leaderHighWatermark - this.log.logEndOffset)
   }
 
-  /** Whether following has ended. From then on, no records from this leader may be appended. */
+  /**
+   * Whether this broker has stopped following this leader. From then on, no records from this leader may be appended.
+   */
   get isOver(): boolean {
     return this.#isOver
   }

@@ -87,8 +87,9 @@ export class FollowerSession {
   }
 
   /**
-   * Notes that a partition's high watermark in the response was ignored. The leader repeats it only in a new session,
-   * and without it consumers of this replica would not get the last records.
+   * Notes that the follower ignored a partition's high watermark in the response. The leader sends the same high
+   * watermark again only in a new fetch session. Without it, consumers that read from this replica would not get the
+   * last records.
    */
   missed(topicId: Uuid, partition: number): void {
     this.#missed.add(partitionKey(topicId, partition))

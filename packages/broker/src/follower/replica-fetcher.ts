@@ -28,9 +28,9 @@ export interface ReplicaFetcherOptions {
 }
 
 /**
- * Fetches partitions from one leader, one request at a time. The fetch offset tells the leader that all earlier records
- * are written here, which is what acks=all waits for. Fetched batches are appended unchanged, in one write per
- * partition.
+ * Fetches partitions from one leader, one request at a time. The fetch offset tells the leader that this follower has
+ * written all earlier records, which is what acks=all waits for. Fetched batches are appended unchanged, in one write
+ * per partition.
  */
 export class ReplicaFetcher {
   readonly #options: ReplicaFetcherOptions
@@ -115,8 +115,8 @@ export class ReplicaFetcher {
   }
 
   #begin(followed: FollowedPartition): void {
-    // A log can go offline while its directory stays online. Fetching would then claim records that this replica cannot
-    // serve.
+    // Do not fetch for a failed log, which can go offline while its directory stays online. The fetch offset would tell
+    // the leader that this replica has records that it cannot serve.
     if (followed.isOver || followed.log.failure !== undefined) return
     void this.#retryOnFailure(followed, this.#prepare(followed))
   }
@@ -226,8 +226,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Runs an append or truncation and records it in `followed.work`. A role change waits for such disk work, but never
-   * for the leader.
+   * Runs an append or truncation and stores its promise in `followed.work`. A change of the replica's role waits for
+   * this disk work, but never for a response from the leader.
    */
   async #change<Result>(followed: FollowedPartition, change: () => Promise<Result>): Promise<Result> {
     const changing = change()
@@ -250,8 +250,9 @@ export class ReplicaFetcher {
     }
     let appended = await this.#change(followed, () => log.appendAsFollower(batches))
     if (appended.errorName === 'OFFSET_OUT_OF_RANGE' && !followed.isOver) {
-      // The log ends inside this batch, because it was restarted or truncated there. After DeleteRecords, the leader's
-      // log start offset can be in the middle of a batch.
+      // The follower's log ends in the middle of the first fetched batch, so truncate it to the start of that batch.
+      // This happens if the log was truncated or restarted at such an offset: after DeleteRecords, the leader's log
+      // start offset can be in the middle of a batch.
       await this.#truncate(followed, new BatchView(batches).baseOffset)
       if (followed.isOver) return
       appended = await this.#change(followed, () => log.appendAsFollower(batches))
@@ -275,7 +276,7 @@ export class ReplicaFetcher {
     const { waitMs } = quota
     if (waitMs === 0 || highWatermark <= followed.log.logEndOffset) return
     this.#session.remove(followed)
-    // Check periodically, because the quota may be raised during the wait.
+    // Check the quota again periodically, because it may be raised during the wait.
     followed.retry = clock.setTimer(Math.min(waitMs, QUOTA_CHECK_MS), () => this.#resume(followed))
   }
 

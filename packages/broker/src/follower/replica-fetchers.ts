@@ -77,8 +77,9 @@ export class ReplicaFetchers implements Followers {
   }
 
   /**
-   * Stops fetching for replicas whose log is offline. On an idle partition no write fails, so their fetches would keep
-   * them in the ISR. They take no other role before a restart, so nothing has to wait for them.
+   * Stops fetching for replicas whose log is offline. Otherwise, on an idle partition where no write fails, their
+   * fetches would keep them in the ISR. These replicas take no other role until the broker restarts, so no role change
+   * has to wait for them to stop.
    */
   leaveOffline(): void {
     for (const partition of [...this.#followed.keys()]) {
@@ -154,8 +155,8 @@ export class ReplicaFetchers implements Followers {
 }
 
 /**
- * Hashes a partition, so that both the partitions of one topic and the first partitions of many topics spread over the
- * fetchers.
+ * Hashes a partition to choose its fetcher. The hash spreads both the partitions of one topic and the first partitions
+ * of many topics over the fetchers.
  */
 function numberFor(topicId: Uuid, partition: number): number {
   let hash = partition

@@ -94,8 +94,8 @@ function withoutRepeats(asked: RequestedPartition[]): RequestedPartition[] {
 }
 
 /**
- * Appends the records, and resolves when every partition has a result. The connection is notified as soon as their
- * order in the logs is fixed.
+ * Appends the records, and resolves when every partition has a result. The connection may start its next request as
+ * soon as the order of the records in the logs is fixed.
  */
 function append(asked: readonly RequestedPartition[], request: ProduceRequest, context: RequestContext): Promise<void> {
   const wholeRefusal = refusalOfRequest(asked, request, context.access.rights)
@@ -118,7 +118,9 @@ function admitAndAppend(
   return admitted.then(() => appendAdmitted(asked, request, context))
 }
 
-/** Passes the records to every log synchronously, before it returns. */
+/**
+ * Appends the admitted records. Every partition's log receives its records synchronously, before this function returns.
+ */
 function appendAdmitted(
   asked: readonly RequestedPartition[],
   request: ProduceRequest,

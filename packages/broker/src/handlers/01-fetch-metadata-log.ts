@@ -3,7 +3,10 @@ import { type FetchRequest, type FetchResponse, fetchApi } from '@ottla/protocol
 import { defineNodeHandler } from '../server/handler.ts'
 import { quorumHandler } from './controller/quorum-handler.ts'
 
-/** Earlier versions have no fields for the leader, a diverging epoch or a snapshot. */
+/**
+ * The first Fetch version that can replicate the metadata log. Earlier versions have no fields for the leader, a
+ * diverging epoch or a snapshot.
+ */
 const QUORUM_FROM = 12
 const NODE_ENDPOINTS_FROM = 16
 

@@ -115,7 +115,8 @@ function readerOf(request: FetchRequest, context: RequestContext): Reader {
   if (brokerId >= 0) return { kind: 'follower', brokerId, brokerEpoch: request.replicaState.replicaEpoch }
   const isolation = isolationLevel === 1 ? 'read-committed' : 'read-uncommitted'
   if (brokerId === DEBUGGING_REPLICA_ID) return { kind: 'consumer', isolation, mayUseFollower: true }
-  // From version 11 on any replica serves a consumer (KIP-392). The selector only decides whether the leader redirects it.
+  // From version 11, any replica may serve a consumer (KIP-392). The replica selector only decides whether the leader
+  // redirects the consumer to a follower.
   if (context.apiVersion < 11) return { kind: 'consumer', isolation }
   const isSent = request.rackId !== '' && context.broker.config.replicaSelectorClass === RACK_AWARE_SELECTOR
   return { kind: 'consumer', isolation, mayUseFollower: true, ...(isSent ? { rack: request.rackId } : {}) }
@@ -185,8 +186,8 @@ function askedOf(session: SessionPartition, request: FetchRequest, context: Requ
 }
 
 /**
- * Returns the error for a topic id that the session knew but that was since deleted, and possibly recreated with a new
- * id.
+ * Returns the error for a topic that the fetch session knows by id but that has since been deleted, and possibly
+ * recreated with a new id.
  */
 function errorForDeletedTopic(named: AuthorizedTopic | ErrorName): ErrorName {
   return typeof named === 'string' ? named : 'INCONSISTENT_TOPIC_ID'
@@ -246,7 +247,7 @@ function partitionDataOf(
 ): PartitionData {
   const partitionIndex = session.target.partition
   if (result === undefined || errorName !== 'NONE') {
-    // The field exists in earlier versions, but clients read the leader hint only from version 16 (KIP-951).
+    // `currentLeader` exists in earlier versions too, but clients read it only from version 16 (KIP-951).
     const currentLeader = context.apiVersion >= 16 ? hints.of(errorName, topic, partitionIndex) : undefined
     return {
       partitionIndex,
@@ -266,7 +267,8 @@ function partitionDataOf(
     logStartOffset,
     abortedTransactions,
     records: range === undefined ? result.records : context.blankFor(range),
-    // A session can be continued in an older version than it was opened with, and `divergingEpoch` needs version 12.
+    // Check the version, because `divergingEpoch` needs version 12 and a client can continue a fetch session with an
+    // older version than the one that opened it.
     ...(divergingEpoch === undefined || context.apiVersion < 12 ? {} : { divergingEpoch }),
     ...(preferredReadReplica === undefined ? {} : { preferredReadReplica }),
   }

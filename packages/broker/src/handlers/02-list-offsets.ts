@@ -133,9 +133,9 @@ function newResponse(
 }
 
 /**
- * Builds a version 0 response: up to `maxNumOffsets` offsets before a time, in descending order. Kafka used segment
- * base offsets and modification times. Ottla uses record timestamps, and returns the offset after the last earlier
- * record, then the log start offset.
+ * Builds a version 0 response: up to `maxNumOffsets` offsets before the requested time, in descending order. Kafka
+ * returned segment base offsets, chosen by modification time. Ottla uses record timestamps and returns at most two
+ * offsets: the offset after the last record before that time, and the log start offset.
  */
 async function oldResponse(
   asked: AskedOffset,

@@ -67,7 +67,8 @@ async function fetchGroup(
     }
     const wanted = { group: { ...group, topics: group.topics === null ? null : known }, requireStable }
     const answer = await authorized.run<Group>((shard) => {
-      // Limit the response size, because a request can list the same group many times, each time for all its offsets.
+      // Limit the response size, because a request can list the same group many times and ask for all its offsets each
+      // time.
       if (budget.isExceeded) return { records: [], response: {} }
       const outcome = shard.fetchOffsets(wanted)
       // A read-only operation returns its response synchronously.

@@ -59,7 +59,7 @@ async function find(key: string, keyType: number, { access, broker, connection, 
     return { errorCode: errorCodes.NONE, errorMessage, nodeId: brokerId, host, port }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
-    // `InternalTopics` has logged the reason.
+    // `InternalTopics` has already logged why the coordinator's internal topic is not available.
     return nowhere('COORDINATOR_NOT_AVAILABLE')
   }
 }

@@ -47,7 +47,8 @@ function onlyNamed(name: string): Wanted {
 
 function refusalToDelete({ name, topicId }: Wanted, topics: NodeAccess['topics']) {
   const refusal = topics.refusalOf('DELETE', name ?? { id: topicId })
-  // A caller that may describe the topic is allowed to learn from the controller that it does not exist.
+  // If the topic does not exist and the caller may describe it, pass it on to the controller, which reports that it is
+  // unknown.
   const isKnownToBeGone = name !== null && topics.named('DESCRIBE', name) === 'UNKNOWN_TOPIC_OR_PARTITION'
   return refusal === undefined || isKnownToBeGone ? undefined : refusal
 }

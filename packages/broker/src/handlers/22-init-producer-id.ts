@@ -39,8 +39,8 @@ async function beginTransactions(
     access.rights.require('TWO_PHASE_COMMIT', 'TRANSACTIONAL_ID', transactionalId)
     if (!broker.config.transactionTwoPhaseCommitEnable) return failure(errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
   }
-  // As in Kafka 4.3, a two-phase transaction may stay open until the external system decides, but a restarted producer
-  // cannot resume a prepared transaction (KIP-939).
+  // `keepPreparedTxn` is not supported. As in Kafka 4.3, a two-phase transaction may stay open until the external
+  // system decides, but a restarted producer cannot resume a prepared transaction (KIP-939).
   if (keepPreparedTxn) return failure(errorCodes.UNSUPPORTED_VERSION)
   const expected = producerId === -1 ? undefined : { producerId, producerEpoch }
   const answer = await transactions.begin({ timeoutMs: enable2Pc ? 'unlimited' : timeoutMs, expected })

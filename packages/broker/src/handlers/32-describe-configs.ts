@@ -22,7 +22,8 @@ type Resource = DescribeConfigsRequest['resources'][number]
 type Result = DescribeConfigsResponse['results'][number]
 
 /**
- * The element limit when decoding Ottla's extension that asks for change times. Its only elements are tagged fields.
+ * The most elements to decode in the request's Ottla extension, which asks when each config was last changed. The
+ * extension's only elements are tagged fields.
  */
 const TAGS_MAX = 100
 
@@ -109,8 +110,8 @@ function settingsOf(resource: Resource, entries: Entries, context: NodeContext):
 }
 
 /**
- * Returns when a config's effective value was set. The value may be the resource's own, or inherited from a dynamic
- * broker config.
+ * Returns the time at which a config's effective value was set. The value may be the resource's own, or inherited from
+ * a dynamic broker config.
  */
 function timeOf({ synonyms: [inForce] }: DescribedSetting, resource: Resource, brokerId: number, times: SettingTimes) {
   switch (inForce?.source) {

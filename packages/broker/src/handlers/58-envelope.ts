@@ -18,7 +18,8 @@ export const handler = defineNodeHandler<EnvelopeRequest, EnvelopeResponse>({
     }
     const client = { principal: principalIn(requestPrincipal), clientHost }
     const running = context.runFor(client, requestData)
-    // Let the connection's next request start, because a broker forwards for many unrelated clients.
+    // Let the connection's next request start now, because a broker forwards requests of many unrelated clients over
+    // one connection.
     context.accepted()
     const { errorCode, response, reason } = await running
     if (errorCode === errorCodes.NOT_CONTROLLER) return { errorCode }

@@ -9,8 +9,9 @@ import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
 
 /**
- * The most regex steps for one id, since a single match cannot yield to the event loop. It equals the cost of the
- * largest pattern on the longest topic name.
+ * The most steps that the regex may take to match one transactional id. A limit is needed because a single match cannot
+ * yield to the event loop. It equals the cost of the largest allowed pattern on a string as long as the longest topic
+ * name.
  */
 const STEPS_PER_ID = 250 * MAX_PROGRAM_SIZE
 

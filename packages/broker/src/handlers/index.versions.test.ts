@@ -35,7 +35,7 @@ const ofMetadataLog = (partition: object) => ({
     },
   ],
 })
-/** Stale epochs, so that the responses name the leader and its address. */
+/** Raft requests with stale epochs, so that the responses name the leader and its address. */
 const quorumRequests: readonly (readonly [{ readonly key: number }, object])[] = [
   [messages.fetchApi, ofMetadataLog({ currentLeaderEpoch: 0, lastFetchedEpoch: 0, partitionMaxBytes: 1_000 })],
   [messages.voteApi, ofMetadataLog({ replicaId: 2 })],

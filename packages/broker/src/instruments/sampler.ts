@@ -9,8 +9,8 @@ export interface SamplerOptions {
 }
 
 /**
- * Creates a lifecycle part that repeats a disk or network measurement, with an interval after each. A failure is logged
- * and does not stop the loop.
+ * Creates a component, started and stopped with the node, that repeats a disk or network measurement and waits one
+ * interval after each. A failed measurement is logged and does not stop the loop.
  */
 export function sampler({ clock, logger }: Platform, options: SamplerOptions): Part {
   const { name, intervalMs, isFirstDelayed = false, measure } = options

@@ -14,7 +14,7 @@ interface NamedView extends View {
   readonly name: ObjectName
 }
 
-/** A sentinel label set for the series that sums all others. */
+/** A sentinel label set that identifies the extra series holding the sum of all other series of a metric. */
 const OF_SUM = Object.freeze({})
 
 /** Presents the metrics of a registry as Kafka's JMX MBeans. */

@@ -13,7 +13,10 @@ export interface JolokiaAgent {
 type JolokiaRequest = Readonly<Record<string, unknown>>
 
 const BULK_SIZE_MAX = 1_000
-/** The most MBeans that one bulk request may read. Its remaining requests are rejected. */
+/**
+ * The most MBeans that one Jolokia bulk request may read. Once it reaches the limit, the remaining requests in it are
+ * rejected.
+ */
 const BULK_OBJECTS_MAX = 200_000
 const NAME_LENGTH_MAX = 1_024
 

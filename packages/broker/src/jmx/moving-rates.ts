@@ -10,8 +10,8 @@ export interface RatedSample extends MetricSample {
 const SPANS_MS = [60_000, 300_000, 900_000]
 
 /**
- * Computes moving averages from the totals of one metric. They are updated only when read, so they cost nothing if no
- * tool reads them. The first reading is the mean since the start.
+ * Computes moving averages of the rate of one metric from its running totals. The averages are updated only when read,
+ * so they cost nothing if no tool reads them. The first reading returns the mean rate since the start.
  */
 export class MovingRates {
   readonly #startMs: number

@@ -42,7 +42,9 @@ export function matches(pattern: ObjectName, name: ObjectName): boolean {
   return keys.every((key) => Object.hasOwn(name.properties, key)) && mayMatch(pattern, name)
 }
 
-/** Whether a name whose tags are not known yet could match the pattern. */
+/**
+ * Whether an object name could match the pattern once its tags (the properties that come from metric labels) are added.
+ */
 export function mayMatch(pattern: ObjectName, { domain, properties }: ObjectName): boolean {
   const fits = ([key, value]: [string, string]) => matchesGlob(pattern.properties[key] ?? '*', value)
   return matchesGlob(pattern.domain, domain) && Object.entries(properties).every(fits)

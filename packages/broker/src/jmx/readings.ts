@@ -46,7 +46,10 @@ export class Distribution {
   }
 }
 
-/** Buckets with a smaller share of the weight are ignored, so that the maximum recovers from an old outlier. */
+/**
+ * A histogram bucket is ignored if its share of the recent observations is below this, so that an old outlier does not
+ * stay the maximum forever.
+ */
 const FADED_SHARE = 1e-6
 
 /**

@@ -32,8 +32,8 @@ export function viewsOf(definition: MetricDefinition): readonly View[] {
 }
 
 /**
- * Builds the default view of a metric. A lowercase type marks one of Kafka's newer metrics, whose `name` is an
- * attribute. Older metrics have one MBean each.
+ * Builds the default JMX view of a metric. If the `type` in its Kafka name is lowercase, it is one of Kafka's newer
+ * metrics, for which `name` is an attribute of a shared MBean. Older metrics have one MBean each.
  */
 function plainView({ kind, unit }: MetricDefinition, kafkaName: string): View {
   const [, object, attribute] = /^(.*:type=[a-z][^,]*),name=(.*)$/.exec(kafkaName) ?? []
@@ -143,8 +143,8 @@ function oneSeriesView(object: string, label: string, wanted: string): View {
 }
 
 /**
- * Builds a view with a string attribute. Prometheus has strings only in labels, so the value comes from the series that
- * equals 1.
+ * Builds a view with a string attribute. Prometheus metrics hold strings only in labels, so the attribute's value is
+ * the given label of the series whose value is 1.
  */
 function labelView(object: string, attribute: string, label: string): View {
   return {
@@ -159,7 +159,10 @@ function withDashedFeature(plain: View): View[] {
   return [{ ...plain, tags: (labels) => ({ 'feature-name': labels.feature_name!.replaceAll('.', '-') }) }]
 }
 
-/** Reports the event loop's idle ratio for each of Kafka's thread pools, whose work it does. */
+/**
+ * Reports the event loop's idle ratio as the idle ratio of each of Kafka's thread pools, because the event loop does
+ * the work of all of them.
+ */
 function idleViews(plain: View): View[] {
   const attributes = rateAs('Value')
   return [

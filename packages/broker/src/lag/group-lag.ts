@@ -19,7 +19,7 @@ export interface PartitionLag {
   readonly partition: number
   readonly committedOffset: number
   readonly records: number
-  /** The lag without records that have already been deleted. */
+  /** The lag in records, not counting records that have already been deleted. */
   readonly readableRecords: number
   /** Age of the oldest record that the group has not committed. */
   readonly seconds: number
@@ -46,7 +46,7 @@ interface Position {
   readonly groupId: string
   readonly offset: number
   readonly followed: Followed
-  /** The last measurement round that saw this position. */
+  /** The number of the last lag measurement in which the group still had this committed offset. */
   round: number
   /** False if the group's members no longer subscribe to the topic. */
   isRead: boolean
@@ -56,9 +56,15 @@ interface Position {
   lastRead: { readonly atMs: number; readonly timestampMs: number | undefined } | undefined
 }
 
-/** The most log reads in one measurement, each of one batch. The positions that have waited longest are read first. */
+/**
+ * The most log reads in one lag measurement. Each read fetches one batch. The committed offsets that have waited
+ * longest for a read go first.
+ */
 const READS_MAX = 100
-/** The most end offsets kept for all partitions together, and below, the minimum kept per partition. */
+/**
+ * `ENDS_MAX` limits the past end offsets that are kept for all partitions together. Each partition keeps at least
+ * `ENDS_OF_PARTITION_MIN` of them.
+ */
 const ENDS_MAX = 100_000
 const ENDS_OF_PARTITION_MIN = 3
 
@@ -124,8 +130,8 @@ export class GroupLag {
   }
 
   /**
-   * Groups the tracked partitions by leader. First drops the positions that this round did not see, and partitions that
-   * have none left.
+   * Groups the tracked partitions by leader. First drops the committed offsets that the current measurement did not
+   * see, and the partitions that then have no committed offset.
    */
   async #followedByLeader(): Promise<Map<number, Followed[]>> {
     const byLeader = new Map<number, Followed[]>()
@@ -210,8 +216,9 @@ function firstUnread({ offset, next, followed }: Position): number {
 }
 
 /**
- * Whether the log must be read: either the offset is older than the end offset history, or it is not advancing and only
- * markers may be left.
+ * Whether the group's first unread record must be read from the log. That is the case if it is older than the recorded
+ * history of end offsets, so its age is unknown. It is also the case if the committed offset is not advancing, because
+ * only transaction markers may be left.
  */
 function needsRead(position: Position): boolean {
   const { ends } = position.followed

@@ -24,7 +24,10 @@ export interface LagReader {
 }
 
 const SAVE_EVERY_MS = 300_000
-/** The save interval while no value changes. A crash then loses only the evidence that the values stayed the same. */
+/**
+ * How often the lag history is saved while no value changes. The interval can be long, because a crash then loses only
+ * the record that the values stayed the same.
+ */
 const SAVE_UNCHANGED_EVERY_MS = 3_600_000
 /**
  * The name of the series for all groups. Other series are named "TOPIC GROUP", which is unambiguous because topic names

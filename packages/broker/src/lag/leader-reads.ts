@@ -27,10 +27,16 @@ export interface LeaderReadsOptions {
   readonly logger: Logger
 }
 
-/** Enough for a few dozen transaction markers. A larger first batch is still returned in full. */
+/**
+ * How many bytes to read when looking for the next record: enough to skip a few dozen transaction markers. A larger
+ * first batch is still returned in full.
+ */
 const READ_BYTES = 4_096
 const AS_CONSUMER = -1
-/** How long an unauthorized topic is skipped, because each denial is logged on the leader. */
+/**
+ * How long a topic is skipped after its leader denied this broker access. The backoff is long because the leader logs
+ * each denial.
+ */
 const REFUSED_PAUSE_MS = 300_000
 
 /**

@@ -8,8 +8,8 @@ import { GroupLag, type GroupLagOptions, type PartitionLag } from './group-lag.t
 const keyOf = (groupId: string, topic: string, partition: number) => `${topic}/${partition} ${groupId}`
 
 /**
- * Measures the lag of share groups, as DescribeShareGroupOffsets reports it. The age is that of the record at the start
- * offset.
+ * Measures the lag of share groups, as DescribeShareGroupOffsets reports it. The lag in seconds is the age of the
+ * record at the share partition's start offset.
  */
 export class ShareLag {
   readonly #shares: ShareHost
@@ -27,8 +27,8 @@ export class ShareLag {
     for (const groupId of groupIds) {
       const offsets = await outcomeOf(this.#offsetsOf(groupId))
       if (offsets instanceof KafkaError) {
-        // Stop here, because every other group would wait just as long for the unavailable coordinator. Their series
-        // get a gap.
+        // Stop here, because every other group would wait just as long for the unavailable coordinator. The lag series
+        // of those groups get a gap.
         if (offsets.retriable) break
         // The error affects only this group, for example because it was deleted.
         continue

@@ -34,8 +34,8 @@ export function healthOf({ state, brokerId, image, knowsController, storageFailu
 const NAMED_PARTITIONS_MAX = 3
 
 /**
- * A node is in sync when it is ready, has the committed metadata, and is in the ISR of its partitions. The result depends on no other
- * node's replicas, so the survivors of a lost node are in sync.
+ * Computes whether a node is in sync: it is ready, has the committed metadata, and is in the ISR of its partitions. The
+ * result does not depend on other nodes' replicas, so when a node is lost, the remaining nodes still count as in sync.
  */
 export function syncHealthOf(facts: NodeFacts, isLogCaughtUp: boolean): Health {
   const reasons = [...healthOf(facts).reasons]
@@ -52,8 +52,8 @@ function findLaggingPartitions(image: MetadataImage, brokerId: number): string[]
   const lagging: string[] = []
   for (const { name, partitions } of image.topicsByName.values()) {
     for (const [index, { leader, replicas, isr, addingReplicas }] of partitions.entries()) {
-      // A leaderless partition has nothing to catch up with. A replica that a reassignment is still adding protects no
-      // data yet.
+      // Skip a leaderless partition, which has no leader to catch up with. Also skip a replica that a reassignment is
+      // still adding, because no data depends on it yet.
       if (leader === -1 || addingReplicas.includes(brokerId)) continue
       if (replicas.includes(brokerId) && !isr.includes(brokerId)) lagging.push(`${name}-${index}`)
     }

@@ -206,7 +206,10 @@ export const connectionGauges: ReadMetrics<ObservedCluster> = {
   },
 }
 
-/** Limits the series to the most common software names, because clients choose them. */
+/**
+ * The most client software names that get their own metric series. Only the most common names are kept, because clients
+ * can send any name.
+ */
 const SOFTWARE_SERIES_MAX = 200
 
 function bySoftware(connections: readonly Connection[]): MetricSeries[] {

@@ -12,7 +12,10 @@ import type { TelemetrySink } from '../telemetry/telemetry-sink.ts'
 export interface BrokerOptions {
   readonly platform: Platform
   readonly config: BrokerConfig
-  /** Whether to format the log directories or fail if none has a `meta.properties`. `npm start` formats them. */
+  /**
+   * What to do if no log directory has a `meta.properties` file: format the directories, or fail to start. `npm start`
+   * formats them.
+   */
   readonly unformatted: 'format' | 'refuse'
   /** The cluster id that the log directories must have, or are formatted with. If absent, any stored id is accepted. */
   readonly clusterId?: string
@@ -22,7 +25,10 @@ export interface BrokerOptions {
   readonly workers?: Workers
   /** The buffer pool for large requests and responses. Tests pass one that overwrites released buffers. */
   readonly pool?: MemoryPool
-  /** Replaces the route to the transaction coordinator for verification. Simulations use it to add network delays. */
+  /**
+   * Wraps the requests with which this broker asks the transaction coordinator to verify partitions. Simulations use it
+   * to add network delays.
+   */
   readonly admission?: (local: TransactionAdmission) => TransactionAdmission
   /** Decides what clients may do. If `authorizer.class.name` is set too, the ACLs must also allow a request. */
   readonly authorizer?: Authorizer | AuthorizeFunction
@@ -39,8 +45,8 @@ export interface BrokerOptions {
    */
   readonly detailedMetrics?: boolean
   /**
-   * If false, the lag history is kept only when `group.lag.history.enable` is set explicitly. Test brokers use this to
-   * avoid background requests.
+   * If false, the consumer lag history is kept only when `group.lag.history.enable` is set explicitly. Test brokers use
+   * this to avoid background requests.
    */
   readonly lagHistoryByDefault?: boolean
   /** Receives the metrics that clients push, and sampled requests. */

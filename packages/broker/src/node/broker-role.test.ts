@@ -30,7 +30,7 @@ test('a broker that stops while it creates logs reports no error, and has them a
 
 test('acks=all and DeleteRecords complete when the session of the only follower expires', async () => {
   const world = new World('a follower is fenced')
-  // With this setting, the periodic ISR check comes too late to complete the requests.
+  // With this long lag time, the periodic ISR check comes too late to complete the waiting requests.
   const settings = { 'replica.lag.time.max.ms': '600000' }
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [9], brokerIds: [1, 2], settings })
   await world.run(async () => {

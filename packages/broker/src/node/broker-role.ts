@@ -143,7 +143,10 @@ export class BrokerRole {
     return this.#registration?.brokerEpoch ?? -1
   }
 
-  /** The lifecycle parts in start order. Requests are not handled until `serve` is called. */
+  /**
+   * The components of the broker role, in the order in which they start. Requests are not handled until `serve` is
+   * called.
+   */
   get lifecycle(): readonly Part[] {
     return [
       {
@@ -152,8 +155,8 @@ export class BrokerRole {
         stop: async () => this.#listeners?.stop(),
       },
       {
-        // Register before opening replicas, so that their roles come from metadata at least as new as this broker's
-        // previous run.
+        // Register with the controller before opening replicas, so that they become leaders or followers based on
+        // metadata that is at least as new as what this broker saw in its previous run.
         name: 'registration',
         start: () => this.#register(),
         stop: async () => this.#registration?.stop(),
@@ -190,8 +193,8 @@ export class BrokerRole {
   }
 
   /**
-   * Registers partition and group metrics, and returns the lag measurement part. Call it after the `lifecycle` parts
-   * have started.
+   * Registers partition and group metrics, and returns the component that measures consumer lag. Call it after the
+   * components in `lifecycle` have started.
    */
   monitoring(): Part {
     if (this.#parts.monitor.isDetailed) {
@@ -278,8 +281,9 @@ export class BrokerRole {
   }
 
   /**
-   * Makes leaders stop waiting for a follower as soon as it is fenced. Leaders read the published image, which changes
-   * only after `#apply`, so this needs its own listener. Returns the function that removes the listener.
+   * Makes partition leaders stop waiting for a follower as soon as its broker is fenced. This needs its own metadata
+   * listener, because leaders read broker states from the published image, which changes only after `#apply` has
+   * finished. Returns the function that removes the listener.
    */
   #watchBrokers(): () => void {
     const { metadata } = this.#cluster
@@ -300,8 +304,8 @@ export class BrokerRole {
     }
     await replicaMetadata.applyDelta(next, changes)
     this.#fetchers.closeUnused()
-    // With one log directory, the controller can place new replicas itself. A report is still needed when directory ids
-    // are first enabled.
+    // Report the log directories of new replicas only if this broker has several directories: with one, the controller
+    // can assign it without a report. A report is also needed when directory ids are first enabled.
     const isNew = hasDirectories(next.features) && !hasDirectories(changes.base.features)
     const isUnknown = this.#logs.directories.length > 1 && changes.changedPartitions.size > 0
     if (isNew || isUnknown) this.#directoryReporter?.check(next)
@@ -369,7 +373,7 @@ export class BrokerRole {
     try {
       this.#registration = await unlessStopped(registering, this.#parts.options.stopSignal)
     } catch (error) {
-      // The registration may still succeed later, and must then be stopped.
+      // The start was aborted, but the broker's registration may still succeed later. If it does, stop it.
       registering.then(
         (late) => late.stop(),
         () => undefined,
@@ -483,8 +487,8 @@ export class BrokerRole {
   }
 
   /**
-   * Stops the node if a failed directory cannot be reported. Otherwise its partitions would keep a leader that cannot
-   * serve them.
+   * Stops the node if a failed log directory cannot be reported to the controller. Otherwise the directory's partitions
+   * would keep a leader that cannot serve them.
    */
   #onDirectoryReportTimeout(id: Uuid): void {
     const path = this.#logs.directories.find((directory) => directory.id === id)?.path

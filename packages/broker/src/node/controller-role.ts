@@ -187,8 +187,8 @@ export class ControllerRole implements Cluster {
   }
 
   /**
-   * Starts serving, unless the metadata has ACLs that no authorizer enforces. That would admit every client that can
-   * reach the listener.
+   * Starts serving requests, unless the metadata has ACLs and no authorizer is configured to enforce them. Serving in
+   * that case would admit every client that can reach the listener.
    */
   async #serve(): Promise<void> {
     const { authorizer, config, platform } = this.#parts.options

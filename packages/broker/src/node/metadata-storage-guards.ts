@@ -6,7 +6,10 @@ import type { Cluster } from './cluster.ts'
 
 /** How long a start tolerates a full disk, in case another process is about to delete a file. */
 const START_GRACE_MS = 10_000
-/** How long writes must fail before the broker is suspended. A single failed write must not move all leaders. */
+/**
+ * How long writes to the metadata log must keep failing before the broker is suspended. A single failed write must not
+ * move all its partition leaderships.
+ */
 const SUSPEND_AFTER_MS = 2_000
 const PROBE_INTERVAL_MS = 1_000
 const PROBE_FILE = '.space-probe'
@@ -33,12 +36,12 @@ export interface SuspensionOptions {
 }
 
 /**
- * Suspends a broker that cannot store metadata. Its stale image would keep naming it as leader and coordinator, so it
- * closes its connections and asks to be fenced. To clients and other brokers it is down. Retention keeps running and
- * may free space.
+ * Suspends a broker that cannot store metadata. Its stale metadata image would keep naming it as leader and
+ * coordinator, so it closes its connections and asks to be fenced. To clients and other brokers it is down. Retention
+ * keeps running and may free space.
  *
- * The broker resumes once its own image shows it as fenced, because that image no longer claims any leadership that has
- * moved. Returns the function that stops watching.
+ * The broker resumes once its own image shows it as fenced, because that image no longer names it as the leader of
+ * partitions that have moved. Returns the function that stops watching.
  */
 export function suspendWithoutStorage(options: SuspensionOptions): () => void {
   const { storage, cluster, logger, brokerId, server, registration } = options
@@ -67,8 +70,9 @@ export function suspendWithoutStorage(options: SuspensionOptions): () => void {
 }
 
 /**
- * Detects when a full disk has space again by writing a small file. The only voter drops a change that it cannot write,
- * so it has no retry that would succeed. Without the probe it would stay unready and receive no further requests.
+ * Detects when a full metadata disk has space again, by writing a small file. This is needed on a quorum's only voter,
+ * which drops a change that it cannot write instead of retrying it. Without the probe, no write would ever succeed,
+ * because the node would stay unready and receive no further requests.
  */
 export function probeForRoom(storage: MetadataStorage, logs: LogManager, isOnlyVoter: () => boolean): Part {
   const { disk } = logs

@@ -11,7 +11,10 @@ import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 const settings = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'allow.everyone.if.no.acl.found': 'true' }
 const { NONE, TOPIC_AUTHORIZATION_FAILED, INVALID_REQUEST, POLICY_VIOLATION } = errorCodes
 
-/** Builds an ACL that lets the test client read the topic, which removes its other permissions on that topic. */
+/**
+ * Builds an ACL that lets the test client read the topic. Once the topic has an ACL, the client loses its other
+ * permissions on it.
+ */
 function readOnly(resourceName: string) {
   return { resourceType: 2, resourceName, principal: 'User:ANONYMOUS', host: '*', operation: 3, permissionType: 3 }
 }

@@ -47,8 +47,8 @@ export async function openFolders(
     directories,
     nodeId,
     clusterId,
-    // Once there is a metadata log, an unformatted directory is an unmounted disk or a new one. The operator must
-    // format it explicitly.
+    // If a metadata log already exists, an unformatted directory is either an unmounted disk or a new one. The operator
+    // must format it explicitly.
     unformatted: (await disk.stat(`${metadataLogDir}/${METADATA_FOLDER}`)) === undefined ? unformatted : 'refuse',
     config: storageConfigOf(config),
     onDirectoryFailure(directory) {

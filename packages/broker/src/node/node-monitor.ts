@@ -97,7 +97,7 @@ export class NodeMonitor {
     }
   }
 
-  /** Registers the node's metrics, and returns the lifecycle parts that start last and stop first. */
+  /** Registers the node's metrics, and returns the monitoring components, which start last and stop first. */
   watch({ cluster, servers, logs }: StartedNode): Part[] {
     const { platform, config } = this.#options
     const { metadata } = cluster

@@ -12,8 +12,8 @@ import type { Cluster } from './cluster.ts'
 import type { NodeParts } from './node-parts.ts'
 
 /**
- * The cluster access of a broker-only node: an observer copy of the metadata log, and a channel to the active
- * controller.
+ * How a broker-only node reaches the cluster: it replicates the metadata log as a Raft observer, and has a channel to
+ * the active controller.
  */
 export class ObserverRole implements Cluster {
   readonly controller: Controller

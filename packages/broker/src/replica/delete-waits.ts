@@ -26,8 +26,8 @@ export class DeleteWaits {
   }
 
   /**
-   * Adds a wait that `settle` or `fail` resolves. On a timeout it resolves with REQUEST_TIMED_OUT and the initial low
-   * watermark.
+   * Adds a waiting DeleteRecords request, which `settle` or `fail` completes. On a timeout, it completes with
+   * REQUEST_TIMED_OUT and the low watermark from when the wait began.
    */
   add(offset: number, lowWatermark: number, timeoutMs: number): Promise<DeleteRecordsResult> {
     return new Promise((resolve) => {

@@ -1,8 +1,8 @@
 import type { Uuid } from '@ottla/protocol'
 
 /**
- * Identifies a partition in a Fetch: by topic name before version 13, and by topic id from then on. The unused field is
- * empty.
+ * Identifies a partition in a Fetch: by topic name before version 13, and by topic id from then on. Whichever of the
+ * two fields is unused is empty.
  */
 export interface TargetKey {
   readonly topic: string
@@ -44,7 +44,10 @@ export class SessionPartition {
     this.target = target
   }
 
-  /** Records a response. Returns true if it has records, an error or changed offsets, and so must be sent. */
+  /**
+   * Records this partition's result in a fetch response. Returns true if the result has records, an error or changed
+   * offsets, and so must be sent.
+   */
   note(summary: PartitionSummary): boolean {
     const hasChanged =
       summary.hasRecords ||

@@ -131,8 +131,9 @@ export class FetchSessions {
   }
 
   /**
-   * Frees a cache slot if needed, and returns whether there is one. A long-idle session is evicted first. Otherwise a
-   * consumer's session yields to a follower's, and a session past the minimum age yields to one with more partitions.
+   * Frees a slot in the session cache if needed, and returns whether a slot is free. A session that has been idle for
+   * long is evicted first. Otherwise, a consumer's session is evicted for a follower's, and a session past the minimum
+   * age is evicted for one with more partitions.
    */
   #makeRoom(isFollower: boolean, partitionCount: number, nowMs: number): boolean {
     if (this.#slotCount <= 0) return false
@@ -213,13 +214,16 @@ const FULL_EPOCH = 0
 const FINAL_EPOCH = -1
 const EPOCH_MAX = 0x7fffffff
 /**
- * The partition limit for all sessions together. Sessions also hold nonexistent partitions, and report them in every
- * response.
+ * The most partitions that all fetch sessions together may hold, or twice as many when a follower adds them. The count
+ * includes partitions that do not exist, because sessions keep those too and report them in every response.
  */
 const PARTITIONS_MAX = 500_000
 const EVICTION_MS = 120_000
 
-/** Followers may exceed the limit, so that consumers cannot force replication into full fetches. */
+/**
+ * Returns the limit on partitions in all fetch sessions. Followers get a higher limit than consumers, so that consumers
+ * cannot force replication into full fetches.
+ */
 function partitionLimit(isFollower: boolean): number {
   return isFollower ? 2 * PARTITIONS_MAX : PARTITIONS_MAX
 }

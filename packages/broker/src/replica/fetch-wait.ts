@@ -3,12 +3,12 @@ import type { ReadLimit } from '@ottla/storage'
 import type { Partition, PartitionWatcher } from './partition.ts'
 
 /**
- * A fetch that is waiting for `minBytes`. It ends when enough bytes have arrived, a partition changes, it times out, or
- * its connection cancels it. Each append only updates a counter and does not read the log.
+ * A fetch that is waiting for `minBytes`. The wait ends when enough bytes have arrived, a partition changes, it times
+ * out, or its connection cancels it. Each append only updates a byte counter and does not read the log.
  *
- * A read_committed fetch waits for the last stable offset. While that equals the high watermark, the same counter
- * works. Bytes behind an open transaction are not counted, so when the last stable offset advances, the wait ends with
- * `needsRecheck` and the fetch must read again.
+ * A read_committed fetch waits for the last stable offset, and uses the same counter while that offset equals the high
+ * watermark. Bytes after the start of an open transaction are not counted. In that case the wait ends with
+ * `needsRecheck` when the last stable offset advances, and the fetch must read again.
  */
 export class FetchWait implements PartitionWatcher {
   readonly ownerId: number
@@ -65,7 +65,8 @@ export class FetchWait implements PartitionWatcher {
   }
 
   /**
-   * Whether an open transaction makes the new bytes uncountable. Ends the wait if the last stable offset has advanced.
+   * Whether an open transaction holds the last stable offset back, so that new bytes cannot be counted as readable.
+   * Also ends the wait if the last stable offset has advanced.
    */
   #isHeldBack(partition: Partition, { stableOffsets, heldBack }: CommittedView): boolean {
     const { lastStableOffset, highWatermark } = partition.log

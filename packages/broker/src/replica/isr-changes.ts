@@ -15,7 +15,7 @@ export interface IsrChangesOptions {
   readonly logger: Logger
   readonly brokerId: number
   readonly brokerEpoch: () => number
-  /** `replica.lag.time.max.ms` */
+  /** The time that a follower may lag before it is removed from the ISR (`replica.lag.time.max.ms`). */
   readonly lagMaxMs: number
   readonly counters: Pick<ReplicationCounters, 'isrShrinks' | 'isrExpands' | 'isrUpdatesFailed'>
   /** All partitions on this broker. */

@@ -37,7 +37,10 @@ interface Follower {
 /** An ISR that the leader has asked the controller to set. */
 export interface IsrProposal {
   readonly leaderEpoch: number
-  /** The partition epoch that the proposal is based on. Any newer epoch settles the proposal. */
+  /**
+   * The partition epoch that the proposal is based on. Metadata with a newer partition epoch ends the proposal, whether
+   * or not the controller applied it.
+   */
   readonly partitionEpoch: number
   readonly isr: readonly { readonly brokerId: number; readonly brokerEpoch: number }[]
   /** Whether the proposal removes replicas rather than adding one. */
@@ -49,7 +52,7 @@ export interface LeaderStateOptions {
   readonly image: PartitionImage
   readonly brokers: BrokerStates
   readonly nowMs: () => number
-  /** `replica.lag.time.max.ms` */
+  /** The time that a follower may lag before it is removed from the ISR (`replica.lag.time.max.ms`). */
   readonly lagMaxMs: number
 }
 
@@ -131,9 +134,9 @@ export class LeaderState {
   }
 
   /**
-   * Returns the highest possible high watermark, or -1 until every in-sync follower has fetched in this epoch. It also
-   * waits for a caught-up follower that is about to join the ISR, which under steady load would otherwise always stay a
-   * few records behind.
+   * Returns the offset to which the high watermark may advance, or -1 until every in-sync follower has fetched in this
+   * epoch. A caught-up follower that is about to join the ISR also holds this offset back. Otherwise, under steady
+   * load, that follower would always stay a few records behind the high watermark and never join.
    */
   committedOffset(logEndOffset: number): number {
     let committed = logEndOffset

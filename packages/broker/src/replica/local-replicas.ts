@@ -39,7 +39,7 @@ export class LocalReplicas implements Replicas {
   readonly #reads: PartitionReads
   readonly #waits = new Map<number, Set<FetchWait>>()
 
-  /** Produced records stay in their request buffers, which are later returned to `pool`. */
+  /** Produced records are not copied: they stay in their request buffers, which are later returned to `pool`. */
   constructor(options: {
     clock: Clock
     logs: LogManager
@@ -292,7 +292,8 @@ export class LocalReplicas implements Replicas {
       const found = this.get(topicId, partition)
       if (found === undefined) return Promise.resolve(false)
       partitions.push({ partition: found, maxBytes })
-      // A partition that was read first may have received records while the others were read from disk.
+      // Do not wait if a partition's end offset has changed: a partition that was read first may have received records
+      // while the others were read from disk.
       const endOffset = endOffsetFor(found.log, limit)
       const isChanged = endOffset !== results[partitions.length - 1]!.endOffset
       if (isChanged && fetchOffset <= endOffset) return Promise.resolve(false)

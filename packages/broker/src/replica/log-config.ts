@@ -46,8 +46,8 @@ export function logConfigOf(topic: TopicConfig): LogConfig {
 }
 
 /**
- * Logs recovered concurrently per configured thread. A Kafka thread blocks on the disk, whereas Ottla overlaps those
- * waits.
+ * The number of logs that are recovered concurrently for each configured recovery thread. A Kafka thread blocks on the
+ * disk, whereas Ottla overlaps those waits.
  */
 const LOGS_PER_RECOVERY_THREAD = 8
 

@@ -35,8 +35,8 @@ export class PartitionReads {
   }
 
   /**
-   * Records a follower's fetch offsets. This happens only once, when the request arrives: by the end of a wait, the
-   * follower may have lost records and sent a lower offset.
+   * Records a follower's fetch offsets. This is done only when the request arrives, not again after it has waited: by
+   * then, the follower may have lost records and sent a lower offset in a newer request.
    */
   noteFollower({ partitions, reader }: FetchFromReplicas): void {
     if (reader.kind !== 'follower') return
@@ -52,7 +52,8 @@ export class PartitionReads {
     const round: ReadRound = { results: [], sizeBytes: 0, grantedBytes: 0, hasEarlyResult: false, hasMore: false }
     const read = this.#readFrom(request, 0, round)
     if (!(read instanceof Promise)) return read
-    // Release the grants, because from here on the response's own memory is counted.
+    // Release the memory that was reserved for the disk reads, because from here on it is counted as part of the
+    // response.
     return read.finally(() => this.#options.memory.releaseWhole(round.grantedBytes))
   }
 
@@ -118,8 +119,8 @@ export class PartitionReads {
         round.hasEarlyResult = true
         round.results[each.index] = late
       }
-      // If nothing was read, the next partition must be allowed an oversized first batch. Repeat the reads one at a
-      // time.
+      // If these concurrent reads returned nothing, a later partition is the first with records and must be allowed a
+      // batch above the size limit. Repeat the reads one at a time.
       const needsSerialReads = round.sizeBytes === 0 && togetherMax > 1 && index > start + 1
       return needsSerialReads ? this.#readFrom(request, start, round, 1) : this.#readFrom(request, index, round)
     })
@@ -150,8 +151,9 @@ export class PartitionReads {
       this.#options.counters?.bytesOut.add(read.sizeBytes)
       if (partition.isThrottledFor(reader.brokerId)) this.#options.leaderQuota?.record(read.sizeBytes)
     }
-    // A follower deletes everything below the log start offset that it receives. For a tiered log, that would include
-    // the leader epochs of the remote part.
+    // Send a follower the start offset of all retained records, including those in remote storage. A follower deletes
+    // everything below the log start offset that it receives, and for a tiered log it would otherwise lose the leader
+    // epochs of the remote part.
     const startOffset =
       reader.kind === 'follower' ? Math.min(read.logStartOffset, partition.log.retainedStartOffset) : undefined
     round.results[index] = new FetchedRecords(read, partition.leaderEpoch, readLimitOf(reader), startOffset)

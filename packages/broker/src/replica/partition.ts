@@ -10,14 +10,17 @@ import type { DeleteRecordsResult, ProduceResult } from './replicas.ts'
 import { isThrottled } from './replication-quota.ts'
 
 /**
- * How long a resigned leader waits before it follows or resigns again. It is longer than producers need to find the new
- * leader, and limits retries if the controller rejects the resignation.
+ * How long a leader that has resigned waits before it starts to follow or tries to resign again. The time is longer
+ * than producers need to find the new leader. It also limits retries if the controller rejects the resignation.
  */
 const RESIGN_BACKOFF_MS = 10_000
 
 /** Receives a partition's notifications while a fetch waits on it. */
 export interface PartitionWatcher {
-  /** Called when about `sizeBytes` more are readable below the watched limit. */
+  /**
+   * Called when about `sizeBytes` more bytes have become readable below the offset that the fetch waits on, such as the
+   * high watermark.
+   */
   onNewBytes(partition: Partition, sizeBytes: number): void
   /** Called when the partition is moved, deleted or gets a new leader, which invalidates earlier reads. */
   onChanged(partition: Partition): void
@@ -32,7 +35,7 @@ export interface PartitionSettings {
 
 /** A leader's access to broker state and to ISR changes. */
 export interface InSyncReplicas extends BrokerStates {
-  /** `replica.lag.time.max.ms` */
+  /** The time that a follower may lag before it is removed from the ISR (`replica.lag.time.max.ms`). */
   readonly lagMaxMs: number
   /**
    * Sends a proposal to the controller. Success shows up as newer metadata. On failure, `onProposalRejected` is called.
@@ -108,8 +111,9 @@ export class Partition {
   }
 
   /**
-   * The remaining time before a resigned leader starts to follow. If it fetched immediately, it would rejoin the ISR
-   * before the next write, and then block acks=all for the whole lag time.
+   * The remaining time before a leader that has resigned starts to follow. If it fetched immediately, it would rejoin
+   * the ISR before the next write. If it then failed to store that write, it would block acks=all for all of
+   * `replica.lag.time.max.ms`.
    */
   get backoffRemainingMs(): number {
     return Math.max(0, this.#backoffUntilMs - this.#clock.monotonicMs())
@@ -236,8 +240,8 @@ export class Partition {
   }
 
   /**
-   * Whether a broker has a follower replica of this partition. An old broker epoch does not count, because that process
-   * cannot know which records the restarted broker has lost.
+   * Whether a broker has a follower replica of this partition. Returns false for an old broker epoch: such a fetch
+   * comes from the broker's previous process, which cannot know which records were lost in the restart.
    */
   hasFollower(brokerId: number, brokerEpoch: number): boolean {
     if (this.#leading?.hasFollower(brokerId) !== true) return false
@@ -281,7 +285,7 @@ export class Partition {
     this.#advanceHighWatermark(leading)
   }
 
-  /** Whether a proposal is still pending, that is, no newer metadata has settled it. */
+  /** Whether an ISR proposal is still pending, that is, no metadata with a newer partition epoch has arrived. */
   isOpen(proposal: IsrProposal): boolean {
     return !this.#isGone && this.#leading?.proposal === proposal
   }
@@ -357,15 +361,17 @@ export class Partition {
     // Record the epoch even if it never gets a record, because followers and consumers ask for its end offset
     // (KIP-101).
     log.beginLeaderEpoch(image.leaderEpoch)
-    // Uncommitted records from an earlier leader may not have been counted, but consumers must still be notified when
-    // they commit. Conversely, bytes that were counted may have been truncated since.
+    // Correct the count of uncommitted bytes. It must be above 0 if an earlier leader left uncommitted records, even if
+    // they were never counted, so that consumers are notified when they commit. It must be 0 if the counted bytes have
+    // since been truncated.
     this.#uncommittedBytes = log.logEndOffset > log.highWatermark ? Math.max(1, this.#uncommittedBytes) : 0
   }
 
   #onAppended(lastOffset: number, sizeBytes: number): void {
     this.#notifyNewBytes(this.#followers, sizeBytes)
     if (this.#leading !== undefined) this.#advanceHighWatermark(this.#leading)
-    // One disk write can complete several appends, and the first of them advances the high watermark for all.
+    // These records may already be committed: one disk write can complete several appends, and the first of them
+    // advances the high watermark for all.
     if (this.log.highWatermark > lastOffset) this.#notifyNewBytes(this.#consumers, sizeBytes)
     else this.#uncommittedBytes += sizeBytes
   }
@@ -395,8 +401,8 @@ export class Partition {
   }
 
   #advanceHighWatermark(leading: LeaderState): void {
-    // The high watermark does not advance below the minimum ISR, so that a replica that then leaves the ISR has every
-    // record that consumers have seen (KIP-966).
+    // The high watermark does not advance while the ISR is smaller than `min.insync.replicas`. A replica that leaves
+    // the ISR during that time therefore has every record that consumers have seen (KIP-966).
     if (!leading.hasEnoughReplicas(this.#settings.minInsyncReplicas)) return
     if (this.#moveHighWatermark(leading.committedOffset(this.log.logEndOffset))) {
       this.#produceWaits.settle(this.log.highWatermark)

@@ -177,8 +177,8 @@ export class ReplicaMetadata {
     this.#resignedEpochs.set(key, partitionEpoch)
     const isOpen = () => this.#image?.topicsById.get(topicId)?.partitions[partition]?.partitionEpoch === partitionEpoch
     const members = others.map((id) => ({ brokerId: id, brokerEpoch: inSync.epochOf(id) }))
-    // Ignore a rejection, which Kafka's controllers always send. The resignation is not repeated within a partition
-    // epoch.
+    // Ignore a rejection: Apache Kafka's controllers always reject a leader's proposal to leave the ISR. The
+    // resignation is not repeated within a partition epoch.
     const proposer = { topic, topicId, partition, isOpen, onProposalRejected() {} }
     inSync.propose(proposer, { leaderEpoch, partitionEpoch, isr: members, isShrink: true })
   }
@@ -205,14 +205,16 @@ export class ReplicaMetadata {
       await logs.deleteLog(topicId, number)
     } catch (error) {
       if (!(error instanceof StorageError)) throw error
-      // When the directory is readable again, the log is not in the metadata and is set aside as a stray.
+      // Only log the failure. When the directory is readable again, the log is found to be missing from the metadata
+      // and is set aside as a stray log.
       logger.error({ topicId, partition: number, error }, 'cannot remove the log of a deleted partition')
     }
   }
 
   /**
-   * Sets aside the logs that are not in the metadata. A crash may have interrupted their deletion, but the metadata log
-   * may also have been lost, and then they are the only copy. So none is deleted.
+   * Sets aside the logs that are not in the metadata, without deleting them. A crash may have interrupted their
+   * deletion. But it is also possible that the metadata log was lost, and then these logs are the only copy of their
+   * records.
    */
   async #setStraysAside(image: MetadataImage): Promise<void> {
     const { logs, brokerId } = this.#options
@@ -231,8 +233,8 @@ export class ReplicaMetadata {
 
 /**
  * Infers the topic id of a partition directory that has lost its `partition.metadata`. Returns `undefined` if the
- * metadata assigns the replica to another log directory of this broker, since this one may be left from a deleted topic
- * of the same name.
+ * metadata assigns the replica to another log directory of this broker, since the partition directory may then be left
+ * over from a deleted topic of the same name.
  */
 export function topicIdOfReplica(
   image: MetadataImage,

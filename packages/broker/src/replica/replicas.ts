@@ -9,9 +9,10 @@ import type { Reader } from './reader.ts'
  */
 export interface Replicas {
   /**
-   * Returns a guard to get before asking the transaction coordinator about a batch. `produce` takes the guard, and
-   * rejects the batch if the transaction ended in between. `IN_OPEN_TRANSACTION` means that no verification is needed.
-   * It is synchronous because it runs for every transactional batch.
+   * Starts a transaction verification and returns its guard. Call it before asking the transaction coordinator about a
+   * batch, and pass the guard to `produce`, which rejects the batch if the transaction ended in between. Returns
+   * `IN_OPEN_TRANSACTION` if no verification is needed. The method is synchronous because it runs for every
+   * transactional batch.
    */
   beginVerification(partition: PartitionId, producer: VerifiedProducer): number
   /**
@@ -55,7 +56,7 @@ export interface ProducedRecords extends PartitionId {
 export interface ProduceToReplicas {
   readonly acks: -1 | 0 | 1
   readonly timeoutMs: number
-  /** A partition's `leaderEpoch` is not checked if it is -1 or absent. */
+  /** The records for each partition. A partition's `leaderEpoch` is not checked if it is -1 or absent. */
   readonly partitions: readonly ProducedRecords[]
   /** Whether all records are in one buffer that nothing else uses, so that it can be returned to the pool later. */
   readonly ownsMemory?: boolean

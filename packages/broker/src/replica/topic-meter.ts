@@ -129,8 +129,8 @@ export class TopicMeter {
   }
 
   /**
-   * Call this before the append, which takes over the records' memory. Returns a function that counts the result and
-   * passes it on.
+   * Starts counting a produce to one partition. Call it before the append, because the log then takes over the records'
+   * memory. Returns a function that counts the append's result and returns it unchanged.
    */
   producing(topic: string, records: Uint8Array): (result: ProduceResult) => ProduceResult {
     const sizeBytes = records.length
@@ -182,7 +182,7 @@ export class TopicMeter {
     if (errorName === 'CORRUPT_MESSAGE') counts.invalidCrc += 1
     if (errorName === 'REQUEST_TIMED_OUT') this.#expiredProduces.add(1)
     if (errorName !== 'INVALID_RECORD') return
-    // A missing key is the only reason for which single records get this error.
+    // INVALID_RECORD comes with per-record errors only if records lack a key, so count those errors as missing keys.
     if (recordErrors.length > 0) counts.noKey += recordErrors.length
     else counts.invalidRecords += 1
   }

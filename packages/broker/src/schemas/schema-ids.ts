@@ -3,8 +3,8 @@ import type { SubjectStrategy } from '@ottla/broker-config'
 export type { SubjectStrategy }
 
 /**
- * Identifies the keys or the values of a topic, with their subject name strategy. The object keeps its identity until
- * the settings change, so it can be a cache key.
+ * Identifies what is validated against schemas: either the keys or the values of one topic, with their subject name
+ * strategy. The same object is reused until the settings change, so it can be a cache key.
  */
 export interface SchemaPlace {
   readonly topic: string

@@ -1,6 +1,9 @@
 import type { Action, AuthorizableRequest, Authorizer, Decision } from './authorizer.ts'
 
-/** An authorizer as a single function. Only `true` allows, so the promise from an async function denies. */
+/**
+ * An authorizer as a single function. Only a return value of `true` allows the action. An async function returns a
+ * promise, so it denies every action.
+ */
 export type AuthorizeFunction = (request: AuthorizableRequest, action: Action) => boolean
 
 /** Adapts the application's authorizer. If the standard authorizer is configured too, both must allow an action. */
@@ -25,7 +28,8 @@ function fromFunction(isAllowed: AuthorizeFunction): Authorizer {
   return {
     authorize: (request, actions) =>
       actions.map((action) => (isAllowed(request, action) === true ? 'ALLOWED' : 'DENIED')),
-    // This check only grants a producer id. Each write is still authorized separately.
+    // Always allow this check, because it only decides whether the caller gets a producer id. Each write is still
+    // authorized separately.
     authorizeByResourceType: () => 'ALLOWED',
   }
 }

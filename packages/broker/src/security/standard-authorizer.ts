@@ -45,8 +45,8 @@ export class StandardAuthorizer implements Authorizer {
   }
 
   /**
-   * Returns the deciding ACL as a string, or another reason. Returns `undefined` if the application's own authorizer
-   * decided differently.
+   * Explains a decision: returns the deciding ACL as a string, or another reason if no ACL decided. Returns `undefined`
+   * if the ACLs would give the opposite decision, which means that the application's own authorizer made it.
    */
   reasonFor(caller: AclCaller, { operation, resource }: Action, decision: Decision): string | undefined {
     const verdict = this.explain(caller, operation, resource.resourceType, resource.name)

@@ -25,7 +25,7 @@ export interface ConnectionEnvironment {
   readonly pool: MemoryPool
   /** `socket.request.max.bytes` */
   readonly requestBytesMax: number
-  /** False until the broker is ready. Earlier requests wait. */
+  /** Returns false until the broker is ready. Requests that arrive before then wait. */
   readonly isServing: () => boolean
   /** Completes the waiting requests of a connection that will send no more requests. */
   endWaits(connectionId: number): void
@@ -80,7 +80,7 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
   /** Started requests whose response has not been queued, oldest first. */
   #started: Request[] = []
   #startedBytes = 0
-  /** The memory of each queued response, and the value of `#sentBytes` at which it is fully sent. */
+  /** For each queued response, the memory that it holds and the value of `#sentBytes` at which it is fully sent. */
   readonly #unsent: { readonly endBytes: number; readonly bytes: number; readonly recordBytes: number }[] = []
   #queuedBytes = 0
   #sentBytes = 0
@@ -159,12 +159,17 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
     return this.#assembler.isInsideFrame
   }
 
-  /** Whether the client is waiting for a response, in which case its silence is not idleness. */
+  /**
+   * Whether the client is waiting for a response. A client that sends nothing while it waits does not count as idle.
+   */
   get isWorking(): boolean {
     return this.#started.length > 0
   }
 
-  /** Whether the socket is being read, so that any silence is the client's own. */
+  /**
+   * Whether the broker is reading from the socket. If it is and no bytes arrive, the client has stopped sending, rather
+   * than being paused by the broker.
+   */
   get isReading(): boolean {
     return !this.#isPaused && this.#state === 'open'
   }
@@ -272,7 +277,8 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
       this.#authenticator.onInvalidFrame(failure)
     } else if (failure !== undefined) {
       this.#report(failure)
-      // The valid requests before these bytes still get their responses.
+      // Stop reading after an invalid frame, but do not close yet: the valid requests before it still get their
+      // responses.
       this.#stopReading()
     }
     this.#pump()
@@ -314,7 +320,7 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
       this.#started.length < STARTED_COUNT_MAX &&
       this.#startedBytes < STARTED_BYTES_MAX &&
       this.#outgoing.unsentBytes < UNSENT_BYTES_MAX &&
-      // This also counts responses that wait for an earlier request, which are not in `#outgoing` yet.
+      // `heldBy` also counts responses that wait for an earlier request's response, and so are not in `#outgoing` yet.
       this.#environment.responses.heldBy(this) < HELD_BYTES_MAX &&
       !this.#isEvicted
     )
@@ -455,7 +461,10 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
   }
 }
 
-/** Describes the protocol if the four length bytes are really the start of TLS, HTTP or SSH. */
+/**
+ * Returns a description for the log if a frame's four length bytes are really the start of a TLS, HTTP or SSH
+ * connection.
+ */
 function foreignProtocolAt(lengthBytes: number): string | undefined {
   const bytes = Buffer.alloc(4)
   bytes.writeInt32BE(lengthBytes)

@@ -10,7 +10,7 @@ import type { AuthorizableRequest } from '../security/authorizer.ts'
 export interface RequestContext extends NodeContext {
   /** The services that need no authorization. */
   readonly broker: OpenServices
-  /** The route to resources that need authorization. */
+  /** The handler's only way to reach resources that need authorization. */
   readonly access: Access
   /**
    * Whether the response is written to a plaintext socket unchanged, so that records can be sent straight from files.
@@ -22,7 +22,10 @@ export interface RequestContext extends NodeContext {
   recordBytes: number
   /** Reports auto-created topics to the audit log. */
   reportCreatedTopics(request: CreateTopicsRequest, response: CreateTopicsResponse): void
-  /** Returns the placeholder to put in the response for a file range. */
+  /**
+   * Returns a placeholder byte array that stands for a range of a log file until the response is encoded. See
+   * `FileRanges`.
+   */
   blankFor(range: FileRange): Uint8Array
 }
 

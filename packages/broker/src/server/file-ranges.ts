@@ -5,13 +5,15 @@ import type { FileRange } from '@ottla/storage'
 export type ResponsePart = Uint8Array | FileRange
 
 /**
- * The buffer behind all placeholders. It is never read or written, so the operating system allocates no pages for it.
+ * The buffer that backs all placeholders for file ranges. It is never read or written, so the operating system
+ * allocates no pages for it.
  */
 let blank = new Uint8Array(0)
 
 /**
- * The file ranges of one response. Encoders accept only bytes, and pass long arrays through by reference. So each range
- * is represented by a placeholder of the same length until the response is encoded.
+ * The ranges of log files that one response sends without reading them into memory. Message encoders accept only bytes,
+ * and pass long arrays through by reference. So each range is represented by a placeholder array of the same length
+ * until the response is encoded.
  */
 export class FileRanges {
   sizeBytes = 0

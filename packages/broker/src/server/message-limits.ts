@@ -1,13 +1,14 @@
 import { type ApiSpec, DecodeError, Reader, STRING_BYTES_MAX } from '@ottla/protocol'
 
 /**
- * The most array elements and tagged fields in one request, at all levels together. A 100 MB request could otherwise
- * decode to gigabytes of objects. This many take about 100 MB, and are ten times what the largest cluster needs.
+ * The most array elements and tagged fields in one request, counted over all nesting levels. Without a limit, a 100 MB
+ * request could decode to gigabytes of objects. This many elements take about 100 MB, and are ten times what the
+ * largest cluster needs.
  */
 const REQUEST_ELEMENTS_MAX = 500_000
 /**
- * The element limit for APIs that are not in `LARGE_REQUEST_APIS`. They keep a few kilobytes of promises, errors or
- * records per element.
+ * The most array elements in a request of an API that is not in `LARGE_REQUEST_APIS`. The handlers of those APIs keep a
+ * few kilobytes of promises, errors or records per element.
  */
 const COSTLY_ELEMENTS_MAX = 100_000
 /** APIs that normally list every partition or topic of a large cluster, and use little memory per element. */
@@ -27,7 +28,10 @@ const LARGE_REQUEST_APIS: ReadonlySet<string> = new Set([
   'AlterPartition',
   'AssignReplicasToDirs',
 ])
-/** The limit on names repeated per element. It is enough for the longest valid topic name on every element. */
+/**
+ * The limit on a request's expanded size, in which a name such as a topic's counts once for each array element under
+ * it, such as each partition. It is enough for the longest valid topic name on every element.
+ */
 const EXPANDED_BYTES_MAX = 128 * 1024 * 1024
 /** The maximum encoded size of one response, excluding its records. */
 export const RESPONSE_BYTES_MAX = 128 * 1024 * 1024
@@ -41,9 +45,9 @@ export function requestReader(frame: Uint8Array): Reader {
 }
 
 /**
- * Decodes a request body, or throws a `DecodeError`. A name is sent once for all its partitions, but keys, records and
- * error messages repeat it for each. So the expanded size is limited too, or a long name with many partitions could
- * turn two megabytes into gigabytes.
+ * Decodes a request body, or throws a `DecodeError`. A request has a topic name once for all its partitions, but the
+ * broker's keys, records and error messages repeat the name for each partition. So the size with the names repeated is
+ * limited too. Otherwise a long name with many partitions could turn two megabytes into gigabytes.
  */
 export function decodeBody<Body>(api: ApiSpec<Body, unknown>, reader: Reader, version: number): Body {
   const elementsMax = Math.min(
@@ -60,7 +64,10 @@ export function decodeBody<Body>(api: ApiSpec<Body, unknown>, reader: Reader, ve
   return body
 }
 
-/** Sums, over all array elements, the length of the longest string in their enclosing structs. */
+/**
+ * Estimates the size of a request if names were repeated for each array element. Sums, over all array elements, the
+ * length of the longest string in the structs that enclose the element.
+ */
 function expandedBytes(value: unknown, nameLength: number): number {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return 0
   const isArray = Array.isArray(value)

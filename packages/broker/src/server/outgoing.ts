@@ -80,7 +80,8 @@ export class Outgoing {
       } else if (this.#socket.pendingWriteBytes === 0) {
         this.#sendRange(first)
       } else {
-        // The file range must not overtake the pending write, whose completion calls this again.
+        // A write is still pending, and the file range must not overtake it. This method is called again when the write
+        // completes.
         return
       }
     }
@@ -116,7 +117,8 @@ export class Outgoing {
     const sentBytes = range.sendNow(this.#socket, this.#rangeStart, wantedBytes)
     if (sentBytes > 0) {
       this.#advance(range, sentBytes)
-      // The empty write reports these bytes on a later turn, so that other connections can run between two slices.
+      // Issue an empty write, whose completion reports the sent bytes on a later event loop turn. Other connections can
+      // then run between two slices.
       this.#write([], sentBytes)
     }
     if (sentBytes < wantedBytes) this.#copyPiece(range)

@@ -47,7 +47,8 @@ export class RequestAccounting {
 
   /** Called before the request is decoded. */
   begin(request: Request): void {
-    // An unauthenticated client must not use up another client's quota.
+    // Do not charge a request that is already rejected: an unauthenticated client must not use up another client's
+    // quota.
     if (request.refusal !== undefined) return
     request.audit = this.audit
     request.refusal = this.audit?.refusalOf(request)

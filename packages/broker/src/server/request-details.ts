@@ -51,7 +51,7 @@ export class RequestDetails {
     this.#workingSinceMs = this.#clock.monotonicMs()
   }
 
-  /** Stops the local time clock, and returns the time since it was last resumed. */
+  /** Pauses the measurement of the request's time on the event loop, and returns the time since it was last resumed. */
   pauseWork(): number {
     if (this.#workingSinceMs === undefined) return 0
     const workedMs = this.#clock.monotonicMs() - this.#workingSinceMs

@@ -2,9 +2,10 @@
  * Limits the total bytes of a broker's requests (`queued.max.request.bytes`). Responses are counted in
  * `ResponseMemory`.
  *
- * At the limit, reading pauses until enough complete requests have finished, which needs no further reads. If partial
- * requests alone fill the memory, none could finish, so the oldest may keep reading, one at a time. The limit can
- * therefore be exceeded by one request (`socket.request.max.bytes`) plus one read per connection.
+ * At the limit, reading pauses until enough fully received requests have finished, which they can do without further
+ * reads. If partially received requests alone fill the memory, none of them could finish, so the connection with the
+ * oldest one may keep reading, one connection at a time. The limit can therefore be exceeded by one request
+ * (`socket.request.max.bytes`) plus one read per connection.
  */
 export class RequestMemory {
   readonly limitBytes: number
@@ -38,8 +39,9 @@ export class RequestMemory {
   }
 
   /**
-   * Accounts for a read. The connection now holds `heldBytes` of a partial request, a change of `partialChange`, and
-   * has completed requests of `wholeBytes`.
+   * Accounts for one read from a connection. `heldBytes` is the size of the partial request that the connection now
+   * holds, and `partialChange` is how much that size changed. `wholeBytes` is the size of the requests that the read
+   * completed.
    */
   receive(user: MemoryUser, partialChange: number, heldBytes: number, wholeBytes: number): void {
     this.#partialBytes += partialChange

@@ -15,7 +15,10 @@ interface Holding {
 
 const LIMIT_BYTES = 128 * 1024 * 1024
 const GRANT_BYTES_MIN = 64 * 1024
-/** A peer that holds less than this fraction of the limit always gets records. */
+/**
+ * A client (one principal and address) that holds less than this fraction of the response memory limit always gets
+ * records in its fetch responses.
+ */
 const PEER_SHARE = 1 / 16
 
 /**

@@ -138,8 +138,8 @@ export class SocketServer {
   }
 
   /**
-   * Closes one listener. Its connections have `graceMs` for their last responses, which may include the response to
-   * this change.
+   * Closes one listener. Its connections get `graceMs` to send their last responses, which may include the response to
+   * the config change that removed the listener.
    */
   async closeListener(name: string, graceMs: number): Promise<void> {
     const listener = this.#listeners.get(name)
@@ -270,8 +270,8 @@ export class ListenError extends Error {
 }
 
 /**
- * Returns the reason to log for closing an idle connection. A connection with nothing in progress is closed silently,
- * which is normal for pools.
+ * Returns the reason to log for closing an idle connection, or `undefined` if it has no partly received request and no
+ * unsent response. Such a connection is closed silently, because that is normal for clients with connection pools.
  */
 function idleReason(connection: Connection, idleMsMax: number): string | undefined {
   if (connection.unsentBytes === 0 && !connection.isInsideRequest) return undefined
@@ -302,9 +302,9 @@ const LOG_INTERVAL_MS = 1_000
 /** While request memory is short, a client that neither sends nor reads a byte for this long is disconnected. */
 const STALL_MS = 5_000
 /**
- * While response memory is short, a client that reads nothing for this long is disconnected. The kernel reports
- * progress only when a third of its multi-megabyte send buffer is free, so a slow reader looks stalled for a long time.
- * Clients time out a request after half of this.
+ * While response memory is short, a client that reads nothing for this long is disconnected. The time is long because
+ * the kernel reports progress only when a third of its multi-megabyte send buffer is free, so a slow reader looks
+ * stalled for a long time. Clients time out a request after half of this time.
  */
 const UNREAD_MS = 60_000
 /** Connections that hold less memory than this are not worth closing. */

@@ -6,7 +6,7 @@ import { DueHeap } from './due-heap.ts'
 import type { Prefetcher } from './prefetcher.ts'
 import type { RecordRules } from './record-rules.ts'
 
-/** The entry limit that all backlogs of a broker share. */
+/** The limit on the total number of entries in all `Backlog` instances of a broker. */
 export interface BacklogBudget {
   usedCount: number
   readonly countMax: number
@@ -22,27 +22,40 @@ export interface BacklogOptions {
   readonly onDue: () => void
 }
 
-/** Due times are rounded up to this, so that adjacent records share an entry. */
+/**
+ * The due times of delayed records are rounded up to a multiple of this, so that adjacent records can share one backlog
+ * entry.
+ */
 const TICK_MS = 20
 /** The longest timer, because the wall clock may be adjusted while a timer runs. */
 const TIMER_MS_MAX = 1_000
-/** The entries that a backlog may have even when others have used up the budget. */
+/**
+ * The number of entries that a backlog may always have, even when other backlogs have used up the broker's shared
+ * limit.
+ */
 const OWN_ENTRIES = 1_000
 
 /**
- * The pending records of a share partition whose group uses delays or priorities. Each available record is read once
- * and sorted into the queue ("lane") of its priority, or into a heap until it is due. Consumers are served from the
- * lanes. Only offsets are kept and nothing is persisted, so a new leader sorts the unfinished records again.
+ * The pending records of a share partition whose group uses delivery delays or priorities. Each available record is
+ * read once and sorted: it goes into the queue ("lane") of its priority, or, if it is delayed, into a heap until it is
+ * due. Consumers are served from the lanes. Only offsets are kept and nothing is persisted, so a new leader sorts the
+ * unfinished records again.
  */
 export class Backlog {
   readonly rules: RecordRules
   readonly prefetcher: Prefetcher
   readonly #options: BacklogOptions
-  /** One queue of offsets per priority. Each run's value is its delivery count. */
+  /**
+   * One queue per priority. A queue holds runs of consecutive offsets, and each run's value is the delivery count of
+   * its records.
+   */
   readonly #lanes: readonly OffsetRuns[]
-  /** The delayed records. Each run's value is its priority, since a delayed record has never been delivered. */
+  /**
+   * The delayed records, as runs of consecutive offsets. Each run's value is its priority. No delivery count is needed,
+   * since a delayed record has never been delivered.
+   */
   readonly #waiting = new DueHeap()
-  /** One past the highest offset that was sorted. */
+  /** One past the highest offset that has been sorted into a priority queue or the heap of delayed records. */
   #sortedTo = 0
   #countedEntries = 0
   #timer: { readonly dueMs: number; readonly timer: Timer } | undefined
@@ -58,24 +71,31 @@ export class Backlog {
     return this.#waiting.offsetCount
   }
 
-  /** The highest-priority lane that has records. */
+  /** The queue of the highest priority that has records. */
   get firstLane(): OffsetRuns | undefined {
     return this.#lanes.find((lane) => lane.runCount > 0)
   }
 
-  /** Whether unsorted records could have a higher priority than those in `firstLane`. */
+  /**
+   * Whether records that have not been sorted into the backlog yet could have a higher priority than those in
+   * `firstLane`.
+   */
   get mayBeOvertaken(): boolean {
     return this.#lanes[0]!.runCount === 0
   }
 
-  /** Whether the budget has room to sort the record. A released record can always be sorted again. */
+  /**
+   * Whether the broker's limit on backlog entries leaves room to add this record. A record that a consumer has released
+   * can always be added again.
+   */
   hasRoomFor(offset: number): boolean {
     const { budget } = this.#options
     return offset < this.#sortedTo || this.#count() < OWN_ENTRIES || budget.usedCount < budget.countMax
   }
 
   /**
-   * Sorts the available records of one batch. Throws if the batch is corrupt, and its unsorted records stay available.
+   * Sorts the available records of one batch into the priority queues and the heap of delayed records. Throws if the
+   * batch is corrupt. The records that were not sorted then stay available.
    */
   sort(span: OffsetRange, records: RecordIterator): void {
     const { deliveries, clock } = this.#options
@@ -103,20 +123,28 @@ export class Backlog {
     this.#sorted(span)
   }
 
-  /** Queues an unreadable batch without a delay, so that consumers decide what to do with it. */
+  /**
+   * Queues the records of an unreadable batch with the lowest priority and no delay, so that consumers decide what to
+   * do with them.
+   */
   passOn(span: OffsetRange): void {
     const { available } = this.#options.deliveries
     for (const run of available.within(span.first, span.last)) this.#place(run, this.rules.lowestPriority, 0)
     this.#sorted(span)
   }
 
-  /** Drops offsets below the start offset, and returns the budget of delivered entries. */
+  /**
+   * Drops offsets below the share partition's start offset, and stops counting delivered entries against the broker's
+   * limit on backlog entries.
+   */
   trim(): void {
     for (const lane of this.#lanes) lane.delete(0, this.#options.deliveries.startOffset - 1)
     this.#count()
   }
 
-  /** Makes all records available again, unsorted. */
+  /**
+   * Empties the backlog: all its records return to the partition's available offsets, without a priority or due time.
+   */
   dissolve(): void {
     const { available, startOffset } = this.#options.deliveries
     while (this.#waiting.size > 0) {

@@ -94,6 +94,7 @@ it("throttles dead letters to the worker's produce quota", async () => {
   await reject(0, 0)
   const startMs = served.world.nowMs
   await reject(1, 1)
-  // In simulated time, 20 KB at 1 KB/s exceeds ten seconds of quota windows by 10 KB.
+  // 20 KB at a quota of 1 KB/s is 10 KB more than the ten seconds of quota windows allow, so the write is delayed, in
+  // simulated time.
   expect(served.world.nowMs - startMs).toBeGreaterThan(9_000)
 })

@@ -36,9 +36,9 @@ const encoder = new TextEncoder()
 type Letter = ReturnType<typeof sized>
 
 /**
- * Writes the first records of a range, as many as one read returns, to the group's dead letter topic. Resolves with the
- * last offset handled, and the number and size of the dead letters. Rejects with a `KafkaError`. A retry may duplicate
- * a dead letter.
+ * Writes the first records of an offset range to the group's dead letter topic: as many as one log read returns.
+ * Resolves with the last offset handled, and the number and size of the dead letters. Rejects with a `KafkaError`. A
+ * retry may duplicate a dead letter.
  */
 export async function sendDeadLetters(
   parts: ShareParts,
@@ -73,8 +73,8 @@ export async function sendDeadLetters(
 }
 
 /**
- * If the topic validates schemas, replaces each invalid copy with a dead letter that only references the original
- * record.
+ * If the dead letter topic validates schemas, replaces each dead letter whose copied record fails validation with one
+ * that only references the original record.
  */
 async function withValidSchemas(parts: ShareParts, topic: string, letters: Letter[]): Promise<Letter[]> {
   const schemas = parts.schemaTopics.of(parts.image(), parts.config()).get(topic)
@@ -94,8 +94,8 @@ async function withValidSchemas(parts: ShareParts, topic: string, letters: Lette
 }
 
 /**
- * Decodes the dead records of a batch. An undecodable batch may be why consumers failed, so its dead letters only
- * reference the offsets.
+ * Decodes the records of a batch that must go to the dead letter topic. If the batch cannot be decoded, which may be
+ * why consumers failed on it, its dead letters only reference the offsets.
  */
 async function recordsOf({ decode, logger }: ShareParts, span: LogSpan, run: DeadRun): Promise<DeadRecord[]> {
   const first = Math.max(span.first, run.first)
@@ -114,8 +114,9 @@ async function recordsOf({ decode, logger }: ShareParts, span: LogSpan, run: Dea
 }
 
 /**
- * Returns the dead letter topic, or throws. The topic must opt in, because ACLs are checked only when the group's
- * config is changed.
+ * Returns the group's dead letter topic, or throws. The topic must opt in with
+ * `errors.deadletterqueue.group.enable=true`, because ACLs are checked only when the group's config is changed, not for
+ * each write.
  */
 function targetOf({ image, config }: ShareParts, source: DeadLetterSource) {
   const name = source.config.deadLetterTopic
@@ -123,7 +124,7 @@ function targetOf({ image, config }: ShareParts, source: DeadLetterSource) {
   const refuse = (problem: string) => new KafkaError('INVALID_CONFIG', `The dead letter topic ${name} ${problem}.`)
   if (topic === undefined) throw refuse('does not exist')
   if (name === source.topic) throw refuse('is read by the group itself')
-  // The config may have been stored without this check, so check again here.
+  // Reject internal topics here too, because the group's config may have been stored without this check.
   if (isReservedTopic(name, config())) throw refuse('is an internal topic')
   const settings = topicConfigIn(image(), config(), name)
   if (!settings.errorsDeadletterqueueGroupEnable) {
@@ -146,7 +147,8 @@ function letterOf(record: DeadRecord, source: DeadLetterSource, run: DeadRun, by
     message: MESSAGES[run.cause],
   }).map(([name, text]) => ({ key: PREFIX + name, value: encoder.encode(String(text)) }))
   const error = run.failure ? { key: ERROR_HEADER, value: encoder.encode(run.failure) } : undefined
-  // Omit the error if it would make even a dead letter without a copy too large, which would block the partition.
+  // Omit the header with the consumer's error message if it would make the dead letter too large even without a copy of
+  // the record. A dead letter that cannot be written would block the partition.
   if (error && sizeOfHeaders([...context, error]) + 2 * OVERHEAD_BYTES <= bytesMax) context.push(error)
   if (!source.config.copiesDeadRecords) return sized({ key: null, value: null, headers: context })
   const own = record.headers.filter(({ key }) => !isContextHeader(key))

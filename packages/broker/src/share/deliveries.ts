@@ -31,7 +31,7 @@ export interface AcquireOptions {
 }
 
 export interface Acquired {
-  /** The acquired offset ranges. Each run's value is its delivery count. */
+  /** The acquired runs of consecutive offsets. Each run's value is the delivery count of its records. */
   readonly runs: readonly OffsetRun[]
   readonly count: number
   /** Whether the response must take no more records from this partition. */
@@ -82,7 +82,8 @@ const INT32_MAX = 2 ** 31 - 1
  */
 export class Deliveries {
   /**
-   * The available offsets. Each run's value is its delivery count so far. The last run also covers all future offsets.
+   * The available offsets, as runs of consecutive offsets. Each run's value is the delivery count of its records so
+   * far. The last run also covers all future offsets.
    */
   readonly available = new OffsetRuns()
   readonly #options: DeliveriesOptions
@@ -135,15 +136,18 @@ export class Deliveries {
   }
 
   /**
-   * Whether the record lock limit allows this record to be acquired. As in Kafka, the limit applies to the span of
-   * offsets from the start offset. A group with delays or priorities skips waiting records, so for it the limit counts
-   * actual locks.
+   * Whether the group's record lock limit allows this record to be acquired. As in Kafka, the limit applies to the
+   * distance from the start offset to this offset. A group with delays or priorities skips waiting records, so for such
+   * a group the limit applies to the number of locked records instead.
    */
   mayAcquire(offset: number): boolean {
     return this.#roomFrom(offset) > 0
   }
 
-  /** Locks the records of `source` that are within `spans`, up to the request's and the group's limits. */
+  /**
+   * Locks the offsets in `source` that are within the log batches in `spans`, up to the request's and the group's
+   * limits.
+   */
   acquire(source: OffsetRuns, spans: Iterable<Span>, limits: AcquireOptions): Acquired {
     const runs: OffsetRun[] = []
     let { maxRecords, isStrict } = limits
@@ -266,7 +270,10 @@ export class Deliveries {
     this.#locks.unlock(0, LAST_OFFSET)
   }
 
-  /** Returns how many records may be acquired from this offset, in addition to `takenCount` that are not locked yet. */
+  /**
+   * Returns how many more records may be acquired, starting at this offset. `takenCount` is the number of records that
+   * the fetch has already chosen but not locked yet.
+   */
   #roomFrom(offset: number, takenCount = 0): number {
     const config = this.#options.config()
     if (looksAhead(config)) return config.recordLocksMax - this.#locks.count - this.#leaving.offsetCount - takenCount
@@ -274,9 +281,9 @@ export class Deliveries {
   }
 
   /**
-   * Returns the acquisition limit for records that have failed repeatedly, or `undefined` for other records. Such
-   * records are delivered in smaller portions, and alone on their last attempt, so that one that crashes its consumer
-   * does not use up its neighbours' attempts.
+   * Returns how many records may be acquired together if they have failed repeatedly, or `undefined` for other records.
+   * Such records are delivered in smaller groups, and alone on their last attempt. A record that crashes its consumer
+   * then does not use up the delivery attempts of its neighbours.
    */
   #suspectsMax(deliveryCount: number, { first, last }: OffsetRange): number | undefined {
     const { deliveryCountLimit: limit } = this.#options.config()
@@ -315,8 +322,9 @@ export class Deliveries {
     this.#finished.set(first, last, 0)
     this.#advance()
     const config = this.#options.config()
-    // With delays or priorities, millions of records may finish after one that still waits. Giving them all the same
-    // state keeps them in one state batch.
+    // With delays or priorities, millions of records may finish after an earlier one that still waits, so the start
+    // offset cannot pass them. Persist them all with the same state and delivery count, so that they fit in one state
+    // batch.
     if (!looksAhead(config)) this.#note({ first, last, value }, DeliveryState[state])
     else this.#note({ first, last, value: Math.max(value, config.deliveryCountLimit) }, DeliveryState.ARCHIVED)
   }

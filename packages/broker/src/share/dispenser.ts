@@ -20,7 +20,10 @@ export interface DispenseOptions extends AcquireOptions {
 
 /** The records that one fetch acquires from one partition. */
 export class Portion {
-  /** The acquired offset ranges, ascending. Each run's value is its delivery count. */
+  /**
+   * The acquired runs of consecutive offsets, in ascending order. Each run's value is the delivery count of its
+   * records.
+   */
   readonly runs: OffsetRun[] = []
   /** The batches, which may also contain records that were not acquired. */
   readonly records: Uint8Array[] = []
@@ -43,7 +46,7 @@ export interface DispenserOptions {
 
 /** The most log reads per fetch. Scattered records need one read each. */
 const READS_MAX = 64
-/** Returned instead of the next offset when the portion is full. */
+/** Returned instead of the next offset when the fetch can take no more records from this partition. */
 const FULL = Number.POSITIVE_INFINITY
 const SORT_BYTES = 1024 * 1024
 
@@ -71,8 +74,8 @@ export class Dispenser {
   }
 
   /**
-   * Acquires records. The portion may be empty even if `hasWork` was true. Rejects with a `KafkaError` if the log
-   * cannot be read.
+   * Acquires records. The result may be empty even if `hasWork` was true. Rejects with a `KafkaError` if the log cannot
+   * be read.
    */
   async dispense(limits: DispenseOptions): Promise<Portion> {
     const { deliveries, partition } = this.#options
@@ -124,7 +127,7 @@ export class Dispenser {
     const { reader } = this.#options
     const leftBytes = limits.maxBytes - portion.sizeBytes
     const read = await reader.read(first, Math.min(limits.maxRecords - portion.count, last - first + 1), leftBytes)
-    // Only the first batch of a portion may exceed the limit.
+    // Only the first batch that a fetch gets from this partition may exceed the size limit.
     const fits = portion.count === 0 || (read.spans.at(-1)?.bytes?.length ?? 0) <= leftBytes
     if (this.#isClosed || limits.isAbandoned() || read.spans.length === 0 || !fits) {
       reader.giveBack(read)
@@ -211,7 +214,10 @@ export class Dispenser {
     return this.#options.reader.has(lowest) && backlog.hasRoomFor(lowest)
   }
 
-  /** Sorts the records of one read into the backlog. Returns whether the log has more records after them. */
+  /**
+   * Reads from the log once, and sorts the records into the backlog by priority and due time. Returns whether the log
+   * has more records after them.
+   */
   async #sort(backlog: Backlog): Promise<boolean> {
     const { reader, deliveries, context, partition } = this.#options
     const { first, last } = deliveries.available.from(0)!
@@ -239,8 +245,8 @@ export class Dispenser {
 }
 
 /**
- * Adds acquired ranges and their batches to a portion. Returns whether the portion now references the memory of the
- * spans.
+ * Adds acquired offset ranges and their batches to a fetch's result for the partition. Returns whether that result now
+ * references the memory of `spans`.
  */
 function add(portion: Portion, runs: readonly OffsetRun[], spans: readonly LogSpan[]): boolean {
   let isLent = false

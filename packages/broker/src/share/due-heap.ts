@@ -11,8 +11,9 @@ const PAGE_BITS = 12
 const PAGE_ENTRIES = 1 << PAGE_BITS
 
 /**
- * A binary heap of offset runs ordered by due time, at 24 bytes per run. It is stored in pages, because one doubling
- * array would create as much garbage as it holds. Only the first page starts small.
+ * A binary heap of runs of consecutive offsets, ordered by due time, at 24 bytes per run. It is stored in fixed-size
+ * pages, because a single array that grows by doubling would create as much garbage as it holds. Only the first page
+ * starts small.
  */
 export class DueHeap {
   readonly #pages = [new Float64Array(ENTRIES_MIN * WIDTH)]
@@ -32,7 +33,7 @@ export class DueHeap {
     return this.#size === 0 ? Number.POSITIVE_INFINITY : this.#get(0, DUE)
   }
 
-  /** Adds a run, which must be within one batch and have a value below 2^21. */
+  /** Adds a run of consecutive offsets. The run must be within one batch, and its value must be below 2^21. */
   push(dueMs: number, { first, last, value }: OffsetRun): void {
     this.#makeRoom()
     let index = this.#size
@@ -68,8 +69,8 @@ export class DueHeap {
   }
 
   /**
-   * Returns the ascending offsets of runs of at most `runMax` records that are due after `fromMs` and by `toMs`. Later
-   * entries are not visited.
+   * Returns, in ascending order, the offsets that are due after `fromMs` and no later than `toMs`. Runs of more than
+   * `runMax` consecutive offsets are skipped. Heap entries that are due after `toMs` are not searched.
    */
   offsetsDue(
     fromMs: number,

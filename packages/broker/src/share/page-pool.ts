@@ -1,6 +1,6 @@
 export const PAGE_BYTES = 64 * 1024
 
-/** A pool of pages for prefetched delayed records. Pages are reused to avoid garbage. */
+/** A pool of memory pages that hold prefetched copies of delayed records. Pages are reused to avoid garbage. */
 export class PagePool {
   readonly #countMax: number
   #free: Uint8Array[] = []

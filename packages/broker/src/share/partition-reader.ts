@@ -10,13 +10,19 @@ export interface LogSpan extends Span {
 }
 
 export interface LogRead {
-  /** Contiguous spans from the requested offset. Empty if the log has no batch there yet. */
+  /**
+   * The batches, and the gaps between them, in order from the requested offset. Empty if the log has no batch there
+   * yet.
+   */
   readonly spans: readonly LogSpan[]
-  /** Owns the memory of the spans until it is released. */
+  /** The read result that owns the memory of the batches in `spans`, until it is released. */
   readonly result: FetchResult
 }
 
-/** An owner id that no connection has. These reads never wait, so they are never cancelled. */
+/**
+ * The owner id for log reads by share partitions. No connection has this id. These reads never wait, so they never have
+ * to be cancelled.
+ */
 const NO_OWNER = -1
 const FIRST_RECORD_BYTES = 256
 

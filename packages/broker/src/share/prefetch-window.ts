@@ -2,14 +2,23 @@ import { BATCH_HEADER_BYTES, type RecordCursor } from '@ottla/protocol/record'
 import { PAGE_BYTES, type PagePool } from './page-pool.ts'
 import type { LoneRecord } from './thin-batch.ts'
 
-/** Larger records are not prefetched. A batch holds few of them, so one read per record wastes little. */
+/**
+ * The largest record that is prefetched. A batch holds few records above this size, so reading the whole batch for each
+ * of them wastes little.
+ */
 const RECORD_BYTES_MAX = 8 * 1024
-/** Reading across a gap of up to this many records is cheaper than a separate read. */
+/**
+ * The most unwanted records between two wanted ones that a single prefetch read covers. Up to this many, reading them
+ * is cheaper than a separate read.
+ */
 const GAP_RECORDS_MAX = 1_000
 /** The longest offset range considered for one read. It is more than a read can hold. */
 const REACH_RECORDS_MAX = 50_000
 
-/** Copies of the records that are due in one time window. It is filled in log order, and can be used while it fills. */
+/**
+ * Prefetched copies of the delayed records that are due within one time window. Records are copied in log order, and
+ * the copies can be used before the window is complete.
+ */
 export class PrefetchWindow {
   readonly #pool: PagePool
   readonly #offsets: Float64Array

@@ -18,21 +18,25 @@ export interface PrefetcherOptions {
   readonly onError: (error: unknown) => void
 }
 
-/** A pass over the log starts this long before its first record is due. */
+/** Prefetching for a time window starts this long before the window's first record is due. */
 const LEAD_MS = 2_000
 const WINDOW_MS = 3_000
-/** How long a window's copies are kept after its last record was due. */
+/** How long the prefetched records of a time window are kept after the last of them was due. */
 const KEEP_MS = 10_000
-/** Longer runs and smaller windows are not prefetched, because reading them directly is cheap. */
+/**
+ * Prefetching is skipped where reading from the log at delivery time is cheap: for more than `RUN_RECORDS_MAX`
+ * consecutive records that are due together, and for a time window in which fewer than `WINDOW_RECORDS_MIN` records are
+ * due.
+ */
 const RUN_RECORDS_MAX = 8
 const WINDOW_RECORDS_MIN = 500
 const WINDOW_RECORDS_MAX = 150_000
 const READ_BYTES = 512 * 1024
 
 /**
- * Reads scattered delayed records shortly before they are due. One pass over the log serves all records of the next few
- * seconds, whereas each would otherwise cost a read of its whole batch. It is only an optimization: a record that was
- * not prefetched is read from the log.
+ * Prefetches delayed records that are scattered over the log, shortly before they are due. One pass over the log copies
+ * all records that are due in the next few seconds, whereas each would otherwise cost a read of its whole batch. It is
+ * only an optimization: a record that was not prefetched is read from the log.
  */
 export class Prefetcher {
   readonly #options: PrefetcherOptions
@@ -45,7 +49,10 @@ export class Prefetcher {
     this.#options = options
   }
 
-  /** Starts the next pass if one is due. Call it at least once a second while records are delayed. */
+  /**
+   * Starts prefetching the next time window, if it is time to. Call it at least once a second while records are
+   * delayed.
+   */
   lookAt(waiting: DueHeap, nowMs: number): void {
     if (this.#isFilling || this.#coveredToMs > nowMs + LEAD_MS) return
     const fromMs = Math.max(nowMs, this.#coveredToMs)
@@ -66,8 +73,8 @@ export class Prefetcher {
   }
 
   /**
-   * Returns the records of `lane` from `offset` up to the first one that is not prefetched. Their bytes are valid until
-   * `forget`.
+   * Returns the prefetched records of the priority queue `lane`, from `offset` up to the first record that is not
+   * prefetched. Their bytes are valid until `forget` is called.
    */
   leading(lane: OffsetRuns, offset: number, countMax: number, bytesMax: number): LoneRecord[] {
     const found: LoneRecord[] = []

@@ -13,8 +13,8 @@ interface Lock {
 const COUNTS = 2 ** 15
 
 /**
- * The acquisition locks of a share partition: which member holds which records, and until when. In the runs that it
- * takes and returns, the value is the delivery count.
+ * The acquisition locks of a share partition: which member holds which records, and until when. Its methods take and
+ * return runs of consecutive offsets, whose value is the delivery count.
  */
 export class RecordLocks {
   readonly #clock: Pick<Clock, 'setTimer'>

@@ -38,7 +38,7 @@ export class ShareFetch {
       // Yield to the event loop, so that a long stretch of undeliverable records does not block other requests.
       await (isReady ? nextTurn(clock) : this.#wait(leftMs))
     }
-    // Pass the wake-up on, because this fetch may have been woken for a partition from which it took nothing.
+    // Wake the next waiting fetch, because this one may have been woken for a partition from which it took nothing.
     for (const partition of partitions) partition.wakeOne()
     return this.#outcomes
   }
@@ -77,7 +77,8 @@ export class ShareFetch {
         }
       }
     }
-    // If a partition closed during the round, its locks are invalid, so report its error instead of the records.
+    // If a partition closed while this fetch was acquiring records, its locks are invalid, so report its error instead
+    // of the records.
     for (const partition of partitions) if (partition.failure) this.#outcomes.set(partition, partition.failure)
   }
 

@@ -36,8 +36,8 @@ export class ShareGroupAdmin {
     const run = async () => {
       const startOffsetOf = ({ topicId, partition }: PartitionId) => (added?.get(topicId)?.has(partition) ? 0 : -1)
       const outcomes = await forEach(ids, (id) => states.initialize(id, stateEpoch, startOffsetOf(id), shouldRetry))
-      // A new topic is marked as initialized only as a whole. Otherwise the retry would treat its remaining partitions
-      // as newly added.
+      // Mark a new topic as initialized only if all its partitions succeeded. Otherwise the retry would treat the
+      // remaining partitions as newly added to the topic, and start them at offset 0.
       const failed = byTopic(ids.filter((_id, index) => outcomes[index] !== undefined))
       const isDone = (id: PartitionId, index: number) =>
         outcomes[index] === undefined && (added?.has(id.topicId) === true || !failed.has(id.topicId))
@@ -76,8 +76,9 @@ export class ShareGroupAdmin {
   }
 
   /**
-   * Returns the partitions that a reset omits from topics that the group has never read. Without a state they would
-   * later count as newly added, and start at offset 0 regardless of `share.auto.offset.reset`.
+   * For topics that the group has never read, returns the partitions that an offset reset does not list. They need a
+   * state too: without one, they would later count as newly added partitions, and start at offset 0 regardless of
+   * `share.auto.offset.reset`.
    */
   async #restOfNewTopics(groupId: string, reset: ReadonlyMap<Uuid, ReadonlySet<number>>): Promise<PartitionId[]> {
     const known = await this.partitionsOf(groupId)

@@ -31,8 +31,8 @@ interface Loaded {
 }
 
 /**
- * How long an acknowledgement waits for its write, which continues afterwards. It is below the clients' 30 second
- * request timeout.
+ * How long an acknowledgement waits to be persisted before it times out. The write continues after the timeout. The
+ * time is below the clients' 30 second request timeout.
  */
 const ACKNOWLEDGE_TIMEOUT_MS = 20_000
 
@@ -134,8 +134,8 @@ export class SharePartition implements PartitionWatcher {
   }
 
   /**
-   * Checks whether an administrator has reset the offsets since the last write. Only a write can detect that, by being
-   * fenced.
+   * Checks whether an administrator has reset the group's offsets since the last state write. It schedules a write to
+   * do so, because the only sign of a reset is that the share coordinator fences the next write.
    */
   verify(): void {
     const loaded = this.#loaded
@@ -175,8 +175,8 @@ export class SharePartition implements PartitionWatcher {
     const isOpen = () => this.#failure === undefined
     let stored = await states.read(this.id, this.#leaderEpoch, isOpen)
     if (stored.startOffset < 0) {
-      // Persist the start offset before delivering any record, because the next leader would compute a different one
-      // from the log end.
+      // Persist the initial start offset before delivering any record. Otherwise the next leader would compute a
+      // different one, because the log end will have moved.
       const first = { startOffset: await this.#firstOffset(), deliveryCompleteCount: 0, stateBatches: [] }
       await states.write(this.id, { ...first, stateEpoch: stored.stateEpoch, leaderEpoch: this.#leaderEpoch }, isOpen)
       stored = { ...stored, ...first }

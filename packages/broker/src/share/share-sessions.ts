@@ -5,7 +5,10 @@ import type { PartitionId } from '../replica/replicas.ts'
 export const OPEN_EPOCH = 0
 export const CLOSE_EPOCH = -1
 const EPOCH_MAX = 2 ** 31 - 1
-/** The partition limit for all sessions together. Sessions also hold nonexistent partitions. */
+/**
+ * The most partitions that all share sessions together may hold. The count includes partitions that do not exist,
+ * because sessions keep those too.
+ */
 const PARTITIONS_MAX = 1_000_000
 
 /** A broker's state for one share group member between requests. It ends with the connection that opened it. */

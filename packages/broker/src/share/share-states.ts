@@ -39,7 +39,7 @@ const FINAL: readonly ErrorName[] = [
   'INVALID_REQUEST',
   'UNSUPPORTED_VERSION',
 ]
-/** The failures that are not logged, because a few are normal while a coordinator moves or loads. */
+/** How many failed attempts of a call are not logged, because a few are normal while a coordinator moves or loads. */
 const QUIET_FAILURES = 8
 const LOG_INTERVAL_MS = 10_000
 

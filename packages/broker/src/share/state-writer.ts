@@ -15,8 +15,8 @@ export interface StateWriterOptions {
 export type WriteWaiter = (error?: KafkaError) => void
 
 /**
- * Persists the changes of one share partition. One write is in flight at a time, and changes made meanwhile go into the
- * next.
+ * Persists the state changes of one share partition. One write is in flight at a time, and changes made meanwhile go
+ * into the next write.
  */
 export class StateWriter {
   readonly #options: StateWriterOptions

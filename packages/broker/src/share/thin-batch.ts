@@ -11,20 +11,23 @@ import {
   writeInt32,
 } from '@ottla/protocol/record'
 
-/** Below these thresholds, copying a batch costs more than it saves. */
+/**
+ * A batch is reduced to its wanted records only if it has at least `BATCH_BYTES_MIN` bytes, and at most one in
+ * `RECORDS_PER_WANTED_MIN` of its records is wanted. Otherwise the copy costs more than it saves.
+ */
 const BATCH_BYTES_MIN = 4096
 const RECORDS_PER_WANTED_MIN = 8
 
 /**
- * Returns a copy of the batch with only the records in `runs`, as compaction would leave it. A consumer that acquires
- * one record of a thousand then does not have to receive and skip the rest. Returns the original batch if it is small,
- * compressed or mostly wanted.
+ * Returns a copy of the batch with only the records in the offset ranges `runs`, as compaction would leave it. A
+ * consumer that acquires one record of a thousand then does not have to receive and skip the rest. Returns the original
+ * batch if it is small or compressed, or if too many of its records are wanted.
  */
 export function thinBatch(bytes: Uint8Array, runs: readonly OffsetRange[]): Uint8Array {
   const batch = new BatchView(bytes)
   if (bytes.length < BATCH_BYTES_MIN || batch.magic !== 2 || batch.compression !== 'none') return bytes
   const wantedCount = runs.reduce((sum, { first, last }) => sum + last - first + 1, 0)
-  // Corrupt batches are not thinned, because a recomputed checksum would hide the corruption from the consumer.
+  // Return a corrupt batch unchanged, because a recomputed checksum would hide the corruption from the consumer.
   if (wantedCount * RECORDS_PER_WANTED_MIN > batch.recordCount || !batch.isCrcValid()) return bytes
   const parts = [bytes.subarray(0, BATCH_HEADER_BYTES)]
   const records = batch.recordCursor()

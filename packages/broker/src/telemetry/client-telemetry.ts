@@ -44,7 +44,8 @@ interface Instance extends WantedMetrics {
   readonly client: ClientProperties
   readonly subscriptionId: number
   /**
-   * The last accepted request. Undefined if the client must fetch its subscription, which it may then do immediately.
+   * The kind and time of the client's last accepted request. `undefined` if the client must request its subscription
+   * again, which it may then do without waiting for the interval.
    */
   last: { readonly kind: 'subscribe' | 'push'; readonly atMs: number } | undefined
   isTerminating: boolean
@@ -55,7 +56,10 @@ const INSTANCE_LIMITS = { sizeMax: 16_384, idleMsMax: 900_000 }
 const ACCEPTED_COMPRESSION = [compressionIds.zstd, compressionIds.lz4, compressionIds.gzip, compressionIds.snappy]
 /** The maximum decompression ratio, needed because `telemetry.max.bytes` limits only the compressed size. */
 const EXPANSION_MAX = 8
-/** A request may be early by this fraction of the interval, because the previous one may have been late. */
+/**
+ * A client's request may arrive early by this fraction of the push interval, because its previous request may have been
+ * late.
+ */
 const INTERVAL_TOLERANCE = 0.2
 
 /** Tells clients which metrics to push, and receives the pushes (KIP-714). Methods throw `KafkaError`. */

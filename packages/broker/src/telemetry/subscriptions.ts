@@ -49,7 +49,10 @@ export class Subscriptions {
     return { prefixes: metrics, intervalMs, selectors: match.map((selector) => this.#selectorOf(selector)) }
   }
 
-  /** Compiles a selector. Clients control the matched strings, so matching must take linear time. */
+  /**
+   * Compiles one `match` selector of a subscription. Clients control the matched strings, so matching must take linear
+   * time.
+   */
   #selectorOf(selector: string): Subscription['selectors'][number] {
     const [name = '', pattern = ''] = selector.split('=').map((part) => part.trim())
     try {

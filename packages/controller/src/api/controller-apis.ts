@@ -77,8 +77,8 @@ export interface ControllerApi<Request, Response> {
   readonly api: ApiSpec<Request, Response>
   readonly operation: (state: ControllerState, request: Request, facts: ControllerFacts) => Outcome<Response>
   /**
-   * Maps the error returned when it is unknown whether the change was committed. By default the error is returned
-   * unchanged.
+   * Chooses the error for the caller when it is unknown whether the change was committed. By default, `reason` is
+   * returned unchanged.
    */
   readonly whenUnknown: ((reason: KafkaError) => KafkaError) | undefined
   /**
@@ -173,8 +173,9 @@ function handledByQuorum(): never {
 
 /**
  * Turns NOT_CONTROLLER into REQUEST_TIMED_OUT for changes that fail if repeated, such as creating a topic. After
- * NOT_CONTROLLER, a client that talks directly to the controllers would retry on the next one, and mistake that error
- * for the result of its first attempt. After a timeout, the caller knows that it must check the outcome.
+ * NOT_CONTROLLER, a client that talks directly to the controllers would retry on the next controller. If the first
+ * attempt had succeeded, the retry would fail, and the client would conclude that the change was not made. After a
+ * timeout, the client knows that it must check the outcome.
  */
 function asTimeout(reason: KafkaError): KafkaError {
   if (reason.errorName !== 'NOT_CONTROLLER') return reason

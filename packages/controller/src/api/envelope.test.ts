@@ -2,7 +2,8 @@ import { expect, it } from 'vitest'
 import { forwardedVersion } from './envelope.ts'
 
 it('forwards a request in the nearest version that the controller serves', () => {
-  // AlterPartitionReassignments to Kafka 3.9, and CreateTopics to Kafka 4.
+  // The first case is AlterPartitionReassignments forwarded to Kafka 3.9. The others are CreateTopics forwarded to
+  // Kafka 4.
   expect(forwardedVersion(1, { min: 0, max: 0 })).toBe(0)
   expect(forwardedVersion(0, { min: 2, max: 7 })).toBe(2)
   expect(forwardedVersion(5, { min: 2, max: 7 })).toBe(5)

@@ -64,9 +64,9 @@ export function isForwardable(request: Uint8Array): boolean {
 }
 
 /**
- * Returns the client's version, or the nearest one that the controller supports. A broker offers clients every version it knows,
- * but its controller may be an older or newer Apache Kafka. If the request uses a field that the nearest version lacks,
- * encoding fails.
+ * Chooses the API version in which to forward a request: the client's version, or the nearest one that the controller
+ * supports. A broker offers clients every version it knows, but its controller may be an older or newer Apache Kafka.
+ * If the request uses a field that the chosen version lacks, encoding fails.
  */
 export function forwardedVersion(
   asked: number,

@@ -2,9 +2,9 @@ import { type MetadataImage, parseConfigKey } from '@ottla/metadata'
 import { isOverlongString, isShortenedString, shortenString } from '@ottla/protocol'
 
 /**
- * Replaces each shortened name in a request with the stored name, so that an operator can delete a listed resource.
  * Earlier releases could store names longer than Kafka's string limit. No request can carry such a name, and responses
- * show it shortened.
+ * show it shortened. This function replaces each shortened name in a request with the stored name, so that an operator
+ * can still delete such a resource.
  */
 export function withStoredNames<Request>(request: Request, image: MetadataImage): Request {
   let stored: Map<string, string> | undefined

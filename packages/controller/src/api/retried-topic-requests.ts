@@ -22,8 +22,8 @@ export function resolveRetriedCreate(
 }
 
 /**
- * Adjusts the response to a retried DeleteTopics: an unknown topic counts as deleted. The earlier image is not
- * consulted, because it may lack a topic that had just been created.
+ * Adjusts the response to a retried DeleteTopics: an unknown topic counts as deleted. The metadata image from before
+ * the first attempt is not consulted, because it may lack a topic that had just been created.
  */
 export function resolveRetriedDelete(response: DeleteTopicsResponse): DeleteTopicsResponse {
   const responses = response.responses.map((topic) => {

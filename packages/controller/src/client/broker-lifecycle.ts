@@ -235,14 +235,14 @@ class Heartbeats implements BrokerLifecycle {
           logger.warn({ brokerId }, 'controlled shutdown timed out')
           return
         }
-        // Send the second heartbeat without a delay. It confirms that the records arrived here, and in a single-broker
-        // cluster it is the last.
+        // Send the second heartbeat without a delay. It tells the controller that this broker has received the metadata
+        // records of its shutdown. In a single-broker cluster, no further heartbeat is needed.
         answer = await this.beat(heartbeat)
         if (!answer.shouldShutDown) await clock.sleep(SHUTDOWN_RETRY_MS)
       }
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
-      // The controller will fence this broker when its session expires.
+      // Stop anyway. The controller will fence this broker when its session expires.
       logger.warn(
         { brokerId, error },
         'controlled shutdown failed; the broker stops without handing over its partitions',
@@ -257,8 +257,8 @@ class Heartbeats implements BrokerLifecycle {
    * controller's response waits for the image to be published.
    */
   #registerAgain(): void {
-    // Only one registration is in flight, so that an older endpoint list cannot overtake a newer one. The next
-    // heartbeat sends a pending one.
+    // Only one registration is in flight, so that an older endpoint list cannot overtake a newer one. If one is in
+    // flight now, the new registration is sent with the next heartbeat.
     this.#isRegistrationStale = this.#isRegistering
     if (this.#isStopped || this.#isRegistering) return
     this.#isRegistering = true
@@ -278,8 +278,8 @@ class Heartbeats implements BrokerLifecycle {
   }
 
   /**
-   * Starts the timer within which the controller must learn of a failed log directory. Until it does, this broker
-   * remains the leader of partitions that it cannot serve.
+   * Starts the timer within which the controller must learn of a failed log directory. Until the controller knows, this
+   * broker remains the leader of partitions that it cannot serve.
    */
   #watch(id: Uuid): void {
     const { clock, metadata, brokerId, directoryFailureTimeoutMs, onDirectoryUnheard } = this.#options

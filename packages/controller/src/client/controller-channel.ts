@@ -50,8 +50,8 @@ const LENGTH_BYTES = 4
 
 /**
  * Sends a node's requests to the active controller. A request that fails with NOT_CONTROLLER is retried on the next
- * controller, so callers see a failover only as latency. The API's `afterRepeat` hides errors that are caused by the
- * first attempt having succeeded.
+ * controller, so callers see a failover only as latency. If the retry fails only because the first attempt had
+ * succeeded, the API's `afterRepeat` function turns that error into a success.
  */
 export class ControllerChannel {
   readonly #options: ControllerChannelOptions

@@ -9,7 +9,10 @@ export interface DirectoryReporterOptions extends ReplicaPlaces {
   readonly brokerId: number
   /** Returns the epoch of the current broker registration, or -1 if there is none. */
   readonly brokerEpoch: () => number
-  /** Calls `retry` with the current image after a backoff. A replica on a replaced disk cannot join the ISR until it is reported. */
+  /**
+   * Calls `retry` with the current image after a backoff. A failed report must be retried, because a replica on a
+   * replaced disk cannot join the ISR until its directory is reported.
+   */
   readonly retryLater?: (retry: (image: MetadataImage) => void) => void
 }
 
@@ -28,7 +31,10 @@ export class DirectoryReporter {
     this.#options = options
   }
 
-  /** Checks an image whose logs have already been created. It does not block, so a metadata listener may call it. */
+  /**
+   * Compares the log directories in an image with the actual ones, and reports any differences. The logs of the image
+   * must already exist. The method does not block, so a metadata listener may call it.
+   */
   check(image: MetadataImage): void {
     if (this.#options.brokerEpoch() < 0) return
     this.#image = image

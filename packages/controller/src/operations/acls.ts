@@ -27,7 +27,10 @@ type Entry = readonly [Uuid, AclBinding]
 type Creation = CreateAclsRequest['creations'][number]
 
 const SUCCESS = { errorCode: errorCodes.NONE, errorMessage: null }
-/** The maximum number of matches in a DeleteAcls response. Overlapping filters each list the same ACL. */
+/**
+ * The maximum number of matches in a DeleteAcls response. An ACL that matches several filters is listed, and counted,
+ * once for each.
+ */
 const MATCHES_MAX = 10 * RECORDS_PER_REQUEST_MAX
 
 /** Adds each valid ACL. An ACL that already exists succeeds without a record, so the request can be retried. */

@@ -130,7 +130,8 @@ function validateIsrChange(
     if (wasRecovered || isr.length > 1) return errorCodes.INVALID_REQUEST
   }
   const isEligible = ({ brokerId, brokerEpoch }: { readonly brokerId: number; readonly brokerEpoch: number }) => {
-    // An earlier release may have left an offline replica in the ISR. It must not block other changes.
+    // Check the log directory only for a replica that is joining the ISR. An earlier release may have left an offline
+    // replica in the ISR, and that must not block other ISR changes.
     const directory = before.isr.includes(brokerId) ? undefined : replicaDirectory(before, brokerId)
     return canBeInSync(image.brokers.get(brokerId), brokerEpoch, directory)
   }

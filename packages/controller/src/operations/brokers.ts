@@ -35,9 +35,9 @@ export interface RegistrationRules {
 }
 
 /**
- * Registers a broker as fenced. The epoch of a new incarnation is the offset of this operation's first record. If the
- * request does not name the previous epoch, the previous shutdown was unclean. The broker's replicas may then have lost
- * unsynced records, so they are first removed from the ISR and ELR.
+ * Registers a broker as fenced. The broker epoch of a new incarnation is the offset of this operation's first record.
+ * If the request does not name the previous broker epoch, the previous shutdown was unclean. The broker's replicas may
+ * then have lost unsynced records, so they are first removed from the ISR and ELR.
  */
 export function registerBroker(
   state: ControllerState,

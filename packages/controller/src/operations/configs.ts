@@ -89,7 +89,10 @@ function alterEach<Altered extends Resource>(
   return requestOutcome(all, { throttleTimeMs: 0, responses }, request)
 }
 
-/** Rejects a value above the string size limit. A list can exceed it through appends that are each within the limit. */
+/**
+ * Rejects a config value above the string size limit. A list config can grow past the limit through several APPEND
+ * operations that are each within it.
+ */
 function rejectOverlongValues(current: ReadonlyMap<string, string>, changes: ConfigChanges): void {
   for (const [name, value] of changes) {
     if (value === null || value === current.get(name) || !isOverlongString(value)) continue
@@ -137,7 +140,10 @@ function checkMinInsyncReplicasChange(image: MetadataImage, scope: ConfigScope, 
   }
 }
 
-/** Returns the partition changes that clear ELRs which a lower `min.insync.replicas` has made unnecessary. */
+/**
+ * Returns the partition changes that clear the eligible leader replicas (ELR) of partitions that no longer need them
+ * after `min.insync.replicas` is lowered.
+ */
 function minInsyncReplicasRecords(state: ControllerState, records: readonly MetadataRecord[]): MetadataRecord[] {
   const isChanged = records.some(({ kind, value }) => kind === 'config' && value.name === MIN_INSYNC_REPLICAS)
   if (!isChanged || !isElrEnabled(state.image.features)) return []

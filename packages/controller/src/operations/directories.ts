@@ -111,9 +111,9 @@ export interface ReplicaPlaces {
 }
 
 /**
- * Builds the AssignReplicasToDirs entries for the replicas whose actual directory differs from the metadata. A replica
- * that was created just before a crash, in a directory that is now offline and was never reported, is reported as lost,
- * so that clients do not treat this broker as its leader.
+ * Builds the AssignReplicasToDirs entries for the replicas whose actual log directory differs from the metadata. A
+ * crash can leave a new replica whose directory was never reported. If that directory is now offline, the replica is
+ * reported as lost, so that clients do not treat this broker as its leader.
  */
 export function missingAssignments(
   image: MetadataImage,

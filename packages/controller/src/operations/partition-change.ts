@@ -18,7 +18,10 @@ import type { PartitionChangeRecord } from '@ottla/protocol/records'
 export const NO_LEADER = -1
 export const LeaderRecoveryState = { RECOVERED: 0, RECOVERING: 1 } as const
 
-/** The event that partitions must adapt to, such as a broker leaving. It is not reflected in the image yet. */
+/**
+ * An event that may change the leader or ISR of partitions, such as a broker leaving. The metadata image does not
+ * reflect it yet.
+ */
 export interface Change {
   readonly image: MetadataImage
   /** Whether a replica on this broker and directory may lead. */
@@ -117,7 +120,10 @@ interface PartitionState {
   readonly leader: number
   readonly recoveryState: number
   readonly elr: readonly number[]
-  /** At most one replica: the leader at the time when the ISR became empty. */
+  /**
+   * The last known eligible leader replicas. The list has at most one entry: the leader at the time when the ISR became
+   * empty.
+   */
   readonly lastKnownElr: readonly number[]
 }
 

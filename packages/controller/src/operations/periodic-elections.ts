@@ -8,7 +8,10 @@ import {
 import type { ControllerState, Outcome } from './operation.ts'
 import { canBrokerLead, electionSettings, NO_LEADER, partitionChanges } from './partition-change.ts'
 
-/** The most elections in one operation. Other operations wait for it, and clients must discover all the new leaders. */
+/**
+ * The most leader elections in one controller operation. The number is limited because other operations wait for this
+ * one, and clients must discover all the new leaders.
+ */
 export const ELECTIONS_TOGETHER_MAX = 1_000
 
 export interface Elected {

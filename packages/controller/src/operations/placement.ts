@@ -20,8 +20,8 @@ export interface PlacementRequest {
 
 /**
  * Returns the brokers that may get new replicas: all except those that are shutting down or have only cordoned
- * directories (KIP-1066). A stopped broker keeps its controlled shutdown flag but counts as fenced, so that topics can
- * be created during a rolling restart.
+ * directories (KIP-1066). A broker that has finished shutting down still has its controlled shutdown flag, but is
+ * included like any fenced broker, so that topics can be created during a rolling restart.
  */
 export function placeableBrokers({ brokers }: MetadataImage): BrokerImage[] {
   return [...brokers.values()].filter(({ isFenced, inControlledShutdown, directoryIds, cordonedDirectoryIds }) => {
@@ -82,8 +82,8 @@ function replicasOf({ order, fenced, start, replicationFactor }: Places): number
 }
 
 /**
- * Returns the index of the first candidate in another rack and on another machine. Falls back to another rack, then to
- * another machine.
+ * Returns the index of the first candidate that shares neither a rack nor a machine with the replicas chosen so far.
+ * Falls back to a candidate in another rack, and then to one on another machine.
  */
 function farthestFrom(replicas: readonly PlaceableBroker[], candidates: readonly PlaceableBroker[]): number {
   const racks = new Set(replicas.map(({ rack }) => rack))

@@ -283,8 +283,8 @@ export function newPartitionRecord(image: MetadataImage, partition: NewPartition
 }
 
 /**
- * Returns a broker's only log directory. If it has several, the result is "unassigned": the broker chooses one and
- * reports it later.
+ * Returns the id of a broker's log directory if it has only one. If it has several, returns the reserved "unassigned"
+ * id: the broker chooses a directory and reports it later.
  */
 export function onlyDirectory(image: MetadataImage, brokerId: number): Uuid {
   const directoryIds = image.brokers.get(brokerId)?.directoryIds ?? []

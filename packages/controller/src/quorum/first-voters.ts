@@ -57,7 +57,7 @@ async function lastVotersIn(quorumState: QuorumStore): Promise<readonly number[]
   try {
     return decodeQuorumState(text).voterIds
   } catch (error) {
-    // The Raft layer logs the corruption and writes a new file.
+    // Treat a corrupt `quorum-state` file as empty. The Raft layer logs the corruption and writes a new file.
     if (error instanceof QuorumStateError && error.kind === 'damaged') return []
     throw error
   }

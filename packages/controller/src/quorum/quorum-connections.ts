@@ -20,7 +20,8 @@ export interface QuorumConnectionsOptions {
 
 /**
  * The network transport between Raft nodes. It does not retry: the Raft layer decides on backoffs. Fetches use a
- * separate connection, because a leader may delay a fetch response and responds in order.
+ * separate connection, because a leader may delay a fetch response, which would also delay all later responses on that
+ * connection.
  */
 export class QuorumConnections implements QuorumTransport {
   readonly #pool: ConnectionPool

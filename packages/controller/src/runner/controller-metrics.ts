@@ -102,8 +102,8 @@ export function countElections(meter: ControllerMeter, image: MetadataImage, cha
       if (before === undefined || after === undefined || after.leader === -1 || before.isr.includes(after.leader))
         continue
       if (before.eligibleLeaderReplicas.includes(after.leader)) meter.eligibleElections.add(1)
-      // Check the recovery state, because completing a reassignment can also elect a replica that has only just caught
-      // up.
+      // Count the election as unclean only if the leader is recovering. A leader from outside the previous ISR is not
+      // enough, because completing a reassignment can elect a replica that has only just caught up.
       else if (after.leaderRecoveryState === LeaderRecoveryState.RECOVERING) meter.uncleanElections.add(1)
     }
   }

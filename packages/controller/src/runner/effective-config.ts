@@ -5,7 +5,8 @@ const NO_SETTINGS: ReadonlyMap<string, string> = new Map()
 
 /**
  * Computes a node's config for a metadata image, from its static settings, the cluster-wide defaults and its per-broker
- * settings. The result is cached until the identity of one of the two dynamic maps changes.
+ * settings. The result is cached until the image has a different map object for the cluster-wide or the per-broker
+ * settings.
  */
 export class EffectiveConfig {
   readonly #config: BrokerConfig
@@ -24,8 +25,8 @@ export class EffectiveConfig {
     const allBrokers = image.configs.get(configKey(ConfigResourceType.BROKER, '')) ?? NO_SETTINGS
     const thisBroker = image.configs.get(configKey(ConfigResourceType.BROKER, String(this.#nodeId))) ?? NO_SETTINGS
     if (allBrokers !== this.#allBrokers || thisBroker !== this.#thisBroker) {
-      // Problems are ignored here. Invalid values are rejected when they are set, and the broker logs any that another
-      // version accepted.
+      // Ignore values that cannot be parsed. Invalid values are rejected when they are set, and the broker logs any
+      // that another release accepted.
       this.#effective = withDynamicConfigs(this.#config, { allBrokers, thisBroker }).config
       this.#allBrokers = allBrokers
       this.#thisBroker = thisBroker

@@ -69,7 +69,8 @@ export class OperationGroup {
           operation.reject(end.error)
           break
         case 'unknown':
-          // An operation that wrote no records is safe to retry, whatever happened to the records of the others.
+          // An operation that wrote no records is safe to retry, whatever happened to the records of the other
+          // operations in its group.
           operation.reject(hasRecords ? operation.whenUnknown(end.error) : end.error)
           break
         default:

@@ -8,7 +8,7 @@ export interface QueuedOperation {
   readonly run: Operation<unknown>
   /** The deadline on the monotonic clock. */
   readonly deadlineMs: number | undefined
-  /** Maps the error returned when it is unknown whether the records were committed. */
+  /** Chooses the error for the caller when it is unknown whether the records were committed. */
   readonly whenUnknown: (reason: KafkaError) => KafkaError
   readonly resolve: (response: unknown) => void
   readonly reject: (error: unknown) => void

@@ -26,8 +26,8 @@ export interface RunOptions {
   /** The deadline on the monotonic clock. */
   readonly deadlineMs?: number | undefined
   /**
-   * Maps the error returned when it is unknown whether the records were committed. By default the error is returned
-   * unchanged.
+   * Chooses the error for the caller when it is unknown whether the records were committed. By default, `reason` is
+   * returned unchanged.
    */
   readonly whenUnknown?: ((reason: KafkaError) => KafkaError) | undefined
 }

@@ -9,9 +9,9 @@ interface Listener {
 }
 
 /**
- * Throws if the metadata has ACLs, there is no authorizer, and other machines can reach a listener. ACLs show that the
- * cluster restricted access, so without an authorizer only loopback listeners are allowed. On a node that is also a
- * broker, the controller listener is closed instead of failing the start.
+ * Throws if the metadata has ACLs, there is no authorizer, and other machines can reach a listener. The ACLs show that
+ * the cluster restricted access, so without an authorizer only loopback listeners are allowed. On a node that is also a
+ * broker, a reachable controller listener does not fail the start: it is closed instead.
  */
 export function refuseUnguardedAcls(image: MetadataImage, config: BrokerConfig): void {
   const { listeners, processRoles, controllerListenerNames } = config

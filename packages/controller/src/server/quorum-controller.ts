@@ -41,9 +41,9 @@ export interface RunningController {
 }
 
 /**
- * Starts a controller. It replays committed records, and is the active controller while it leads the quorum. When this
- * resolves, a sole voter has replayed its log, started an epoch and published the image. One of several voters does not
- * wait for that, because the others may start later.
+ * Starts a controller. It replays committed records, and is the active controller while it leads the quorum. If this
+ * node is the quorum's only voter, the promise resolves after it has replayed its log, started an epoch and published
+ * the image. If there are several voters, the promise does not wait for that, because the other voters may start later.
  */
 export async function startController(options: ControllerOptions): Promise<RunningController> {
   const { quorum, nodeId, clusterId, config, clock, random, logger, metrics } = options
@@ -126,7 +126,10 @@ interface Found {
   readonly bootstrap: readonly MetadataRecord[] | undefined
 }
 
-/** Loads the metadata of a sole voter, whose whole log counts as committed. Nothing is written if the checks fail. */
+/**
+ * Loads the metadata on a quorum's only voter, whose whole log counts as committed. Throws, before anything is written,
+ * if the metadata has unsupported feature levels or ACLs that would be left unenforced on a reachable listener.
+ */
 async function loadAsSoleVoter({ log, config, logger }: ControllerOptions): Promise<Found> {
   const found = await replayLog(log)
   const { image, hasRecords } = found
@@ -144,8 +147,8 @@ async function loadAsSoleVoter({ log, config, logger }: ControllerOptions): Prom
 }
 
 /**
- * Loads the metadata of one of several voters. A corrupt `bootstrap.checkpoint` is fatal only if the log is still
- * empty.
+ * Loads the metadata on a controller whose quorum has several voters. A corrupt `bootstrap.checkpoint` is fatal only if
+ * the log is still empty.
  */
 async function loadAsOneOfSeveral({ log, quorum, logger }: ControllerOptions): Promise<Found> {
   const found = await stateBefore(quorum)

@@ -63,8 +63,8 @@ export class QuorumRequests {
   }
 
   /**
-   * Applies all updates or none. The other features are validated first, because an upgrade of `kraft.version` cannot
-   * be undone.
+   * Applies all feature updates or none. Features other than `kraft.version` are validated first, because an upgrade of
+   * `kraft.version` cannot be undone.
    */
   async #updateFeatures(
     row: ControllerApi<UpdateFeaturesRequest, UpdateFeaturesResponse>,

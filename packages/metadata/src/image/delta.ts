@@ -315,7 +315,7 @@ export class MetadataDelta {
 
   #clearElr(topicName: string): void {
     if (topicName === '') {
-      // Collect the ids first, because opening a topic writes to the map that is being iterated.
+      // Collect the topic ids first, because making a topic mutable writes to the map that is being iterated.
       const ids = [...this.#topicsById.entries()].map(([id]) => id)
       for (const id of ids) this.#clearElrOf(id)
       return
@@ -423,7 +423,8 @@ export const NO_LEADER_CHANGE = -2
 export const NO_RECOVERY_STATE_CHANGE = -1
 
 /**
- * Records that predate directory ids have none. Those replicas are unassigned until their broker reports a directory.
+ * Returns the log directory of each replica. A record from before directory ids were introduced lists none, so its
+ * replicas are unassigned until their broker reports a directory.
  */
 function directoriesOf(directories: readonly Uuid[], replicaCount: number): readonly Uuid[] {
   return directories.length === replicaCount ? directories : new Array(replicaCount).fill(UNASSIGNED_DIRECTORY)

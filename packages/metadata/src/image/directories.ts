@@ -10,7 +10,8 @@ const MIGRATING_DIRECTORY: Uuid = 'AAAAAAAAAAAAAAAAAAAAAg'
 export function isOnline(onlineDirectories: readonly Uuid[], directory: Uuid): boolean {
   if (directory === LOST_DIRECTORY) return false
   if (directory === UNASSIGNED_DIRECTORY || directory === MIGRATING_DIRECTORY) return true
-  // A broker without directories registered at a metadata version that has no directory ids.
+  // An empty list means that the broker registered at a metadata version without directory ids, so all its replicas
+  // count as online.
   return onlineDirectories.length === 0 || onlineDirectories.includes(directory)
 }
 

@@ -29,7 +29,7 @@ export function* imageRecords(image: MetadataImage): IterableIterator<MetadataRe
   yield* configRecords(image)
   yield* quotaRecords(image)
   if (image.nextProducerId > 0) {
-    // As in Kafka, a snapshot does not record which broker got the last block.
+    // As in Kafka, a snapshot does not record which broker got the last block of producer ids.
     yield metadataRecord('producerIds', 0, {
       brokerId: -1,
       brokerEpoch: -1,

@@ -26,7 +26,8 @@ export class LayeredMap<Key, Value> implements ReadonlyMap<Key, Value> {
   static copyOf<Key, Value>(map: ReadonlyMap<Key, Value>): LayeredMap<Key, Value> {
     if (!(map instanceof LayeredMap)) return new LayeredMap(map, new Map(), map.size)
     const changeCount = map.#upper.size
-    // This threshold balances copying the layer against rebuilding the base: each change then costs about sqrt(size).
+    // Merge the changes into a new base once there are too many. The threshold balances the cost of copying the changes
+    // against that of rebuilding the base, so that each change costs about sqrt(size).
     const needsNewBase = changeCount ** 2 > 2 * map.size
     return needsNewBase
       ? new LayeredMap(new Map(map), new Map(), map.size)

@@ -26,8 +26,9 @@ export class ImagePublisher implements MetadataPublisher {
   }
 
   /**
-   * Adds a listener. One that subscribes while an image is being published also receives that image, because it has
-   * read the previous one. This works because iterating a `Set` visits elements that are added meanwhile.
+   * Adds a listener. A listener that subscribes while an image is being published also receives that image, because
+   * `image` still returned the previous one when it subscribed. This works because iterating a `Set` visits elements
+   * that are added meanwhile.
    */
   subscribe(listener: MetadataListener): () => void {
     this.#listeners.add(listener)

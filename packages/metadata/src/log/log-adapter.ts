@@ -26,7 +26,8 @@ export function metadataLogConfig(config: BrokerConfig): LogConfig {
     segmentSizeBytes: config.internalMetadataLogSegmentBytes ?? config.metadataLogSegmentBytes,
     segmentMs: config.metadataLogSegmentMs,
     retentionMs: Number.POSITIVE_INFINITY,
-    // A group of operations is appended at once, and may be as large as the largest batch that readers accept.
+    // No size limit, because the records of several controller operations are appended at once, and may be as large as
+    // the largest batch that readers accept.
     maxMessageBytes: Number.POSITIVE_INFINITY,
     timestampAfterMaxMs: Number.POSITIVE_INFINITY,
   })
@@ -69,8 +70,8 @@ export function metadataLogOn({ log, disk }: MetadataLogParts): MetadataLog {
 }
 
 async function deleteBefore(log: PartitionLog, disk: Disk, id: SnapshotId): Promise<void> {
-  // A snapshot contains only committed records. Right after startup, the quorum may not have advanced the high
-  // watermark that far.
+  // Advance the high watermark to the snapshot, which contains only committed records. Right after startup, the quorum
+  // may not have advanced it that far yet.
   log.advanceHighWatermark(id.offset)
   const moved = log.incrementLogStartOffset(id.offset)
   assert(moved, `metadata log: a snapshot at ${id.offset} is above the end of the log, ${log.logEndOffset}`)

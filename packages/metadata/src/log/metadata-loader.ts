@@ -61,9 +61,9 @@ export class MetadataLoader {
   }
 
   /**
-   * Offers the image that the leader built while running its operations. If the same bytes are committed next, that
-   * image is reused. This avoids a second replay, which is expensive with many topics because it copies each changed
-   * map.
+   * Offers the loader the image that the active controller built while running its operations. If the same bytes are
+   * committed next, the loader reuses that image. This avoids replaying the records a second time, which is expensive
+   * with many topics because it copies each changed map.
    */
   prepare(prepared: PreparedImage): void {
     this.#prepared = prepared
@@ -79,7 +79,8 @@ export class MetadataLoader {
     }
     const replay = this.#replay
     replay.add(batches)
-    // Do not build an image inside a transaction, because replay could not continue from it.
+    // Do not build an image while a metadata transaction is open, because the replay could not continue from that
+    // image.
     if (replay.hasOpenTransaction) return
     const { image, bytesSinceSnapshot } = replay.result()
     this.#load(image, replay.delta, bytesSinceSnapshot)

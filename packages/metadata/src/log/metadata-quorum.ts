@@ -8,8 +8,9 @@ import type { MetadataLog } from './metadata-log.ts'
  */
 export interface MetadataQuorum {
   /**
-   * Joins the quorum and delivers its events to `listener` in order. The listener already has all records below
-   * `heardOffset`; only a sole voter can know at startup that they are committed.
+   * Joins the quorum and delivers its events to `listener` in order. Records below `heardOffset` are not delivered,
+   * because the listener already has them. Only a quorum's sole voter can know at startup that its stored records are
+   * committed.
    */
   start(listener: QuorumListener, heardOffset: number): void
   /** The base offset of the next append. Read it, build the batches and append them in one turn of the event loop. */

@@ -80,7 +80,7 @@ async function newestImage(
   const damaged: DamagedSnapshot[] = []
   const newestFirst = [...(await log.listSnapshots())].reverse()
   for (const id of newestFirst) {
-    // An older snapshot is useless, because there is a gap between it and the log start offset.
+    // This snapshot and all older ones are useless, because the log no longer has the records that follow them.
     if (id.offset < log.startOffset) break
     const bytes = await log.readSnapshot(id)
     try {

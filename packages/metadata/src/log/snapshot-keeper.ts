@@ -24,7 +24,10 @@ export interface KeptSoFar {
   readonly image: MetadataImage
   readonly snapshot: SnapshotId | undefined
   readonly bytesSinceSnapshot: number
-  /** If true, the image must not be snapshotted: the records of the open metadata transaction would be lost. */
+  /**
+   * Whether a metadata transaction is open. If so, no snapshot may be taken, because the transaction's records are not
+   * in the image and would be lost.
+   */
   readonly hasOpenTransaction: boolean
   /** Corrupt snapshots, which must not be used as a reason to delete older data. */
   readonly damaged: readonly SnapshotId[]

@@ -15,7 +15,10 @@ export interface FetchCharge {
 type BrokerQuotaKind = Exclude<QuotaKind, 'ControllerMutation'>
 
 const WITHIN_QUOTA: FetchCharge = { isAllowed: true, throttleMs: 0 }
-/** Ten milliseconds of request time per second are one percent. */
+/**
+ * Converts request time in milliseconds per second to the percentage that request quotas use: 10 ms per second is one
+ * percent.
+ */
 const PERCENT_PER_MS = 0.1
 
 /**
@@ -45,8 +48,8 @@ export class ClientQuotas {
   }
 
   /**
-   * Charges request time (KIP-124). The throttle is capped at one window, so that a garbage collection pause cannot
-   * lock a client out.
+   * Charges request time (KIP-124). The throttle time is capped at the length of one quota window, so that a garbage
+   * collection pause cannot lock a client out.
    */
   chargeRequestTime(caller: QuotaCaller, timeMs: number): number {
     return this.#charge(this.#accountOf('Request', caller), timeMs * PERCENT_PER_MS, this.#options.windows.sizeMs)
@@ -71,8 +74,8 @@ export class ClientQuotas {
     const { used, quota } = account
     const nowMs = this.#options.clock.monotonicMs()
     const throttleMs = used.throttleMs(quota.limit, nowMs, sizeBytes)
-    // A batch larger than the allowance of all windows is sent when they are empty. Otherwise it would block its
-    // consumer forever.
+    // If the client has no recent usage, allow the response even if it exceeds the quota of all sample windows
+    // together. Otherwise a batch of that size would block its consumer forever.
     const isAllowed = throttleMs === 0 || used.perSecond(nowMs) === 0
     if (isAllowed) used.record(sizeBytes, nowMs)
     return { isAllowed, throttleMs: account.throttle(throttleMs, nowMs) }

@@ -23,8 +23,8 @@ interface Bucket {
 }
 
 /**
- * Limits how many partitions a client creates and deletes per second (KIP-599). Each account has a token bucket. A
- * topic of any size is accepted while the bucket is not negative.
+ * Limits how many partitions a client creates and deletes per second (KIP-599). The clients that share a quota share a
+ * token bucket. A topic of any size is accepted as long as the bucket's balance is not negative.
  */
 export class MutationQuotas {
   readonly #options: QuotaAccountsOptions

@@ -84,8 +84,8 @@ export interface QuotaAccountsOptions {
 
 export const ACCOUNT_LIMITS = { sizeMax: 50_000, idleMsMax: 3_600_000 }
 /**
- * The most accounts that get their own metric series. Clients choose their ids, and a default quota has an account for
- * each id.
+ * The most quota usage accounts that get their own metric series. A limit is needed because clients choose their ids,
+ * and a default quota tracks usage separately for each id.
  */
 export const REPORTED_ACCOUNTS_MAX = 1_000
 const RANKING_MS = 1_000
@@ -124,8 +124,8 @@ export class QuotaAccounts {
   }
 
   /**
-   * Selects the accounts to report. The ranking is cached briefly, so that all metrics of one scrape cover the same
-   * accounts.
+   * Selects the usage accounts that get metric series. The selection is cached briefly, so that all metrics of one
+   * scrape cover the same accounts.
    */
   #reported(nowMs: number): readonly QuotaAccount[] {
     const all = this.#accounts.values(nowMs)

@@ -19,7 +19,8 @@ export interface QuotaCaller {
 }
 
 /**
- * A quota limit and the clients that share it. `user` or `clientId` is empty if the limit is shared across its values.
+ * A quota limit and the clients that share it. `user` is empty if all users share the limit, and `clientId` is empty if
+ * all client ids do.
  */
 export interface Quota {
   readonly limit: number

@@ -1,6 +1,6 @@
 /**
- * The feature levels that Ottla supports and the behaviour that depends on them. `metadata.version` determines the
- * version of every record that is written, and this file is the only place that maps one to the other.
+ * This file defines the feature levels that Ottla supports and the behaviour that depends on them. `metadata.version`
+ * determines the version of every record that is written, and only this file maps its levels to record versions.
  */
 
 export const METADATA_VERSION = 'metadata.version'
@@ -130,8 +130,8 @@ export const recordVersions = {
     return 0
   },
   /**
-   * The lowest version that has all fields of the change. The caller includes only fields that the metadata version
-   * supports.
+   * Returns the lowest record version that has all fields of the change. The caller includes only fields that the
+   * metadata version supports.
    */
   brokerRegistrationChange(change: {
     readonly inControlledShutdown?: unknown

@@ -10,8 +10,8 @@ import {
 } from './features.ts'
 
 /**
- * A level of `metadata.version`. This file lists those of Kafka 3.3 to 4.3 and the default feature levels of each;
- * `features.ts` says which levels Ottla supports.
+ * A level of `metadata.version`. This file lists the levels from Kafka 3.3 to 4.3, each with its default levels of the
+ * other features. `features.ts` says which levels Ottla supports.
  */
 export interface Release {
   /**
@@ -169,7 +169,8 @@ export interface ChosenFeatures {
 
 /**
  * Chooses the feature levels of a new cluster: the defaults of the release, plus explicit overrides. A feature that
- * Ottla does not support starts at 0 unless it is requested, because clients rely on finalized levels.
+ * Ottla does not support starts at level 0 unless it is requested, because clients would take a higher level to mean
+ * that they can use the feature.
  */
 export function chooseFeatures({ release: asked, features: wanted }: FeatureRequest): ChosenFeatures {
   const askedLevel = wanted.get(METADATA_VERSION)

@@ -1,6 +1,9 @@
 const CHUNK_LENGTH = 1_000
 
-/** Like `Promise.all` over `items.map(work)`, but only a thousand at a time: each pending operation holds kilobytes. */
+/**
+ * Like `Promise.all` over `items.map(work)`, but runs only a thousand items at a time, because each pending operation
+ * holds kilobytes of memory.
+ */
 export async function mapInChunks<Item, Result>(
   items: readonly Item[],
   work: (item: Item) => Result | Promise<Result>,

@@ -4,5 +4,8 @@
  */
 export const RESPONSE_BYTES_MAX = 8 * 1024 * 1024
 
-/** A consumer whose unsent responses hold too much memory gets an empty response after this time, or its own maximum wait. */
+/**
+ * How long a Fetch waits before it gets an empty response, if the consumer's unsent responses already hold too much
+ * memory. The request's own maximum wait applies if it is shorter.
+ */
 export const MEMORY_BACKOFF_MS = 500

@@ -4,8 +4,8 @@ import { ANONYMOUS } from '../../server/authenticator.ts'
 import type { NodeContext } from '../../server/context.ts'
 
 /**
- * Returns token access for the caller. Anonymous and token-authenticated clients are rejected, or a token could extend
- * itself.
+ * Returns the caller's access to delegation tokens. Rejects anonymous clients and clients that authenticated with a
+ * token, because otherwise a token could be used to extend its own life.
  */
 export function tokensFor({ principal, connection, access }: NodeContext): TokenAccess {
   if (principal === ANONYMOUS || connection.isTokenAuthenticated)

@@ -1,7 +1,9 @@
 import type { ControllerContext } from '@ottla/controller'
 import type { NodeContext } from '../../server/context.ts'
 
-/** Builds the request context for the controller. The timeout starts now. Without one, the request has no deadline. */
+/**
+ * Builds the request context for the controller. `timeoutMs` counts from now. Without it, the request has no deadline.
+ */
 export function controllerContext(context: NodeContext, timeoutMs?: number): ControllerContext {
   const { apiVersion, principal, clientHost, clientId, broker, connection } = context
   return {

@@ -7,7 +7,10 @@ import type { RequestContext } from '../../server/context.ts'
 
 const GROUPS_MAX = 100
 const POINTS_MAX = 1_000
-/** The element limit when decoding the query, like the limit for a whole request. */
+/**
+ * The most elements to decode in a lag history query. It serves the same purpose as the element limit of a whole
+ * request.
+ */
 const ELEMENTS_MAX = 10_000
 
 /** Returns the response's tagged fields with the lag history, if the request asks for it and this broker keeps one. */

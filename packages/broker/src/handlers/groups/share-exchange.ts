@@ -26,7 +26,7 @@ export interface Acknowledged extends PartitionId {
   readonly error: KafkaError | undefined
 }
 
-/** The length of a UUID with dashes, which is Kafka's limit too. */
+/** The maximum length of a member id: the length of a UUID with dashes, which is Kafka's limit too. */
 export const MEMBER_ID_LENGTH_MAX = 36
 
 /**

@@ -20,8 +20,8 @@ interface Attempt {
 }
 
 /**
- * Each broker's creation attempts by topic name, oldest first. They suppress duplicates, because every heartbeat of
- * every member reports the same missing topics.
+ * For each broker, its attempts to create topics, by topic name and oldest first. They prevent duplicate CreateTopics
+ * requests, because every heartbeat of every member reports the same missing topics.
  */
 const attemptsOfBrokers = new WeakMap<OpenServices, Map<string, Attempt>>()
 

@@ -18,7 +18,8 @@ export function refusalOfRecords(records: Uint8Array | null, apiVersion: number)
   if (apiVersion < 7) {
     const { compression } = view
     if (compression === 'zstd') return 'UNSUPPORTED_COMPRESSION_TYPE'
-    // From version 7, the log rejects an unknown codec instead, and its error includes the log start offset.
+    // The batch has an unknown compression codec. From version 7, the log rejects such a batch instead, and its error
+    // includes the log start offset.
     if (compression === undefined) return 'UNKNOWN_SERVER_ERROR'
   }
   return refusalOfRest(records, view.moveTo(sizeBytes))

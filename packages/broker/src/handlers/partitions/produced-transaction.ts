@@ -12,10 +12,11 @@ const ABORTABLE_FROM = 11
 const ADDING_FROM = 12
 
 /**
- * Rejects records that are not part of an open transaction. A record that arrives after its transaction has ended would
- * otherwise start a hanging transaction (KIP-890). Each partition's log issues a guard, then the coordinator verifies
- * the partition, and finally the log rejects the append if the transaction ended in between. Sets the result of each
- * rejected partition, and returns `undefined` if there is nothing to wait for.
+ * Rejects transactional records that are not part of an open transaction. A record that arrives after its transaction
+ * has ended would otherwise start a hanging transaction (KIP-890). The check has three steps: each partition's log
+ * issues a verification guard, the coordinator verifies the partition, and the log rejects the append if the
+ * transaction ended in between. Sets the result of each rejected partition. Returns `undefined` if there is nothing to
+ * wait for.
  */
 export function admitTransaction(
   asked: readonly RequestedPartition[],

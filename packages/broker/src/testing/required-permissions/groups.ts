@@ -43,7 +43,7 @@ export const onGroups: readonly Need[] = [
     messages.offsetFetchApi,
     { groups: [{ groupId: 'readers', topics: null }] },
     [NO_GROUP],
-    // The second permission is for the only topic in which the group has an offset.
+    // The topic permission is needed because `shop` is the only topic in which the group has an offset.
     [['DESCRIBE GROUP readers', 'DESCRIBE TOPIC shop']],
     { version: 9 },
   ),
