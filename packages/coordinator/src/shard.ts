@@ -43,8 +43,8 @@ export interface TransactionalProducer {
 /** A snapshot of how many transactions had ended in a partition when a verification began. */
 export interface TransactionGuard {
   /**
-   * Identifies the load of the shard in which the ended transactions were counted. A reloaded shard has a different
-   * owner.
+   * An identity token that changes each time the shard is loaded. `endCount` can be compared only while this token
+   * stays the same.
    */
   readonly owner: object
   readonly endCount: number

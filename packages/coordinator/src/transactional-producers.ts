@@ -18,8 +18,8 @@ export interface TransactionEnd extends TransactionalProducer {
 
 interface KnownProducer extends LoggedProducer {
   /**
-   * The number of transaction markers that the partition had counted at this producer's last marker, or 0 if the
-   * producer has had no marker since the log was loaded.
+   * The partition's count of transaction markers at the time of this producer's last marker. It is 0 if the producer
+   * has had no marker since the log was loaded.
    */
   readonly endCount: number
   /** Like `endCount`, but for this producer's last marker that is known not to have bumped the producer epoch. */

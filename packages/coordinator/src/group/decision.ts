@@ -4,7 +4,7 @@ import type { CoordinatorRecord, Outcome } from '../shard.ts'
 export class Decision {
   readonly records: CoordinatorRecord[] = []
   readonly #afterCommit: (() => void)[] = []
-  /** The fallback operation if the records are too large for one batch. */
+  /** The operation to run instead of this one if this one's records are too large for one record batch. */
   #instead: (() => Decision) | undefined
 
   /** Runs `action` once the records are committed. Used to respond to other members' pending requests. */

@@ -561,8 +561,8 @@ function tombstonesOf(group: Group): CoordinatorRecord[] {
 
 function validateGroupDeletion(group: Group | undefined): ErrorName | undefined {
   if (group === undefined) return 'GROUP_ID_NOT_FOUND'
-  // DeleteGroups deletes a share group's partition state before the group itself. If state remains here, a member has
-  // joined and left in between.
+  // DeleteGroups deletes a share group's partition state first, and the group itself afterwards. If the group has
+  // partition state again, a member joined and left between the two steps.
   if (group instanceof ShareGroup && group.hasState) return 'NON_EMPTY_GROUP'
   return group.state === 'Empty' ? undefined : 'NON_EMPTY_GROUP'
 }

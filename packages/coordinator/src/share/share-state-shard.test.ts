@@ -116,8 +116,8 @@ describe('the share coordinator', () => {
     const COUNT = 25_000
     const snapshotInParts = async (scene: Scene) => {
       scene.log.batchesMax = 250_000
-      // A large snapshot is written only once the number of changed state batches is four times the number in the
-      // state.
+      // A large snapshot is written only after updates have changed four times as many state batches as the share
+      // partition holds.
       for (let count = 0; count < 4; count += 1) await scene.write(scattered(COUNT))
       const batchCount = scene.log.batches.length
       await scene.write([])

@@ -73,8 +73,8 @@ interface State {
 
 const NO_STATE: StateSummary = { stateEpoch: 0, leaderEpoch: 0, startOffset: -1, deliveryCompleteCount: -1 }
 /**
- * Writing a large snapshot stalls the broker, so the snapshot is delayed until the number of changed state batches is
- * this many times the number of state batches in the state.
+ * Writing a large snapshot stalls the broker. It is therefore delayed until updates have changed this many times as
+ * many state batches as the share partition holds.
  */
 const LARGE_SNAPSHOT_AFTER = 4
 const NOTHING: Outcome<void> = { records: [], response: undefined }

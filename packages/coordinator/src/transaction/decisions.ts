@@ -61,8 +61,8 @@ export function decideBegin(
     return { kind: 'step', to: initialized(before, { ...next, lastProducerEpoch: producerEpoch }, nowMs) }
   }
   if (!isRetry) return refuse('PRODUCER_FENCED')
-  // This is a retry after a lost response. If another producer had initialized since, the last epoch would have been
-  // cleared.
+  // This InitProducerId is a retry after a lost response. If another producer had initialized the transactional id
+  // since, `lastProducerEpoch` would have been cleared.
   return { kind: 'step', to: initialized(before, { ...next, producerEpoch, lastProducerEpoch }, nowMs) }
 }
 

@@ -25,7 +25,7 @@ export function transactionRecord(transaction: Transaction, transactionVersion: 
     producerEpoch,
     transactionTimeoutMs: timeoutMs,
     transactionStatus: statesById.indexOf(state),
-    // As in Kafka, the list is null in the Empty state and empty after a completed transaction.
+    // As in Kafka, the partition list is null in the Empty state, and is an empty list after a completed transaction.
     transactionPartitions: state === 'Empty' ? null : topics,
     transactionLastUpdateTimestampMs: updateMs,
     transactionStartTimestampMs: startMs,

@@ -24,7 +24,10 @@ afterAll(async () => {
 const topicNames = async (prefix: string) =>
   (await client.admin.listTopics()).flatMap(({ name }) => (name.startsWith(prefix) ? name : [])).sort()
 
-/** Builds a word count whose repartition topic and store each hit one serde outage. */
+/**
+ * Builds a word count topology whose serde fails temporarily twice: once for the repartition topic and once for the
+ * store.
+ */
 function counting(applicationId: string) {
   const outages = new Set(['serialize', 'prepare'])
   const flaky: Serde<string> = {

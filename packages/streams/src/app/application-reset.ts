@@ -62,7 +62,7 @@ const INTERNAL_NAME =
 export async function resetApplication(client: Client, options: ApplicationResetOptions): Promise<ResetResult> {
   const { applicationId, to = 'earliest', dryRun = false, force = false } = options
   const { groups, topics } = client.admin
-  // A misspelt `dryRun` would delete the application's state.
+  // Reject unknown options, because a misspelt `dryRun` would be ignored and the application's state would be deleted.
   const problems = describeUnknownOptions('a reset', options, OPTION_NAMES)
   if (problems !== undefined) throw new StreamsError('config', problems)
   if (typeof applicationId !== 'string' || applicationId === '') {

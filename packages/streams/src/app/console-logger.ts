@@ -12,7 +12,8 @@ export const consoleLogger: InstanceLogger = {
 
 function lineOf(message: string, fields: LogFields): string {
   const given = Object.entries(fields).filter(([, value]) => value !== undefined)
-  // Messages quote records, and JSON keeps their control characters out of the terminal.
+  // Log fields may contain record data. They are written as JSON, which escapes control characters before they reach
+  // the terminal.
   const texts = given.map(
     ([name, value]) => `${name}=${JSON.stringify(value instanceof Error ? String(value) : value)}`,
   )

@@ -150,7 +150,7 @@ describe('regressions known from Kafka Streams', () => {
 
   test.each(['a kill', 'a failed thread'])('KAFKA-7192: %s leaves no uncommitted writes in the store', (end) =>
     Scene.run(async (scene) => {
-      // The tiny write buffer forces uncommitted rows into files.
+      // The tiny write buffer forces the store's uncommitted writes into files.
       const options: Options = { ...exactlyOnce, commitIntervalMs: 5000, stateWriteBufferBytes: 1 }
       const topology = concatenation(end === 'a kill' ? undefined : throwingOnce('abc'))
       let app = await scene.start('one', topology, { ...options, onFailure: () => 'replace-thread' })
@@ -165,7 +165,7 @@ describe('regressions known from Kafka Streams', () => {
       await scene.write('in', 'c')
       await scene.expectRecords('out', ['a', 'ab', 'abc'])
       expect(stored(app)).toBe('abc')
-      // The committed rows were loaded from disk, not restored from the changelog.
+      // The store's committed entries were loaded from disk, not restored from the changelog.
       expect(restored.filter(({ restoredCount }) => restoredCount > 0)).toEqual([])
     }),
   )

@@ -56,7 +56,8 @@ export class SourceTopics {
   }
 
   resetOf(topic: string): OffsetReset {
-    // Skipping records of a repartition topic would lose input whose offsets are already committed.
+    // A repartition topic is always reset to its earliest offset. Skipping its records would lose input whose offsets
+    // are already committed.
     if (this.isRepartition(topic)) return { kind: 'earliest' }
     const reset = this.nodeOf(topic)?.reset
     if (typeof reset === 'object') return { kind: 'duration', durationMs: reset.before }

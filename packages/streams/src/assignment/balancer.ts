@@ -21,8 +21,8 @@ export class Balancer<Owner> {
       return { share, ownCosts, quota: 0 }
     })
     for (let left = costs.length; left > 0; left--) {
-      // Among equally loaded owners, prefer the one whose next task is cheapest, so that a leftover task stays where it
-      // is.
+      // Among equally loaded owners, prefer the one that can take another task at the lowest cost. If the tasks do not
+      // divide evenly, an extra task then stays with its current owner.
       const next = leastBy(candidates, ({ share, ownCosts, quota }) => [
         Math.floor(share.total / share.capacity),
         (share.total + 1) / share.capacity,

@@ -31,7 +31,7 @@ interface Move {
   readonly to: Bin
   item: number
   distance: number
-  /** The move that pushed the item out of its bin. */
+  /** The previous move in the chain of moves. It pushed `item` out of the bin that held it. */
   after: Move | undefined
 }
 

@@ -22,7 +22,8 @@ export function assignTasks(
   if (settings.taskAssignor === 'sticky') return { layout, needsProbing: false }
   const deferrals = new Deferrals(instances, settings)
   const replicaCounts = new Map([...layout].map(([task, holders]) => [task, holders.length]))
-  // The number of warm-up replicas is limited, and active tasks get them first.
+  // Handle active tasks before standby tasks, because the number of warm-up replicas is limited and active tasks have
+  // priority.
   for (const [task, holders] of layout) deferrals.deferActive(task, holders)
   for (const [task, holders] of layout) {
     for (let index = 1; index < replicaCounts.get(task)!; index++) deferrals.deferStandby(task, holders, index)

@@ -16,7 +16,8 @@ export function planCompaction(files: readonly SortedFile[]): SortedFile[] {
   let count = 0
   files.forEach(({ summary }, index) => {
     const size = Math.max(FILE_BYTES_MIN, summary.sizeBytes)
-    // Tombstones are small, so sizes alone would never reclaim the space of deleted rows.
+    // Also merge a file if newer files have more than half as many tombstones as it has entries. Tombstones are small,
+    // so merging by file size alone would never reclaim the space of deleted entries.
     const isMostlyDeleted = 2 * newerTombstones > summary.entryCount
     if (newerBytes >= SIZE_RATIO * size || isMostlyDeleted) count = index + 1
     newerBytes += size
@@ -26,7 +27,10 @@ export function planCompaction(files: readonly SortedFile[]): SortedFile[] {
 }
 
 export interface MergeOptions {
-  /** False if no older file remains whose rows a tombstone would have to hide. */
+  /**
+   * Whether the merged file keeps tombstones. False if there is no older file, because then they have no entries to
+   * hide.
+   */
   readonly keepsTombstones: boolean
   isCancelled(): boolean
 }

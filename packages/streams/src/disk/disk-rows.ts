@@ -25,7 +25,7 @@ export class DiskRows implements RowTable {
   /** The write buffers, newest first. The first receives writes; the others are waiting to be flushed. */
   readonly #buffers = [new MemoryRows()]
   readonly #merging = new Set<SortedFile>()
-  /** The exact row count, maintained once a caller has asked for it. */
+  /** The exact number of live keys. It is maintained only after a caller has first asked for it. */
   #count: number | undefined
   /**
    * A key that sorts at or before all live keys, at which scans start. Without it, a store that is used as a queue
@@ -111,12 +111,14 @@ export class DiskRows implements RowTable {
   drop(): void {
     this.isDropped = true
     this.#buffers[0]!.close()
-    // Release the files through the queue, because a checkpoint that was queued earlier still needs them. A running
-    // merge releases its input files itself.
+    // Release the files through the task's queue of file operations, because a checkpoint that was queued earlier still
+    // needs them. A running merge releases its input files itself.
     void this.#folder.enqueue(() => this.#folder.release(this.files.filter((file) => !this.#merging.has(file))))
   }
 
-  /** Does nothing: the rows must outlive their store, because the task may still take a checkpoint. */
+  /**
+   * Does nothing. The data must stay available after its store is closed, because the task may still take a checkpoint.
+   */
   close(): void {}
 
   #newestEntry(key: RowKey): Uint8Array | undefined {

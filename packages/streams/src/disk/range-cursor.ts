@@ -18,8 +18,8 @@ export class RangeCursor {
   }
 
   /**
-   * Returns the next row. Both lists are ordered newest first. `files` must be a new array whenever the files have
-   * changed.
+   * Returns the next key and value. `buffers` and `files` are both ordered newest first. `files` must be a new array
+   * whenever the files have changed.
    */
   next(buffers: readonly MemoryRows[], files: readonly SortedFile[]): [RowKey, Uint8Array] | undefined {
     if (files !== this.#files) this.#seek(files)

@@ -18,7 +18,7 @@ export interface FileSummary {
   readonly tombstoneCount: number
 }
 
-/** An immutable file of rows in key order. A lookup reads at most one block, synchronously. */
+/** An immutable file of key-value entries in key order. A lookup reads at most one block, synchronously. */
 export class SortedFile {
   readonly handle: DiskFile
   readonly summary: FileSummary

@@ -18,7 +18,7 @@ export interface StateDirectoryOptions {
   readonly logger?: Pick<Logger, 'warn'> | undefined
   /** The disk to use. The default is the file system, with a lock against other processes. */
   readonly disk?: Disk | undefined
-  /** Memory for rows that are not yet in a file, for all tasks together. */
+  /** The memory for store writes that are not yet in a file, for all tasks together. */
   readonly writeBufferBytes?: number | undefined
   /** Memory for blocks that were read from files, for all tasks together. */
   readonly blockCacheBytes?: number | undefined

@@ -35,7 +35,9 @@ export class TaskFiles {
     return this.#mutex.runExclusive(() => this.#attempt(work))
   }
 
-  /** Runs a compaction concurrently with the queue. An error is stored in `failure`. */
+  /**
+   * Runs a compaction concurrently with the queued flushes, checkpoints and deletions. An error is stored in `failure`.
+   */
   inBackground(work: () => Promise<void>): void {
     const running = this.#attempt(work).finally(() => this.#background.delete(running))
     this.#background.add(running)
@@ -74,7 +76,7 @@ export class TaskFiles {
     return writer.finish(id, this.#cache)
   }
 
-  /** Closes files that no table reads any more. Call it from the queue. */
+  /** Closes files that no store reads any more. Call it only from a callback of `enqueue`. */
   async release(files: readonly SortedFile[]): Promise<void> {
     for (const { handle, summary } of files) {
       this.#handles.delete(summary.id)
@@ -83,7 +85,10 @@ export class TaskFiles {
     }
   }
 
-  /** Makes the files of the manifest durable, and then the manifest. Call it from the queue. */
+  /**
+   * Makes the files that the manifest lists durable, and then the manifest itself. Call it only from a callback of
+   * `enqueue`.
+   */
   async commit(manifest: Manifest): Promise<void> {
     const previous = this.#checkpointed
     const ids = filesOf(manifest).map(({ id }) => id)

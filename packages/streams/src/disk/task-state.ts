@@ -18,7 +18,10 @@ export interface TaskStateParts {
   onClosed(): void
 }
 
-/** The persistent stores of one task. It always opens with exactly the rows and offsets of its last checkpoint. */
+/**
+ * The persistent stores of one task. They always open with exactly the entries and changelog offsets of the task's last
+ * checkpoint.
+ */
 export class TaskState {
   readonly #parts: TaskStateParts
   readonly #files: TaskFiles
@@ -26,7 +29,7 @@ export class TaskState {
   readonly #tables = new Map<string, DiskRows>()
   /** Checkpointed tables that no store has opened. The next checkpoint deletes them. */
   readonly #unclaimed = new Map<string, DiskRows>()
-  /** The stores whose rows are in the checkpoint. */
+  /** The stores whose entries are in the checkpoint. */
   readonly #savedStores = new Set<string>()
   #offsets: Checkpoint = new Map()
   #closing: Promise<void> | undefined
@@ -76,8 +79,8 @@ export class TaskState {
   }
 
   /**
-   * Durably saves the rows as they are at this call, with the changelog offsets that they correspond to. Later
-   * writes are not part of the checkpoint, even while the promise is pending.
+   * Durably saves the stores' entries as they are at this call, with the changelog offsets that they correspond to.
+   * Later writes are not part of the checkpoint, even while the promise is pending.
    */
   async checkpoint(offsets: Checkpoint): Promise<void> {
     if (this.#closing !== undefined) throw new StreamsError('state', `the state in ${this.#parts.path} is closed`)
@@ -86,7 +89,8 @@ export class TaskState {
     const saved = [...offsets].filter(([store]) => stores.has(storeOf(store)))
     const snapshot = [...this.#tables].map(([name, table]) => ({ name, table, marks: { ...table.marks } }))
     for (const { table } of snapshot) void table.flush()
-    // At this position in the queue, the files contain all earlier writes and no later ones.
+    // File operations run in order. When this callback runs, the files therefore contain all writes from before the
+    // checkpoint call, and no later ones.
     await this.#files.enqueue(() => {
       const tables = snapshot.map(({ name, table, marks }) => ({
         name,

@@ -687,7 +687,10 @@ export class KTable<K, V> {
     })
   }
 
-  /** Returns whether a derived table is versioned. Without its own store, it inherits that from this table. */
+  /**
+   * Returns whether a table that is derived from this one is versioned. If the derived table has no store of its own,
+   * it is versioned if this table is.
+   */
   #isVersionedAfter({ store, history }: Pick<Materialized<K, never>, 'store' | 'history'>): boolean {
     return store === undefined ? (this.part.isVersioned ?? this.part.historyMs !== undefined) : history !== undefined
   }

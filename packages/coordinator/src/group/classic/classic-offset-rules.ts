@@ -27,7 +27,8 @@ export class ClassicOffsetRules implements OffsetRules {
     } else if (!isTransactional) {
       return 'UNKNOWN_MEMBER_ID'
     }
-    // The member already knows the new generation, and will commit again once it has its assignment.
+    // A commit is rejected while the group waits for the leader's assignment. The member already knows the new
+    // generation, and will commit again once it has its assignment.
     if (!isTransactional && group.state === 'CompletingRebalance') return 'REBALANCE_IN_PROGRESS'
     return undefined
   }

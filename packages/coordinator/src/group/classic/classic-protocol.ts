@@ -455,7 +455,8 @@ function staticRejoinResponse(
   { leaderBefore, version }: { leaderBefore: string | null; version: number },
 ): JoinResponse {
   const response = currentGeneration(group, memberId, false)
-  // A client that cannot skip the assignment gets the old leader id, so that it does not act as the leader.
+  // A client whose JoinGroup version has no `skipAssignment` is sent the previous leader's member id, so that it does
+  // not act as the leader and compute an assignment.
   if (version < SKIP_ASSIGNMENT_VERSION) return { ...response, leader: leaderBefore ?? '' }
   const isLeader = group.leaderId === memberId
   return { ...response, members: isLeader ? membersForLeader(group) : [], skipAssignment: isLeader }

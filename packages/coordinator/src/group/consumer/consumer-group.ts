@@ -45,8 +45,8 @@ export class ConsumerGroup {
   readonly target = new Map<string, TopicPartitions>()
   readonly subscription = new GroupSubscription()
   /**
-   * When to check the metadata of the subscribed topics again: at `atMs`, or earlier if the group epoch is below
-   * `epoch`. Not persisted.
+   * When to check the metadata of the subscribed topics again. The check is due at `atMs`, or immediately if the group
+   * epoch is below `epoch`. Not persisted.
    */
   topicsDue = { atMs: Number.NEGATIVE_INFINITY, epoch: 0 }
   /** When the group's regular expressions were last resolved, successfully or not. Not persisted. */

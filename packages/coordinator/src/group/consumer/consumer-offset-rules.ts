@@ -30,8 +30,8 @@ export class ConsumerOffsetRules implements OffsetRules {
     if (generation === member.memberEpoch) return undefined
     const stale = staleness(member)
     if (generation > member.memberEpoch) return stale
-    // The commit may have raced with the heartbeat that bumped the epoch. Accept it for partitions that the member has
-    // owned since the commit's epoch.
+    // The offset commit has an older member epoch, so it may have raced with the heartbeat that bumped the epoch.
+    // Accept it if the member has owned all of its partitions since that older epoch.
     for (const { topicId, partition } of partitions) {
       const epoch = member.assigned.get(topicId)?.get(partition) ?? member.revoking.get(topicId)?.get(partition)
       if (epoch === undefined || generation < epoch) return stale

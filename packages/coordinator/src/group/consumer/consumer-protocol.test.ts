@@ -109,7 +109,8 @@ describe('a regex subscription', () => {
       for (const name of topicNames(3_500)) scene.setTopic(name, 1)
       await scene.consumerHeartbeat({ ...joining, subscribedTopicRegex: 'a-topic-of-many-1.*' })
       expect(await epochs(scene)).toBe('Stable 1 1')
-      // The resolution is still running, and the group does not change until it ends.
+      // The regular expression is still being matched against the topic names, and the group does not change until that
+      // ends.
       expect(await epochs(scene)).toBe('Stable 1 1')
       await scene.sleep(100)
       expect(await epochs(scene)).toBe('Assigning 2 1')

@@ -36,9 +36,12 @@ export type MemberSituation =
 
 export type MemberStep =
   | 'stay'
-  /** Revoke the partitions of topics that the member no longer subscribes to, regardless of the target. */
+  /**
+   * The member must revoke the partitions of topics that it no longer subscribes to, regardless of its target
+   * assignment.
+   */
   | 'drop unsubscribed'
-  /** Move as close to the target as other members' partitions allow. */
+  /** The member moves towards its target assignment, except for the partitions that other members still own. */
   | 'move to the target'
   /** The member must rejoin without partitions, because the coordinator cannot know which it owns. */
   | 'begin anew'

@@ -47,8 +47,8 @@ interface Job {
   readonly regexes: readonly string[]
   readonly names: readonly string[]
   /**
-   * Whether the member that triggered the resolution is authorized to describe a topic. A topic that this member may
-   * not describe is left out of the matches for the whole group.
+   * Whether the member whose heartbeat triggered the regex resolution is authorized to describe a topic. If not, the
+   * topic is left out of the regex matches for the whole group.
    */
   readonly maySee: (topicName: string) => boolean
   readonly found: ReadonlyMap<string, Set<string>>

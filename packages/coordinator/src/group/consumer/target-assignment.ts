@@ -72,7 +72,8 @@ function topicIdsBySubscription(
       const topic = topics.byName(name)
       if (topic !== undefined) ids.add(topic.id)
     }
-    // Cache only a few subscriptions: searching many would cost more than it saves.
+    // Cache the topic ids of only a few distinct subscriptions. The cache is searched linearly, so a large one would
+    // cost more than it saves.
     if (known.length < SUBSCRIPTIONS_SHARED_MAX) known.push({ member, ids })
     return ids
   }

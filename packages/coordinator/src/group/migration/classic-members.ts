@@ -182,7 +182,8 @@ export class ClassicMembers {
     if (!isSame(protocolType, CONSUMER_PROTOCOL_TYPE) || !isSame(protocolName, own!.name)) {
       return { records: [], response: syncError('INCONSISTENT_GROUP_PROTOCOL') }
     }
-    // A member with partitions to revoke gets its assignment anyway: it revokes them and then rejoins by itself.
+    // A member with partitions to revoke gets its assignment even if a newer one is due. The member revokes those
+    // partitions and then rejoins by itself.
     if (this.#isBehind(group, member) && state !== 'UNREVOKED_PARTITIONS') {
       consumer.sessions.awaitJoin(groupId, member)
       return { records: [], response: syncError('REBALANCE_IN_PROGRESS') }
@@ -210,8 +211,8 @@ export class ClassicMembers {
   }
 
   /**
-   * Whether a member must rejoin to get a newer assignment. This is false until the assignment interval has passed,
-   * because members would otherwise rejoin repeatedly without getting a new assignment.
+   * Whether a member must rejoin to get a newer assignment. An assignment that is not computed yet counts only once the
+   * assignment interval has passed. Otherwise, members would rejoin repeatedly without getting a new assignment.
    */
   #isBehind(group: ConsumerGroup, { memberEpoch }: ConsumerMember): boolean {
     return memberEpoch < group.assignmentEpoch || this.#options.consumer.isAssignmentDue(group)

@@ -25,8 +25,8 @@ export function reconcile(step: Reconciliation): StreamsMember {
   const kept = new Map<TaskId, Role>()
   const revoking = new Map<TaskId, Role>()
   for (const [task, role] of member.assigned) {
-    // The member keeps a standby or warm-up task until the task gets its next role, so that promoting the task to
-    // active does not close its state stores.
+    // A standby or warm-up task is not revoked while the member's target assignment has that task in any role.
+    // Promoting the task to active therefore does not close its state stores.
     const stays = role === 'active' ? target.get(task) === 'active' : target.has(task)
     ;(stays ? kept : revoking).set(task, role)
   }

@@ -113,7 +113,7 @@ function placeActive(tasks: readonly Task[], seats: readonly Seat[]): Map<Task, 
     give(seat, task.id, 'active')
     owners.set(task, seat)
   }
-  // Place the tasks in order of partition number, so that a member that must give up tasks keeps some of each
+  // Assign the tasks in order of partition number, so that a member that must give up tasks keeps some tasks of each
   // subtopology.
   const byPartition = tasks.toSorted((one, other) => one.partition - other.partition)
   for (const claimants of claims) {

@@ -131,8 +131,8 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
     this.#member.start()
     this.#member.rejoin('the application is shutting down')
     await this.#shutdown.rest(2 * settings.consumer.sessionTimeoutMs)
-    // Leaving starts another rebalance. A member that has not read its assignment by then would miss the shutdown
-    // request.
+    // Wait one heartbeat interval before leaving the group. Leaving starts another rebalance, and a member that has not
+    // read its assignment by then would miss the shutdown request.
     await client.clock.sleep(settings.consumer.heartbeatIntervalMs)
   }
 
@@ -197,7 +197,8 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
       if (this.#shutdown === undefined) this.#accept(flatPartitions(partitions), info)
       else if (info.errorCode === assignorErrors.shutdownRequested) this.#shutdown.wake()
     } catch (error) {
-      // The member stays in the group, so that the failed thread can leave it properly.
+      // Pass the error to the stream thread instead of throwing it. The member then stays in the group, and the failed
+      // thread can leave the group properly.
       this.#parts.wakeup.fail(this.#leaderFailure ?? error)
     }
     await this.#changesApplied()

@@ -6,8 +6,8 @@ import type { Instance } from '../instance.ts'
 type GroupTopology = NonNullable<StreamsGroupHeartbeatRequest['topology']>
 
 /**
- * An empty map to pass as the existing topics when sources are resolved. Only patterns need the existing topics, and
- * pattern subscriptions are rejected earlier in a streams group.
+ * An empty list of existing topics, for resolving source nodes to topic names. Only pattern subscriptions need the
+ * existing topics, and a streams group does not allow them.
  */
 export const NO_TOPICS: ReadonlyMap<string, unknown> = new Map()
 

@@ -42,7 +42,10 @@ export interface TaskGroup {
   join(): void
   /** Leaves the group until the next `join`, so that other members take over the tasks of a stuck thread. */
   resign(reason: string): Promise<void>
-  /** Fetches committed offsets, keyed by `placeOf`. Waits for open transactions that would change them. */
+  /**
+   * Fetches committed offsets, keyed by topic partition (see `placeOf`). Waits for open transactions that would change
+   * them.
+   */
   committed(partitions: readonly TopicPartition[], signal?: AbortSignal): Promise<ReadonlyMap<string, GroupOffset>>
   /** Returns false if a rebalance or an outage prevents the commit for now. */
   commit(offsets: readonly InputOffset[]): Promise<boolean>

@@ -10,8 +10,8 @@ export class FeedCursor {
   #current: RecordToProcess | undefined
 
   /**
-   * `listedEnd`, from ListOffsets, is used until a fetch reports a later end offset, because a fetch session omits
-   * unchanged partitions.
+   * `listedEnd` is the partition's end offset from ListOffsets. It is used until a fetch reports a later one, because a
+   * fetch session omits unchanged partitions.
    */
   constructor(feed: PartitionFeed, listedEnd: number) {
     this.feed = feed

@@ -111,7 +111,8 @@ export class LocalTask {
     const { maxTaskIdleMs } = instance.settings
     for (const changelog of this.changelogs) changelog.stop('end')
     await this.task.prepareStores()
-    // Checkpoint now: processors may write in `init`, after which the stores can be checkpointed only after a commit.
+    // Checkpoint the stores before the processors start. A processor may write to a store in `init`, and then no
+    // checkpoint is possible until the next commit.
     if (this.#hasUnsavedState) this.#checkpoint().catch(this.#parts.wakeup.wake)
     this.input = new TaskInput(this.task, {
       plan: this.assigned.plan,

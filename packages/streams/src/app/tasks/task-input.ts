@@ -93,8 +93,8 @@ export class TaskInput {
   }
 
   #continueSlice(countBefore: number, deadlineMs: number): MaybePromise<number> {
-    // The number of records between clock reads starts at one and doubles, so that slow functions do not overrun the
-    // deadline by much.
+    // The deadline is checked after a number of records that starts at one and then doubles, so that slow user
+    // functions do not overrun the deadline by much.
     for (let runLength = 1; ; runLength = Math.min(2 * runLength, RECORDS_PER_CLOCK_READ_MAX)) {
       const count = this.processedCount - countBefore
       this.#nowMs = this.#clock.monotonicMs()

@@ -32,7 +32,8 @@ export async function lookUpTaskStart(
   const [inputEndOf, startOf, endOf] = await Promise.all([
     logBounds(instance, isActive ? inputs : [], { signal, bound: isCommittedOnly ? 'stable-end' : 'end' }),
     logBounds(instance, changelogs, { signal, bound: 'start' }),
-    // The last stable offset is too early: committed records can follow the open transaction of a crashed instance.
+    // Use the high watermark as the end of a changelog. The last stable offset may be too low, because committed
+    // records can follow the open transaction of a crashed instance.
     logBounds(instance, changelogs, { signal, bound: 'end' }),
   ])
   const committedOf = (input: TopicPartition) => committed?.get(placeOf(input))

@@ -6,7 +6,7 @@ export interface AssignorMember {
   readonly instanceId: string | null
   readonly rackId: string | null
   readonly subscribedTopicIds: ReadonlySet<Uuid>
-  /** The member's current target assignment. Keeping a partition there avoids moving it. */
+  /** The member's current target assignment. An assignor avoids moving a partition by leaving it with this member. */
   readonly assigned: ReadonlyMap<Uuid, ReadonlySet<number>>
 }
 

@@ -77,7 +77,8 @@ export class FallingLevel {
   /** Returns the next member index, or -1 if all members are excluded. */
   next(): number {
     if (this.#next < this.#start) {
-      // If all members at this level are excluded, jump to the load of the next member below.
+      // If all members with the current load (number of partitions) are excluded, jump to the next lower load that a
+      // member has.
       const allExcluded = this.#end === this.#start && this.#start > 0
       this.#level = allExcluded ? this.#loads[this.#sorted[this.#start - 1]!]! : this.#level - 1
       while (this.#start > 0 && this.#loads[this.#sorted[this.#start - 1]!] === this.#level) this.#start--

@@ -67,8 +67,8 @@ function revokeBeyond(assigned: Map<Uuid, Set<number>>, most: number, revoked: T
 }
 
 /**
- * Decides which members get one extra partition if the partitions do not divide evenly. Members that already own an
- * extra partition come first, and then the last members in the list.
+ * Decides which members get one extra partition if the partitions do not divide evenly. Members that already own more
+ * than the even share have priority. The remaining extra partitions go to the last members in the list.
  */
 class Quotas {
   readonly #even: number
@@ -89,8 +89,8 @@ class Quotas {
   /** Fixes the quota of the next member, which keeps `kept` partitions, and returns how many more it needs. */
   settle(kept: number): number {
     const most = this.most()
-    // A member that does not already have the extra partition leaves it to later members, as long as enough of them
-    // remain.
+    // If the partitions do not divide evenly, some members get one extra. A member that does not already own an extra
+    // partition gets none, as long as there are enough later members to take all the extra ones.
     const leaves = kept < most && this.#membersLeft > this.#extras
     const quota = leaves && most > this.#even ? this.#even : most
     if (quota > this.#even) this.#extras--
