@@ -107,7 +107,7 @@ export class Client implements Router {
   /** Whether warnings go to stderr because the application has not chosen a logger. */
   readonly hasDefaultLogger: boolean
   readonly #retryTimeoutMs: number
-  /** The settings that the application set on the client and that its producers inherit. */
+  /** The settings that the application set on the client. The client's producers inherit them. */
   readonly #inherited: SharedSettings
   readonly #producers = new Set<Producer>()
   readonly #consumers = new Set<{ close(): Promise<void> }>()

@@ -34,7 +34,7 @@ export interface ClusterOptions {
   readonly tracing?: Tracing | undefined
 }
 
-/** An optional signal that aborts the wait. */
+/** The options of a call that waits: an optional signal that aborts the wait. */
 export interface WaitOptions {
   readonly signal?: AbortSignal | undefined
 }
@@ -54,7 +54,7 @@ export class Cluster {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger | undefined
-  /** Holds the latest snapshot, which `metadata` returns. */
+  /** Holds the latest snapshot of the cluster metadata. The `metadata` getter returns that snapshot. */
   readonly metadataHolder = new ClusterMetadata()
   readonly metrics: ClientMetrics
   readonly tracing: Tracing | undefined
@@ -180,8 +180,8 @@ export class Cluster {
   }
 
   /**
-   * Closes all connections that were opened for `purpose`. Use it for a purpose that belongs to a single consumer, such
-   * as `fetch:2`.
+   * Closes all pooled connections that were opened with this `purpose` label. Use it only for a label that belongs to a
+   * single consumer, such as `fetch:2`.
    */
   closeConnections(purpose: ConnectionPurpose): void {
     this.#pool.closePurpose(purpose)

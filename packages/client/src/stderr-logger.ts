@@ -17,7 +17,8 @@ export function createStderrLogger(clock: Clock): Logger {
 }
 
 function formatLine(message: string, fields: LogFields): string {
-  // Fields may quote records or a peer, and JSON keeps their control characters out of the terminal.
+  // Log fields may quote record contents or data from a remote host. Formatting them as JSON keeps their control
+  // characters out of the terminal.
   const pairs = Object.entries(fields)
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}=${formatField(name, value)}`)
@@ -35,8 +36,8 @@ function formatField(name: string, value: unknown): string {
 }
 
 function toPrintable(this: Record<string, unknown>, key: string, value: unknown): unknown {
-  // Use the original property, because `value` has already been through `toJSON`, and for the errors of HTTP clients
-  // that result includes the request headers.
+  // Read the original property, because `value` is the result of its `toJSON`. For the errors of HTTP clients, that
+  // result includes the request headers.
   const original = this[key]
   if (original instanceof Error) return describeFailure(original)
   return typeof value === 'bigint' ? String(value) : value

@@ -52,7 +52,10 @@ function cluster({ leaders = [1, 2], controllerId = 3, down = [] as number[] } =
   return { router, state }
 }
 
-/** Responds to each item with the id of the broker that received it, and records the requests in `asked`. */
+/**
+ * A stub request handler. It responds to each item with the id of the broker that received the item, and records the
+ * requests in `asked`.
+ */
 function answering<Item>(place: Asking<Item, unknown>['place'], asked: string[], errors: Record<string, string> = {}) {
   const ask: Asking<Item, string>['ask'] = async (connection, items) => {
     const { brokerId } = connection as Known

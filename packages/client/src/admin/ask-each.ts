@@ -54,7 +54,7 @@ export async function askEach<Item, Value>(
   const results = new Map<number, Value | KafkaError>()
   let open = items.map((_item, index) => index)
   let attempt = 0
-  /** The transient error of one of the items that still need a retry. */
+  /** The last transient error among the items that still need a retry; `undefined` if no item needs one. */
   let transientError: KafkaError | undefined
 
   const tryOnce = async () => {

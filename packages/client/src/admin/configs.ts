@@ -78,8 +78,8 @@ export interface ConfigSetting {
   readonly synonyms: readonly { readonly name: string; readonly value: string | null; readonly source: ConfigSource }[]
   readonly documentation: string | undefined
   /**
-   * When the value was set; requires `includeTimes`. If `isExact` is false, the value was set at some point before
-   * `timeMs`.
+   * When the setting got its current value. Requires the option `includeTimes`. If `isExact` is false, only an upper
+   * bound is known: the value was set at some point before `timeMs`.
    */
   readonly since?: { readonly timeMs: number; readonly isExact: boolean }
 }

@@ -27,7 +27,10 @@ export function succeeded<Name extends object, Value extends object>(
   })
 }
 
-/** Pairs each name with the value or error at the same index. */
+/**
+ * Builds the per-item outcomes of an admin call. Merges each entry of `names`, which identifies an item, with the value
+ * or error at the same index of `values`.
+ */
 export function outcomesOf<Name extends object, Value extends object>(
   names: readonly Name[],
   values: readonly (Value | KafkaError)[],

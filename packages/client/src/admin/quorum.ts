@@ -46,7 +46,10 @@ export interface Voter {
   readonly directoryId: Uuid
 }
 
-/** The transport of a `QuorumAdmin`: a client, or a direct connection to the quorum leader. */
+/**
+ * The interface through which a `QuorumAdmin` sends its requests. It is backed by a client, or by a direct connection
+ * to the quorum leader.
+ */
 export interface QuorumRouter extends Pick<Router, 'send' | 'retrying'> {
   readonly metadata: Pick<Router['metadata'], 'clusterId'>
 }

@@ -72,8 +72,8 @@ function withOperations(
 }
 
 /**
- * Describes topics with DescribeTopicPartitions. A page may end in the middle of a topic, which the next page
- * continues.
+ * Describes topics with DescribeTopicPartitions, whose responses are paginated. A response may end in the middle of a
+ * topic, and the next response then continues that topic.
  */
 async function byPages(connection: Connection, names: readonly string[]): Promise<Map<string, Description>> {
   const found = new Map<string, Description>()

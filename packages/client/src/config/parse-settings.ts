@@ -4,7 +4,7 @@ import type { Setting, SettingTable } from './setting.ts'
 
 type ValueOf<One> = One extends Setting<infer Value> ? Value : never
 
-/** The parsed, frozen settings of a table, keyed by camelCase name. */
+/** The parsed, frozen values for a set of setting definitions, keyed by camelCase name. */
 export type ConfigOf<Table extends SettingTable> = {
   readonly [Name in keyof Table & string as CamelCase<Name>]: ValueOf<Table[Name]>
 }

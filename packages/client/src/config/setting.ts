@@ -20,7 +20,7 @@ export type SettingTable = Readonly<Record<string, Setting<any>>>
 export interface Limits {
   readonly min?: number
   readonly max?: number
-  /** One additional valid value outside the range. */
+  /** One value that is valid even though it is outside the range from `min` to `max`. */
   readonly or?: number
 }
 

@@ -31,7 +31,10 @@ export class FrameReceiver {
     readonly frameBytesMax: number
     readonly scratch: Uint8Array
     readonly pool: MemoryPool
-    /** How many bytes to allocate on the length prefix alone, which saves copies. Use it only for trusted peers. */
+    /**
+     * How many bytes may be allocated for a frame as soon as its length prefix arrives, before any of its content. A
+     * larger value saves copies, but use it only if the other end of the connection is trusted.
+     */
     readonly trustedBytes?: number
   }) {
     this.#frameBytesMax = options.frameBytesMax

@@ -34,8 +34,9 @@ interface Address {
 }
 
 /**
- * Keeps one connection per address and purpose, opened on demand and reopened after it closes. A broker serves a
- * connection in order, so requests that wait at the broker need a purpose of their own.
+ * Keeps one connection for each broker address and `ConnectionPurpose`. A connection is opened on demand and reopened
+ * after it closes. A broker serves each connection in order, so requests that wait at the broker, such as long polls,
+ * need their own `ConnectionPurpose`.
  */
 export class ConnectionPool {
   /** The total number of connections opened so far. */

@@ -59,7 +59,7 @@ export class Session {
     this.#held?.push(request)
   }
 
-  /** Rejects the held requests after the connection has failed. */
+  /** Rejects the requests that are waiting for reauthentication. Called after the connection has failed. */
   end(error: unknown): void {
     for (const { reject } of this.#held?.splice(0) ?? []) reject(error)
   }

@@ -15,7 +15,10 @@ import { type PauseOptions, Pauses } from './pauses.ts'
 
 /** Callbacks for changes to a consumer's assignment. The rebalance waits for each returned promise. */
 export interface RebalanceHandlers {
-  /** Called before the first record of newly assigned partitions is delivered. This is the place to seek. */
+  /**
+   * Called before the first record of newly assigned partitions is delivered. To choose their start positions, call
+   * `seek` in this callback.
+   */
   readonly onAssigned?: ((partitions: readonly TopicPartition[]) => void | Promise<void>) | undefined
   /**
    * Called as soon as partitions are to be revoked. The rebalance waits for their running handlers, so a long handler
@@ -67,7 +70,10 @@ export class Assignment implements AssignmentOwner {
     return this.#partitions.has(placeOf(partition))
   }
 
-  /** Pauses the given partitions, or all. Throws for an unassigned partition, unless the pause is sticky. */
+  /**
+   * Pauses the given partitions, or all partitions. Throws for an unassigned partition, unless the pause has the option
+   * `isSticky`.
+   */
   pause(partitions: readonly TopicPartition[] | undefined, options: PauseOptions): void {
     const given = options.isSticky === true ? partitions?.filter((one) => this.has(one)) : partitions
     const assigned = given?.map((one) => this.get(one)) ?? this.partitions
@@ -134,8 +140,8 @@ export class Assignment implements AssignmentOwner {
   stopAll(): void {
     for (const partition of this.#partitions.values()) {
       partition.isLeaving = true
-      // The records that are still being processed no longer belong to this consumer. Resetting the position stops
-      // anything from waiting for them.
+      // The records that are still being processed no longer belong to this consumer. Reset the partition's position,
+      // so that no caller keeps waiting for those records to finish.
       partition.moveTo(undefined)
     }
     this.#options.handlers.onLeaving?.(this.partitions.map(plain))
@@ -154,7 +160,10 @@ export class Assignment implements AssignmentOwner {
     if (this.#waiting.size > 0 && partition.progress.activeCount === 0) this.#wake()
   }
 
-  /** Rewinds to the first unprocessed record, unless the partition was moved or reassigned since the delivery. */
+  /**
+   * Rewinds a partition to its first unprocessed record, so that the record is delivered again. Does not rewind if a
+   * seek or a rebalance has happened since the application received the record.
+   */
   giveBack({ progress, partition }: Taken<unknown>): void {
     partition.isBusy = false
     if (partition.progress === progress) partition.moveTo(partition.handledOffset)

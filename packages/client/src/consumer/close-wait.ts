@@ -5,9 +5,9 @@ import { OwnCaller } from './own-caller.ts'
 /** How long `close` waits by default for a handler or a loop body. */
 export const STEP_CLOSE_MS = 30_000
 /**
- * The shorter default timeout of `close`. It applies to records that `poll` returned, because the application may not
- * be processing them at all. It also applies if a `for await` loop seems to be awaiting `close`: the same function may
- * be running the loop of another consumer.
+ * The shorter of the two default timeouts of the consumer's `close`. It applies to records that `poll` returned,
+ * because the application may not be processing them at all. It also applies if the body of a `for await` loop seems to
+ * be awaiting `close`. That case is not certain, because the same function may be running the loop of another consumer.
  */
 export const SHORT_CLOSE_MS = 1_000
 
@@ -33,7 +33,7 @@ export class CloseWait {
     if (this.#blockedCount > 0 && this.#activeCount!() <= this.#blockedCount) this.#stopWaiting()
   }
 
-  /** Waits for `idle`, at most for `timeoutMs`. Returns false after a timeout. */
+  /** Waits until the `idle` promise resolves, for at most `timeoutMs`. Returns false after a timeout. */
   async wait(idle: Promise<void>, timeoutMs: number): Promise<boolean> {
     let isInTime = false
     const stopped = new Promise<void>((resolve) => {
@@ -47,10 +47,12 @@ export class CloseWait {
   }
 
   /**
-   * Waits for `closing` in a separate promise per `close` call, so that each call has its own async stack to inspect.
+   * Waits for the `closing` promise on behalf of one `close` call. Each call gets a separate promise, so that its async
+   * stack trace shows whether a handler or a loop made the call.
    */
   async join(closing: Promise<void>): Promise<void> {
-    // A rejection while the caller is being identified is reported by the final await.
+    // `closing` may reject while the caller of `close` is still being identified. The `await` at the end of this method
+    // reports that rejection.
     const settled = Promise.allSettled([closing])
     const caller = await this.ownCaller.find(this.#clock)
     const timer = caller === 'loop' ? this.#clock.setTimer(SHORT_CLOSE_MS, () => this.#stopWaiting()) : undefined

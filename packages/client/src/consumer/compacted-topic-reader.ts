@@ -12,7 +12,10 @@ export interface CompactedTopicReaderOptions {
   /** Receives the records of each partition in order. If it throws, the record is logged and skipped. */
   readonly apply: (record: ConsumedRecord) => void
   readonly logger: Logger | undefined
-  /** Stops reading for good if `apply` throws, for state that would be wrong without one of its records. */
+  /**
+   * Makes the reader stop permanently if `apply` throws. Use it for state that would be wrong if one record were
+   * skipped.
+   */
   readonly stopsAtInvalidRecord?: boolean
 }
 
@@ -58,7 +61,7 @@ export class CompactedTopicReader {
   readonly #stopping = new AbortController()
   readonly #waiters = new Set<Waiter>()
   readonly #following: Promise<void>
-  /** By partition: all records before these offsets have been applied. */
+  /** One offset for each partition. All records before that offset have been passed to `apply`. */
   #positions: readonly number[] = []
   #nextRead: Promise<void> | undefined
   #failure: Error | undefined
@@ -91,7 +94,7 @@ export class CompactedTopicReader {
     return this.#nextRead
   }
 
-  /** Returns whether the record at this offset has been applied in time. */
+  /** Waits until the record at this offset has been passed to `apply`. Returns false if `timeoutMs` expires first. */
   waitForRecord(partition: number, offset: number, timeoutMs: number): Promise<boolean> {
     return this.#waitUntil(() => (this.#positions[partition] ?? 0) > offset, timeoutMs)
   }

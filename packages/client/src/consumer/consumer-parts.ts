@@ -65,7 +65,7 @@ export interface ConsumerParts {
   readonly finder: PositionFinder
   readonly group: { readonly link: CoordinatorLink; readonly groupId: string } | undefined
   readonly committer: OffsetCommitter | undefined
-  /** Returns the membership, or `undefined` while partitions are assigned manually. */
+  /** Returns the consumer's group membership, or `undefined` while partitions are assigned manually. */
   membership(): Membership | undefined
   subscribe(topics: TopicSelection): void
   /** Requests metadata for the topics subscribed by name, which auto-creates missing ones if that is allowed. */

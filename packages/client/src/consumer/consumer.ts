@@ -269,8 +269,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       }
       assigned.moveTo(position)
     } else {
-      // Abandon this seek only if the position was moved again during the lookup. That is detected with `progress`,
-      // because `version` also changes when records are merely refetched.
+      // Abandon this seek only if the partition's position was moved again during the offset lookup. Such a move
+      // replaces the `progress` object. The `version` counter cannot be used for this check, because it also changes
+      // when records are only fetched again.
       const { progress } = assigned
       const offset = await this.#withinApiTimeout('seek', this.#offsetAt(partition, position))
       if (assigned.progress !== progress) return
@@ -359,8 +360,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    */
   get groupMember(): { readonly groupId: string } & Committer {
     const { group, membership, assignment } = this.#parts
-    // Reject if a partition of the delivered records has been lost. After the consumer rejoins, the broker would accept
-    // their offsets, although the records will be delivered again.
+    // Throw if the consumer has lost a partition of the records that it delivered last. Otherwise, after the consumer
+    // rejoins, the broker would accept a commit of those records' offsets, although the records will be delivered
+    // again.
     const lost = this.#delivered.find(
       ({ partition }) => !assignment.has(partition) || assignment.get(partition) !== partition,
     )
@@ -614,7 +616,10 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     return first === undefined ? {} : placeFields(first)
   }
 
-  /** Reports a failure to the reader. The consumer restarts, if it can, when the application next requests records. */
+  /**
+   * Reports a failure to the application's loop, `poll` or `run`. The consumer restarts, if it can, when the
+   * application next requests records.
+   */
   #fail(error: unknown): void {
     this.#isStarted = false
     this.#hasFailed = true

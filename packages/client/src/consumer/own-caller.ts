@@ -39,9 +39,13 @@ export class OwnCaller {
     this.#loopFunction = site === undefined ? undefined : identifyFunction(site)
   }
 
-  /** Returns whether a handler or the loop is awaiting the caller. The caller must await the result directly. */
+  /**
+   * Returns whether the calling function is being awaited by one of this consumer's handlers, by its `for await` loop,
+   * or by neither (`undefined`). The calling function must await the result directly.
+   */
   async find(clock: Clock): Promise<'handler' | 'loop' | undefined> {
-    // Wait one turn, until the callers are awaiting their promises and so appear in the async stack.
+    // Wait for one iteration of the event loop. By then the callers are awaiting their promises, and so appear in the
+    // async stack trace.
     await nextTurn(clock)
     const sites = captureCallSites(captureCallSites, FRAMES_MAX)
     if (sites.some((site) => site.getFunctionName() === this.#handlerFrame)) return 'handler'

@@ -34,7 +34,10 @@ export class RecordWaiter {
     return this.#isEnding || (this.#failure !== undefined && recoveryOf(this.#failure.error) === 'fatal')
   }
 
-  /** Whether the fast path may deliver a buffered record: there is no failure, no close, and no yield is due. */
+  /**
+   * Whether a buffered record may be delivered synchronously: nothing has failed, the consumer is not closing, and it
+   * is not yet time to yield to the event loop.
+   */
   isFlowing(nowMs: number): boolean {
     return nowMs - this.#turnedMs < TURN_MS && this.#failure === undefined && !this.#isEnding
   }

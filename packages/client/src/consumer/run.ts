@@ -44,9 +44,12 @@ export interface RunReader<R, B> {
   finish(taken: Taken<unknown>): void
   /** Rewinds to an unprocessed item, so that it is delivered again. */
   giveBack(taken: Taken<unknown>): void
-  /** Makes a pending `next` call `take` again. */
+  /** Wakes a pending call of `next`, so that it calls its `take` callback again. */
   wake(): void
-  /** Registers a live map of the items in processing and their start times, oldest first. */
+  /**
+   * Gives the consumer the map of the records or batches that handlers are processing, with their start times, oldest
+   * first. The caller keeps updating the map.
+   */
   busy(active: ReadonlyMap<Taken<unknown>, number>): void
   readonly awaitHandler: OwnCaller['awaitHandler']
   check(sinceMs: number, describe: () => LogFields): void
@@ -111,8 +114,8 @@ class Run<Item> {
   readonly #take: () => MaybeTaken<Item>
   readonly #concurrency: number
   /**
-   * Returns an item's ordering key; items with equal keys run sequentially. Without it, each partition runs
-   * sequentially.
+   * Returns the ordering key of a record or batch. Those with equal keys are processed sequentially. Without this
+   * function, each partition is processed sequentially.
    */
   readonly #orderingKeyOf: ((item: Item) => string | undefined) | undefined
   readonly #policy: FailedRecords | undefined

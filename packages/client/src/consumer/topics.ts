@@ -11,7 +11,8 @@ type RecordOfOne<One, K, V> =
   One extends Topic<infer TopicKey, infer TopicValue> ? ConsumedRecord<TopicKey, TopicValue> : ConsumedRecord<K, V>
 
 /**
- * The record type of a selection. Topics given by name or pattern take their types from the `key` and `value` options.
+ * The type of the records that a consumer gets for a `TopicSelection`. Topics given by name or pattern take their types
+ * from the `key` and `value` options.
  */
 export type RecordOf<Selection, K, V> = Selection extends readonly (infer One)[]
   ? RecordOfOne<One, K, V>
@@ -22,7 +23,7 @@ export interface TopicDeserializers {
   readonly value: Deserializer<unknown>
 }
 
-/** Splits a selection into its names or pattern, and the deserializers of its typed topics. */
+/** Splits a `TopicSelection` into its topic names or pattern, and the deserializers of its typed topics. */
 export function readSelection(selection: TopicSelection): {
   readonly wanted: readonly string[] | RegExp
   readonly deserializers: ReadonlyMap<string, TopicDeserializers>

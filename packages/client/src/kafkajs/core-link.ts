@@ -66,7 +66,7 @@ export class CoreLink {
     return retrying(retry, world, async () => attempt(await this.connect()))
   }
 
-  /** Creates a watch that, once started, calls `onSilent` if no broker responds within the total retry time. */
+  /** Creates a `SilenceWatch`. Once started, it calls `onSilent` if no broker responds within the total retry time. */
   watchSilence(onSilent: (error: Error) => void): SilenceWatch {
     const { platform, retry } = this.#options
     return new SilenceWatch({
@@ -78,7 +78,10 @@ export class CoreLink {
     })
   }
 
-  /** Resolves at the next response from any broker. Only the latest call is resolved. */
+  /**
+   * Resolves at the next response from any broker. If this method is called again before then, only the promise of the
+   * latest call resolves.
+   */
   nextAnswer(): Promise<void> {
     return new Promise((resolve) => {
       this.#onNextAnswer = resolve

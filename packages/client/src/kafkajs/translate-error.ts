@@ -34,7 +34,7 @@ export function kafkaJSErrorOf(error: unknown): Error {
   if (error instanceof SecurityConfigError) return new KafkaJSNonRetriableError(error, { cause: error })
   if (error instanceof ClientError) {
     const { cause } = error
-    // The wrapper only describes the operation; the underlying error determines the class.
+    // The `ClientError` only describes the operation that failed, so its `cause` determines the KafkaJS error class.
     if (cause instanceof KafkaError || cause instanceof ConnectionError) return kafkaJSErrorOf(cause)
     if (error.recovery === 'retriable') return new KafkaJSError(error, { cause: error })
     return new KafkaJSNonRetriableError(error, { cause: error })

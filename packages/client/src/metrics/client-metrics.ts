@@ -132,7 +132,7 @@ export class ClientMetrics implements ExchangeObserver {
     this.#labels.producer = commonLabels(this.#producers)
     return () => {
       this.#producers.delete(producer)
-      // Keep the last producer's labels for the final metrics push.
+      // If this was the last producer, keep its labels for the final metrics push.
       if (this.#producers.size > 0) this.#labels.producer = commonLabels(this.#producers)
     }
   }

@@ -24,12 +24,12 @@ export class Measure {
   #count = 0
   #sum = 0
   #max = Number.NEGATIVE_INFINITY
-  /** The largest sample of the previous window, which runs from `#older` to `#newer`. */
+  /** The largest sample of the previous time window, which starts at `#older` and ends at `#newer`. */
   #maxBefore = Number.NEGATIVE_INFINITY
   #older: Mark
   #newer: Mark
 
-  /** `sum` is the amount counted before measuring began. It is part of the total but of no rate. */
+  /** `sum` is the amount counted before measuring began. It is included in the total, but not in any rate. */
   constructor(nowMs: number, sum = 0) {
     this.#sum = sum
     this.#older = { atMs: nowMs, count: 0, sum }

@@ -183,7 +183,7 @@ export class Accumulator {
     for (const topic of starved) this.#pump(topic)
   }
 
-  /** Creates one part of a batch that was split because it was too large. */
+  /** Creates one of the smaller batches that replace a batch that was too large. */
   partOf(batch: QueuedBatch, writer: BatchWriter): QueuedBatch {
     const part: QueuedBatch = new ProducerBatch<PartitionQueue>(batch.queue, {
       writer,
@@ -299,7 +299,7 @@ export class Accumulator {
           this.#awaitSerializer(topic, queued, serialized)
           return false
         }
-        // Fast path: most records go into the previous record's batch without choosing a partition.
+        // Fast path: most records go into the same batch as the previous record, so no partition has to be chosen.
         if (batch !== undefined && appendToSameBatch(batch, queued, serialized, nowMs)) {
           topic.partitioner.addStickyBytes(serialized.value?.length ?? 0)
           continue
@@ -405,7 +405,7 @@ export class Accumulator {
     return batch
   }
 
-  /** Replaces a batch's records with their compressed form, and frees the difference. */
+  /** Replaces a batch's records with their compressed form, and frees the memory that compression saved. */
   #takeCompressed(batch: QueuedBatch, writer: BatchWriter, compressed: Uint8Array): void {
     const topic = this.#topics.get(batch.queue.topic)
     if (topic !== undefined) {
@@ -596,8 +596,9 @@ export class Accumulator {
 }
 
 /**
- * Appends a record to the previous record's sticky batch. Returns false if the record has a key or a partition, or if
- * the batch is full or was closed by a nested send from a serializer.
+ * Appends a record to the batch that took the previous record, in the sticky partition. Returns false if the record has
+ * a key or an explicit partition, or if the batch is full. Also returns false if a serializer called `send` itself and
+ * that call closed the batch.
  */
 function appendToSameBatch(batch: QueuedBatch, queued: QueuedSend, record: SerializedRecord, nowMs: number): boolean {
   const { partition, timestampMs = nowMs } = queued.records[queued.index]!

@@ -27,7 +27,7 @@ export class ProducerIdentity {
     return this.#current
   }
 
-  /** Requests an identity if there is none. */
+  /** Requests a producer id and epoch if the producer has none. */
   async ensure(): Promise<void> {
     if (this.#current !== undefined) return
     this.#asking ??= this.#ask()
@@ -42,7 +42,7 @@ export class ProducerIdentity {
     this.#current = identity
   }
 
-  /** Bumps the epoch of `used`, unless the identity has already changed. */
+  /** Bumps the producer epoch, unless the producer id or epoch has already changed from the pair in `used`. */
   leave(used: Identity): void {
     if (this.#current !== used) return
     const { producerId, producerEpoch } = used

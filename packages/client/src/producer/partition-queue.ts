@@ -40,7 +40,10 @@ export class PartitionQueue {
    */
   isInDoubt = false
   #nextSequence = 0
-  /** Whether the broker has accepted a batch with this identity on this connection, so that pipelining is safe. */
+  /**
+   * Whether the broker has accepted a batch with the current producer id and epoch on this connection, so that several
+   * batches may safely be in flight.
+   */
   #isProven = false
   #lastTakenMs = 0
   /** Whether a batch has failed permanently and left a gap in the sequence. */
@@ -78,8 +81,8 @@ export class PartitionQueue {
   }
 
   /**
-   * Whether the first batch may be sent under the identity `current`. Batches of two epochs are never in flight
-   * together.
+   * Whether the first waiting batch may be sent while the producer has the id and epoch in `current`. Batches of two
+   * epochs are never in flight together.
    */
   canAdopt(current: Identity): boolean {
     return this.waiting[0]?.identity !== undefined || this.identity === current || this.inFlight.length === 0
@@ -121,7 +124,10 @@ export class PartitionQueue {
     return written
   }
 
-  /** Makes the next batch travel alone, because the leader may not know this producer. */
+  /**
+   * Makes the next batch the only one in flight until its response arrives, because the leader may not know this
+   * producer.
+   */
   distrust(): void {
     this.#isProven = false
   }
@@ -190,8 +196,8 @@ export class PartitionQueue {
   }
 
   /**
-   * Requeues the failed batches once nothing is in flight. If the sequence has a gap, clears the batches' sequences and
-   * returns the identity whose epoch must be bumped.
+   * Requeues the failed batches once nothing is in flight. If the sequence numbers have a gap, clears the batches'
+   * sequence numbers and returns the old producer id and epoch, so that the caller bumps that epoch.
    */
   recover(): Identity | undefined {
     if (this.inFlight.length > 0 || this.isHeld) return undefined
@@ -208,7 +214,10 @@ export class PartitionQueue {
     return left
   }
 
-  /** Removes and returns all queued batches. The sequence continues in the next transaction of the same identity. */
+  /**
+   * Removes and returns all queued batches. The sequence numbers continue in the next transaction if it has the same
+   * producer id and epoch.
+   */
   clear(): QueuedBatch[] {
     return [...this.failed.splice(0), ...this.waiting.splice(0)]
   }

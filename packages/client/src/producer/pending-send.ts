@@ -49,8 +49,9 @@ export class PendingSend {
   readonly #onWritten: (written: PendingSend) => void
   readonly #reject: (error: unknown) => void
   /**
-   * The records of this send, as groups of consecutive records in one batch. `#batches` has each group's batch, and
-   * `#spans` has its first offset delta and its length.
+   * Where the records of this `send` call are stored. Consecutive records in the same batch form a range. `#batches`
+   * holds the batch of each range, and `#spans` holds two numbers per range: its first offset delta and its record
+   * count.
    */
   readonly #batches: ProducerBatch[] = []
   readonly #spans: number[] = []

@@ -85,7 +85,8 @@ export class ProducerBatch<Queue extends Place = Place> {
 
   /** Registers a send to notify when this batch settles. */
   add(send: BatchWaiter): void {
-    // Sends to a topic append one after another, so a send that is already registered is the last entry.
+    // The `send` calls for one topic append their records one call after another. So if this call is already registered
+    // with the batch, it is the last entry.
     const sends = this.#sends
     if (sends[sends.length - 1] === send) return
     sends.push(send)
@@ -105,7 +106,10 @@ export class ProducerBatch<Queue extends Place = Place> {
     this.#settle()
   }
 
-  /** Delegates the outcome to the parts of a split. The batch settles after all parts have. */
+  /**
+   * Replaces this batch with the smaller batches into which it was split. This batch settles after all of them have
+   * settled.
+   */
   replaceBy(parts: readonly ProducerBatch<Queue>[]): void {
     this.parts = parts
   }

@@ -55,7 +55,7 @@ describe('Producer', () => {
         { partition: 2, offset: 0 },
       ])
       expect(broker.logs).toEqual([['a'], numbered(20), ['b']])
-      // All calls of one turn share a batch.
+      // All `send` calls in one iteration of the event loop share a batch.
       expect(broker.arrived.map(({ values }) => values.length)).toEqual([20, 1, 1])
     }))
 

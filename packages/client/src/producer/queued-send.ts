@@ -50,7 +50,10 @@ export class QueuedSend {
   index = 0
   /** The next record, if it is already serialized and waits for memory. */
   ready: SerializedRecord | undefined
-  /** A reused result object. Each record is appended before the next one is serialized. */
+  /**
+   * One object that is reused for every serialized record. This is safe because each record is appended to a batch
+   * before the next one is serialized.
+   */
   readonly #serialized: SerializedRecord = { key: null, value: null, headers: null }
   /** Cancels the `max.block.ms` timer and the abort listener. */
   stopWaiting: (() => void) | undefined

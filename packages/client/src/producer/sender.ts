@@ -19,7 +19,9 @@ import { errorOfResult, ProduceRequestBuilder } from './produce-request.ts'
 import type { ProducerConfig } from './producer-config.ts'
 import { splitBatch } from './split-batch.ts'
 
-/** The transaction's control over which batches may be sent. Non-transactional producers have no gate. */
+/**
+ * Lets the open transaction decide which batches the `Sender` may send. Only transactional producers have a `SendGate`.
+ */
 export interface SendGate {
   readonly transactionalId: string
   /** The highest Produce version to use. Newer ones add partitions to the transaction implicitly. */
@@ -84,7 +86,10 @@ export class Sender {
     this.#isIdempotent = options.config.enableIdempotence
   }
 
-  /** Schedules a partition for sending. Everything that becomes due in the same turn is sent together. */
+  /**
+   * Schedules a partition for sending. All batches that become ready in the same iteration of the event loop are sent
+   * together.
+   */
   due(queue: PartitionQueue): void {
     this.#due.add(queue)
     this.wake()
@@ -167,7 +172,7 @@ export class Sender {
       if (!this.#due.has(queue)) continue
       const batch = queue.next(connection, nowMs, this.#isIdempotent)
       const isReady = batch !== undefined && queue.canAdopt(identity.current!) && (gate?.admits(queue) ?? true)
-      // Whatever blocks the partition calls `due` again when it clears.
+      // The code that blocks this partition calls `due` again when the partition can send.
       if (!isReady) {
         this.#due.delete(queue)
         continue

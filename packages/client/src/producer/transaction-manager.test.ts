@@ -21,7 +21,7 @@ async function play<T>(
   })
 }
 
-/** Lets the simulation run for one turn. */
+/** Lets the simulated event loop run for one iteration. */
 const pause = () => new Promise((resolve) => setImmediate(resolve))
 
 describe('a transaction', () => {

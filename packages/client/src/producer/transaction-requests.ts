@@ -38,7 +38,7 @@ export interface OffsetToSend {
   readonly offset: number
   readonly leaderEpoch?: number
   readonly metadata?: string | null
-  /** If this is set, the object is treated as a consumed record. */
+  /** If `timestampMs` is set, this object is treated as a consumed record, so its offset plus one is committed. */
   readonly timestampMs?: number
 }
 

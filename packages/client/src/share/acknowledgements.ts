@@ -10,7 +10,10 @@ export interface AcknowledgedRange {
   readonly firstOffset: number
   readonly lastOffset: number
   readonly type: AcknowledgeType
-  /** The error to put in the records' dead letters, if this acknowledgement is their last. */
+  /**
+   * The error to store with the records in the dead letter topic, if they are not delivered again after this
+   * acknowledgement.
+   */
   readonly failure?: string
 }
 
@@ -21,7 +24,7 @@ export interface AcknowledgementOutcome extends TopicPartition {
   readonly error: unknown
 }
 
-/** Collects offsets as ranges, so that a run of accepted records costs one entry. */
+/** Collects acknowledged offsets as ranges, so that consecutive accepted records need only one entry. */
 export class RangeList {
   #ranges: { firstOffset: number; lastOffset: number; type: AcknowledgeType; failure?: string }[] = []
 

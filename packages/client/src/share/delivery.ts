@@ -14,7 +14,10 @@ export interface SharePartition extends TopicPartition {
 export interface DeliveryOwner {
   readonly clock: Clock
   readonly retryPolicy: RetryPolicy
-  /** Called when a delivery has its first acknowledgement to send. */
+  /**
+   * Called when a `Delivery` (the records that one ShareFetch acquired from a partition) gets its first unsent
+   * acknowledgement.
+   */
   onPending(delivery: Delivery): void
   onRenew(delivery: Delivery): void
 }
@@ -93,7 +96,10 @@ export class Delivery implements Verdicts {
     this.#openCount += 1
   }
 
-  /** Queues an acknowledgement. It is called directly for offsets that the application never sees. */
+  /**
+   * Queues an acknowledgement for a range of offsets. This method is called directly for offsets that the application
+   * never sees.
+   */
   acknowledge(firstOffset: number, lastOffset: number, type: AcknowledgeType, failure?: string): void {
     const isFirst = this.#pending.isEmpty
     this.#pending.add(firstOffset, lastOffset, type, this.deliveryLimit === undefined ? undefined : failure)

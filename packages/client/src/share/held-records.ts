@@ -26,7 +26,10 @@ export interface HeldRecordsOptions {
   readonly isParked: () => boolean
 }
 
-/** Tracks the deliveries of one share session: which have acknowledgements to send, and which locks need renewal. */
+/**
+ * Tracks the records that one share session has acquired: which of them have acknowledgements to send, and which need
+ * their locks renewed.
+ */
 export class HeldRecords implements DeliveryOwner {
   readonly clock: Clock
   readonly retryPolicy: RetryPolicy

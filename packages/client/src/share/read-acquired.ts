@@ -34,9 +34,9 @@ export interface ReadOptions {
 }
 
 /**
- * Decodes acquired records into a delivery, and acknowledges every offset that the application will not see: missing
- * records as gaps, skipped records as rejected, and unreadable ones as released. Never rejects; the first error is
- * stored in `delivery.failure`.
+ * Decodes the records that a ShareFetch has acquired and adds them to `delivery`. Acknowledges every offset that the
+ * application will not see: missing records as gaps, skipped records as rejected, and unreadable records as released.
+ * The promise never rejects; the first error is stored in `delivery.failure`.
  */
 export async function readAcquired(delivery: Delivery, acquired: Acquired, options: ReadOptions): Promise<void> {
   const { decoder, isCrcChecked, codecs } = options
@@ -89,8 +89,8 @@ async function outlastsLock(delivery: Delivery, error: Error, failureCount: numb
 }
 
 /**
- * Decodes one record into the delivery. Returns the error if the deserializer is unavailable, and a promise only if the
- * deserializer does.
+ * Decodes one record and adds it to `delivery`. Returns the error if the deserializer is unavailable. Returns a promise
+ * only if the deserializer is asynchronous.
  */
 function addRecord(
   delivery: Delivery,

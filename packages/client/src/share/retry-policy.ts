@@ -97,8 +97,8 @@ export function describeFailure(error: unknown): string | undefined {
     // A getter of the error threw, but the record must still be acknowledged.
     parts.push('an error that cannot be read')
   }
-  // Database drivers quote connection strings in errors, and more people can read dead letters than the worker's
-  // settings.
+  // Database drivers quote connection strings in their errors, and more people can read a dead letter topic than can
+  // read the application's settings.
   const masked = maskUrlPasswords(parts.join('; caused by ').slice(0, 4 * ERROR_LENGTH_MAX))
   return masked.slice(0, ERROR_LENGTH_MAX).replace(/[\ud800-\udbff]$/, '')
 }

@@ -56,8 +56,8 @@ export class ShareFetcher {
   }
 
   /**
-   * Returns the oldest delivery that has undelivered records and still holds their lock. Throws a pending decoding
-   * failure.
+   * Returns the oldest `Delivery` (the records that one ShareFetch acquired from a partition) that is still locked and
+   * has records that the application has not received. Throws if a decoding failure is pending.
    */
   next(nowMs: number): Delivery | undefined {
     for (let first = this.#ready[0]; first !== undefined; first = this.#ready[0]) {

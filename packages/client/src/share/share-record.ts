@@ -17,11 +17,17 @@ export interface Failure extends RetryRecordOptions {
   readonly error: unknown
 }
 
-/** Stores the verdicts of one delivery's records by index. A release with a failure waits for the backoff. */
+/**
+ * Stores whether the application accepted, released or rejected each record, by its index in a `Delivery`. A record
+ * that is released because of a failure first waits for the retry backoff.
+ */
 export interface Verdicts {
-  /** Settles a record and returns its effective verdict. The first verdict wins. */
+  /**
+   * Accepts, releases or rejects one record, and returns the `Verdict` that is in effect. If the record already has a
+   * `Verdict`, that one is kept.
+   */
   settle(index: number, verdict: Verdict, failure?: Failure): Verdict
-  /** Settles the records of the range that have no verdict yet. */
+  /** Applies `verdict` to the records from `start` up to `end` that are not yet accepted, released or rejected. */
   settleRange(start: number, end: number, verdict: Verdict, failure?: Failure): void
   renew(): void
 }

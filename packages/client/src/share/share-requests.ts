@@ -7,7 +7,7 @@ import type { Delivery, SharePartition } from './delivery.ts'
 export interface RequestedPartition {
   readonly partition: SharePartition
   readonly ranges: AcknowledgedRange[]
-  /** The deliveries that the ranges belong to. */
+  /** The `Delivery` objects that hold the records acknowledged in `ranges`. */
   readonly deliveries: Delivery[]
 }
 

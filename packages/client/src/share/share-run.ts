@@ -36,8 +36,8 @@ export interface FailedDelivery {
 }
 
 /**
- * A record or batch that was passed to the application: the records of a delivery from `start` up to but excluding
- * `end`.
+ * A record or batch that was passed to the application. It consists of the records of a `Delivery` from the index
+ * `start` up to but excluding `end`.
  */
 export interface Handed<Item> {
   readonly item: Item

@@ -214,7 +214,8 @@ export class ShareSession {
       } catch (error) {
         this.#fail(error)
       }
-      // Return to the work loop, because the demand may have changed while connecting.
+      // Let the session decide again which request to send, because the application may have stopped waiting for
+      // records while the connection was opening.
       return
     }
     const requested = this.#held.takeAcknowledgements()

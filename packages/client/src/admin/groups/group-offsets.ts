@@ -27,7 +27,7 @@ export interface WantedOffsets {
   readonly partitions?: readonly TopicPartition[]
 }
 
-/** The last request versions that identify topics by name. Later versions use topic ids. */
+/** The last OffsetCommit and OffsetFetch versions that identify topics by name. Later versions use topic ids. */
 const COMMIT_BY_NAME = 9
 const FETCH_BY_NAME = 9
 /** The first OffsetFetch version that accepts several groups in one request. */
@@ -49,7 +49,8 @@ export async function committedOffsets(
   if (connection.versionFor(offsetFetchApi, FETCH_BY_NAME) >= FETCH_MANY_FROM) {
     const groups = wanted.map((one) => ({ groupId: one.groupId, topics: topicsOf(one) }))
     const response = await connection.send(offsetFetchApi, { groups }, options)
-    // Match by position, not by id: a group may appear twice, with different partitions.
+    // Match the groups in the response to those in the request by index, not by group id: a group may appear twice,
+    // with different partitions.
     return wanted.map(({ groupId }, index) => {
       const group = response.groups[index]
       return offsetsIn(groupId, group?.groupId === groupId ? group : undefined)

@@ -25,7 +25,7 @@ export interface LagChart {
   readonly times: readonly number[]
   /** The lag in records. */
   readonly records: readonly (number | null)[]
-  /** The age of the oldest record beyond the committed offset. */
+  /** The lag in seconds, which is the age of the oldest record beyond the committed offset. */
   readonly seconds: readonly (number | null)[]
 }
 
@@ -55,7 +55,8 @@ export async function lagHistory(
     }
     return lines
   })
-  // A group has one coordinator at a time, so the brokers' timelines for it do not overlap.
+  // A group has one coordinator at a time, so the lag measurements that different brokers hold for a group do not
+  // overlap in time.
   const piecesOf = (index: number) => answers.map((lines) => lines[index] ?? [])
   return { ...sources, charts: groupIds.map((_, index) => chartOf(piecesOf(index), span, 'largest')) }
 }
@@ -108,8 +109,8 @@ async function askAllBrokers(
 }
 
 /**
- * Fetches the lag timelines of one broker, or returns `undefined` if it keeps no lag history. An Apache Kafka broker
- * treats the request as an empty DescribeGroups.
+ * Fetches the lag measurements that one broker has recorded, or returns `undefined` if the broker keeps no lag history.
+ * An Apache Kafka broker treats the request as an empty DescribeGroups.
  */
 async function askBroker(router: Router, brokerId: number, groupIds: readonly string[] | null, span: ChartSpan) {
   const connection = await router.connectionTo(brokerId)
@@ -122,8 +123,8 @@ async function askBroker(router: Router, brokerId: number, groupIds: readonly st
 }
 
 /**
- * Extends each lag timeline to a common end time by repeating its last value. Brokers sample at different times, so the
- * last point of the summed lag would otherwise miss some timelines.
+ * Extends each time series of lag measurements to a common end time by repeating its last value. Brokers sample at
+ * different times, so the last point of the summed lag would otherwise miss some of the series.
  */
 function endingTogether(lines: readonly Timeline[]): Timeline[] {
   const end = Math.max(...lines.map((line) => line.at(-POINT) ?? 0))

@@ -33,7 +33,7 @@ interface Partition {
 interface Pool {
   readonly members: readonly Member[]
   readonly partitions: Partition[]
-  /** Each member's partitions in this pool. */
+  /** The partitions that each member has from this set of topics with the same subscribers. */
   readonly owned: Map<Member, Set<Partition>>
 }
 
@@ -52,7 +52,8 @@ export function assignSticky(
   const pools = poolsOf(topics, ordered)
   for (const pool of pools) keepOwned(pool, owners)
   for (const pool of pools) placeRest(pool, needsRacksIn(pool))
-  // A move in one pool may enable a move in another. Every move reduces the imbalance, so the loop ends.
+  // Moving a partition within one `Pool` (topics with the same subscribers) may enable a move within another. Every
+  // move reduces the imbalance, so the loop ends.
   for (let isMoving = true; isMoving; ) {
     isMoving = false
     for (const pool of pools) while (moveOne(pool)) isMoving = true
@@ -91,8 +92,8 @@ function claimedOwners(members: readonly Member[], claimOf: (member: MemberSubsc
 }
 
 /**
- * Groups topics into pools. Pools with few subscribers come first, so that the more flexible ones can even out the
- * load.
+ * Groups topics that have the same subscribers into pools. Pools with few subscribers come first, so that pools with
+ * more subscribers can even out the load afterwards.
  */
 function poolsOf(topics: readonly AssignableTopic[], members: readonly Member[]): Pool[] {
   const subscribers = subscribersByTopic(members, ({ subscription }) => subscription.topics)

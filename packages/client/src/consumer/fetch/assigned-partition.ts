@@ -25,10 +25,12 @@ export class AssignedPartition {
   fetchedTopicId: string | undefined
   /** The leader epoch of the record before `position`. */
   positionEpoch = -1
-  /** Fetched data that has not been fully read. The first chunk is the current one. */
+  /**
+   * The fetched data that has not been fully read, with one entry per Fetch response. The first entry is being read.
+   */
   readonly chunks: FetchedChunk[] = []
   bufferedBytes = 0
-  /** The batch of the first chunk that is being read. */
+  /** The record batch that is being read. It belongs to the first entry of `chunks`. */
   reading: ReadingBatch | undefined
   progress = new Progress()
   /** Incremented on every seek or rewind, which invalidates fetches and decoding in progress. */
@@ -53,7 +55,10 @@ export class AssignedPartition {
   failureCount = 0
   /** The record whose deserializer fails for a transient reason, and the number of attempts. */
   stall: { readonly offset: number; readonly attemptCount: number } | undefined
-  /** Undecodable records after `position` that were already handled, so that a retry of their batch skips them. */
+  /**
+   * The offsets of undecodable records after `position` that were already handled. If their batch is read again, these
+   * records are skipped.
+   */
   skippedOffsets = new Set<number>()
   /** The last offset that this consumer committed. */
   committedOffset: number | undefined
@@ -106,7 +111,7 @@ export class AssignedPartition {
     this.bufferedBytes += chunk.sizeBytes
   }
 
-  /** Removes the first chunk after it has been fully read. */
+  /** Removes the first entry of `chunks` after all its records have been read. */
   shiftChunk(): void {
     const chunk = this.chunks.shift()
     this.bufferedBytes -= chunk?.sizeBytes ?? 0

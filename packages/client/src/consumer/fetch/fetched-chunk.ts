@@ -25,7 +25,10 @@ export interface ChunkOptions {
   readonly aborted: AbortedTransactions | undefined
   readonly isCrcChecked: boolean
   readonly codecs?: OwnCodecs | undefined
-  /** The response buffer that contains the bytes. The chunk holds one reference to it. */
+  /**
+   * The buffer of the Fetch response that contains this partition's bytes. The `FetchedChunk` holds one reference to
+   * it.
+   */
   readonly memory?: SharedMemory | undefined
 }
 
@@ -33,7 +36,7 @@ export interface ChunkOptions {
 export interface OpenBatch {
   /** Returns a new cursor over all records, including those before the fetch offset. */
   read(): RecordIterator
-  /** The batch starts at `position` in `bytes`. */
+  /** The bytes that contain the record batch, which starts at the index `position`. */
   readonly bytes: Uint8Array
   readonly position: number
   readonly baseOffset: number
@@ -53,8 +56,8 @@ export class FetchedChunk {
   /** The offset after all batches that were opened or skipped. */
   nextOffset: number
   /**
-   * Whether some records of this chunk were delivered separately. The application may still hold their bytes, so the
-   * chunk's buffer cannot be reused.
+   * Whether some records of this `FetchedChunk` were delivered separately from the rest. The application may still hold
+   * their bytes, so the response buffer cannot be reused.
    */
   isPartlyTaken = false
   readonly #options: ChunkOptions
@@ -68,8 +71,8 @@ export class FetchedChunk {
   }
 
   /**
-   * The chunk's response buffer, which a reader that takes the entire chunk may release for reuse. `undefined` if some
-   * records were delivered separately.
+   * The buffer of the Fetch response. A reader that takes all records of this `FetchedChunk` at once may release the
+   * buffer for reuse. `undefined` if some records were delivered separately.
    */
   get memory(): SharedMemory | undefined {
     return this.isPartlyTaken ? undefined : this.#options.memory

@@ -15,7 +15,10 @@ import { endOfBatches, FetchedChunk } from './fetched-chunk.ts'
 
 export interface FetcherOptions {
   readonly cluster: Cluster
-  /** A connection purpose unique to this reader, so that its long polls block no other reader. */
+  /**
+   * The `ConnectionPurpose` of the fetch connections. It is unique to this consumer, so that its long polls block no
+   * other consumer.
+   */
   readonly purpose: ConnectionPurpose
   readonly minBytes: number
   /** The limit for one response, and for all buffered data. */
@@ -111,8 +114,8 @@ export class Fetcher {
   }
 
   /**
-   * Schedules fetches. Call it when buffer space, a position or a resumed partition becomes available. It is cheap when
-   * idle.
+   * Schedules Fetch requests. Call it when buffer space is freed, a partition gets a position, or a partition is
+   * resumed. The call is cheap if there is nothing to fetch.
    */
   pump(): void {
     if (this.#isPumping || this.#isClosed) return

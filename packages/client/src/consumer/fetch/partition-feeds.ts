@@ -13,17 +13,26 @@ import { RecordSource, type Taken } from './record-source.ts'
 
 export interface PartitionFeedsOptions {
   readonly cluster: Cluster
-  /** The suffix of the fetch connections' purpose; unique within the client. */
+  /**
+   * A name that is unique within the client. It is the suffix of the `ConnectionPurpose` of the fetch connections, so
+   * that they are not shared.
+   */
   readonly name: string
   readonly config: ConfigOf<typeof consumerSettings>
-  /** Where to start without a valid offset. Without it, a feed whose offset is not in the log stops as `isOutOfRange`. */
+  /**
+   * Returns the offset reset policy of a topic. Without this option, a `PartitionFeed` whose offset is not in the log
+   * stops and sets `isOutOfRange`.
+   */
   readonly resetOf?: (topic: string) => OffsetReset
-  /** Called when a feed has records or has stopped. */
+  /** Called when a `PartitionFeed` has records to read or has stopped. */
   readonly onData: () => void
   readonly onFailed: (error: unknown) => void
 }
 
-/** Fetches several partitions with shared requests and no group, and lets the caller choose which one to read next. */
+/**
+ * Fetches several partitions without a consumer group, combining them in the same Fetch requests. The caller chooses
+ * which partition to read next.
+ */
 export class PartitionFeeds {
   readonly #options: PartitionFeedsOptions
   readonly #feeds = new Map<AssignedPartition, PartitionFeed>()
@@ -54,7 +63,10 @@ export class PartitionFeeds {
     })
   }
 
-  /** Opens a feed at an offset. A partition can have only one open feed at a time. */
+  /**
+   * Starts fetching a partition at an offset, and returns the `PartitionFeed` from which to take its batches. A
+   * partition can have only one open `PartitionFeed` at a time.
+   */
   open({ topic, partition }: TopicPartition, offset: number | undefined): PartitionFeed {
     const assigned = new AssignedPartition(topic, partition)
     assigned.moveTo(offset)
@@ -91,13 +103,15 @@ interface FeedOwner extends PartitionFeedsOptions {
   readonly onClosed: () => void
 }
 
-/** The fetched batches of one partition. Fetching pauses while they are not taken. */
+/** The fetched batches of one partition. Fetching pauses while the caller does not take the buffered batches. */
 export class PartitionFeed {
   isOutOfRange = false
   readonly #partition: AssignedPartition
   readonly #owner: FeedOwner
   readonly #source: RecordSource<Uint8Array, Uint8Array>
-  /** A batch that is being decompressed or is ready, and the position before it. */
+  /**
+   * The next batch, which is being decompressed or is ready to take, and the partition's position before that batch.
+   */
   #pending: { readonly position: number | undefined; taken?: Taken<ConsumedBatch> } | undefined
 
   constructor(partition: AssignedPartition, owner: FeedOwner) {

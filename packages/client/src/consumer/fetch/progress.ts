@@ -3,7 +3,10 @@
  * offset is that of the first unfinished one.
  */
 export class Progress {
-  /** The start offsets of the deliveries, in order. Entries before `#first` are finished. */
+  /**
+   * The start offset of each record or batch that was passed to the application, in order. Entries before the index
+   * `#first` are processed.
+   */
   #open: number[] = []
   #first = 0
   readonly #done = new Set<number>()
@@ -14,7 +17,7 @@ export class Progress {
     this.#open.push(offset)
   }
 
-  /** Marks the delivery that started at this offset as processed. */
+  /** Marks the delivered record or batch that starts at this offset as processed. */
   finish(offset: number): void {
     if (this.#open[this.#first] !== offset) {
       this.#done.add(offset)
@@ -23,7 +26,7 @@ export class Progress {
     this.#first += 1
     while (this.#done.delete(this.#open[this.#first]!)) this.#first += 1
     if (this.#first === this.#open.length) {
-      // A single delivery is the usual case, and `pop` is the fastest way to empty the array.
+      // Usually the array holds only one offset, and `pop` is the fastest way to empty it.
       if (this.#first === 1) this.#open.pop()
       else this.#open = []
       this.#first = 0
@@ -33,17 +36,17 @@ export class Progress {
     }
   }
 
-  /** Records that the application left its loop without finishing a delivery. */
+  /** Notes that the application left its loop without finishing the current record or batch. */
   abandon(): void {
     this.#abandonedCount += 1
   }
 
-  /** Undoes `abandon` before the delivery is marked as processed after all. */
+  /** Undoes `abandon`, for an abandoned record or batch that is about to be marked as processed after all. */
   readopt(): void {
     this.#abandonedCount -= 1
   }
 
-  /** The number of deliveries that the application is processing. */
+  /** The number of delivered records or batches that the application is processing. */
   get activeCount(): number {
     return this.#open.length - this.#first - this.#done.size - this.#abandonedCount
   }

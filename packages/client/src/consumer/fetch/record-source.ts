@@ -28,7 +28,10 @@ export interface RecordSourceOptions<K, V> {
   readonly onUnavailable?: (partition: AssignedPartition, error: DeserializerUnavailableError) => void
 }
 
-/** A delivered batch ends once its decompressed size exceeds this. */
+/**
+ * The size limit of a batch for the application. No more record batches are added to it once its decompressed size
+ * exceeds this limit.
+ */
 const INFLATED_BYTES_MAX = 16 * 1024 * 1024
 
 /**
@@ -163,7 +166,7 @@ export class RecordSource<K, V> {
     if (isCurrent) onUnavailable(partition, error)
   }
 
-  /** Advances to the next batch, or to the next chunk. */
+  /** Advances to the partition's next record batch, or to its data from the next Fetch response. */
   #open(partition: AssignedPartition): void | Promise<void> {
     const begin = (batch: OpenBatch | undefined): void => {
       if (batch === undefined) this.#endChunk(partition)
@@ -222,8 +225,8 @@ export class RecordSource<K, V> {
     const hand = (decoded: readonly ConsumedRecord<K, V>[] | undefined): Taken<ConsumedBatch<K, V>> => {
       partition.reading = undefined
       partition.position = nextOffset
-      // Forget only the skipped offsets that this batch covers, because a refetched batch may end earlier than it did
-      // the first time.
+      // Remove from `skippedOffsets` only the offsets that this batch covers, because a batch that is fetched again may
+      // end earlier than it did the first time.
       for (const offset of partition.skippedOffsets) if (offset < nextOffset) partition.skippedOffsets.delete(offset)
       partition.positionEpoch = last!.leaderEpoch
       const batch = new ConsumedBatch({ ...options, opened, decoder, decoded, memory: chunk.memory })

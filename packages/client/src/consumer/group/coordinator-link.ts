@@ -11,8 +11,8 @@ import type { CoordinatorLink } from './group-protocol.ts'
 const PROBE_INTERVAL_MS = 5_000
 
 /**
- * Creates the link to a group's coordinator. Requests that wait for other members use a connection private to this
- * member; `name` distinguishes the members of one client.
+ * Creates the `CoordinatorLink` that sends a member's requests to its group coordinator. Requests that wait for other
+ * members use a connection private to this member; `name` distinguishes the members of one client.
  */
 export function coordinatorLink(cluster: Cluster, groupId: string, name: string): CoordinatorLink & { close(): void } {
   const waiting = `coordinator:${name}` as const

@@ -257,7 +257,7 @@ export class GroupMember {
     this.#joining = joining
     let onResponse: (memberId: string) => void = () => undefined
     const request = () => {
-      // The member may have left while the link was looking for the coordinator.
+      // The member may have left the group during the coordinator lookup.
       if (joining.isCancelled) throw new ClientError('closed', `the member has left group ${groupId}`)
       joining.memberId = new Promise((resolve) => {
         onResponse = resolve

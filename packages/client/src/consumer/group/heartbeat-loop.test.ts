@@ -7,7 +7,10 @@ import { HeartbeatLoop } from './heartbeat-loop.ts'
 
 const LEAVE = { memberEpoch: -1 }
 
-/** A loop whose coordinator is found once `lookup` has resolved, and responds when the test says so. */
+/**
+ * A heartbeat loop for tests. Its coordinator is found once `lookup` has resolved, and the test decides when the
+ * coordinator responds.
+ */
 function setUp(lookup: Promise<void> = Promise.resolve()) {
   const world = new World(1)
   const { clock } = world.node('member').platform

@@ -28,7 +28,10 @@ export interface HeartbeatLoopOptions<Request, Response> {
 /** The heartbeat interval to use until the coordinator has specified its own. */
 const DEFAULT_INTERVAL_MS = 3_000
 const LEAVE_ATTEMPTS = 3
-/** Errors that are retried with the same coordinator. An instance id is released when its previous session expires. */
+/**
+ * Errors that are retried with the same coordinator. UNRELEASED_INSTANCE_ID clears when the session of the previous
+ * member with that instance id expires.
+ */
 const retriedInPlace: ReadonlySet<ErrorName> = new Set(['COORDINATOR_LOAD_IN_PROGRESS', 'UNRELEASED_INSTANCE_ID'])
 
 /**
@@ -47,7 +50,10 @@ export class HeartbeatLoop<Request, Response extends HeartbeatResponse> {
   #beating: Promise<void> | undefined
   #leaving: Promise<void> | undefined
   #isDue = false
-  /** Whether a leave is needed. The coordinator assigns work at the first heartbeat, even if its response is lost. */
+  /**
+   * Whether the coordinator may know this member, so that the member must send a request to leave. The coordinator
+   * assigns work at the first heartbeat, even if the response is lost.
+   */
   #mayBeKnown = false
   #failureCount = 0
   #acceptedSentMs = 0
@@ -104,7 +110,8 @@ export class HeartbeatLoop<Request, Response extends HeartbeatResponse> {
     if (run === undefined || this.#leaving !== undefined) return undefined
     const sentMs = cluster.clock.monotonicMs()
     const build = (version: number) => {
-      // The member may have left while the link was looking for the coordinator. A join must not follow the leave.
+      // The member may have left the group during the coordinator lookup. A heartbeat that joins the group must not be
+      // sent after the one that leaves it.
       if (run !== this.#run) throw new ClientError('closed', `the member has left group ${groupId}`)
       const built = request(version)
       this.#mayBeKnown = true
@@ -130,7 +137,10 @@ export class HeartbeatLoop<Request, Response extends HeartbeatResponse> {
     this.#session = clock.setTimer(Math.max(0, this.#acceptedSentMs + timeoutMs - clock.monotonicMs()), onExpired)
   }
 
-  /** Cancels the next heartbeat and the session, for a member that has been fenced. `beatNow` resumes the heartbeats. */
+  /**
+   * Cancels the timers of the next heartbeat and of the session timeout, for a member that has been fenced. `beatNow`
+   * resumes the heartbeats.
+   */
   suspend(): void {
     this.#timer?.cancel()
     this.#session?.cancel()
@@ -144,8 +154,9 @@ export class HeartbeatLoop<Request, Response extends HeartbeatResponse> {
   }
 
   /**
-   * Stops the loop at once, and sends `request` after `before` has resolved. It does not wait for a heartbeat in flight, because the
-   * request follows it on the same connection. If the request fails, the coordinator removes the member when its session ends.
+   * Stops the heartbeats at once, and sends `request` to leave the group after the promise `before` has resolved. It
+   * does not wait for a heartbeat in flight, because `request` follows that heartbeat on the same connection. If
+   * `request` fails, the coordinator removes the member when its session expires.
    */
   leave(request: MessageInput<Request>, before?: Promise<void>): Promise<void> {
     this.#stop()

@@ -23,7 +23,10 @@ export function batchContextOf({ bytes, position }: OpenBatch) {
   }
 }
 
-/** Finds the context of each record of a fetch. The records of one record batch share it. */
+/**
+ * Finds the KafkaJS `batchContext` (the record batch header) of each fetched record. The records of one record batch
+ * share one such object.
+ */
 export class BatchContexts {
   readonly #batches: readonly OpenBatch[]
   #index = -1
@@ -34,7 +37,7 @@ export class BatchContexts {
     this.#batches = consumed.recordBatches
   }
 
-  /** Returns the context of the record at `offset`. Offsets must be passed in ascending order. */
+  /** Returns the KafkaJS `batchContext` of the record at `offset`. Offsets must be passed in ascending order. */
   at(offset: number): BatchContext | undefined {
     while (offset >= this.#nextOffset && this.#index + 1 < this.#batches.length) {
       this.#index += 1

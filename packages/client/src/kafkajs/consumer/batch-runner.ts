@@ -137,7 +137,7 @@ export class BatchRunner {
     }
   }
 
-  /** A stop, a seek or a rebalance ends the wait early. */
+  /** Stopping the consumer, a seek or a rebalance ends the backoff early. */
   async #wait(handling: Handling, delayMs: number): Promise<void> {
     const { clock } = this.#options
     const woken = handling.woken()

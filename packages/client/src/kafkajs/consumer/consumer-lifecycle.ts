@@ -148,7 +148,10 @@ export class ConsumerLifecycle {
     if (run === this.#current?.run) emitter.emit(events.CONNECT)
   }
 
-  /** Only logs a failure: no caller awaits it, and the CRASH event must still be emitted. */
+  /**
+   * Disconnects after a crash. A failure is only logged, because no caller can handle it and the CRASH event must still
+   * be emitted.
+   */
   async #disconnectAfterCrash(): Promise<void> {
     try {
       await this.disconnect()

@@ -43,7 +43,7 @@ const NO_TOPIC = /^$/
 const LOOKUP_MS = 30_000
 const LOOKUP_RETRY_MS = 1_000
 
-/** One run of a consumer, from joining its group to leaving it. */
+/** One period in which a KafkaJS consumer is running, from joining its group to leaving it. */
 export class ConsumerRun {
   readonly #options: ConsumerRunOptions
   readonly #core: CoreConsumer<BufferRecord>
@@ -112,8 +112,8 @@ export class ConsumerRun {
     if (seek === undefined || !this.#has(partition)) return
     const warn = (error: Error) => logger.warn(`Could not seek: ${error.message}`, { ...partition, ...seek })
     for (const handling of this.#handlingsOf([partition])) {
-      // Rewind the core consumer, whose position is already after this batch. Otherwise a stop or a rebalance, while
-      // the seek's target is being looked up, would commit unhandled messages.
+      // Rewind the underlying `Consumer`, whose position is already after this batch. Otherwise, if it stops or
+      // rebalances while the target offset of the seek is being looked up, it would commit unhandled messages.
       if (seek.offset < 0 && !handling.isSought && !handling.isLost) {
         this.#core.seek(partition, handling.nextOffset).catch(warn)
       }
@@ -144,7 +144,7 @@ export class ConsumerRun {
     return this.#core.assigned.some((one) => one.topic === topic && one.partition === partition)
   }
 
-  /** Replaces a seek to the earliest or latest offset with a seek to that offset. */
+  /** Looks up the numeric offset for a pending seek to `EARLIEST` or `LATEST`, and then seeks to that offset. */
   async #resolveSeek(partition: TopicPartition, seek: { readonly offset: number }): Promise<void> {
     const { link, controls, config, clock, logger } = this.#options
     const isWanted = () => !this.#isStopped && controls.seeks.get(partition) === seek && this.#has(partition)

@@ -9,13 +9,14 @@ interface ControlledRun {
 }
 
 /**
- * The seeks and pauses of one run. It exists from the moment `run` is called, because KafkaJS accepts `seek` and `pause` right after
- * a `run` that is not awaited, when there is no connection yet.
+ * Holds the seeks and pauses that apply to one call of `consumer.run`. It exists from the moment `run` is called,
+ * before there is a connection, because KafkaJS accepts `seek` and `pause` right after a `run` call that is not
+ * awaited.
  */
 export class RunControls<Run extends ControlledRun = ControlledRun> {
   readonly seeks = new Seeks()
   readonly paused = new PausedPartitions()
-  /** The active run; `undefined` until the consumer has connected. */
+  /** The active `ConsumerRun`; `undefined` until the consumer has connected. */
   run: Run | undefined
   /** Resolves when the consumer has joined its group, or has failed or stopped before that. */
   started: Promise<void> = Promise.resolve()

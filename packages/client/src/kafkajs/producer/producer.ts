@@ -134,7 +134,10 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
 class CoreProducers {
   readonly #client: () => Client
   readonly #settings: ReturnType<typeof coreSettings> & { readonly enableIdempotence: boolean }
-  /** The producers of `#owner`. They are replaced after a reconnect, because the old client closed them. */
+  /**
+   * The producers that were created from the client in `#owner`. They are replaced after a reconnect, because the old
+   * client closed them.
+   */
   #producers = new Map<string, CoreProducer>()
   #owner: Client | undefined
 
