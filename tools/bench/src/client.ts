@@ -23,10 +23,13 @@ export const clientColumns: readonly Column[] = [
   { measure: 'ofSocket', title: 'of a bare socket', digits: 2, better: 'more' },
 ]
 
-/** The plain socket baseline, an upper limit for any client. */
+/**
+ * The name of the baseline that uses a plain socket instead of a Kafka client. Its throughput is an upper limit for any
+ * client.
+ */
 const SOCKET = 'socket'
 
-/** The npm package of each peer client, by driver name. */
+/** The npm package of each third-party client that Ottla's client is compared with, by client name. */
 const peers: Readonly<Record<string, string>> = {
   kafkajs: 'kafkajs@2.2.4',
   platformatic: '@platformatic/kafka',
@@ -79,7 +82,10 @@ export async function benchClient(options: ClientOptions, onRound: (round: Round
   })
 }
 
-/** Adds ratios between our client and the peers of the same round, which ran under the same machine load. */
+/**
+ * Adds ratios between Ottla's client and the other clients in the same benchmark round, which ran under the same
+ * machine load.
+ */
 export function compared(all: ReadonlyMap<string, Round['measures']>): [string, Round['measures']][] {
   const others = [...all].filter(([client]) => client !== 'ottla' && client !== SOCKET).map(([, measures]) => measures)
   return [...all].map(([client, measures]) => {

@@ -20,7 +20,10 @@ export const consoleColumns: readonly Column[] = [
 const AT_ONCE = 500
 const pages = { overview: '/', topics: '/topics', groups: '/groups', 'topics, searched': '/topics?q=77&sort=-lag' }
 
-/** A script that records when the browser painted the first row's text, or the text of a bare page. */
+/**
+ * A browser script that records when the text of the first table cell was painted or, on a plain-text page, when its
+ * text was.
+ */
 const NOTE_PAINT = `window.painted = new Promise((resolve) => {
   new PerformanceObserver((list) => resolve(list.getEntries()[0].renderTime)).observe({ type: 'element' })
   const observer = new MutationObserver(() => {

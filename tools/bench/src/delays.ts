@@ -31,7 +31,10 @@ const ORDERS: Readonly<Record<string, (place: number, index: number) => number>>
   'due in scattered order': (_place, index) => (index * 0.618_033_988_75) % 1,
 }
 
-/** Measures delayed delivery of 100-byte records from one partition to one worker. Each row uses a new broker. */
+/**
+ * Measures delayed delivery of 100-byte records from one partition to one share consumer. Each order of due times is
+ * measured on a new broker.
+ */
 export async function benchDelays(options: DelaysOptions, onRound: (round: Round) => void): Promise<void> {
   for (let round = 0; round < options.rounds; round++) {
     for (const [row, order] of Object.entries(ORDERS)) {

@@ -45,7 +45,7 @@ const allSettings = {
 
 interface Row {
   readonly name: string
-  /** Set if the row restarts the broker, which makes per-process resource figures meaningless. */
+  /** Set if this benchmark restarts the broker, which makes per-process resource figures meaningless. */
   readonly restarts?: true
   run(contestant: Contestant, options: GroupsOptions): Promise<Round['measures']>
 }

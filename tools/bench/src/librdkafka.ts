@@ -8,8 +8,8 @@ import type { Round } from './report.ts'
 import type { Workload } from './workload.ts'
 
 /**
- * Runs the throughput rows with librdkafka. Python passes records one at a time, so the client is the bottleneck. The
- * useful result is the broker's cost under that load.
+ * Runs a throughput workload with librdkafka's Python binding. Python passes records one at a time, so the client is
+ * the bottleneck. The useful result is the broker's resource use under that load.
  */
 export async function benchLibrdkafka(
   direction: 'in' | 'out',

@@ -12,7 +12,7 @@ import {
 /** Options shared by all benchmark commands. */
 export interface CommonOptions {
   readonly bootstrap?: string
-  /** `kafka`, or the path of another build of Ottla. */
+  /** The broker to compare with: `kafka`, or the path of another build of Ottla. */
   readonly peer?: string
   readonly kafkaVersion: string
   readonly rounds: number
@@ -38,7 +38,10 @@ export interface ThroughputOptions extends CommonOptions {
   readonly librdkafka: boolean
 }
 
-/** Lists the brokers to benchmark: Ottla first and the peer last. Ratios are relative to the last one. */
+/**
+ * Lists the brokers to benchmark: Ottla first, and last the broker that it is compared with. Ratios are relative to the
+ * last one.
+ */
 export async function brokersOf(options: CommonOptions): Promise<(BrokerProgram | BrokerTarget)[]> {
   const own = options.bootstrap === undefined ? ottla() : externalBroker(options.bootstrap)
   if (options.peer === undefined) return [own]
@@ -74,7 +77,9 @@ export function parseBytes(text: string): number {
   return Number(match[1]) * (unit === undefined ? 1 : factors[unit])
 }
 
-/** Reverses the order on odd rounds, so that no broker always inherits the other's disk state. */
+/**
+ * Reverses the order of the brokers in odd benchmark rounds, so that no broker always inherits the other's disk state.
+ */
 export function inTurn<T>(items: readonly T[], round: number): T[] {
   return round % 2 === 0 ? [...items] : [...items].reverse()
 }

@@ -1,7 +1,7 @@
 import Table from 'cli-table3'
 import { median } from './statistics.ts'
 
-/** One broker's measurements for one round of one row. Unavailable measurements are omitted. */
+/** One broker's measurements from one repetition of one benchmark. Unavailable measurements are omitted. */
 export type Measures = Readonly<Record<string, number | undefined>>
 
 export interface Round {
@@ -14,7 +14,10 @@ export interface Column {
   readonly measure: string
   readonly title: string
   readonly digits: number
-  /** Whether higher or lower is better. Ratios are oriented so that above 1 beats the peer. */
+  /**
+   * Whether a higher or a lower value is better. Ratios are oriented so that above 1 means better than the broker used
+   * for comparison.
+   */
   readonly better: 'more' | 'less'
 }
 
@@ -23,7 +26,10 @@ export interface Summary {
   readonly broker: string
   readonly rounds: number
   readonly median: Record<string, number>
-  /** The median per-round ratio to the row's last broker, by measure. Above 1 is better. */
+  /**
+   * For each measure, the ratio of this broker's result to that of the last broker in the same benchmark, as the median
+   * over all rounds. Above 1 is better.
+   */
   readonly ratio?: Record<string, number>
 }
 

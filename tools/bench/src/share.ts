@@ -25,7 +25,7 @@ interface Row {
   readonly partitions: number
   /** How many records a worker acquires at a time. */
   readonly perFetch: number
-  /** The fraction of `--records` that this row uses. */
+  /** The fraction of `--records` that this benchmark uses. */
   readonly part: number
   /** If set, every tenth record is released once, which forces the broker to track state per offset. */
   readonly isReleasing?: true
@@ -158,8 +158,8 @@ async function workOff(contestant: Contestant, topic: string, load: Row & { coun
 }
 
 /**
- * Measures the worst case for delayed records, in which neighbours are due at different times. A few extra records
- * measure delivery lateness.
+ * Measures the worst case for delayed delivery, in which adjacent records are due at different times. A few extra
+ * records measure how late delivery is.
  */
 async function holdDelayed(contestant: Contestant, count: number): Promise<Measures> {
   const { client } = contestant

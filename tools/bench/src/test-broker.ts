@@ -16,7 +16,7 @@ export const testBrokerColumns: readonly Column[] = [
   { measure: 'megabytes', title: 'MB', digits: 1, better: 'less' },
 ]
 
-/** A script that runs in a new process against the packed package and prints each row's measurements. */
+/** A script that runs in a new process against the packed npm package and prints the measurements of each benchmark. */
 const PROBE = `
 const measure = async (count, work) => {
   gc()
@@ -66,7 +66,7 @@ export async function benchTestBroker(options: TestBrokerOptions, onRound: (roun
     for (let round = 0; round < options.rounds; round++) {
       const rows = await run(project, process.execPath, ['--expose-gc', 'probe.mjs', String(options.brokers)])
       for (const [row, measures] of Object.entries<Measures>(JSON.parse(rows))) report(row, measures)
-      // The files without a broker measure vitest's own overhead.
+      // The `empty` test files start no broker, so they measure vitest's own overhead.
       for (const flags of [['orders'], ['orders', '--no-isolate'], ['empty']]) {
         const startMs = performance.now()
         await run(project, process.execPath, ['node_modules/vitest/vitest.mjs', 'run', '--maxWorkers=2', ...flags])

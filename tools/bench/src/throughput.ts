@@ -110,7 +110,7 @@ async function consumeRounds(
   for (const [contestant, topic] of topics) await removeTopic(contestant, topic)
 }
 
-/** Whether to run a consume row for this workload. Idempotence does not affect reads. */
+/** Whether to benchmark consuming for this workload. Idempotence does not affect reads. */
 function isForReaders({ isIdempotent }: Workload): boolean {
   return isIdempotent === undefined
 }
@@ -170,7 +170,10 @@ function chosen({ only }: ThroughputOptions): readonly Workload[] {
   return workloads.filter(({ name }) => only.some((part) => (isWhole(part) ? name === part : name.includes(part))))
 }
 
-/** Whether to run the workload with librdkafka. Compressed rows are skipped, because codecs mostly cost the client. */
+/**
+ * Whether to run the workload with librdkafka. Compressed workloads are skipped, because compression mostly uses the
+ * client's CPU.
+ */
 function isForLibrdkafka(
   { librdkafka, tls }: ThroughputOptions,
   { compression, batchBytes, isIdempotent }: Workload,

@@ -123,7 +123,10 @@ export class Conformance {
   }
 }
 
-/** Starts the client under test and its witnesses, each in its own process. */
+/**
+ * Starts the client under test and the other clients that read back its records (its witnesses), each in its own
+ * process.
+ */
 async function gather(column: ClientColumn, named?: readonly string[]): Promise<Company> {
   const start = (name: string) => clientColumns.find((candidate) => candidate.name === name)!.start()
   const client = await column.start()
@@ -131,7 +134,7 @@ async function gather(column: ClientColumn, named?: readonly string[]): Promise<
   const witnesses: ForeignClient[] = []
   const names = named ?? ['confluent-kafka', 'kafka-python', 'kcat']
   for (const name of names.filter((candidate) => candidate !== column.name)) {
-    // Add another witness only if the earlier ones cannot read everything.
+    // Add another client for reading back records only if the ones chosen so far cannot read every kind of record.
     if (
       named === undefined &&
       readingAbilities.every((ability) => witnesses.some((witness) => isAble(witness, [ability])))

@@ -18,8 +18,8 @@ export interface Company {
   /** Creates topics for clients without an admin API. */
   readonly administrator: ForeignClient
   /**
-   * Other clients, in order of preference, that read back the tested client's records. They expose bugs that its
-   * producer and consumer share.
+   * Other client libraries, in order of preference, that read back the records written by the client under test. They
+   * expose a bug that both its producer and its consumer have, which would otherwise cancel out.
    */
   readonly witnesses: readonly ForeignClient[]
 }
@@ -116,7 +116,10 @@ export class Stage {
     })
   }
 
-  /** Reads the partition with both the client and a witness, and compares it with `expected`. */
+  /**
+   * Reads the partition with both the client under test and another client library, and compares the records with
+   * `expected`.
+   */
   async assertHolds(
     place: Place,
     expected: readonly OutgoingRecord[],
@@ -136,7 +139,10 @@ export class Stage {
     return latest === earliest ? [] : reader!.fetch(place, earliest, latest - earliest)
   }
 
-  /** Returns the tested client and a witness, if they have the required abilities. Returns at least one. */
+  /**
+   * Returns the client under test and one other client library, omitting either if it lacks the required abilities.
+   * Returns at least one client.
+   */
   readers(needs: readonly Ability[] = []): ForeignClient[] {
     const readers = isAble(this.client, ['fetch', ...needs]) ? [this.client] : []
     const witness = this.witness(needs)

@@ -103,7 +103,8 @@ class ChangeFinder {
       for (const value of values) this.#hold(node, value)
       return
     }
-    // Try the short-circuit value only on the whole expression: forcing one operand to it would be equivalent.
+    // Force only the whole expression to the value that short-circuits its operator (true for `||`, false for `&&`).
+    // Forcing one operand to that value would be an equivalent mutation.
     if (values.includes(settling)) this.#hold(node, settling)
     this.#condition(node.left, [!settling])
     this.#condition(node.right, [!settling])

@@ -140,7 +140,7 @@ async function withLane(broker: BrokerProcess, work: (lane: Lane) => Promise<voi
   }
 }
 
-/** Runs `work` for each number, a hundred at a time. */
+/** Runs `work` for each integer from 0 to `count - 1`, with a hundred calls at a time. */
 async function inGroups(count: number, work: (number: number) => Promise<unknown>): Promise<void> {
   for (let first = 0; first < count; first += TOGETHER) {
     await Promise.all(numbers(Math.min(TOGETHER, count - first)).map((index) => work(first + index)))

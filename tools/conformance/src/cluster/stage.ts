@@ -37,7 +37,10 @@ export function stageOf(cluster: BrokerCluster, workers: readonly Worker[], note
   }
 }
 
-/** Enough rounds to use each codec, and to commit and abort a transaction. */
+/**
+ * How many more rounds of writes the clients make after a cluster change: enough to use each codec, and to commit and
+ * abort a transaction.
+ */
 const ROUNDS_AFTER = 6
 
 async function problemsOf(cluster: BrokerCluster, workers: readonly Worker[]): Promise<string[]> {

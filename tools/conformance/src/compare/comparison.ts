@@ -22,13 +22,17 @@ export interface StepReport {
   readonly differences: readonly Difference[]
   /** The reason for the differences, if they are intentional. */
   readonly knownReason: string | undefined
-  /** A peer, other than the step's reference, that responded like the broker under test. */
+  /**
+   * The name of another broker that gave the same response as the broker under test, although the reference broker for
+   * this request did not.
+   */
   readonly agreesWith: string | undefined
 }
 
 /**
- * Runs cases concurrently against the broker under test and its peers, and compares each step. A step's reference (its
- * judge) is the first peer that supports the API version.
+ * Runs test cases concurrently against the broker under test and the other brokers (`peers`), and compares the
+ * responses to each request. The reference broker for a request, called its judge, is the first of `peers` that
+ * supports the API version.
  */
 export class Comparison {
   readonly #subject: Side

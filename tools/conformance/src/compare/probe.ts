@@ -45,11 +45,14 @@ export interface AskOptions {
   readonly user?: string
   /** Whether to include internal topics in the comparison. */
   readonly withInternalTopics?: boolean
-  /** Selects the reference broker by another API key and version, for reading data that only that broker accepted. */
+  /**
+   * An API key and version that select the reference broker in place of the request's own. Use it to read back data
+   * that only that broker accepted.
+   */
   readonly judge?: readonly [apiKey: number, version: number]
 }
 
-/** Sends a case's requests to one broker and records each as a step for comparison. */
+/** Sends a test case's requests to one broker, and records each outcome for comparison with other brokers. */
 export class Probe {
   readonly steps: Step[] = []
   readonly side: Side
@@ -114,7 +117,7 @@ export class Probe {
     this.#note(step, apiVersionsApi.key, 0, reply.kind === 'frame' ? { kind: 'taken' } : reply)
   }
 
-  /** Creates a topic with the same name on every broker. This step is not compared. */
+  /** Creates a topic with the same name on every broker. The responses are not compared. */
   async createTopic(
     suffix: string,
     options: { partitions?: number; configs?: Record<string, string> } = {},
@@ -165,7 +168,7 @@ export class Probe {
     return `${this.#prefix}-${suffix}`
   }
 
-  /** Appends records. This step is not compared. */
+  /** Appends records to a topic. The response is not compared between brokers. */
   async fill(topic: Topic, records: Uint8Array, index = 0): Promise<void> {
     const topicData = [{ name: topic.name, partitionData: [{ index, records }] }]
     const { responses } = await this.side.demand(produceApi, 9, { acks: -1, timeoutMs: 10_000, topicData })

@@ -1,4 +1,7 @@
-/** Ports of the connectors used for the recordings. They log each call and fail as their `fail` setting specifies. */
+/**
+ * TypeScript versions of the Java connectors that were used to record Kafka Connect's behaviour. They log each call and
+ * fail as their `fail` setting specifies.
+ */
 import {
   type ConfigDef,
   ConnectError,

@@ -52,8 +52,8 @@ export async function runMirrorHandover(kafkaVersion: string, say: (line: string
 }
 
 /**
- * Writes one turn's data. Group `late-N` commits within the previous turn's records, so it needs the other
- * implementation's offset syncs.
+ * Writes the source records for one MirrorMaker run. Group `late-N` commits an offset within the previous run's
+ * records, so translating it needs the offset syncs that the other MirrorMaker implementation wrote.
  */
 async function writeTurn(source: Client, turn: number): Promise<void> {
   const headers = [{ key: 'turn', value: Uint8Array.of(0xff, turn) }]

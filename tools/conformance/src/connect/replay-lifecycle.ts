@@ -152,8 +152,9 @@ function statesOf(status: ConnectorStatus | undefined) {
 }
 
 /**
- * Extracts the timing-independent facts: each actor's starts, stops and failures in order, the records put, and the
- * last flushed offsets. With several tasks, partition assignment and record positions depend on timing.
+ * Extracts the facts that do not depend on timing: the starts, stops and failures of the connector and of each task in
+ * order, the records passed to `put`, and the last flushed offsets. With several tasks, partition assignment and record
+ * positions depend on timing.
  */
 function outlineOf(calls: readonly string[], hasOneTask: boolean) {
   const methods = ['start', 'stop', 'taskConfigs', 'alterOffsets', ...(hasOneTask ? ['open', 'close'] : [])]
@@ -163,7 +164,8 @@ function outlineOf(calls: readonly string[], hasOneTask: boolean) {
     if (actor === undefined || (!methods.includes(method) && throws === '')) continue
     orders[actor] ??= []
     const order = orders[actor]
-    // A start that throws returns no task, so there is nothing to stop. Retries of task configs count once.
+    // If a task's `start` throws, Ottla has no task to stop, so later calls are ignored. Retries of a failed
+    // `taskConfigs` call count as one call.
     if (order.at(-1) === 'start throws' || (order.at(-1) === 'taskConfigs throws' && method === 'taskConfigs')) continue
     order.push(method + throws)
   }

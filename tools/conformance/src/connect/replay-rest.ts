@@ -74,7 +74,8 @@ async function replay(
     const isEarly = isRead && ours.status === 404 && herder.connectorNames().includes(line.request.split('/')[2] ?? '')
     const intent = isEarly ? undefined : difference && intentOf(line, ours)
     if (intent !== undefined) {
-      // Delete the connector, because later lines assume that Kafka rejected it.
+      // Delete the connector that Ottla created, because Kafka rejected it and the later recorded requests assume that
+      // it does not exist.
       if (ours.status === 201) await herder.deleteConnector((ours.response as { name: string }).name)
       for (const { name, config } of before)
         if (!herder.connectorNames().includes(name)) await herder.putConnector(name, config)

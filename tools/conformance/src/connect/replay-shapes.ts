@@ -56,7 +56,8 @@ function misfit(value: unknown, shape: unknown, place: string): string | undefin
     return String(shape).split('|').includes(typeNameOf(value)) ? undefined : wrong
   if (typeNameOf(value) !== typeNameOf(shape)) return wrong
   const parts = Object.entries(value as object)
-  // The recording merges the shapes of all items and connectors, so a recorded list may be empty for some of them.
+  // The recording merges the JSON structure of all list items and all connectors. A list that has entries in the
+  // recording may therefore be empty for one item or connector.
   if (parts.length === 0 && Array.isArray(shape) && /\.\d+\.|\.(status|info)\./.test(place)) return undefined
   const shapes = shape as Readonly<Record<string, unknown>>
   const anyKey = Array.isArray(shape) ? '0' : Object.keys(shapes).find((key) => key.startsWith('{'))

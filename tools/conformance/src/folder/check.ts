@@ -18,7 +18,10 @@ export interface CheckOptions {
   readonly forgottenBeforeMs: number
 }
 
-/** Compares what a client sees with the expectation, without writing anything. */
+/**
+ * Compares what a client reads from the broker with the expected contents of its data directory, without writing
+ * anything.
+ */
 export async function checkFolder(client: Client, options: CheckOptions): Promise<Finding[]> {
   const { expectation, original } = options
   const findings: Finding[] = []
@@ -87,7 +90,7 @@ async function producerFinding(
   for (const producer of found) {
     const should = wanted.get(producer.producerId)
     wanted.delete(producer.producerId)
-    // A producer whose records were all deleted is not in the expectation.
+    // The expected state omits a producer whose records were all deleted.
     if (should === undefined) continue
     const { newestBatch, ...facts } = should
     differences.push(...valueFinding(subject, aspect, facts, producer).differences)

@@ -36,9 +36,9 @@ const largestExpiry = {
 }
 
 /**
- * Opens a copy of a data directory and checks it against the expectation: initially, after a clean restart and after a
- * kill -9. Then resumes its producers. The broker's clock is set to the latest record's time, so that nothing has
- * expired.
+ * Starts a broker on a copy of a data directory and checks that it serves the expected contents: initially, after a
+ * clean restart and after a kill -9. Then continues writing as each idempotent producer in the directory. The broker's
+ * clock is set to the latest record's time, so that nothing has expired.
  */
 export async function judgeFolder(
   source: string,

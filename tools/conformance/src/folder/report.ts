@@ -3,7 +3,10 @@ import type { FolderRound } from './index.ts'
 
 const SHOWN_DIFFERENCES = 3
 
-/** Renders a round as a table of subjects and aspects, followed by the first differences of each failed cell. */
+/**
+ * Renders the results of checking a data directory as a table, with a row for each checked item (such as a partition)
+ * and a column for each kind of check. The first differences of each failed check follow the table.
+ */
 export function renderRound({ name, findings }: FolderRound): string {
   const unique = (values: readonly string[]) => [...new Set(values)]
   const aspects = unique(findings.map(({ aspect }) => aspect))

@@ -53,7 +53,10 @@ export async function fill(client: Client): Promise<void> {
   await fillTransactions(client, WORKED_TOPIC, 'first')
 }
 
-/** Continues the previous broker's producers and groups on the next broker. Returns the problems found. */
+/**
+ * Continues using the producers and groups of the previous broker on the broker that has taken over its data directory.
+ * Returns the problems found.
+ */
 export async function goOnEverywhere(
   client: Client,
   by: string,

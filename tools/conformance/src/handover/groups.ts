@@ -49,7 +49,7 @@ export async function fillGroups(client: Client, topic: string, by: string): Pro
   await commit(client, group, topic, [8, 9], member, epoch)
 }
 
-/** Waits until all groups in the view are loaded, because ListGroups omits groups that are still loading. */
+/** Waits until the broker has loaded all expected groups, because ListGroups omits groups that are still loading. */
 export async function groupsLoaded(client: Client, view: ReadonlyMap<string, readonly string[]>): Promise<void> {
   for (const groupId of groupsOf(view)) {
     const request = { groups: [{ groupId, topics: [] }] }
@@ -150,7 +150,7 @@ async function joinClassic(
 async function goOnClassic(client: Client, groupId: string): Promise<void> {
   const described = await ask(client, describeGroupsApi, { groups: [groupId] }, ({ groups }) => groups[0]!.errorCode)
   const [member] = described.groups[0]!.members
-  // No API reports the generation, so use the group's first one.
+  // No API reports the group's generation ID, so use the ID of its first generation.
   const facts = { groupId, memberId: member!.memberId, groupInstanceId: member!.groupInstanceId, generationId: 1 }
   await ask(client, heartbeatApi, facts, ({ errorCode }) => errorCode)
 }

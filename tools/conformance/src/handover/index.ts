@@ -10,7 +10,7 @@ import { groupsLoaded, patientGroups } from './groups.ts'
 import { carriedOut, isPrepared, prepare } from './transactions.ts'
 import { lineCount, viewDifferences, viewWhole, type WholeView } from './whole-view.ts'
 
-/** One step of a handover and the differences that it found. */
+/** One step of passing a data directory between Ottla and Apache Kafka, and the differences that the step found. */
 export interface HandoverStep {
   readonly handover: string
   readonly step: string
@@ -97,8 +97,8 @@ async function takeOver(filled: FilledFolder, kafka: BrokerProgram, ending: Endi
   const folder = mkdtempSync(join(tmpdir(), 'ottla-handover-copy-'))
   const viewOptions = viewOf(filled.release)
   /**
-   * Runs one broker on the directory: checks its view, ends transactions and writes. Returns the view that the next
-   * broker must have.
+   * Tests one broker on the data directory: checks the state that clients see, ends the open transactions and writes
+   * more data. Returns the state that clients must see on the next broker.
    */
   const turn = async (broker: BrokerProcess, name: string, before: WholeView, last: string, by: string) => {
     await withClient(broker, (client) => groupsLoaded(client, before))
@@ -141,7 +141,7 @@ async function takeOver(filled: FilledFolder, kafka: BrokerProgram, ending: Endi
   }
 }
 
-/** Returns the broker's view without the transactions that it is still completing. */
+/** Returns the cluster state that clients see, without the transactions that the broker is still completing. */
 async function withoutPrepared(broker: BrokerProcess, by: string, options: GroupViewOptions): Promise<WholeView> {
   const view = await withClient(broker, (client) => viewWhole(client, options))
   const kept = [...view].filter(([subject]) => !isPrepared(subject, by))

@@ -117,7 +117,10 @@ async function notCarriedOut(client: Client, by: string): Promise<string[]> {
   return differences
 }
 
-/** Whether an entry of the cluster view belongs to the prepared transaction. */
+/**
+ * Whether an entry of the client-visible cluster state belongs to the transaction that was left in the PrepareCommit
+ * state.
+ */
 export function isPrepared(subject: string, by: string): boolean {
   return subject.includes(`prepared-by-${by}`)
 }

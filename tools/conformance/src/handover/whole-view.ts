@@ -41,7 +41,7 @@ export async function viewWhole(client: Client, options: GroupViewOptions = {}):
   return view
 }
 
-/** Lists the lines that appear in only one of the views. */
+/** Lists the lines that appear in only one of two descriptions of the cluster state. */
 export function viewDifferences(expected: WholeView, found: WholeView): string[] {
   const differences: string[] = []
   for (const subject of new Set([...expected.keys(), ...found.keys()])) {

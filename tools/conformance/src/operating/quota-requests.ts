@@ -52,7 +52,7 @@ export async function replayDescribe(stage: QuotaStage, line: RequestLine): Prom
 async function entriesOf(stage: QuotaStage, { entity, set, entries }: RequestLine) {
   if (entries !== undefined) return entries as { entity: string; ops: Operation[] }[]
   if (entity !== undefined) return [{ entity, ops: Object.entries(set!) }]
-  // The recording has only a name for the case remove-one-of-two, so its steps are written out here.
+  // The recording has the name of the test case `remove-one-of-two` but not its requests, so they are written out here.
   await stage.set('user=u', 'producer_byte_rate', 1e9)
   await stage.set('user=u', 'consumer_byte_rate', 2e9)
   return [{ entity: 'user=u', ops: [['producer_byte_rate', 'remove'] as const] }]

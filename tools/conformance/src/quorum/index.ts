@@ -121,8 +121,9 @@ async function killLeader(cluster: MixedCluster): Promise<{ id: number; epoch: n
     const { leaderId, leaderEpoch } = await cluster.quorum()
     return leaderEpoch > epoch && leaderId !== id && leaderId >= 0
   })
-  // Control who wins the election. With pre-vote, the follower that times out last wins, because the other rejects
-  // votes while it trusts the old leader. Kafka before 4.0 has no pre-vote, so the first one wins.
+  // Set the restarted controller's fetch timeout so that it wins the next election. With pre-vote, the follower that
+  // times out last wins, because a follower rejects votes while it still trusts the old leader. Kafka before 4.0 has no
+  // pre-vote, so the follower that times out first wins.
   const patienceMs = node.name.startsWith('kafka 3.') ? 12_000 : 2_500
   appendFileSync(join(node.folder, 'server.properties'), `controller.quorum.fetch.timeout.ms=${patienceMs}\n`)
   await node.start()

@@ -32,7 +32,8 @@ const KNOWN: readonly (readonly [RegExp, string])[] = [
 ]
 
 /**
- * Cases whose broker state cannot be rebuilt from the masked recording. Only their authorization errors are compared.
+ * Test cases whose broker state cannot be rebuilt, because the recording replaces the necessary values with
+ * placeholders. Only their authorization errors are compared.
  */
 const RIGHTS_ONLY = /^(brokerheartbeat|allocateproducerids|alterpartition|assignreplicastodirs)\//
 

@@ -55,8 +55,8 @@ const NULL_LISTS: Readonly<Record<string, Fields>> = {
 }
 
 /**
- * Resolves a masked or case-specific string in the recording to its real value. `parent` is the recorded object that
- * contains it.
+ * Converts a placeholder or a name specific to one test case from the recording to its real value. `parent` is the
+ * recorded object that contains the string.
  */
 export type Unmask = (text: string, field: string, parent: Fields) => unknown
 

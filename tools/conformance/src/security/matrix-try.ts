@@ -27,8 +27,8 @@ const CHANGES_TILL =
 const partition = (name: string) => [{ name, partitions: [0] }]
 
 /**
- * The broker state for one line of the ACL matrix. Topics, groups and users that the request may change are private to
- * the line.
+ * Sets up the broker state for one recorded case of `acl-matrix.jsonl`. Each case gets its own copy of the topics,
+ * groups and users that its request may change.
  */
 export class MatrixTry {
   readonly #disk: DiskBroker
@@ -61,7 +61,7 @@ export class MatrixTry {
     return isOwn ? name + this.#suffix : name
   }
 
-  /** Creates the resources that all lines share. */
+  /** Creates the resources that all recorded test cases share. */
   async prepareShared(): Promise<void> {
     await this.#createTopics(SHARED_TOPICS)
     for (const name of SHARED_TOPICS) {
@@ -101,7 +101,7 @@ export class MatrixTry {
     await this.#admin.must(messages.createAclsApi, { creations: this.#rules().map((rule) => this.#creationOf(rule)) })
   }
 
-  /** Deletes the ACLs, delegation tokens and topics that could affect later lines. */
+  /** Deletes the ACLs, delegation tokens and topics that could affect later test cases. */
   async cleanUp(): Promise<void> {
     await this.#admin.must(messages.deleteAclsApi, { filters: [EVERY_RULE] })
     if (this.#line.case.includes('delegationtoken')) {
@@ -126,7 +126,8 @@ export class MatrixTry {
     if (field === 'RequestPrincipal' && text !== 'junk') return this.#forwardedPrincipal(text)
     if (field === 'PrincipalName' && text === 'admin') return this.user
     if (text === '<id>') return this.#idOf(field, parent.Topic as string | undefined)
-    // The recording uses the same mask for its own node ID and for the ID of a nonexistent broker.
+    // The recording uses the placeholder `<node>` both for the recorded broker's ID and for the ID of a nonexistent
+    // broker.
     if (text === '<node>') return /^(fetch|unregister|brokerreg|.*quorumepoch)/.test(name) ? 77 : 1
     const masks: Record<string, unknown> = {
       '[<node>]': [1],
@@ -154,8 +155,8 @@ export class MatrixTry {
   }
 
   /**
-   * Returns the ACLs to create. If the line has ACLs for another user, that user also gets ACLs on the shared
-   * resources.
+   * Returns the ACLs to create. If the test case has ACLs for another user, that user also gets ACLs on the resources
+   * that all cases share.
    */
   #rules(): readonly string[] {
     const { acls } = this.#line
@@ -256,7 +257,7 @@ export class MatrixTry {
     await this.#admin.must(messages.shareGroupHeartbeatApi, member)
   }
 
-  /** Initializes share partition state. An earlier line has already created the share state topic. */
+  /** Initializes share partition state. An earlier test case has already created the share state topic. */
   #initializeShareState(): Promise<unknown> {
     const topics = [{ topicId: this.#ids.get('shop')!, partitions: [{ partition: 0 }] }]
     return this.#admin.must(messages.initializeShareGroupStateApi, { groupId: this.nameOf('pickers'), topics })

@@ -7,8 +7,8 @@ import { Tally } from '../operating/recorded-lines.ts'
 import { WITH_AUTHORIZER } from './secured-broker.ts'
 
 /**
- * Combinations in which each implementation is the controller once, and each login type is used once between brokers
- * and once to the controller.
+ * The cluster setups to test. Ottla and Kafka are each the controller once. SSL and SASL_SSL are each used once between
+ * brokers and once from broker to controller.
  */
 const MIXTURES = [
   { controller: 'kafka', toBrokers: 'SASL_SSL', toController: 'SSL' },

@@ -31,7 +31,7 @@ const SHORT_LOCK = { 'share.record.lock.duration.ms': String(LOCK_MS) }
 const accept = () => 'accept' as const
 const numbers = (count: number) => Array.from({ length: count }, (_, number) => number)
 
-/** Compares the jobs with `value#deliveryCount` strings, in any order. */
+/** Checks the delivered records against the expected `value#deliveryCount` strings, in any order. */
 function expectJobs(jobs: readonly Job[], expected: readonly string[]): void {
   deepStrictEqual(jobs.map(({ value, deliveryCount }) => `${value}#${deliveryCount}`).sort(), [...expected].sort())
 }

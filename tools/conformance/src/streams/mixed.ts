@@ -20,7 +20,7 @@ type Launch = (make: Make) => AppProcess
 interface Phase {
   readonly name: string
   readonly start?: Make
-  /** How to end the older instance at the start of the phase. */
+  /** How to end the older Streams instance at the start of this test phase. */
   readonly end?: 'stop' | 'kill'
 }
 

@@ -32,7 +32,10 @@ export interface Setup {
 
 const LONG_TOPIC = 'a-topic-with-a-rather-long-name'
 
-/** Preconditions that the recording omits, inferred from the runs' output. */
+/**
+ * Setup steps and files that some recorded tool runs need but the recording omits. They were inferred from the recorded
+ * output.
+ */
 const UNRECORDED: Readonly<Record<string, Partial<RecordedRun>>> = {
   'records: formatter config and property': { files: { 'form.properties': 'print.key=true\nkey.separator=->\n' } },
   'groups: long names describe': {

@@ -4,7 +4,10 @@ import { join } from 'node:path'
 import { type BrokerCommand, NODE_IDS, runProgram } from '@ottla/rig'
 import { isInSandbox } from './sandbox.ts'
 
-/** The namespace index of this process and its clients. Nodes use their IDs. */
+/**
+ * The index of the network namespace in which this process and its clients run. Each node's namespace has the node ID
+ * as its index.
+ */
 export const CLIENTS = 100
 
 /** A fixed MAC address for the bridge, which would otherwise change its address when links are added or removed. */

@@ -66,7 +66,10 @@ export class Workload {
     this.outages.longestMs.clear()
   }
 
-  /** Waits until every replica is in sync, and every producer, reader, leader and coordinator has made progress since. */
+  /**
+   * Waits until every replica is in sync, and then until every producer, consumer, partition leader and coordinator has
+   * made further progress.
+   */
   async untilWhole(): Promise<void> {
     await until('every replica of every topic is in sync', () => this.#isInSync())
     const { writes, readings, failures } = this.history

@@ -113,7 +113,8 @@ async function withPods(
     await startPods(pods)
     say(`ready: ${pods.map(({ name }) => name).join(', ')}`)
     await use(pods)
-    // Stop companions first and controllers last, so that no pod waits for a stopped server.
+    // Stop the pods that are neither brokers nor controllers first, and the controllers last, so that no pod waits for
+    // a stopped server.
     const nodes = [...selectPods(pods, 'broker'), ...selectPods(pods, 'controller')]
     await Promise.all(pods.filter((pod) => !nodes.includes(pod)).map((pod) => pod.stop()))
     await Promise.all(selectPods(pods, 'broker').map((pod) => pod.stop()))

@@ -10,7 +10,10 @@ interface Looked {
   readonly start: number
   readonly end: number
   readonly nowMs: number
-  /** The offsets from which simulated consumers start reading. Each consumer's resulting key-value table is checked. */
+  /**
+   * The offsets from which simulated consumers start reading. The check covers the latest value per key that each
+   * consumer ends up with.
+   */
   readonly from: readonly number[]
 }
 

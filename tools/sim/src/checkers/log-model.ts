@@ -100,8 +100,8 @@ export class LogModel {
   /** The number of truncations so far. */
   cutCount = 0
   /**
-   * The offset from which compaction must not have removed anything, because these records were never both stable and
-   * flushed.
+   * Compaction must not have removed any record at or above this offset, because those records were never both below
+   * the last stable offset and flushed.
    */
   cleanLimit = 0
   /** The lowest `min.compaction.lag.ms` and `delete.retention.ms` ever configured. */
@@ -297,7 +297,10 @@ export class LogModel {
     this.durableEnd = Math.max(this.durableEnd, endOffset)
   }
 
-  /** Raises the limit below which compaction may run: records must be both stable and flushed. */
+  /**
+   * Raises the offset below which compaction may remove records. It is limited by both the last stable offset and the
+   * recovery point.
+   */
   noteCleanable({ lastStableOffset, recoveryPoint }: { lastStableOffset: number; recoveryPoint: number }): void {
     this.cleanLimit = Math.max(this.cleanLimit, Math.min(lastStableOffset, recoveryPoint))
   }

@@ -157,8 +157,8 @@ export class PartitionChecker {
       return `${this.name} ends at ${endOffset} after a loss of power, though all up to ${this.#syncedEnd} was synced`
     })
     for (const [baseOffset, { batch, lastOffset }] of this.#entries) {
-      // Keep the batches below the new log end offset. If that offset is not above a requested deletion, forget them
-      // all, because the checker cannot tell which ones were lost.
+      // Keep tracking the batches below the new log end offset. If that offset is not above the highest offset
+      // requested in DeleteRecords, forget all batches, because the checker cannot tell which ones were lost.
       if (lastOffset < endOffset && endOffset > this.#startOffsetMax) continue
       this.#entries.delete(baseOffset)
       batch.offsets.delete(baseOffset)

@@ -4,8 +4,8 @@ import { demand } from './violation.ts'
 export interface Stay {
   readonly worker: string
   /**
-   * Suspected violations: this session's locked records were delivered to another worker. They fail the run if a later
-   * response shows that the session was still open.
+   * A message for each record that was delivered to another worker while this share session had it locked. These are
+   * violations, and fail the run, only if a later response shows that the session was still open.
    */
   readonly doubts: string[]
 }

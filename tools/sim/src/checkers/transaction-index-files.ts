@@ -50,8 +50,8 @@ export function checkTransactionIndexes(segments: readonly IndexedSegment[]): vo
       })
     }
     for (const entry of entries) {
-      // A reader stops at the first entry with a higher last stable offset. Ignore deleted records, because a replica
-      // may start after them.
+      // A lookup in the transaction index stops at the first entry whose last stable offset is past the range being
+      // read, so such an entry would hide this one. Ignore deleted records, because a replica may start after them.
       const hiding = earlier.find((each) => each.lastStableOffset > Math.max(entry.firstOffset, startOffset))
       demand(hiding === undefined, () => `${path}: ${JSON.stringify(entry)} is hidden by ${JSON.stringify(hiding)}`)
       earlier = [...earlier, entry]

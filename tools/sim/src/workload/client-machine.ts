@@ -55,7 +55,7 @@ export class ClientMachine {
           requestTimeoutMs: this.#requestTimeoutMs,
         })
         // A connection attempt from before a power loss may succeed afterwards. Close that connection, because clients
-        // must wait until the inspector has checked which data survived.
+        // must wait until the simulation has checked which data survived.
         if (machineLife === lives.machine || !this.#waitsAtGate) return { connection, processLife, machineLife }
         connection.close()
       } catch (error) {

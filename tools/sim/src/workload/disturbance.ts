@@ -46,8 +46,8 @@ export function disturb(scene: Scene, life: LifePlan, clients: readonly string[]
 function drawFault(kind: Scene['plan']['disk'], life: LifePlan, random: SeededRandom): DiskFault {
   const probability = random.pick([0.05, 0.5, 1])
   if (kind === 'full') return { operations: ['write'], kind: 'full', probability, times: 1 + random.integer(20) }
-  // Fail fsync only before a power loss. Until then, the dropped pages stay readable and no process could detect the
-  // loss.
+  // Inject fsync failures only if this run of the broker will end in a power loss. The pages that a failed fsync drops
+  // stay readable until then, so no process could detect their loss.
   const operations = life.ending === 'crash' ? (['write', 'sync', 'read'] as const) : (['write', 'read'] as const)
   return { operations: [random.pick(operations)], kind: 'io', probability, times: 1 }
 }

@@ -7,7 +7,10 @@ export type Ending = 'kill' | 'crash' | 'stop' | 'stop, then kill' | 'stop, then
 export interface LifePlan {
   readonly lengthMs: number
   readonly ending: Ending
-  /** Startups after this incarnation that are interrupted before they complete. */
+  /**
+   * The attempts to restart the broker after this incarnation ends that are interrupted, by a kill or a power loss,
+   * before startup completes.
+   */
   readonly interruptedStarts: readonly { readonly afterMs: number; readonly ending: 'kill' | 'crash' }[]
   /** The times at which all logs are flushed, relative to the start of the incarnation. */
   readonly flushesMs: readonly number[]
@@ -27,7 +30,10 @@ export interface ProducerPlan {
   readonly sendsAgain: boolean
 }
 
-/** The parameters that a seed determines before the run starts. The run itself uses other forks of the seed. */
+/**
+ * The parameters that a seed determines before the run starts. Random choices during the run use separate generators
+ * derived from the same seed.
+ */
 export interface ProducePlan {
   readonly settings: Readonly<Record<string, string>>
   readonly lives: readonly LifePlan[]

@@ -40,7 +40,7 @@ export interface Counts {
   refused: number
 }
 
-/** Blocks clients while the inspector checks which data survived a power loss. */
+/** Blocks clients while `Inspector` checks which data survived a power loss. */
 export class Gate {
   #isOpen = true
   #waiting: (() => void)[] = []

@@ -27,7 +27,8 @@ export const shareWorkload: Workload = {
         'share.coordinator.state.topic.prune.interval.ms': '3000',
         'share.coordinator.cold.partition.snapshot.interval.ms': '5000',
       }
-      // Check health only before the faults. The later check needs transactions, which this workload does not use.
+      // Run the cluster health check only before the faults. The health check after the faults needs transactions,
+      // which this workload does not use.
       return { ...plan, work: 'share', settings, healthCheck: plan.healthCheck && 'before faults' }
     }),
 }

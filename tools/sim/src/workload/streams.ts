@@ -98,8 +98,8 @@ async function play(broker: SimulatedBroker, parts: InstanceParts): Promise<RunR
 }
 
 /**
- * Waits until the application is settled twice in a row, because a task may be checked just before another one writes
- * to its input.
+ * Waits until two consecutive checks find that all tasks have caught up. One check is not enough, because a task may be
+ * checked just before another task writes to its input topic.
  */
 async function settle(world: World, inspector: StreamsInspector, instances: readonly StreamsInstance[]): Promise<void> {
   const deadlineMs = world.nowMs + SETTLING_MS_MAX

@@ -64,7 +64,10 @@ async function finalized(probe: Probe, step: string): Promise<void> {
   await probe.ask(step, apiVersionsApi, 4, { clientSoftwareName: 'compare', clientSoftwareVersion: '1' })
 }
 
-/** A unique setting gives these cases their own brokers, because feature levels are cluster-wide. */
+/**
+ * A broker setting that no other test case uses, so that these cases get their own brokers. They need them because
+ * feature levels are cluster-wide.
+ */
 const ofItsOwn = { 'queued.max.requests': '400' }
 
 export const featureCases: readonly CompareCase[] = [

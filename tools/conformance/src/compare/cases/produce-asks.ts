@@ -9,7 +9,7 @@ export interface ProduceOptions extends AskOptions {
   readonly transactionalId?: string | null
 }
 
-/** Produces to one partition as a compared step. */
+/** Produces to one partition, and records the response for comparison between brokers. */
 export async function produce(
   probe: Probe,
   step: string,
@@ -35,7 +35,7 @@ export interface FetchOptions extends AskOptions {
   readonly entry?: Record<string, number>
 }
 
-/** Fetches from one partition as a compared step. */
+/** Fetches from one partition, and records the response for comparison between brokers. */
 export async function fetch(
   probe: Probe,
   step: string,

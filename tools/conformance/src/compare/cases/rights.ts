@@ -23,7 +23,8 @@ type Rule = readonly [permission: 'allow' | 'deny', resourceType: string, operat
 const everything = Object.keys(operationsByType).map((type): Rule => ['allow', type, 'all'])
 
 /**
- * ACLs by user. A user with one permission shows what it allows, and a user with all the others shows what requires it.
+ * The ACLs of each test user. For each permission, one user has only that permission, to show what it allows. Another
+ * user has every permission but that one, to show which requests require it.
  */
 const rulesByUser = new Map<string, readonly Rule[]>([
   ['none', []],
@@ -65,7 +66,7 @@ export const rightsCases: readonly CompareCase[] = Object.entries(guardedRequest
 
 async function askAsEachUser(probe: Probe, guarded: GuardedRequest, scene: Omit<Scene, 'own'>): Promise<void> {
   const { api, variant = '', version = api.latestStable, requestFor } = guarded
-  // The ApiVersions cases report an API that one side lacks.
+  // Skip an API version that this broker does not support. The ApiVersions test cases report that difference.
   if (!probe.side.serves(api.key, version)) return
   for (const user of rulesByUser.keys()) {
     const request = requestFor({ ...scene, own: probe.nameOf(`${api.key}${variant.replaceAll(' ', '-')}-${user}`) })

@@ -391,7 +391,8 @@ export const transactionCases: readonly CompareCase[] = [
           topics: [{ name, partitionIndexes: [0] }],
         })),
       })
-      // The markers above have fenced the coordinator, so this transaction never completes.
+      // The WriteTxnMarkers requests above have fenced the transaction coordinator, so this transaction never
+      // completes.
       await probe.ask('the producer ends', endTxnApi, 4, { ...real, committed: true })
     },
   },

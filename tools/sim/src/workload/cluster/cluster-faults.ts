@@ -51,9 +51,9 @@ export class ClusterFaults {
   }
 
   /**
-   * Injects the data loss or outage that starts a round of faults. The controller treats a killed process like one that
-   * lost data, and `min.insync.replicas=2` cannot tolerate two lost replicas, so a data loss happens before the other
-   * faults.
+   * Injects the data loss or long node outage that starts a round of faults. A data loss must come before the round's
+   * other faults: the controller treats a killed broker like one that lost data, and `min.insync.replicas=2` cannot
+   * tolerate two replicas that lost data.
    */
   async begin({ loss, outage }: ClusterTurn): Promise<void> {
     const { world, plan, machines } = this.#stage

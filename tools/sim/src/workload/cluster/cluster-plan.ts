@@ -25,8 +25,8 @@ export type ClusterFault =
 export type ClusterLoss = 'power' | 'new disk' | 'rot' | 'failed directory'
 
 /**
- * A lasting fault of one node, during which the cluster must serve its clients without that node. `loss` means that the
- * round's data loss is left unrepaired.
+ * A lasting fault of one node, during which the cluster must serve its clients without that node. With `loss`, the
+ * fault is the data loss injected at the start of the same round of faults, which is left unrepaired.
  */
 export type OutageKind = 'loss' | 'killed' | 'frozen' | 'isolated' | 'full disk' | 'controller without power'
 
@@ -121,11 +121,13 @@ function withOutages(plan: ClusterPlan, random: SeededRandom): ClusterPlan {
     ...(hasSpareController && !isCombined ? (['controller without power'] as const) : []),
   ]
   const drawOutage = ({ loss }: ClusterTurn, previous: ClusterTurn | undefined): ClusterTurn['outage'] => {
-    // Without eligible leader replicas (Kafka 3.9), other faults could leave the failed replica as the last one in the
-    // ISR. Making the failure an outage delays those faults until the replica has left the ISR.
+    // Without eligible leader replicas (Kafka 3.9), other faults could leave the replica in the failed log directory as
+    // the last one in the ISR. Treating the failure as an outage prevents that, because the other faults then wait
+    // until the replica has left the ISR.
     if (loss === 'failed directory') return plan.release === '3.9' || random.chance(0.5) ? 'loss' : undefined
     if (loss !== undefined) return hasSpareBroker && random.chance(0.2) ? 'loss' : undefined
-    // Do not continue an outage that was a data loss: a process killed in the next round could count as a second loss.
+    // Do not extend an outage into the next round of faults if it was a data loss. A broker killed in that round could
+    // count as a second replica that lost data.
     const mayContinue = previous?.outage !== undefined && previous.outage !== 'loss'
     if (mayContinue && random.chance(0.5)) return 'continued'
     return kinds.length > 0 && random.chance(0.3) ? random.pick(kinds) : undefined

@@ -117,8 +117,8 @@ export class ClusterStory {
       await this.#faults.play(turn)
       if (outage !== undefined) {
         await this.#endFaults()
-        // Check again only with three replicas. With two, the other faults may leave the broken replica as the only
-        // eligible leader.
+        // After the other faults, repeat the check that the cluster serves clients during the outage, but only with
+        // three replicas. With two, those faults may leave the broken replica as the only eligible leader.
         if (replicationFactor > 2) await check!.run(outage, PEACE_MS)
         if (turns[index + 1]?.outage === 'continued') continue
         stage.noteFault(`outage of ${outage.nodeId} ends`)

@@ -118,7 +118,8 @@ export class ExactlyOnceWork implements ClusterWork {
       const isKilled = !this.#stage.isOver && random.chance(0.5)
       const lifeMs = random.integer(8_000)
       const work = this.#copy(client, name, random)
-      // An incarnation ends at its first failure. If it is killed, its pending work never completes.
+      // One run of the copying application ends at its first failure. If the application is killed, its pending work
+      // never completes.
       const end = work.catch((error: unknown) => {
         if (!(error instanceof WantedAbort) && !isOfCluster(error)) throw error
       })
@@ -128,7 +129,10 @@ export class ExactlyOnceWork implements ClusterWork {
     }
   }
 
-  /** Copies records until a failure. The next incarnation resumes from the committed offsets. */
+  /**
+   * Copies records from the input to the output topic until a failure. After a restart, copying resumes from the
+   * committed offsets.
+   */
   async #copy(client: Client, name: string, random: SeededRandom): Promise<void> {
     const consumer = client.consumer({
       groupId: 'relays',

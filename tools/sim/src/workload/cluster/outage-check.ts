@@ -95,8 +95,8 @@ export class OutageCheck {
   }
 
   /**
-   * Looks for a reachable broker that reports stale leaders or the wrong readiness. The broken broker may instead not
-   * respond, if it also fails its readiness probe.
+   * Looks for a reachable broker that reports stale leaders, or whose readiness probe disagrees with whether it is in
+   * service. The broken broker is allowed not to respond, provided that its readiness probe fails.
    */
   async #findStaleLeader(outage: Outage, topics: Topics): Promise<string | undefined> {
     const { plan, cluster, machines } = this.#stage

@@ -30,7 +30,10 @@ export class Outage {
     return isIn(SECOND_DIRECTORY) && !isIn(FIRST_DIRECTORY)
   }
 
-  /** Applies the faults that leave the process running. Call it again after the network was healed. */
+  /**
+   * Applies the outage if it is one that leaves the process running: a freeze, a network isolation or a full disk. Call
+   * it again after the network faults are repaired.
+   */
   apply({ network }: World): void {
     if (this.kind === 'frozen') this.#node.pause()
     if (this.kind === 'isolated') network.isolate(this.#node.name)

@@ -24,8 +24,8 @@ export function readSubscription(memberId: string, bytes: Uint8Array): Subscribe
 }
 
 /**
- * An assignment, tagged with its member and rebalance. `round` is empty if the coordinator may need to parse the
- * assignment.
+ * A member's partition assignment, tagged with the member's IDs and with `round`, which identifies the rebalance.
+ * `round` is empty if the coordinator may need to parse the assignment.
  */
 export interface GivenAssignment {
   readonly round: string

@@ -242,7 +242,7 @@ const servedByKey = new Map<number, Served<never, never>>([
   }),
 ])
 
-/** Maps the response of an outcome. */
+/** Returns a copy of a coordinator's `Outcome` whose response is converted by `form`. */
 function answeredAs<Found, Given>(outcome: Outcome<Found>, form: (found: Found) => Given): Outcome<Given> {
   const { response, insteadIfTooLarge, ...rest } = outcome
   return {

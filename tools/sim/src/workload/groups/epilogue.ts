@@ -91,8 +91,9 @@ export class Epilogue {
   }
 
   /**
-   * Triggers a rebalance if topic changes may have gone unnoticed. A returning static leader does not know the metadata
-   * behind its assignment (KIP-814 leaves this open), nor does the leader of a group converted to the classic protocol.
+   * Triggers a rebalance if the group may have missed a topic change. A static member that returns as group leader does
+   * not know which topic metadata the current assignment was based on (KIP-814 leaves this open). Neither does the
+   * leader of a group that was converted to the classic protocol.
    */
   #stir({ groupId }: GroupPlan): void {
     const own = this.#hosts.filter((host) => host.groupId === groupId)

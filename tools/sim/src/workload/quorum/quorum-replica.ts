@@ -289,8 +289,9 @@ export class QuorumReplica implements QuorumPeer {
   }
 
   /**
-   * Checks that a committed offset is on enough voters' disks that every majority includes one of them. Half of an even
-   * number is enough, because the leader may have counted a voter change that its full disk then rejected.
+   * Checks that a committed offset is on enough voters' disks that every majority includes one of them. With an even
+   * number of voters, half of them is enough, because the leader may have counted a change to the voter set that it
+   * then could not write to its full disk.
    */
   #checkCopies(offset: number): void {
     // The node has just installed a snapshot, so its log is empty.

@@ -99,7 +99,8 @@ export class LogWrites {
       () => `${model.name}: batch ${batch.number} is no duplicate, but ${[...verdicts]}`,
     )
     const original = model.at(result.baseOffset)
-    // The original batch cannot be checked if it was deleted or truncated.
+    // The log reported this batch as a duplicate. That cannot be verified if the original batch was deleted or
+    // truncated.
     if (original === undefined) return
     demand(original.baseOffset === result.baseOffset && original.baseSequence === batch.baseSequence, () => {
       return `${model.name}: batch ${batch.number} is no duplicate of that at ${result.baseOffset}`
@@ -149,7 +150,8 @@ export class LogWrites {
       }
       const next = this.#maker.drawCopy(model, offset)
       const { producerId } = next.batch
-      // A follower append skips validation, so an expired producer is then known only by this batch.
+      // A follower append skips producer validation. If the producer's state has expired, the log then knows the
+      // producer only from this batch.
       if (this.#mayHaveExpired(producerIn(takenBy(model), producerId))) model.forgetful.add(producerId)
       next.batch.isExpected = true
       made.push(next)

@@ -82,7 +82,8 @@ export class StorageLives {
     }
     for (const model of [...models]) await this.#takeStock(run, model)
     for (const { topicId, topic, partition } of [...run.manager.logs()]) {
-      // Set the log aside, as a broker does with a partition that is not in its metadata.
+      // This log is a leftover copy of a deleted topic. Mark it as stray, as a broker does with a partition that is not
+      // in its metadata.
       if (this.#stage.stray.has(topicId)) await run.manager.setAside(topicId, partition)
       else
         demand(

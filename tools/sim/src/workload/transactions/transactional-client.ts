@@ -209,8 +209,8 @@ export class TransactionalClient {
     const partitions = [{ partitionIndex: inputPartitionOf(transactionalId), committedOffset: entry.number }]
     const topics = [{ name: INPUT_TOPIC, partitions: partitions.map((one) => ({ ...one, committedMetadata: '' })) }]
     const request = { transactionalId, ...producer, groupId: GROUP_ID, topics }
-    // Offset commits have no sequence number, so old clients must not retry: a late duplicate would join the next
-    // transaction.
+    // Offset commits have no sequence number, so a producer that keeps its epoch across transactions (the old protocol)
+    // must not retry them: a late duplicate would join the next transaction.
     const result = await this.#step(isOld, async () => {
       const answer = await this.#caller.call(txnOffsetCommitApi, request, { version: isOld ? 4 : 5 })
       return answer && answer.topics[0]!.partitions[0]!.errorCode
@@ -243,7 +243,10 @@ export class TransactionalClient {
     return 'abort'
   }
 
-  /** Records that a request may still be in flight. An old client must then bump its epoch explicitly. */
+  /**
+   * Records that a request may still be in flight. A producer on the old transaction protocol must then bump its epoch
+   * explicitly.
+   */
   #noteLate(): void {
     if (this.#plan.style === 'old') this.#needsEpoch = true
   }
@@ -265,7 +268,8 @@ export class TransactionalClient {
       }
       if (errorName === undefined) {
         isUnsure = true
-        // Wait out delayed requests: an old client's late EndTxn would end the next transaction.
+        // Wait until delayed requests have arrived, because with the old transaction protocol a late EndTxn would end
+        // the next transaction.
         if (isOld) await this.#caller.sleep(LATE_MS_MAX)
       } else if (!RETRIABLE.has(errorName)) {
         if (!FENCING.has(errorName) && errorName !== 'INVALID_TXN_STATE') {

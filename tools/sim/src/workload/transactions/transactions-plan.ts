@@ -40,7 +40,7 @@ export interface TransactionsPlan {
   readonly lives: readonly {
     readonly lengthMs: number
     readonly ending: TransactionsEnding
-    /** The times after which the following startups are interrupted. */
+    /** The delays after which the next attempts to restart the broker are interrupted, one for each attempt. */
     readonly interruptedStartsMs: readonly number[]
   }[]
   readonly lastLifeMs: number
