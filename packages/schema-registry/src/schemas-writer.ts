@@ -43,8 +43,8 @@ export class SchemasWriter {
   }
 
   /**
-   * Starts a new producer epoch. With `isOwn`, the leader renews its own epoch and is rejected if another node has
-   * taken over. Without it, this writer fences any previous one.
+   * Starts a new producer epoch. If `isOwn` is true, the leader is renewing its own epoch, which fails if another node
+   * has taken over. If it is false, this writer fences any previous writer.
    */
   async begin({ isOwn }: { readonly isOwn: boolean }): Promise<void> {
     const { cluster } = this.#options.client

@@ -61,7 +61,10 @@ export interface SchemaRegistryServerOptions {
    * It may throw an `HttpError`.
    */
   readonly authenticate?: Authenticate
-  /** Origins of the web pages that may call, such as `https://ui.example`, or `*`. Requests from other pages get status 403. */
+  /**
+   * The origins of the web pages that may call the registry, such as `https://ui.example`, or `*`. Requests from other
+   * origins get status 403.
+   */
   readonly allowedOrigins?: readonly string[]
   /** The server's certificate and key. If set, the registry serves only HTTPS. */
   readonly tls?: TlsIdentity

@@ -103,8 +103,8 @@ export class TopicStore<State extends TopicState> {
   }
 
   /**
-   * Handles a change that needs no records. A follower may lag behind, so its errors are not trusted and the leader
-   * must decide.
+   * Handles a change on a follower, which can complete it only if no records must be written. If `decide` throws, the
+   * leader must decide instead, because the follower's state may be out of date.
    */
   #decideAsFollower<Answer>(decide: (state: State) => Change<Answer>): Answer {
     let change: Change<Answer>
@@ -122,7 +122,7 @@ export class TopicStore<State extends TopicState> {
     if (leadership?.isSelf !== true) throw new NotLeaderError('another registry leads by now')
     try {
       if (!this.#hasEpoch) await this.#beginEpoch(leadership.term)
-      // Decide again under the mutex, because earlier changes may have altered the state.
+      // Call `decide` again now that the mutex is held, because earlier changes may have altered the state.
       const { records, answer } = decide(this.state)
       if (records.length > 0) await this.#append(records)
       return answer

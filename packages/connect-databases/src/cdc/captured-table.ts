@@ -24,7 +24,9 @@ export function captureFilter(
   return (table) => hasSchema(table.schema) && hasTable(qualifiedName(table))
 }
 
-/** Holds a captured table's topic and schemas, and converts its tuples to keys and rows. */
+/**
+ * Holds a captured table's topic and schemas, and converts its PostgreSQL tuples to record keys and Connect structs.
+ */
 export class CapturedTable {
   readonly relation: Relation
   readonly topic: string

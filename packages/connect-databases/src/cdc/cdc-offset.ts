@@ -9,8 +9,8 @@ export interface CdcOffset {
    */
   readonly commitLsn: bigint
   /**
-   * Progress within the transaction that commits at `commitLsn`: all changes before `lsn`, and `count` records at
-   * `lsn`, have been delivered.
+   * Progress within the transaction that commits at `commitLsn`. All changes before `lsn` have been delivered, and so
+   * have the first `count` records at `lsn`.
    */
   readonly partial: { readonly lsn: bigint; readonly count: number } | undefined
 }

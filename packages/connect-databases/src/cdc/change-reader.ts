@@ -24,7 +24,10 @@ export class ChangeReader {
   #next = 0
   #transaction: Begin | undefined
   #previousLsn: bigint | undefined
-  /** The current LSN and the number of records emitted at it. Several rows can share an LSN, as those of a COPY do. */
+  /**
+   * The LSN of the current change, and the number of records emitted for that LSN. Several table rows can share one
+   * LSN, for example the rows of a COPY.
+   */
   #position = { lsn: 0n, count: 0 }
 
   constructor(stream: ReplicationStream, options: CaptureOptions, events: ChangeEvents, from: CdcOffset | undefined) {

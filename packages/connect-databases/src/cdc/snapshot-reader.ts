@@ -21,7 +21,10 @@ export class SnapshotReader {
   #origin!: Origin
   #tables: PublishedTable[] = []
   #current: CapturedTable | undefined
-  /** The latest event. It is held back until it is known whether it is the last one of the snapshot. */
+  /**
+   * The most recently read change event. It is held back until the reader knows whether it is the last event of the
+   * snapshot.
+   */
   #held: ChangeEvent | undefined
 
   constructor(client: PostgresClient, options: CaptureOptions, events: ChangeEvents) {

@@ -17,8 +17,9 @@ import { backQuoted } from './mysql-text.ts'
 type RawRow = readonly (Buffer | null)[]
 
 /**
- * Session setup. Strict mode makes the server reject values that it would otherwise truncate. In UTC, TIMESTAMP columns
- * have no ambiguous hour. The long write timeout lets a cursor stay open while its task is paused.
+ * The SQL that sets up each session. Strict mode makes the server reject values that it would otherwise truncate. The
+ * time zone is UTC, so that TIMESTAMP columns have no ambiguous hour. The long write timeout lets a cursor stay open
+ * while its task is paused.
  */
 const SESSION = `SET NAMES utf8mb4, time_zone = '+00:00', net_write_timeout = 86400,
   sql_mode = CONCAT(REPLACE(@@sql_mode, 'NO_BACKSLASH_ESCAPES', 'STRICT_ALL_TABLES'), ',STRICT_ALL_TABLES'), autocommit = 1`

@@ -39,7 +39,8 @@ export const mysql: Dialect = {
   quote: backQuoted,
   storedName: (name) => name,
   literal: mysqlLiteral,
-  // Values are inlined, as in the JDBC drivers. Otherwise the server would prepare a statement for each row count.
+  // Values are written into the SQL as literals, as the JDBC drivers do. With placeholders, the server would prepare a
+  // separate statement for every batch size.
   bind: mysqlLiteral,
   timestamp: (instant, zone) => formatTimestamp(instant, zone),
   typeFor,

@@ -82,7 +82,7 @@ function configOf({ host, port, database, user, password, parameters }: Connecti
     port,
     database: database || user,
     user,
-    // Pass a function, so that the driver never falls back to the worker's own PGPASSWORD or .pgpass.
+    // Pass the password as a function, so that the driver never falls back to the worker's own PGPASSWORD or .pgpass.
     password: () => {
       if (password) return password
       throw new SqlError('the server asks for a password, and none is set', { kind: 'other' })

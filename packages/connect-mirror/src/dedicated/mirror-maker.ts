@@ -93,9 +93,9 @@ async function startFlow(
 }
 
 /**
- * Performs a flow leader's duties. A node stores its connector configs when it becomes the leader, so new settings
- * apply once the old leader has restarted. The leader also restarts failed connectors and tasks, because there is no
- * REST API for an operator to use.
+ * Does the work of the node that leads the Connect cluster of one replication flow. A node stores its connector configs
+ * when it becomes the leader, so changed settings take effect once the old leader has restarted. The leader also
+ * restarts failed connectors and tasks, because there is no REST API for an operator to use.
  */
 async function lead(
   { herder }: RunningWorker,

@@ -16,7 +16,10 @@ export interface CopyProgress extends TopicPartition {
 const QUEUE_MAX = 10_000
 const CLOSE_MS = 2_000
 
-/** Writes an offset sync after every `offset.lag.max` records of a partition, and for its last record on request. */
+/**
+ * Writes an offset sync after every `offset.lag.max` copied records of a partition. `syncLatest` also writes one for
+ * the partition's last copied record.
+ */
 export class OffsetSyncWriter {
   readonly #flow: Flow<SourceConfig>
   readonly #topic: string
@@ -44,8 +47,8 @@ export class OffsetSyncWriter {
   }
 
   /**
-   * Emits a sync for the last copied record of each partition, so that a group that has read to the end is translated
-   * exactly.
+   * Emits an offset sync for the last copied record of each partition, so that the offset of a consumer group that has
+   * read to the end is translated exactly.
    */
   syncLatest(partitions: Iterable<CopyProgress>): void {
     for (const progress of partitions) {

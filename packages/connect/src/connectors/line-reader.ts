@@ -66,8 +66,8 @@ export class LineReader {
     const leftBytes = (await this.#handle.stat()).size - this.#position
     if (leftBytes < 0) this.#warnOnce('the file is shorter than the stored offset; reset the offsets to read it again')
     if (leftBytes <= 0) return null
-    // While a long line is incomplete, each read is as large as the bytes already buffered. The buffer thus doubles,
-    // and at most twice the line's size is copied.
+    // While a long line is incomplete, read as many bytes as are already buffered. The buffer then doubles with each
+    // read, so the bytes copied add up to at most twice the line's size.
     const buffer = Buffer.allocUnsafe(Math.min(leftBytes, Math.max(CHUNK_BYTES, this.#rest.length)))
     const { bytesRead } = await this.#handle.read(buffer, 0, buffer.length, this.#position)
     return bytesRead === 0 ? null : buffer.subarray(0, bytesRead)

@@ -4,7 +4,7 @@ export interface Member {
   readonly memberId: string
   /** The worker's URL. Unlike the member ID, it stays the same across restarts. */
   readonly url: string
-  /** The jobs that the member reports as running. */
+  /** The connectors and tasks that the member reports as running. */
   readonly jobs: readonly Job[]
 }
 
@@ -16,11 +16,17 @@ export interface Share {
 
 export interface Plan {
   readonly shares: readonly Share[]
-  /** The remaining time for which the jobs of lost workers stay unassigned, in case those workers return. */
+  /**
+   * The remaining time for which the connectors and tasks of lost workers stay unassigned, in case those workers
+   * return.
+   */
   readonly delayMs: number
 }
 
-/** Assigns all jobs round-robin. Under the eager protocol, members stop all their jobs before they join. */
+/**
+ * Assigns all connectors and tasks round-robin. Under the eager protocol, members stop everything that they run before
+ * they join.
+ */
 export function assignEagerly(members: readonly Member[], jobs: readonly Job[]): Plan {
   const shares = emptyShares(members)
   for (const [index, job] of byKind(jobs).flat().entries()) shares[index % shares.length]!.added.push(job)
@@ -66,7 +72,8 @@ export class CooperativeAssignor {
       const free = ofKind.filter((job) => !runCounts.has(job) && !waiting.has(job))
       const loads = shares.map((share) => loadOf(share, running))
       this.#place(free, loads)
-      // Do not balance while waiting for a lost worker: if it returns, jobs would move twice.
+      // Do not even out the load while waiting for a lost worker. If that worker returned, connectors and tasks would
+      // have to move twice.
       if (delayMs === 0) revokeExcess(loads)
     }
     this.#owners = new Map([...waiting, ...shares.flatMap(ownedAfter)])
@@ -81,8 +88,8 @@ export class CooperativeAssignor {
   }
 
   /**
-   * Assigns unowned jobs. A returning worker gets its former jobs, up to an even share. The rest go to the least loaded
-   * members.
+   * Assigns the connectors and tasks that no worker runs. A worker that has rejoined gets back the ones that it ran
+   * before, up to an even share. The rest go to the least loaded workers.
    */
   #place(free: readonly Job[], loads: readonly Load[]): void {
     const evenCount = Math.floor((totalOf(loads) + free.length) / loads.length)

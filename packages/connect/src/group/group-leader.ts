@@ -17,9 +17,12 @@ export interface GroupLeaderOptions {
 
 /** Computes the assignment in rebalances in which this worker is the group leader. */
 export class GroupLeader {
-  /** The URL of the worker that runs each job. */
+  /** The URL of the worker that runs each connector and task. */
   readonly owners = new Map<Job, string>()
-  /** Whether the last round revoked jobs. Members stop their revoked jobs before they join the next round. */
+  /**
+   * Whether the last rebalance revoked any connectors or tasks. Members stop the revoked ones before they join the next
+   * rebalance.
+   */
   hasRevoked = false
   readonly #options: GroupLeaderOptions
   readonly #assignor: CooperativeAssignor

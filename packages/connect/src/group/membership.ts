@@ -1,6 +1,6 @@
 import type { Job } from '../storage/job.ts'
 
-/** A worker's membership in its Connect cluster: its role and the jobs that it owns. */
+/** A worker's membership in its Connect cluster: whether it is the leader, and which connectors and tasks it owns. */
 export interface Membership {
   readonly isLeader: boolean
   /** The leader's URL, or undefined while this worker is not in the group. */
@@ -15,7 +15,7 @@ export interface Membership {
   stable(): Promise<void>
   /** Resolves after a rebalance whose assignment reflects the config topic up to this offset. */
   rebalanced(configOffset: number): Promise<void>
-  /** On the leader: resolves when all members have stopped the jobs that no longer exist. */
+  /** On the leader, resolves when all members have stopped the connectors and tasks that no longer exist. */
   released(): Promise<void>
 }
 

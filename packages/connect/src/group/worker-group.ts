@@ -14,7 +14,9 @@ export interface WorkerGroupOptions {
   readonly url: string
   readonly configs: ConfigStore
   readonly logger: Logger
-  /** Called when the worker's set of jobs changes. Resolves once the jobs that it lost have stopped. */
+  /**
+   * Called when the worker's assigned connectors and tasks change. Resolves once the ones that it lost have stopped.
+   */
   readonly onChanged: () => Promise<void>
   /** Resolves when the tasks whose configs were replaced have stopped. */
   readonly retire: () => Promise<void>
@@ -40,8 +42,8 @@ export class WorkerGroup implements Membership {
   #rebalancingSinceMs: number | undefined
   #isStopped = false
   /**
-   * During a rebalance, this timer stops all jobs if the rebalance takes too long. After a rebalance, it triggers the
-   * scheduled rejoin.
+   * During a rebalance, this timer stops all connectors and tasks if the rebalance takes too long. After a rebalance,
+   * it triggers the scheduled rejoin.
    */
   #timer: Timer | undefined
 
@@ -131,7 +133,8 @@ export class WorkerGroup implements Membership {
       this.#setTimer(limitMs, () => void this.#stopAllJobs())
     }
     if (this.assignment?.version === EAGER) this.#owned.clear()
-    // The leader may reassign any job that this worker does not report when joining, so those jobs must stop first.
+    // The leader may reassign any connector or task that this worker does not report when it joins, so those must stop
+    // first.
     if (this.#owned.size === 0) await onChanged()
     await retire()
   }
@@ -148,8 +151,8 @@ export class WorkerGroup implements Membership {
     const isCaughtUp = await this.#catchUp(assignment.configOffset)
     if (this.#member.generation !== generation) return
     if (!isCaughtUp) return this.#backOff()
-    // If the worker stopped all its jobs while it was joining, its JoinGroup metadata listed jobs that it no longer
-    // runs.
+    // If the worker stopped all its connectors and tasks while it was joining, its JoinGroup metadata is out of date:
+    // it still lists them as running.
     const hasGivenUp = this.assignment === undefined && this.generation >= 0
     this.assignment = assignment
     this.generation = generation.generationId
@@ -194,8 +197,8 @@ export class WorkerGroup implements Membership {
   }
 
   /**
-   * Stops all jobs and leaves the group until the config topic is readable again. Otherwise the worker would run stale
-   * configs.
+   * Stops all connectors and tasks, and leaves the group until the config topic is readable again. Otherwise the worker
+   * would run stale configs.
    */
   async #backOff(): Promise<void> {
     const { client, configs, config, logger } = this.#options
@@ -209,7 +212,10 @@ export class WorkerGroup implements Membership {
     })
   }
 
-  /** Stops all jobs. Other workers may be assigned them at any moment, which would make these instances zombies. */
+  /**
+   * Stops all connectors and tasks. Other workers may be assigned them at any moment, which would make the instances on
+   * this worker zombies.
+   */
   #stopAllJobs(): Promise<void> {
     this.#options.logger.warn(
       { jobs: this.#owned.size },

@@ -115,7 +115,10 @@ async function forward(
   return bytes.length === 0 ? new HttpResponse(status) : new HttpResponse(status, bytes, JSON_TYPE)
 }
 
-/** Reads the config topic so that a client sees its own write. A failure does not affect the response. */
+/**
+ * Catches up with the config topic, so that a REST client's next request sees its own write. A failure to catch up does
+ * not affect the response.
+ */
 function catchUp({ herder: { parts } }: Served): Promise<void> {
   return parts.configs.refresh(CATCH_UP_MS).catch((error: unknown) => {
     parts.platform.logger.debug({ error }, 'answered before the config topic was read')

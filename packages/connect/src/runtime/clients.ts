@@ -11,7 +11,10 @@ export type ClientRole = (typeof clientRoles)[number]
 export interface ClientsOptions {
   /** The worker's settings. */
   readonly properties: Properties
-  /** Connection settings for all clients. All other settings take precedence over them. */
+  /**
+   * Connection settings for all Kafka clients. They have the lowest precedence, so worker and connector settings
+   * override them.
+   */
   readonly connection?: Properties | undefined
   /** A client shared by all connectors, instead of one per task. The caller closes it. */
   readonly shared?: Client | undefined

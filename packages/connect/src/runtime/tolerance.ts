@@ -91,8 +91,8 @@ export class Tolerance<Item> {
     const deadlineMs = timeoutMs < 0 ? Infinity : clock.monotonicMs() + timeoutMs
     let error = first
     for (let failureCount = 1; ; failureCount++) {
-      // With `errors.tolerance=all`, an outage would make the task skip every valid record, so the task retries without
-      // a time limit instead.
+      // With `errors.tolerance=all`, an outage of a service that a converter or transform needs would make the task
+      // skip every valid record. The task therefore retries such failures without a time limit.
       const isOutage = this.isTolerant && isTransientFailure(error)
       const leftMs = isOutage ? Infinity : deadlineMs - clock.monotonicMs()
       if (!(isOutage || error instanceof RetriableError) || leftMs <= 0) break

@@ -7,7 +7,10 @@ export interface TaskSet {
   readonly configs: readonly Properties[]
   /** The connector's settings at the time of the commit. */
   readonly connectorProperties: Properties
-  /** A rebalance at or after this config offset proves that the previous generation of tasks has stopped. */
+  /**
+   * An offset in the config topic. Once a rebalance has completed at or after this offset, the previous generation of
+   * tasks is known to have stopped.
+   */
   readonly jobsOffset: number
 }
 
@@ -18,7 +21,10 @@ export interface TaskSet {
 export class ConfigState {
   /** The offset after the last applied record, or -1 if there is none. Workers compare it during a rebalance. */
   offset = -1
-  /** The offset after the last record that added or removed a job, or may have moved work between tasks. */
+  /**
+   * The offset after the last config record that added or removed a connector or task, or that may have moved work
+   * between tasks.
+   */
   jobsOffset = -1
   sessionKey: SessionKey | undefined
   readonly connectors = new Map<string, Properties>()

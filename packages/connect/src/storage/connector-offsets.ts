@@ -49,7 +49,10 @@ export class ConnectorOffsets {
     this.committed(offsets)
   }
 
-  /** The transactional form of `put`. The caller writes the returned records, commits, and then calls `committed`. */
+  /**
+   * Prepares to store offsets in a transaction, instead of with `put`. The caller writes the returned records in its
+   * transaction, commits it, and then calls `committed`.
+   */
   async prepare(offsets: readonly PlaceOffset[]): Promise<OffsetRecords> {
     const { connector, own, shared } = this.#options
     const store = own ?? shared

@@ -25,8 +25,8 @@ export class OffsetTable {
     this.#connectors.set(connector, records)
     const id = partitionId(partition)
     if (offset !== null) records.set(id, record)
-    // Ignore a tombstone whose key has a different field order. It belongs to an earlier use of the partition and may
-    // be read late.
+    // Ignore a tombstone if its key lists the source partition's fields in a different order than the stored record's
+    // key. Such a tombstone belongs to an earlier use of that source partition, and may be read late.
     else if (records.get(id)?.key === record.key) records.delete(id)
   }
 

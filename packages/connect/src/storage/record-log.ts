@@ -8,8 +8,8 @@ export interface TextRecord {
 export type ApplyRecord = (record: TextRecord, offset: number) => void
 
 /**
- * An internal topic, or its in-memory substitute for a standalone worker. State changes only by reading the log, even
- * on the worker that writes.
+ * An internal topic, or its in-memory substitute for a standalone worker. A worker updates its state only when it reads
+ * a record from this log, even if it wrote that record itself.
  */
 export interface RecordLog {
   /** Starts applying records from the beginning of the log. */

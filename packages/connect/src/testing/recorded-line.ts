@@ -35,7 +35,10 @@ interface RecordedData {
   readonly value: RecordedValue
 }
 
-/** A record in the format of the recordings: plain topic and numbers, and type-tagged data. */
+/**
+ * A Connect record as it appears in the recorded calls of Java plug-ins. The topic and numeric fields are plain JSON,
+ * and the record's data is tagged with its Java types.
+ */
 export interface RecordedRecord {
   readonly kind: 'sink' | 'source'
   readonly topic: string
@@ -218,7 +221,10 @@ function errorText({ at, class: className }: RecordedError): string {
   return `${className} at ${at}`
 }
 
-/** Runs a generator to its result. A ConnectError is reported with the stage that the generator yielded last. */
+/**
+ * Runs a generator that yields the name of each stage, and returns its result. If it throws a ConnectError, the error
+ * is reported together with the last stage name.
+ */
 function outcome(run: () => Generator<string, string>): string {
   let stage = ''
   try {

@@ -27,8 +27,8 @@ export function sharedFields<Type>(
 }
 
 /**
- * Returns the `fields` arrays of the structs at which a schema's cycles close. The set is empty unless the schema is
- * recursive.
+ * Returns the `fields` array of each struct that is reached again from inside itself. The set is empty unless the
+ * schema is recursive.
  */
 export function recursiveStructs(schema: ConnectSchema): Set<readonly Field[]> {
   const found = new Set<readonly Field[]>()
@@ -49,7 +49,10 @@ export function recursiveStructs(schema: ConnectSchema): Set<readonly Field[]> {
   return found
 }
 
-/** Compiles a reader or writer once for each pair of an external type and a struct schema. */
+/**
+ * Compiles and caches one reader or writer function for each combination of a serialization format's type and a Connect
+ * struct schema.
+ */
 export class StructCompiler<Run extends (first: never, second: never) => unknown> {
   readonly #compiled = new WeakMap<object, WeakMap<object, Run>>()
 

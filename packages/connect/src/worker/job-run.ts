@@ -39,7 +39,7 @@ export abstract class JobRun {
     this.name = parseJob(options.job).connector
   }
 
-  /** False once the config topic has a change that requires a new run. */
+  /** False once the config topic has a change that requires this connector or task to be restarted. */
   abstract get isCurrent(): boolean
 
   start(): void {

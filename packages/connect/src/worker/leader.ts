@@ -90,7 +90,8 @@ export class Leader implements LeaderRequests {
     if (!state.unfenced.has(name)) return
     const countBefore = state.fencedCounts.get(name) ?? 0
     const count = state.taskConfigs(name).length
-    // A single task fences its single predecessor itself, because they have the same transactional ID.
+    // If the connector had one task and still has one, no fencing is needed here. The new task fences the old one
+    // itself, because both have the same transactional ID.
     if (countBefore > 1 || (countBefore === 1 && count !== 1)) {
       const ids = Array.from({ length: countBefore }, (_, task) => transactionalIdOf(parts, name, task))
       const { properties } = parts.secrets.resolve(connector)

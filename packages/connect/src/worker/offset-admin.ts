@@ -34,8 +34,8 @@ export class OffsetAdmin {
   }
 
   /**
-   * Alters offsets, or resets all of them if none are given. Returns true if the connector keeps no other offsets or
-   * has changed those too.
+   * Alters offsets, or resets all of them if none are given. Returns true if no offsets remain to be changed manually
+   * in the connector's external system.
    */
   async alter(given: readonly PlaceOffset[] | undefined): Promise<boolean> {
     const { plugin } = this

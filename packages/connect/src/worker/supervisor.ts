@@ -36,11 +36,11 @@ export class Supervisor {
     parts.statuses.onStatus((job) => this.#correctStatus(job))
   }
 
-  /** Applies a new assignment. Resolves when the jobs that this worker lost have stopped. */
+  /** Applies a new assignment. Resolves when the connectors and tasks that this worker lost have stopped. */
   async reassign(): Promise<void> {
     const { configs, membership, statuses } = this.#parts
     for (const job of configs.state.jobs()) if (membership.owns(job) && !this.runs.has(job)) void this.#sync(job)
-    // The leader deletes the statuses of removed jobs, because a worker that died cannot.
+    // The leader deletes the statuses of removed connectors and tasks, because the worker that ran them may have died.
     for (const job of membership.isLeader ? statuses.statuses.keys() : []) {
       if (configs.state.configOf(job) === undefined) statuses.put(job, null)
     }
@@ -154,8 +154,8 @@ export class Supervisor {
   }
 
   /**
-   * Republishes a job's status if a stale one overwrote it. The previous owner's last status can arrive after the new
-   * owner's first.
+   * Publishes the status of a connector or task again if a stale status overwrote it. The last status from the worker
+   * that ran it before can arrive after the first status from this worker.
    */
   #correctStatus(job: Job): void {
     const { statuses, membership, workerId } = this.#parts

@@ -215,8 +215,8 @@ function regexMaker(pattern: string, given: Arguments): (draw: Draw) => string {
   strings.max = 10
   return (draw) => {
     strings.randInt = (from, to) => {
-      // RandExp calls this function to pick repeat counts as well as characters. Charging each result to the record's
-      // size budget therefore limits patterns such as `(a{9999}){9999}`.
+      // The RandExp library calls this function to pick both repeat counts and characters. Each result is subtracted
+      // from the record's size limit, which bounds the output of patterns such as `(a{9999}){9999}`.
       const drawn = from + draw.random.integer(to - from + 1)
       spend(draw, from > 0 ? drawn : Math.max(1, drawn >> 8))
       return drawn

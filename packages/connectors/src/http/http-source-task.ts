@@ -73,7 +73,7 @@ function requestOf(settings: HttpSourceSettings, { name, position }: Entity): Ht
   return { method: settings['http.request.method'], url, headers, body: body || undefined }
 }
 
-/** Converts a response to records, and advances the entity's position past them. */
+/** Converts an API response to source records, and advances `entity.position` past them. */
 function recordsOf(settings: HttpSourceSettings, entity: Entity, response: ConnectValue): SourceRecordInput[] {
   const { offset, skip = 0 } = entity.position
   const mode = settings['http.offset.mode']

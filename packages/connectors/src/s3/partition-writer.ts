@@ -23,7 +23,7 @@ interface Folder {
   readonly tags: { readonly startOffset: number; endOffset: number; recordCount: number }
 }
 
-/** The records between two rotations. Their objects are completed together. */
+/** The records of one partition between two file rotations. The S3 objects that hold them are completed together. */
 interface Span {
   readonly folders: Map<string, Folder>
   readonly schemas: readonly (ConnectSchema | null)[]
@@ -91,8 +91,8 @@ export class PartitionWriter {
   }
 
   /**
-   * Rotates the span if it is due by the wall clock. Rotation by record timestamp happens only when the next record
-   * arrives.
+   * Rotates the open files if a rotation is due by the wall clock. Rotation by record timestamp happens only when the
+   * next record arrives.
    */
   rotateIfDue(): void {
     if (this.#span !== undefined && this.#parts.clock.now() >= this.#span.dueAtMs) this.#rotate()

@@ -2,7 +2,10 @@ import { type ConnectSchema, type ConnectValue, DataError } from '@ottla/connect
 import { getOwn, isPlainObject, isSameSchema, logicalTypeOf, setOwn } from '@ottla/connect/formats'
 import type { S3Settings } from './settings.ts'
 
-/** Whether a record with the schema `next` can be written to the open objects. Otherwise new objects are needed. */
+/**
+ * Whether a record with the schema `next` can be appended to the S3 objects that are being written with the schema
+ * `open`. If not, new objects must be started.
+ */
 export function fitsInto(
   open: ConnectSchema | null,
   next: ConnectSchema | null,

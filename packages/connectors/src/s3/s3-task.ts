@@ -54,8 +54,9 @@ export class S3Task implements SinkTask {
   preCommit(offsets: readonly PartitionOffset[]): PartitionOffset[] {
     return offsets.flatMap((taken) => {
       const writer = this.#writers.get(idOf(taken))
-      // After a failed `put`, the partition writer may hold records beyond the worker's offset. Commit nothing then,
-      // because offsets may be committed only at a file rotation, never between two.
+      // After a failed `put`, the partition's writer may hold records beyond the offset that the worker proposes to
+      // commit. Commit nothing in that case, because a committed offset must be at the boundary between two files,
+      // never inside a file.
       if (writer === undefined || writer.nextOffset > taken.offset) return []
       const offset = writer.isEmpty ? taken.offset : writer.storedOffset
       return offset === undefined ? [] : [{ ...taken, offset }]

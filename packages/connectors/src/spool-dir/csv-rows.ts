@@ -88,8 +88,8 @@ async function dialectOf(file: TextFile, settings: CsvSettings, columnCount: num
   // As in SpoolDir, a separator of 0 selects the strict parser.
   const mayEscape = !settings['csv.rfc.4180.parser.enabled'] && settings['csv.separator.char'] !== 0
   const [q, d, e] = [quote, delimiter, escapeChar].map((char = '\0') => `\\u{${char.charCodeAt(0).toString(16)}}`)
-  // Detect whether the file escapes quotes with a backslash, by looking for a backslash and a quote in the middle of a
-  // cell. In a file that doubles quotes instead, that pair always ends its cell or precedes another quote.
+  // Detect whether the file escapes quotes with a backslash, by looking for `\"` in the middle of a cell. In a file
+  // that escapes quotes by doubling them, `\"` is always at the end of a cell or followed by another quote.
   const isEscaped = mayEscape && escapeChar !== quote && (await contains(file, `${e}${q}[^${q}${d}\\n]`))
   const isPadded = settings['csv.ignore.leading.whitespace'] && (await contains(file, `${d} {1,40}${q}[^${q}${d}\\n]`))
   const options: Options = {

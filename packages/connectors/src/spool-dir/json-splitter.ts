@@ -23,7 +23,7 @@ export class JsonSplitter {
   #isFirst = true
   #isInArray = false
   #isWrapped = false
-  /** The line of a value that follows the wrapping array, which is an error. */
+  /** The line number of a JSON value that comes after the end of the top-level array. Such a value is an error. */
   #strayLine: number | undefined
 
   push(piece: string): JsonText[] {

@@ -80,7 +80,8 @@ function floatReader(round: (value: number) => number, separator: Spelling['deci
 
 /** Parses a decimal with the given scale. Returns undefined if digits would be lost. */
 function exactNumber(text: string, separator: Spelling['decimalSeparator'], scale: number): Decimal | undefined {
-  // In a column with fewer than three decimal places, 1.500 probably means 1500.
+  // If the column has fewer than three decimal places, the point in `1.500` is probably a thousands separator, so
+  // reject the number as ambiguous.
   if (separator === '' && scale < 3 && /^[+-]?[1-9]\d{0,2}\.\d\d0$/.test(text))
     refuse(text, `is ambiguous${SEPARATOR_HINT}`)
   const number = Decimal.parse(plainNumber(text, separator))

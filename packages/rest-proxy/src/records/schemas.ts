@@ -27,7 +27,7 @@ export interface WantedSchema {
   readonly text?: string | undefined
   readonly id?: number | undefined
   readonly version?: number | undefined
-  /** The message of a Protobuf schema; the first by default. */
+  /** The name of the message type to use from a Protobuf schema. Defaults to the schema's first message type. */
   readonly messageType?: string | undefined
   readonly subject?: string | undefined
   readonly strategy?: 'TOPIC_NAME' | 'RECORD_NAME' | 'TOPIC_RECORD_NAME' | undefined
@@ -150,7 +150,8 @@ function subjectOf(wanted: WantedSchema, schema: { schema: string; schemaType?: 
   if (subject !== undefined || strategy === 'TOPIC_NAME') return subject ?? `${topic}-${part}`
   const type = schema?.schemaType ?? 'AVRO'
   const names = schema !== undefined && isSchemaType(type) ? recordNames(type, schema.schema) : []
-  // The first name is that of a top-level Protobuf message, so its prefix is the schema's package.
+  // In a Protobuf schema, `names[0]` is the full name of a top-level message, so everything up to its last dot is the
+  // schema's package.
   const inPackage = `${names[0]?.replace(/[^.]*$/, '')}${messageType}`
   const name = messageType === undefined ? names[0] : names.includes(inPackage) ? inPackage : messageType
   if (name === undefined) throw new HttpError(400, `${strategy} needs a schema or schema_id of a record with a name`)

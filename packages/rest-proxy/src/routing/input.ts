@@ -63,7 +63,7 @@ function listsIn(value: unknown): unknown[][] {
   for (const [name, one] of Object.entries(value)) {
     if (name === 'key' || name === 'value') continue
     if (Array.isArray(one)) lists.push(one)
-    // An object of lists, such as the brokers of each partition.
+    // The value may be an object whose properties are lists, such as a map from each partition to its brokers.
     else if (typeof one === 'object' && one !== null) {
       const values = Object.values(one)
       lists.push(values)

@@ -5,7 +5,10 @@ import type { Services } from '../services.ts'
 const BYTE_ORDER_MARK = Buffer.from([0xef, 0xbb, 0xbf])
 const NOTHING = Buffer.alloc(0)
 
-/** Reads a body within the limits, also that of a GET. Its bytes count as held until `release`. */
+/**
+ * Reads a request body, even for a GET request, and enforces the proxy's limits on it. The body's bytes count against
+ * the shared memory quota until `release` is called.
+ */
 export class RequestBody {
   readonly #request: IncomingMessage
   readonly #services: Services

@@ -70,8 +70,8 @@ export class EventWriter {
   }
 
   /**
-   * Sends the position if the stream is idle. That keeps proxies from closing the connection, and spares a resuming
-   * client from rescanning filtered records.
+   * Sends a `position` event with the current offsets if the stream is idle. The event keeps HTTP proxies from closing
+   * the connection, and lets a client resume without scanning filtered-out records again.
    */
   async keepAlive(): Promise<void> {
     const { clock, limits } = this.#options.services
@@ -90,8 +90,8 @@ export class EventWriter {
   }
 
   /**
-   * Returns the records that match the stream's filter. The filter always sees Avro in its human-readable form, so
-   * matching records may have to be decoded again in the form that the client requested.
+   * Returns the records that match the stream's filter. The filter is always given Avro values as human-readable JSON.
+   * If the client requested another form, the matching records are decoded again.
    */
   async #select(records: readonly ConsumedRecord[]): Promise<readonly ShownRecord[]> {
     const { filter, query } = this.#options

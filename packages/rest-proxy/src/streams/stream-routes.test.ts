@@ -200,7 +200,7 @@ it('sends over a WebSocket no more records than the client has given credit for'
   let event = await next()
   while (event.event !== 'record') event = await next()
   expect([event, await next()]).toMatchObject([{ id: '1', data: { key: 'a' } }, { id: '2' }])
-  // The pong would come after a third record.
+  // If the proxy had sent a third record, it would arrive before the pong.
   socket.ping()
   expect(await Promise.race([once(socket, 'pong').then(() => 'pong'), once(socket, 'message')])).toBe('pong')
   const closed = once(socket, 'close')

@@ -23,8 +23,8 @@ export interface TopicStreamOptions {
 }
 
 /**
- * The maximum number of bytes that a stream in `latest` mode (newest record per key) buffers before it sends early or
- * waits for the client.
+ * The maximum number of bytes that a stream buffers in `latest` mode, which keeps only the newest record per key. At
+ * this limit, the stream sends the buffered records early, or waits if the client is still busy.
  */
 const GATHERED_BYTES_MAX = 4 * 1024 * 1024
 const GATHER_SLICE_MS = 50

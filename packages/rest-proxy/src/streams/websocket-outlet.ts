@@ -46,7 +46,8 @@ class WebSocketOutlet implements Outlet {
         this.#onChange = resolve
       })
     }
-    // A client that has begun to close and does not finish must not keep its stream reading.
+    // Destroy the connection, so that the stream stops reading from Kafka even if the client never finishes closing the
+    // WebSocket.
     this.destroy()
   }
 

@@ -95,7 +95,7 @@ export class ConsumerInstance {
     }
   }
 
-  /** The next records as a JSON array. */
+  /** Reads the next records and returns them as a JSON array. */
   async read({ timeoutMs, bytesMax, isAbandoned }: Read): Promise<string> {
     if (!this.#isSubscribed && this.assignment.length === 0) {
       throw refusal('illegalState', 'the instance has neither a subscription nor assigned partitions')
@@ -164,7 +164,8 @@ export class ConsumerInstance {
     if (topics.length === 0) return this.#recreateConsumer()
     this.#consumer.subscribe(topics)
     this.#topics = topics
-    // Discard buffered records of unsubscribed topics. The rebalance then commits the position that is set here.
+    // Discard the buffered records of topics that are no longer subscribed, by seeking back to the first record that
+    // was not returned. The rebalance then commits that position.
     const dropped = this.assignment.filter(({ topic }) => !topics.includes(topic))
     await this.seek((await Promise.all(this.#positionsOf(dropped))).map((one) => ({ ...one, to: one.offset })))
   }

@@ -61,7 +61,8 @@ export function instanceSettingsOf(
       'auto.offset.reset': 'latest',
       'fetch.max.bytes': FETCH_BYTES,
       'max.poll.records': 2_000,
-      // Longer than the idle timeout, so that the proxy closes an idle instance before the group evicts it.
+      // Longer than the idle timeout of a consumer instance, so that the proxy closes an idle instance before it is
+      // removed from its group.
       'max.poll.interval.ms': limits.instanceIdleMs + WAIT_MAX_MS,
       ...defaults,
       ...Object.fromEntries(Object.entries(own).filter(([, value]) => value !== undefined && value !== null)),

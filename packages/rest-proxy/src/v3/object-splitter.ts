@@ -44,7 +44,10 @@ export class ObjectSplitter {
     }
   }
 
-  /** The position after the object's last brace, or the end of the chunk. */
+  /**
+   * Scans for the end of the current JSON object. Returns the position after its closing brace, or the end of the chunk
+   * if the object continues.
+   */
   #scan(chunk: Buffer, start: number): number {
     for (let position = start; position < chunk.length; position += 1) {
       const byte = chunk[position]

@@ -85,7 +85,7 @@ it('rejects a body while the body quota is used up, and releases the quota of an
   await kafka.client.admin.createTopic({ name: 'broken' })
   const probe = async () => (await proxy.ask('GET /', { body: Buffer.alloc(1_000_000, ' ') })).status
   for (const path of [`${topics}/broken/records`, `${topics}/broken/records:batch`]) {
-    // The probe may take the quota first, in which case the proxy rejects the other request.
+    // The `probe` request may take the memory quota first. The proxy then rejects the large request, so try again.
     const holder = await vi.waitFor(async () => {
       const holding = request(path, { method: 'POST', agent: false }).on('error', () => {})
       await new Promise((resolve) => holding.write(`{"value":"${'x'.repeat(1_500_000)}`, resolve))

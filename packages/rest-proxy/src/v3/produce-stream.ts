@@ -130,8 +130,8 @@ export class ProduceStream {
 
   #hold(bytes: number): void {
     const { bodyBytes } = this.#call.services.quotas
-    // Never release more than is held: the end of the request releases everything, and the last reports may be flushed
-    // after that.
+    // Never release more bytes from the quota than this stream holds. All of its bytes are released when the request
+    // ends, but the last delivery reports may be flushed after that.
     const change = Math.max(bytes, -this.#heldBytes)
     if (change > 0) bodyBytes.take(change)
     else bodyBytes.release(-change)

@@ -92,7 +92,10 @@ export async function prepare(call: Call, given: z.output<typeof recordShape>, t
   return { record, key: reportOf(key, keyEncoding), value: reportOf(value, valueEncoding) }
 }
 
-/** Sends the records in order. Entries that have already failed keep their position among the reports. */
+/**
+ * Produces the records in order, and returns one result per entry. An entry that is already a `Failure` is returned
+ * unchanged at its index.
+ */
 export async function send(call: Call, entries: readonly (Prepared | Failure)[]): Promise<(Report | Failure)[]> {
   const { caller, client, params } = call
   const topic = params.topic_name!
@@ -121,8 +124,8 @@ export function failureOf(error: unknown, { services }: Call): Failure {
 }
 
 /**
- * Returns the schemaless encoding of a key or value, or `undefined` if it uses a schema, which is the default without a
- * type.
+ * Returns the encoding of a key or value that has no schema. Returns `undefined` if it uses a schema, which is assumed
+ * when the request gives no `type`.
  */
 function plainEncodingOf(data: Data | null | undefined, part: Part): Encoding | undefined {
   if (data === null || data === undefined) return 'binary'

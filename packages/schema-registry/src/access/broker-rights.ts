@@ -93,7 +93,7 @@ function neededFor(operation: Operation, resource: string): NeededRight | undefi
   const [, kind, subject = ''] = /^(Subject|Config):(.*)$/s.exec(resource) ?? []
   if (kind === undefined) return undefined
   const isRead = operation === 'Read'
-  // A name that ends with a colon denotes a whole context.
+  // A subject name that ends with a colon refers to a whole schema context.
   if (subject === '' || subject.endsWith(':')) {
     return { operation: isRead ? 'DESCRIBE_CONFIGS' : 'ALTER_CONFIGS', type: 'CLUSTER', name: CLUSTER_NAME }
   }

@@ -68,8 +68,8 @@ export function undeleteKek(state: KeyState, name: string): Change<undefined> {
 
 /**
  * Signals that the registry must generate the key material for a data encryption key (DEK), because its key encryption
- * key (KEK) is shared with the registry. Calling the KMS is slow, so the caller does it outside the store's change and
- * then tries again.
+ * key (KEK) is shared with the registry. The KMS is slow, so the caller calls it outside `store.change` and then
+ * repeats the change.
  */
 export class MaterialNeededError extends Error {
   readonly kek: KeyEncryptionKey

@@ -27,7 +27,7 @@ export class SharedKeys {
       const { kek, wanted, old } = error
       const plain = old === undefined ? newKeyMaterial(wanted.algorithm, this.#random) : await this.#open(kek, old)
       const material = (await this.#use(kek, (service) => service.encrypt(kek, plain))).toString('base64')
-      // If another client created the DEK in the meantime, this change reports the conflict.
+      // If another client created the same data encryption key in the meantime, `createDek` reports the conflict.
       return store.change((state) => createDek(state, kekName, { ...request, material }))
     }
   }

@@ -32,7 +32,7 @@ export interface LeadershipOptions {
 export interface Leader {
   readonly url: string
   readonly isSelf: boolean
-  /** Callbacks that are called once when this node learns that this leader has been replaced. */
+  /** Callbacks that are each called once, when the local node learns that a new leader has replaced this one. */
   readonly onReplaced: Set<() => void>
 }
 

@@ -160,7 +160,7 @@ function checkUpdate(
   if (old.frozen && !mayChangeFrozen) throw new RegistryError('associationFrozen', `${what}, and frozen`)
 }
 
-/** Checks that a subject with a strong association has no other association. */
+/** Checks that a subject whose association with a topic has the `STRONG` lifecycle has no other association. */
 function checkOthers(state: RegistryState, next: Association, isSame: (one: Association) => boolean): void {
   const [other, ...others] = state.associations.ofSubject(next.subject).filter((one) => !isSame(one))
   if (other === undefined) return

@@ -70,8 +70,8 @@ export function parseCandidate(state: RegistryState, subject: string, request: S
 }
 
 /**
- * Fills in what a request omits from the previous version (schema, metadata and rules), and applies the default and
- * override metadata and rules of the subject's config.
+ * Completes a request with the schema, metadata and rules of the subject's previous version, if the request omits them.
+ * It also applies the `defaults` and `overrides` for metadata and rules from the subject's config.
  */
 export function withInheritedFields(state: RegistryState, subject: string, request: SchemaRequest): SchemaRequest {
   const previous = state.versionsOf(subject).findLast(({ isDeleted }) => !isDeleted)

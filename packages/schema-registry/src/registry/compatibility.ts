@@ -8,7 +8,7 @@ import { reservedFieldFindings } from './reserved-fields.ts'
 import type { RegistryState } from './state.ts'
 
 /**
- * Returns the reasons why a candidate is incompatible with the existing versions, or an empty list. The messages use
+ * Returns the reasons why a new schema is incompatible with the existing versions, or an empty list. The messages use
  * Confluent's format, because tools parse the error types from them.
  */
 export function incompatibilities(

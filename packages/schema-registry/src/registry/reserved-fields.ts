@@ -11,8 +11,8 @@ const kinds = {
 }
 
 /**
- * Reports fields of the candidate that have reserved names, and names that the previous version reserved but the
- * candidate does not.
+ * Reports two kinds of violation in a new schema: fields that have a reserved name, and names that the previous version
+ * reserved but the new schema does not.
  */
 export function reservedFieldFindings(candidate: Candidate, previous: SchemaExtras | undefined): readonly string[] {
   const { removed, conflict } = candidate.schemaType === 'JSON' ? kinds.JSON : kinds.others

@@ -30,8 +30,8 @@ export function hasTagChanges({ schemaTagsToAdd, schemaTagsToRemove, propagateSc
 }
 
 /**
- * Applies a request's tag changes and returns the resulting request. If the tagged schema equals the subject's latest
- * version, the returned request matches that version.
+ * Applies a request's tag changes to its schema, and returns the updated request. If the tagged schema equals the
+ * subject's latest version, the updated request resolves to that version.
  */
 export function retagged(state: RegistryState, subject: string, request: SchemaRequest): SchemaRequest {
   const { schemaTagsToAdd, schemaTagsToRemove, propagateSchemaTags, ...rest } = withInheritedFields(

@@ -28,7 +28,7 @@ function inPathContext(url: string, call: Call): Call {
   if (context === DEFAULT_CONTEXT) return { ...call, params }
   const qualified = (name: unknown) => inContext(typeof name === 'string' ? name : '', context)
   if (url.includes(':subject')) return { ...call, params: { ...params, subject: qualified(params.subject) } }
-  // A context's settings are stored under its subject with an empty name.
+  // The config and mode of a schema context are stored under the subject with an empty name in that context.
   if (/^\/(config|mode)$/.test(url)) return { ...call, params: { ...params, subject: qualified('') } }
   if (url.startsWith('/associations')) return { ...call, params, query: { ...call.query, context } }
   const { subject, subjectPrefix } = call.query

@@ -1,7 +1,10 @@
 import type { IncomingMessage } from 'node:http'
 import type { ReadyAnswer } from '@ottla/http-server'
 
-/** The paths that producers and consumers request repeatedly. Their responses depend only on the state. */
+/**
+ * The paths that producers and consumers request repeatedly. Their responses depend only on the registry's state, so
+ * they can be cached.
+ */
 const cached = /^\/(contexts\/[^/]+\/)?(schemas\/(ids|guids)\/|subjects([/?]|$))/
 const CHARACTERS_MAX = 32 * 1024 * 1024
 const KEY_LENGTH_MAX = 1024

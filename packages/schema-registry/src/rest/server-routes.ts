@@ -2,7 +2,10 @@ import type { SchemaRegistry } from '../schema-registry.ts'
 import type { Routes } from './call.ts'
 import type { Profile } from './responses.ts'
 
-/** The Confluent release that each profile reports. Tools use it to decide which requests they can send. */
+/**
+ * The Confluent release that the registry reports for each response format (`Profile`). Tools use it to decide which
+ * requests they can send.
+ */
 export const versions: Readonly<Record<Profile, string>> = { '7': '7.9.0', '8': '8.3.0' }
 
 /** The routes that describe the registry itself. */

@@ -120,7 +120,8 @@ export class NodeIncarnation {
       readNow: (target, position) => file.readNow(target, position),
       write: (buffers, position) =>
         this.#onDisk(() =>
-          // The metadata log is exempt, because a node that cannot write it exits.
+          // Writes to the metadata log succeed even when the disk is full, because a node that cannot write that log
+          // would exit.
           isFull() && !path.includes('__cluster_metadata')
             ? Promise.reject(new DiskError('full', { operation: 'write', path }))
             : file.write(buffers, position),

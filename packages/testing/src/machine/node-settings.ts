@@ -36,7 +36,10 @@ const CLUSTER_DEFAULTS: Settings = {
   'auto.leader.rebalance.enable': false,
 }
 
-/** Settings that the test cluster sets itself, each with the option to use instead. */
+/**
+ * Broker settings that a test must not set because the test cluster sets them itself. Each maps to the option that the
+ * test should use instead.
+ */
 const OWN_SETTINGS: ReadonlyMap<string, string> = new Map([
   ['listeners', 'host and port'],
   ['advertised.listeners', 'advertisedHost'],

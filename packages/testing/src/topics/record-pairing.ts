@@ -19,7 +19,8 @@ export function unpaired(records: readonly AnyRecord[], patterns: readonly Recor
       owners.set(record, pattern)
       return true
     }
-    // A looser pattern may have taken the only record that this pattern matches.
+    // The only record that matches this pattern may already be paired with a less specific pattern. Try to pair that
+    // pattern with another record.
     for (const [record, owner] of free.size > 0 ? owners : []) {
       if (tried.has(record) || !matches(record, pattern)) continue
       tried.add(record)

@@ -46,8 +46,9 @@ function contentMatches(actual: unknown, wanted: unknown): boolean {
   if (equals(actual, wanted)) return true
   if (typeof actual !== 'string' || typeof wanted === 'string' || typeof wanted === 'function') return false
   if (ArrayBuffer.isView(wanted)) return equals(Buffer.from(actual), wanted)
-  // Do not parse the string as JSON for these expectations: a tombstone is not the string "null", and a negated matcher
-  // that rejected the string must not get a second chance.
+  // Do not compare the string as parsed JSON if the expected value is null, a regular expression or a negated matcher.
+  // The string "null" must not match a tombstone, and a negated matcher that rejected the string must not then accept
+  // its parsed form.
   if (wanted === null || types.isRegExp(wanted) || (isMatcher(wanted) && wanted.inverse)) return false
   try {
     return equals(JSON.parse(actual), wanted)

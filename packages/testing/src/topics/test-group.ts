@@ -130,7 +130,10 @@ export async function describeGroup({ admin }: Client, groupId: string): Promise
   return shareGroup && { ...shareGroup, isShare: true }
 }
 
-/** Returns the positions of a share group. A partition that it has not started on has neither an offset nor a lag. */
+/**
+ * Returns a share group's start offset and lag for each partition. Both are missing for a partition that the group has
+ * not started to consume.
+ */
 async function sharePositions({ admin }: Client, groupId: string): Promise<Position[]> {
   return only(await admin.groups.share.offsets([{ groupId }])).offsets.map((outcome) => {
     const { topic, partition, startOffset, lag } = only([outcome])

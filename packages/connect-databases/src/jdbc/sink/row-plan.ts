@@ -27,7 +27,10 @@ export interface RowPlan {
   rowOf(record: SinkRecord): SqlRow
 }
 
-/** Creates row plans. It first creates or alters the table if the settings allow that. */
+/**
+ * Creates a `RowPlan`, which describes how records are written to a table. The table is created or altered first, if
+ * the settings allow that.
+ */
 export class RowPlanner {
   readonly #settings: SinkSettings
   readonly #database: JdbcDatabase

@@ -41,7 +41,7 @@ export class JdbcSinkTask implements SinkTask {
    */
   readonly #settled = new Set<SinkRecord>()
   #retries = 0
-  /** Whether the connection and the row plans were created during this `put`, and therefore cannot be stale. */
+  /** Whether the connection and the cached `RowPlan`s were created during this `put`, and therefore cannot be stale. */
   #isFresh = true
 
   constructor(settings: SinkSettings, context: SinkContext) {
@@ -59,8 +59,8 @@ export class JdbcSinkTask implements SinkTask {
       if (!(error instanceof SqlError)) throw error
       const wasFresh = this.#isFresh
       await this.#reset()
-      // Retry at once if the connection and row plans were created before this `put`. The server may have closed the
-      // idle connection, or the table may have changed.
+      // Retry at once if the connection and the cached `RowPlan`s were created before this `put`. The server may have
+      // closed the idle connection, or the table may have changed.
       if (!wasFresh) return this.put(records)
       throw this.#retryOrFail(error)
     }
@@ -109,8 +109,8 @@ export class JdbcSinkTask implements SinkTask {
         last.rows.push({ record, plan, values })
       } catch (error) {
         if (!(error instanceof DataError)) throw error
-        // If the row plan was cached before this `put`, the column may have been widened since then. Throw a SqlError,
-        // so that the batch is retried with a new plan.
+        // A `RowPlan` that was cached before this `put` may be stale, because the column may have been widened since
+        // then. Throw a SqlError, so that the batch is retried with a new plan.
         if (plan !== undefined && !this.#isFresh) throw new SqlError(error.message, { kind: 'row' })
         await this.#report(record, plan, error.message)
       }

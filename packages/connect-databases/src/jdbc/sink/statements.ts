@@ -31,7 +31,7 @@ export function statementsOf(rows: readonly PlannedRow[], dialect: Dialect, batc
     const { plan } = rows[start]!
     const end = runEnd(rows, start, dialect, batchSize)
     const run = rows.slice(start, end).map(({ values }) => values)
-    // An update of a row that has only keys changes nothing.
+    // Skip the UPDATE if all columns are key columns, because it would change nothing.
     if (plan.operation !== 'update' || plan.columns.length > plan.keyCount)
       statements.push(statementOf(plan, run, dialect))
     start = end

@@ -13,7 +13,8 @@ export function commonSchema(before: ConnectSchema | null, next: ConnectSchema):
 }
 
 /**
- * Adapts a parsed element to its container's element schema. A number keeps its own type unless that schema is numeric.
+ * Adapts a parsed element of a list or map to the schema that all of its elements share. A number keeps its own type
+ * unless the shared schema is numeric.
  */
 export function adaptToSchema(
   value: ConnectValue,

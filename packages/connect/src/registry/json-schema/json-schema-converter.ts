@@ -71,7 +71,8 @@ class JsonSchemaMapping implements SchemaMapping {
     const schema = connectSchemaOfJson(parse(text.schema), text.version, {
       references: new Map(references.map((reference) => [reference.name, parse(reference.text)])),
       hasOptionalProperties: this.#hasOptionalProperties,
-      // Use a separate reader, because a recursive struct has no fields yet while its defaults are being read.
+      // Read default values with a separate `JsonValueReader`, because the schema of a recursive struct has no fields
+      // yet while its defaults are being read.
       readDefault: (part, node) => new JsonValueReader(options).readerOf(part)(node),
     })
     const read = this.#reader.readerOf(schema)

@@ -45,7 +45,10 @@ export class SinkPartitions {
     this.#topics.get(topic)?.delete(partition)
   }
 
-  /** Marks records as read. Drops records whose partition was lost or has a pending seek. */
+  /**
+   * Advances each partition's read offset past these records and returns them. A record is dropped if its partition was
+   * lost or has a pending seek.
+   */
   admit(records: readonly ConsumedRecord[]): ConsumedRecord[] {
     return records.filter((record) => {
       const state = this.find(record)

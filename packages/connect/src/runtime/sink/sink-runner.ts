@@ -113,7 +113,10 @@ export class SinkRunner {
     await scope.changes.until(() => !scope.signal.aborted || scope.isClosed)
   }
 
-  /** Runs work under the mutex. Once the task is stopping, the work is skipped and only `run` calls the task. */
+  /**
+   * Runs `work` under the mutex that serializes calls to the sink task. Once the task is stopping, `work` is skipped,
+   * so that only the `run` method still calls the task.
+   */
   async #runExclusive(work: () => Promise<void>): Promise<void> {
     const scope = this.#scope
     if (scope.signal.aborted) return

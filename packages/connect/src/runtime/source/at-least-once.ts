@@ -54,7 +54,7 @@ export class AtLeastOnce implements Delivery {
     const { clock, config, signal } = this.#scope
     while (!signal.aborted) {
       await pause(clock, Math.max(1, config['offset.flush.interval.ms']), signal)
-      // On stop, this stores the acknowledged offsets even if the task's poll never returns.
+      // When the task is stopping, this flush stores the acknowledged offsets even if the task's `poll` never returns.
       if (!signal.aborted || this.#acknowledged.size > 0) await this.#flush()
     }
   }

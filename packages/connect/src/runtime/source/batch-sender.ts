@@ -37,8 +37,8 @@ export class BatchSender {
   readonly #requestBytesMax: number
   #inFlightBytes = 0
   /**
-   * A promise chain that reports acknowledged batches in order. It stays rejected after a failure, so that no later
-   * batch is reported and no offset advances past a lost record.
+   * A promise chain that calls `onWritten` for each acknowledged batch, in order. After a failure the chain stays
+   * rejected, so that later batches get no callback and no offset advances past a lost record.
    */
   #reported: Promise<void> = Promise.resolve()
 
@@ -53,7 +53,7 @@ export class BatchSender {
     this.#requestBytesMax = Number(settings['max.request.size'] ?? REQUEST_BYTES_DEFAULT)
   }
 
-  /** Resolves when there is room for the next batch. */
+  /** Sends a batch to the producer, and resolves when there is room for the next batch. */
   async send(batch: SourceBatch, onWritten: (written: WrittenBatch) => void | Promise<void>): Promise<void> {
     const { counters, changes, signal } = this.#scope
     const { records } = batch

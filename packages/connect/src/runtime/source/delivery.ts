@@ -16,7 +16,10 @@ export interface SourceBatch {
 export interface Delivery {
   readonly transaction?: TransactionContext | undefined
   begin(task: SourceTask): void
-  /** Resolves when there is room for the next batch. It is also called with empty batches. */
+  /**
+   * Sends the records of one poll, and resolves when there is room for more. It is also called when a poll returned no
+   * records.
+   */
   send(batch: SourceBatch): Promise<void>
   /** Called when the task is paused. */
   idle(): Promise<void>

@@ -35,14 +35,14 @@ export class ExactlyOnce implements Delivery {
   #isBroken = false
 
   /**
-   * Creates the delivery and begins a transaction, which fences the task's previous incarnation. Until then, that
-   * incarnation can still change the stored offsets.
+   * Creates an `ExactlyOnce` and begins its first transaction, which fences the previous instance of the task. Until it
+   * is fenced, that instance can still change the stored offsets.
    */
   static async open(scope: TaskScope): Promise<ExactlyOnce> {
     const delivery = new ExactlyOnce(scope)
     await delivery.#producer.begin()
-    // Check that this task has not been replaced. A task that stalled before `begin` had no producer to fence, and
-    // would now write concurrently with its successors.
+    // Check that this task has not been replaced by newer tasks. If it stalled before `begin`, it had no producer yet
+    // and so could not be fenced. It would now write at the same time as the tasks that replaced it.
     await scope.host.checkCurrent()
     return delivery
   }

@@ -139,7 +139,7 @@ async function finish(source: SourceDriver, hint?: string): Promise<void> {
   await source.stop()
 }
 
-/** Whether duplicates count as problems. They always do for a source that claims exactly-once support. */
+/** Whether duplicate records fail the check. They always do for a source that claims exactly-once support. */
 function isExactlyOnce(trial: SourceTrial): boolean {
   return trial.isExactlyOnce || trial.plugin.supportsExactlyOnce?.(trial.properties) === true
 }

@@ -27,7 +27,10 @@ export class NotApplicable extends Error {}
 const LOOK_MS = 10
 const IDS_SHOWN = 8
 
-/** One scenario's run of a connector. It takes the worker's role and enforces a timeout on each call. */
+/**
+ * Runs the connector under test for one test scenario. It calls the connector as a worker would, and enforces a timeout
+ * on each call.
+ */
 export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System extends OutsideSystem = OutsideSystem> {
   readonly plugin: Plugin
   readonly system: System
@@ -52,7 +55,10 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
     this.#guard = options.guard
   }
 
-  /** Calls into the connector. An error is wrapped in a Problem as its cause. */
+  /**
+   * Calls the connector under test. If the connector throws, this method throws a `Problem` whose `cause` is that
+   * error.
+   */
   async call<T>(name: string, work: () => T | Promise<T>, { mayWait = false } = {}): Promise<T> {
     const result = this.#guard(async () => work()).catch((cause: unknown) => {
       throw cause instanceof Problem
@@ -89,8 +95,8 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
   }
 
   /**
-   * Runs `work` during an outage. The outage ends when `work` does, or after a quarter of the timeout if the connector
-   * is waiting for it to end.
+   * Runs `work` during an outage of the external system. The outage ends when `work` finishes, or after a quarter of
+   * `timeoutMs`, because the connector may be waiting for the outage to end.
    */
   async duringOutage(work: () => Promise<void>): Promise<void> {
     if (this.system.outage === undefined) throw new NotApplicable('the system has no outage function')
