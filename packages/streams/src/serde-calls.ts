@@ -59,7 +59,8 @@ export function traitsOf(inner: Serde<unknown>): Pick<Serde<unknown>, 'isImmedia
 }
 
 export function asyncSerdeError(promise: Promise<unknown>, { topic, part }: SerdeContext): StreamsError {
-  // The caller gets the error below, so a rejection of this promise must not be unhandled.
+  // The caller gets the error that is thrown below. Ignore a later rejection of the serde's promise, so that it is not
+  // reported as unhandled.
   promise.catch(() => {})
   return new StreamsError(
     'serde',

@@ -23,8 +23,8 @@ export interface NodeTraits {
   readonly changesKey?: boolean
   readonly changesValue?: boolean
   /**
-   * True for a stream-stream join. Its parents write the two window stores; the self-join optimization leaves only the
-   * left one.
+   * True for a stream-stream join. The node's parents write the join's two window stores. The self-join optimization
+   * removes the right store.
    */
   readonly joinsStreams?: boolean
   readonly source?: SourceTraits

@@ -2,8 +2,8 @@ import type { GraphNode } from './graph-node.ts'
 import { repartitionNode } from './repartition.ts'
 
 /**
- * `merge.repartition.topics`: replaces the repartitions downstream of a key change with a single one directly after it.
- * The merged repartition keeps the topic name of the first.
+ * The `merge.repartition.topics` optimization. It replaces the repartition steps downstream of a key change with a
+ * single one directly after that change. The merged step keeps the topic name of the first step that it replaces.
  */
 export function mergeRepartitions(root: GraphNode): void {
   const changes: GraphNode[] = []

@@ -12,7 +12,7 @@ export interface FinalResult<K, A> {
 interface Expiry {
   readonly store: { expiresSegment(fromMs: number, toMs: number): boolean }
   readonly clock: StreamClock
-  /** The grace period: stream time minus this delay is the time up to which windows are closed. */
+  /** The grace period. A window is closed once it has ended before the stream time minus this delay. */
   readonly closeDelayMs: number
 }
 
@@ -24,12 +24,15 @@ export class FinalResults<K, A> {
   #nextScanMs: number
   readonly #store: string
   /**
-   * The close time up to which results were emitted. It is committed with the offsets under the store's name, as in
-   * Kafka, so that a restart does not emit a window again.
+   * Holds the time up to which closed windows have been emitted. As in Kafka, that time is committed with the offsets
+   * under the store's name, so that a restart does not emit a window again.
    */
   readonly #progress: Map<string, number>
 
-  /** `closedBetween` returns the windows that closed between two close times. */
+  /**
+   * `closedBetween` returns the windows that closed between two times. Each time is a stream time minus the grace
+   * period.
+   */
   constructor(
     context: OperatorContext<Windowed<K>, Change<A>>,
     store: string,
@@ -41,7 +44,8 @@ export class FinalResults<K, A> {
     this.#intervalMs = context.emitIntervalMs
     this.#closedBetween = closedBetween
     this.#nextScanMs = context.currentSystemTimeMs + this.#intervalMs
-    // Offsets committed by version 0.1 store the progress under the node's name.
+    // Offsets committed by version 0.1 store the time up to which windows were emitted under the node's name, not the
+    // store's.
     const byStep = this.#progress.get(context.name)
     if (byStep === undefined) return
     this.#progress.delete(context.name)
@@ -68,8 +72,8 @@ export class FinalResults<K, A> {
     if (this.#intervalMs === 0) return process
     return (record) => {
       if (!store.expiresSegment(clock.time, record.timestamp)) return process(record)
-      // Lift the throttle for this record's own `emit` too, because the expiring store segment may also hold windows
-      // that only this record closes.
+      // `emit` normally scans the store only once per emit interval. Allow another scan right after this record,
+      // because the expiring store segment may also hold windows that only this record closes.
       this.#nextScanMs = 0
       return whenReady(this.#emitUntil(clock.time - closeDelayMs, record.headers), () => process(record))
     }

@@ -23,10 +23,16 @@ type RecordTime = Pick<StreamRecord<unknown, unknown>, 'timestamp' | 'headers'>
 
 /** The state that the processors of one foreign-key join share within a task. */
 interface SharedState<K, V, F, R> {
-  /** Right keys whose value was sent to a subscriber while the update was still unflushed in a cache. */
+  /**
+   * The keys of the right table whose value was sent to the left side of the join while that value was still unflushed
+   * in a record cache.
+   */
   readonly cachedAnswers: CommitChecks<F>
   right?: TableReader<F, R>
-  /** Subscribes a left row again, requesting a response even if there is no match. */
+  /**
+   * Sends the subscription of a left table row to the right table again, and requests a response even if the foreign
+   * key has no match.
+   */
   askAgain?: (key: K, value: V, foreignKey: F | null) => MaybePromise<void>
 }
 
@@ -43,8 +49,9 @@ export interface ForeignKeyJoinParts<K, V, F, R, J> {
 }
 
 /**
- * The processors of a foreign-key join. A left row subscribes to its foreign key. The right side responds immediately,
- * and again whenever that key changes. The left side joins the response with the row, if the row has not changed since.
+ * The processors of a foreign-key join. Each row of the left table sends a subscription for its foreign key to the
+ * right table. The right side responds with that key's value immediately, and again whenever the value changes. The
+ * left side joins the response with the row, if the row has not changed since it subscribed.
  */
 export class ForeignKeyJoin<K, V, F, R, J> {
   readonly #parts: ForeignKeyJoinParts<K, V, F, R, J>
@@ -158,9 +165,9 @@ export class ForeignKeyJoin<K, V, F, R, J> {
     return this.#operator((processing, codec) => {
       const table = leftView.open(processing)
       const idOf = (key: K) => toRowKey(codec.keyBytes(key))
-      // A response that would delete a result is dropped if its row has changed since. No other response may follow: an
-      // inner join gets none for a missing right row, and a cache may never emit the change. So such keys are rechecked
-      // at commit.
+      // Keys for which a response that would delete the join result was dropped, because the left table's row had
+      // changed since it subscribed. There may be no later response: an inner join gets none if the right table has no
+      // match, and a record cache may never emit the change. These keys are therefore checked again at the next commit.
       const droppedDeletions = new CommitChecks<K>()
       droppedDeletions.checkWith(processing, (key) => {
         const row = table.read(key)

@@ -91,8 +91,9 @@ export function joiningSelf<K>(
       clock.time = Math.max(clock.time, timestamp)
       const rights = [...store.fetch(key, timestamp - beforeMs, timestamp + afterMs)]
       const lefts = [...store.fetch(key, timestamp - afterMs, timestamp + beforeMs)]
-      // Insert the record among its own matches, at the position that it would have if the join used a second store.
-      // Skip this if it would have expired from that store; the expiry bound is the one that Kafka Streams uses.
+      // The current record also matches itself. Insert that match among the others, at the position that it would have
+      // if the join used a second store. Skip it if the record would have expired from that store, by the same rule as
+      // in Kafka Streams.
       if (timestamp > clock.time - (beforeMs + afterMs + graceMs) + 1 && beforeMs >= 0 && afterMs >= 0) {
         lefts.splice(lefts.findLastIndex(([time]) => time <= timestamp) + 1, 0, [timestamp, value])
       }

@@ -24,7 +24,10 @@ interface CachedRead<K> {
   readonly key: K
   /** The last non-null value that was read. */
   readonly seen: unknown
-  /** Set if the reading side was deleted and could not send a tombstone, because the other side was deleted too. */
+  /**
+   * The tombstone that the join could not send, if any. This happens when a key is deleted from one table, and the
+   * lookup finds it already deleted from the other.
+   */
   readonly deletion: Change<unknown> | undefined
 }
 
@@ -44,7 +47,8 @@ export class TableJoin<K, L, R, J> implements TableOperator<K, J> {
   constructor(options: TableJoinOptions<K, L, R, J>) {
     this.#options = options
     const { kind, left, right } = options
-    // An outer side must send old values, so that the join can tell when its row is deleted.
+    // A table whose unmatched rows are part of the join result must send old values, so that the join can tell when
+    // such a row is deleted.
     if (kind !== 'inner') left.sendOldValues(true)
     if (kind === 'outer') right.sendOldValues(true)
     this.rightView = right.view()

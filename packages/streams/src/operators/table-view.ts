@@ -11,7 +11,10 @@ export interface TableView<K, V> {
 
 export interface TableReader<K, V> {
   readonly isVersioned: boolean
-  /** The cache that delays updates which `read` already returns, if there is one. */
+  /**
+   * The table's record cache, if it has one. `read` already returns the cached updates, but downstream nodes receive
+   * them only when the cache is flushed.
+   */
   readonly cache?: TableCache<K> | undefined
   read(key: K): ValueAndTimestamp<V> | null
   /** Reads the value as of a timestamp. Unversioned stores return the current value. */

@@ -22,8 +22,9 @@ export class UnmatchedEmitter<K> {
   readonly #side: JoinSide<K>
   readonly #clock: StreamClock
   /**
-   * The store is not scanned again until the join window of this timestamp has closed. As in Kafka, each scan sets it
-   * to the timestamp of the last record that it saw, which need not be the oldest record.
+   * The store of unmatched records is not scanned again until the join window of this timestamp has closed. As in
+   * Kafka, each scan sets this to the timestamp of the last record that the scan saw, which need not be the oldest
+   * record.
    */
   readonly #awaited: StreamClock
   /** The wall-clock time of the next allowed scan. Undefined before the first record. */
@@ -96,7 +97,8 @@ export class UnmatchedEmitter<K> {
       if (!this.#isOpen(record.isLeft, record.timestamp)) closed.push(record)
       else if (this.store.hasBothSides) openSides.add(record.isLeft)
       else {
-        // The windows of all later records are open too, so a full scan would end at the newest record.
+        // The join windows of all later records are still open too. Stop scanning, and take the newest record's
+        // timestamp, at which a full scan would have ended.
         this.#awaited.time = this.store.newestTimestamp
         break
       }

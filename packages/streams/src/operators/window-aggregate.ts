@@ -161,7 +161,8 @@ export class FixedWindowAggregate<K, V, A> extends WindowAggregate<K, V, A> {
   protected override *closed(store: AggregateStore<K, A>, after: number, until: number, includesExpired: boolean) {
     const windows = this.#windows
     const [fromMs, toMs] = [Math.max(0, after - windows.sizeMs + 1), until - windows.sizeMs]
-    // A scan reads whole segments, so skip it when no window starts in the range.
+    // Scanning the store reads whole time segments, so skip the scan if no window can start between `fromMs` and
+    // `toMs`.
     if (windows instanceof TimeWindows && Math.ceil(fromMs / windows.advanceMs) * windows.advanceMs > toMs) return
     for (const [key, entry] of store.byTime(fromMs, toMs, includesExpired)) yield { key, ...entry }
   }

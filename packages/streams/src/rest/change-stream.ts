@@ -9,8 +9,8 @@ import { LOCAL, PEER_TIMEOUT_MS, type Router } from './router.ts'
 import { keyBytesOf, type StoreRequest } from './store-request.ts'
 
 /**
- * The most unsent data that a client may accumulate. It exceeds the default cache as JSON, because a commit flushes the
- * whole cache at once.
+ * The most unsent data that is buffered for one HTTP client. It is larger than a record cache of the default size
+ * formatted as JSON, because a commit flushes the whole cache at once.
  */
 const UNSENT_BYTES_MAX = 32 * 1024 * 1024
 /** The interval of heartbeats, which keep proxies from closing an idle stream. */
@@ -132,7 +132,10 @@ export class ChangeStream {
     void this.#copyEvents(response).then(end, end)
   }
 
-  /** Relays a peer's stream in whole events, so that events from several instances do not interleave. */
+  /**
+   * Relays the server-sent events of another instance. Only whole events are written, so that events from several
+   * instances do not interleave.
+   */
   async #copyEvents(response: Response): Promise<void> {
     let rest = ''
     for await (const text of response.body!.pipeThrough(new TextDecoderStream())) {

@@ -6,7 +6,9 @@ export interface PageEntry {
   readonly json: string
 }
 
-/** The first entries of a query result. Instances exchange pages as JSON. */
+/**
+ * One page of a query result: its first entries, up to the request's limit. Instances send pages to each other as JSON.
+ */
 export interface Page {
   readonly entries: readonly PageEntry[]
   readonly isTruncated: boolean
@@ -30,8 +32,8 @@ export function takePage(all: Iterable<PageEntry>, limit: number, isStale: boole
 }
 
 /**
- * Merges two pages of results. The merged page skips no entry: an input that was truncated fills a whole page by
- * itself, so the merged page ends no later than that input does.
+ * Merges two partial query results, and keeps the first `limit` entries. The merged result has no gaps: a truncated
+ * input has `limit` entries by itself, so the merged result never extends beyond that input's last entry.
  */
 export function mergePages(a: Page, b: Page, { order, limit }: StoreRequest): Page {
   const sign = order === 'descending' ? -1 : 1

@@ -17,7 +17,10 @@ import { toPrometheus } from './prometheus.ts'
 import { Router } from './router.ts'
 import { type PublishedStore, parseRequest } from './store-request.ts'
 
-/** Change streams may use half of the server's connections, so that they cannot lock out queries. */
+/**
+ * Requests that stream store changes may use at most half of the server's connections, so that they cannot lock out
+ * queries.
+ */
 const CHANGE_STREAMS_MAX = 500
 
 const errorLogger: Pick<Logger, 'error'> = {

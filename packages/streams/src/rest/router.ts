@@ -5,7 +5,7 @@ import { readLocally } from './local-reader.ts'
 import { EMPTY_PAGE, mergePages, type Page } from './page.ts'
 import type { StoreRequest } from './store-request.ts'
 
-/** The origin that denotes this instance, as opposed to the URL of a peer. */
+/** The value that stands for this instance in place of an origin URL. Other instances are identified by their URLs. */
 export const LOCAL = 'this instance'
 export const PEER_TIMEOUT_MS = 5000
 const FORWARDED_HEADERS = ['authorization', 'cookie'] as const
@@ -34,7 +34,10 @@ export class Router {
     return [partition]
   }
 
-  /** Groups partitions by the best origin that has not failed: the active instance or, for stale reads, a standby. */
+  /**
+   * Groups partitions by the instance to query, skipping instances that have failed. That is the instance with the
+   * active task or, if stale reads are allowed, one with a standby.
+   */
   plan(request: StoreRequest, partitions: readonly number[], failed: readonly string[] = []): Map<string, number[]> {
     const { name } = request.store
     const roles = new Map(this.view.localStores(name).map(({ partition, role }) => [partition, role]))

@@ -7,11 +7,11 @@ import { Step } from './step.ts'
 type AnyRecord = StreamRecord<unknown, unknown>
 
 /**
- * Runs a user-defined processor. Such a processor may call `forward` without awaiting it, as in Java, so this step
- * keeps the forwarded records in order and finishes only when all of them have.
+ * Runs a user-defined processor. As in Java, such a processor may call `forward` without awaiting it. This class
+ * therefore keeps the forwarded records in order, and finishes an input record only when all of them are processed.
  */
 export class ProcessorStep extends Step {
-  /** The last forward in flight. It is chained after all earlier ones. */
+  /** The promise of the last `forward` call that is still in flight. It is chained after those of all earlier calls. */
   #forwarding: Promise<void> | undefined
   #initializing: Promise<void> | undefined
   /** The number of unfinished calls of `process` and of punctuators. */
@@ -45,7 +45,8 @@ export class ProcessorStep extends Step {
       )
     }
     const earlier = this.#forwarding
-    // An unknown child must fail this call immediately, even if the record has to wait.
+    // Check the child's name now, so that `forward` throws immediately for an unknown child, even if the record has to
+    // wait for earlier records.
     if (earlier !== undefined && child !== undefined) this.childNamed(child)
     const done = earlier === undefined ? super.forward(record, child) : earlier.then(() => super.forward(record, child))
     if (done === undefined) return

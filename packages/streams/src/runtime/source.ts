@@ -66,7 +66,8 @@ export class Source {
   #finish(bare: RecordToProcess, key: unknown, value: unknown): StreamRecord<unknown, unknown> | undefined {
     const { topic, partition, offset } = bare
     let { timestamp } = bare
-    // The default extractor returns a valid timestamp unchanged, so skipping it saves a clock read per record.
+    // The default timestamp extractor would return a valid timestamp unchanged. Not calling it saves one clock read per
+    // record.
     if (timestamp < 0 || this.#timestamps !== failOnInvalidTimestamp) {
       const record = { key, value, timestamp, topic, partition, offset }
       timestamp = this.#timestamps(record, this.partitionTime, this.#task.host.now())

@@ -6,13 +6,13 @@ import type { RecordContext, StateStore } from '../state/state-store.ts'
 import type { TaskSettings } from './settings.ts'
 import type { RecordToProcess, SinkTopic, TaskHost } from './task-host.ts'
 
-/** The interface through which steps, sources and sinks use their task. */
+/** The interface through which running processors, sources and sinks use their task. */
 export interface TaskWork {
   readonly id: string
   readonly host: TaskHost
   readonly settings: TaskSettings
   readonly globalStores: ReadonlyMap<string, StateStore>
-  /** The record that the current step is processing. */
+  /** The record that the current topology node is processing. */
   current: StreamRecord<unknown, unknown> | undefined
   readonly record: RecordContext
   readonly recordWithoutSource: RecordContext

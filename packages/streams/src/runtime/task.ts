@@ -26,7 +26,7 @@ export interface TaskParts {
   readonly nodes: Iterable<TopologyNode>
   readonly host: TaskHost
   readonly settings: TaskSettings
-  /** The global stores. They are updated elsewhere, and every step may read them. */
+  /** The global stores. The task does not update them, but every processor may read them. */
   readonly globalStores: ReadonlyMap<string, StateStore>
 }
 
@@ -36,8 +36,8 @@ export const CLOCK_PREFIX = 'time:'
 const noContext: RecordContext = { timestamp: -1, headers: [], metadata: undefined }
 
 /**
- * Runs one subtopology on one partition, with its steps and stores. It processes one record at a time, so records keep
- * their order even if functions are asynchronous.
+ * Runs the processors and stores of one subtopology on one partition. It processes one record at a time, so records
+ * keep their order even if user functions are asynchronous.
  */
 export class Task implements StoreContext, TaskWork {
   readonly id: string
@@ -90,7 +90,7 @@ export class Task implements StoreContext, TaskWork {
     for (const node of this.#nodes) this.#addStores(node)
   }
 
-  /** The steps of the task. Empty unless the task is started. */
+  /** The running instances of the task's topology nodes. Empty unless the task is started. */
   get steps(): Iterable<Step> {
     return this.#steps.values()
   }
@@ -109,7 +109,7 @@ export class Task implements StoreContext, TaskWork {
     for (const store of this.stores.values()) store.init(this)
   }
 
-  /** Lets the stores load the schemas that their serdes need for restored rows. */
+  /** Lets the stores load the schemas that their serdes need to read restored entries. */
   prepareStores(): MaybePromise<void> {
     return inOrder(this.stores.values(), (store) => retrying(this.host, () => store.prepare?.()))
   }
@@ -162,7 +162,8 @@ export class Task implements StoreContext, TaskWork {
   get sourceRecord(): RecordToProcess | undefined {
     if (this.metadata === undefined) return undefined
     if (this.#source !== undefined) return this.#source
-    // The record was delayed in a cache or buffer, so it is reconstructed from its context.
+    // The input record is no longer available, because its update was delayed in a cache or buffer. Rebuild it from the
+    // saved metadata and bytes.
     const { timestamp, headers } = this.record
     return { ...this.metadata, key: null, value: null, ...this.#sourceBytes, timestamp, headers }
   }
@@ -192,8 +193,9 @@ export class Task implements StoreContext, TaskWork {
 
   streamClock(name: string, lowerBound: number): StreamClock {
     const key = CLOCK_PREFIX + name
-    // The lower bound is capped at the task's stream time. That is -1 after an offset reset, when old timestamps in the
-    // stores must not close windows whose records are processed again.
+    // Without a committed value, the operator's stream time starts at `lowerBound`, capped at the task's stream time.
+    // The task's stream time is -1 after an offset reset, so old timestamps in the stores cannot close windows whose
+    // records are processed again.
     const clock = this.#clocks.get(key) ?? {
       time: this.processorMetadata.get(key) ?? Math.min(lowerBound, this.streamTime),
     }

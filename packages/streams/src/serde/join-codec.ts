@@ -17,9 +17,9 @@ export interface JoinTopics {
 }
 
 /**
- * Wraps the key serde for the response topic of a foreign-key join. The subscribing side serialized these keys without
- * headers and under its own schema registry subject, so a schema id in the headers of a response belongs to another
- * record.
+ * Wraps the key serde for the response topic of a foreign-key join. The left side of the join serialized these keys
+ * without headers, under the schema registry subject of its subscriptions. They are deserialized the same way, because
+ * a schema id in the headers of a response belongs to another record.
  */
 export function responseKeySerde<K>(key: Serde<K>, registrations: string, responses: string): Serde<K> {
   if (key.prepare === undefined) return key

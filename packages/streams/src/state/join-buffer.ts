@@ -22,7 +22,7 @@ export interface BufferedRecord<K, V> {
   readonly context: RecordContext
 }
 
-/** The key prefix of the time-ordered rows in Kafka's dual-index stores. */
+/** The first byte of the time-ordered keys in Kafka Streams' stores that are indexed both by time and by key. */
 const PREFIX = '\0'
 /**
  * Two null markers for the fields of Kafka's buffer format that hold the prior and old values. A join buffer does not

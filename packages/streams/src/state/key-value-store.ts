@@ -36,7 +36,7 @@ export interface KeyValueStore<K, E> extends ReadOnlyKeyValueStore<K, E>, StateS
   delete(key: K): E | null
 }
 
-/** A key-value store that serializes its keys and entries into rows. */
+/** A key-value store that serializes its keys and entries to bytes. */
 export class SerdeKeyValueStore<K, E> extends SerdeStore<K, K, E> implements KeyValueStore<K, E> {
   protected override readonly kind = 'keyValue'
 

@@ -22,7 +22,10 @@ export interface StoreChange<Place, E> {
   readonly oldEntry: E | null
 }
 
-/** The base class of stores that serialize entries into rows. `Place` is the lookup key: a plain or a windowed key. */
+/**
+ * The base class of stores that serialize their entries to bytes. `Place` is the type of the lookup key: a plain or a
+ * windowed key.
+ */
 export abstract class SerdeStore<K, Place, E> implements StateStore {
   readonly name: string
   readonly isPersistent: boolean
@@ -103,7 +106,7 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
       timings: timed[kind],
       scope: `${this.isPersistent ? 'rocksdb' : 'in-memory'}${kind === 'keyValue' ? '' : `-${kind}`}`,
       calls: calls[kind],
-      // Counting the rows of a table on disk would slow down its later writes.
+      // Counting the entries of a store on disk would slow down its later writes.
       gauges: this.isPersistent || kind !== 'keyValue' ? {} : { 'num-keys': this.rows.flushedSize },
       cache: this.isCached ? { readCount: counts.get, hitCount: counts.cacheHit } : undefined,
     }
@@ -114,7 +117,8 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
   protected abstract placeOf(rowKey: RowKey): Place
 
   /**
-   * Iterates over the rows of a window or session store in a key range. Both bounds are inclusive, and null is open.
+   * Iterates over the serialized entries of a window or session store in a key range. Both bounds are inclusive, and
+   * null is open.
    */
   protected *rowsOfKeys(
     keys: readonly [K | null, K | null],
@@ -122,8 +126,9 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
     range: RowRange,
   ): Iterable<readonly [RowKey, Uint8Array]> {
     const [first, last] = keys.map((key) => (key === null ? undefined : this.rowKeyOf(key)))
-    // A row key is the key followed by a timestamp, which starts with a zero byte. So the rows of a prefix of `last`
-    // can sort after `last` only if `last` continues with a zero byte. The scan's upper bound allows for that.
+    // A stored key is the record key followed by a timestamp, whose first byte is zero. If `last` contains a zero byte,
+    // the entries of a shorter key that equals the part before that byte can sort after `last`. The scan's upper bound
+    // is chosen to include them.
     const to = last === undefined ? undefined : `${last.split('\0', 1)[0]}\x01`
     for (const row of this.rows.rows.range({ ...range, from: first, to })) {
       const key = keyOfRow(row[0])
@@ -150,10 +155,10 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
   }
 }
 
-// An ASCII string equals its UTF-8 bytes, so it is already a valid row key.
+// An ASCII string equals its UTF-8 bytes, so it is already a valid `RowKey`.
 const ascii = /^[\0-\x7f]*$/
 
-/** Serializes a key to a row key. */
+/** Serializes a key to a `RowKey`, a string with one character per byte. */
 export function rowKeyOf<K>(serde: Serde<K>, key: K, topic: string): RowKey {
   if (key === null || key === undefined)
     throw new StreamsError('state', `${topic}: a store has no entry for a null key`)

@@ -51,7 +51,7 @@ export interface SessionStore<K, E> extends ReadOnlySessionStore<K, E>, StateSto
 }
 
 export interface SessionStoreParts<K, E> extends SerdeStoreParts<K, E> {
-  /** The underlying rows, for access by time. */
+  /** The store's serialized entries, for access by time. */
   readonly times: ExpiringRows
 }
 
@@ -153,7 +153,8 @@ export class SerdeSessionStore<K, E> extends SerdeStore<K, Windowed<K>, E> imple
       fromMs: earliestEndMs,
     }
     for (const [found, row] of this.rows.rows.range(range)) {
-      // Skip the rows of other keys: rows of a longer key that starts with this key can sort between this key's rows.
+      // Skip the entries of other keys. If a longer key starts with this key, its entries can sort between this key's
+      // entries.
       if (found.length !== range.from.length || sessionStartOf(found) > latestStartMs) continue
       yield [this.placeOf(found), this.entryOf(row)]
     }

@@ -23,7 +23,7 @@ export interface QueryableSpec {
 export interface StoreHost {
   /** The total size of the task's record caches. 0 disables caching. */
   readonly cacheMaxBytes: number
-  /** Opens a table on disk. Its name is that of the store, or `STORE/PART`. */
+  /** Opens a `RowTable` on disk. Its name is that of the store, or `STORE/PART`. */
   persistentRows(table: string): RowTable
 }
 

@@ -3,7 +3,10 @@ import { type RecordHeader, sizeOfVarint, writeVarint } from '@ottla/protocol/re
 
 const NONE = Uint8Array.of(0)
 
-/** Encodes headers as a row prefix: total size, count, then names and values. All sizes are zigzag varints. */
+/**
+ * Encodes headers for the start of a stored value: total size, count, then names and values. All sizes are zigzag
+ * varints.
+ */
 export function writeStoredHeaders(headers: readonly RecordHeader[]): Uint8Array {
   if (headers.length === 0) return NONE
   const names = headers.map(({ key }) => Buffer.from(key))
@@ -27,7 +30,7 @@ export function writeStoredHeaders(headers: readonly RecordHeader[]): Uint8Array
   return bytes
 }
 
-/** Decodes the headers at the start of a row, and returns their size in bytes. */
+/** Decodes the headers at the start of a stored value, and returns their size in bytes. */
 export function readStoredHeaders(row: Uint8Array): { headers: RecordHeader[]; size: number } {
   if (row[0] === 0) return { headers: [], size: 1 }
   const reader = new Reader(row)

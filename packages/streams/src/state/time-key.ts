@@ -17,7 +17,7 @@ export function timeAt(key: RowKey, position: number): number {
   return int32At(key, position) * 2 ** 32 + int32At(key, position + 4)
 }
 
-/** Builds the row key of a window: key, window start, and a sequence number that separates duplicates. */
+/** Builds the stored key of a window: key, window start, and a sequence number that separates duplicates. */
 export function windowRowKey(key: RowKey, startMs: number, sequence = 0): RowKey {
   return key + timeBytes(startMs) + int32Bytes(sequence)
 }
@@ -26,7 +26,7 @@ export function windowStartOf(row: RowKey): number {
   return timeAt(row, row.length - TIME_SIZE - SEQUENCE_SIZE)
 }
 
-/** Returns the sequence number at the end of a row key. */
+/** Returns the sequence number at the end of a window's stored key. */
 export function sequenceOf(row: Uint8Array): number {
   return readInt32(row, row.length - SEQUENCE_SIZE)
 }
@@ -41,7 +41,7 @@ export function keyOfWindowRow(row: RowKey): RowKey {
   return row.slice(0, -TIME_SIZE - SEQUENCE_SIZE)
 }
 
-/** Builds the row key of a session: key, end, start. Topics use the same layout. */
+/** Builds the stored key of a session: key, end, start. Topics use the same layout. */
 export function sessionRowKey(key: RowKey, startMs: number, endMs: number): RowKey {
   return key + timeBytes(endMs) + timeBytes(startMs)
 }

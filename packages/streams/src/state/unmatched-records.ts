@@ -121,18 +121,23 @@ export class UnmatchedRecords<K> implements StateStore {
     return whenReady(prepareSerdes(this.#topic, key, left), () => right?.prepare && this.#prepareRight(right))
   }
 
-  /** Prepares the right serde under its own subject, because the two sides may have incompatible schemas. */
+  /**
+   * Loads the schema of the join's right-side value serde under a separate schema registry subject, because the two
+   * sides may have incompatible schemas.
+   */
   async #prepareRight(right: Serde<unknown>): Promise<void> {
     this.#rightTopic = `${this.#topic}-right`
     try {
       await right.prepare!(this.#contextOf(false))
     } catch (error) {
-      // A serde that registers nothing may still find its schema under the subject of the changelog.
+      // A serde that does not register schemas may still find its schema under the schema registry subject of the
+      // changelog.
       if (!isMissingSubject(error)) throw error
       this.#rightTopic = this.#topic
       await right.prepare!(this.#contextOf(false))
     }
-    // Java instances register both sides under the changelog's subject. Reading the rows once loads those schemas.
+    // Java instances register the schemas of both join sides under the changelog's subject. Deserializing the stored
+    // right-side values once loads those schemas.
     for (const [rowKey, row] of this.#rows.rows.range({})) {
       if (rowKey.charCodeAt(TIME_SIZE) === LEFT) continue
       for (const entry of this.#entries(row)) await right.deserialize(entry.subarray(1), this.#contextOf(false), [])

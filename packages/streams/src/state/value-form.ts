@@ -17,25 +17,27 @@ export interface ValueTimestampHeaders<V> extends ValueAndTimestamp<V> {
   readonly headers: readonly RecordHeader[]
 }
 
-/** Converts between a store's entries, its rows and its changelog records. */
+/**
+ * Converts between the three forms of a store entry: the deserialized entry, the stored bytes and the changelog record.
+ */
 export interface ValueForm<E> {
   /**
-   * The name of the format. It is part of the table name on disk, so a store that changes format is restored from its
-   * changelog.
+   * The name of the value format. It is part of the name under which the store is saved on disk, so a store that
+   * changes format is restored from its changelog.
    */
   readonly name: 'plain' | 'timestamped' | 'headers'
   readonly serde: Serde<unknown>
   toRow(entry: E, topic: string): Uint8Array | null
   fromRow(row: Uint8Array, topic: string): E
   toLogged(row: Uint8Array | null, record: RecordContext): LoggedForm
-  /** Converts a changelog record to a row. */
+  /** Converts a changelog record to the bytes that the store keeps. */
   fromLogged(value: Uint8Array, timestamp: number, headers: RecordHeader[]): Uint8Array
 }
 
 const NO_HEADERS: RecordHeader[] = []
 const TIMESTAMP_SIZE = 8
 
-/** The row format that stores only the value. */
+/** The storage format that keeps only the value. */
 export function plainForm<V>(serde: Serde<V>): ValueForm<V> {
   return {
     name: 'plain',
@@ -47,7 +49,10 @@ export function plainForm<V>(serde: Serde<V>): ValueForm<V> {
   }
 }
 
-/** The row format that stores the timestamp and the value. In the changelog, the timestamp is the record's. */
+/**
+ * The storage format that keeps the timestamp and the value. In the changelog, the timestamp is that of the changelog
+ * record.
+ */
 export function timestampedForm<V>(serde: Serde<V>): ValueForm<ValueAndTimestamp<V>> {
   return {
     name: 'timestamped',
@@ -69,8 +74,8 @@ export function timestampedForm<V>(serde: Serde<V>): ValueForm<ValueAndTimestamp
 }
 
 /**
- * The row format that stores headers, timestamp and value. In the changelog, the headers and timestamp are those of the
- * changelog record.
+ * The storage format that keeps headers, timestamp and value. In the changelog, the headers and timestamp are those of
+ * the changelog record.
  */
 export function headersForm<V>(serde: Serde<V>): ValueForm<ValueTimestampHeaders<V>> {
   return {

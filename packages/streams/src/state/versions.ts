@@ -17,12 +17,13 @@ export interface Version {
  */
 export type VersionPlace = 'newest' | 'tooOld' | { readonly validTo: number }
 
-/** A row starts with the timestamp and a byte that says whether a value follows. */
+/** A stored version starts with the timestamp and a byte that says whether a value follows. */
 const HEADER_SIZE = TIME_SIZE + 1
 
 /**
- * The versions of all keys in a versioned store. The latest version of a key has its own row. Older versions are keyed
- * and expired by their end time, so the cost of a write does not depend on the length of the history.
+ * The versions of all keys in a versioned store. The latest version of a key is stored separately from its older
+ * versions. Older versions are keyed and expired by their end time, so the cost of a write does not depend on the
+ * length of the history.
  */
 export class Versions {
   readonly #newest: RowTable

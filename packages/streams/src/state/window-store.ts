@@ -43,7 +43,7 @@ export interface WindowStore<K, E> extends ReadOnlyWindowStore<K, E>, StateStore
 }
 
 export interface WindowStoreParts<K, E> extends SerdeStoreParts<K, E> {
-  /** The underlying rows, for access by time. */
+  /** The store's serialized entries, for access by time. */
   readonly times: ExpiringRows
   readonly windowMs: number
   /** Whether the store keeps several entries for one key and timestamp. */
@@ -140,8 +140,8 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
   }
 
   /**
-   * Builds a row key, reusing the last one: an aggregate writes the window that it has just read, so this saves
-   * building and hashing the string.
+   * Builds the stored key of a window, or reuses the previous one if it is the same. An aggregate writes the window
+   * that it has just read, so this saves building and hashing the string.
    */
   #rowKeyAt(key: RowKey, startMs: number): RowKey {
     const last = this.#last
@@ -164,7 +164,8 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     }
     const size = range.from.length
     for (const [rowKey, row] of this.rows.rows.range(range)) {
-      // Skip the rows of other keys: rows of a longer key that starts with this key can sort between this key's rows.
+      // Skip the entries of other keys. If a longer key starts with this key, its entries can sort between this key's
+      // entries.
       if (rowKey.length === size) yield [windowStartOf(rowKey), this.entryOf(row)]
     }
   }

@@ -113,7 +113,8 @@ function expiring<K, V, E>(
       name,
       rows: times,
       isLogged: changelog !== undefined,
-      // As in Kafka, duplicates disable the cache: each has its own row key, so there is nothing to merge.
+      // As in Kafka, a store that keeps duplicates has no record cache: each duplicate has its own stored key, so the
+      // cache would have nothing to merge.
       isCached: isCached && !hasDuplicates && host.cacheMaxBytes > 0,
       toLogged: form.toLogged,
       // As in Kafka, a deletion advances the store's stream time, except in persistent stores that keep duplicates.

@@ -57,8 +57,8 @@ function describeNode({ node, parents, children }: DescribedNode, topology: Topo
 
 /**
  * Links the nodes to their parents and children as Java does, because that determines the order of the names after
- * `-->` and `<--` in the description. Nodes are visited in hash map order, and each is inserted by the subtree sizes
- * known so far.
+ * `-->` and `<--` in the topology description. Nodes are visited in the order of Java's `HashMap`. Each is inserted
+ * into sorted sets of parents and children, which are ordered by the subtree sizes known at that moment.
  */
 function connectedNodes({ nodes }: Subtopology): DescribedNode[] {
   const byName = new Map<string, DescribedNode>()

@@ -2,10 +2,11 @@ import type { RowKey, RowRange, Rows, RowTable } from './rows.ts'
 
 export interface ExpiringRowsOptions {
   readonly retentionMs: number
-  /** Extracts the timestamp by which a row expires from its key. */
+  /** Returns the timestamp in a serialized key that determines when its entry expires. */
   readonly timeOf: (key: RowKey) => number
   /**
-   * Opens a table for the rows of one time segment, or for the store's `marks` (numbers that it needs after a restart).
+   * Opens the `RowTable` that holds the entries of one time segment, or the one that holds the store's `marks` (numbers
+   * that it needs after a restart).
    */
   readonly open: (part: string) => RowTable
 }
@@ -13,7 +14,10 @@ export interface ExpiringRowsOptions {
 /** The minimum segment length, so that a short retention does not create many segments. */
 const SEGMENT_MS_MIN = 60_000
 
-/** Rows that expire by time, stored in time segments. Expired rows are hidden even before their segment is dropped. */
+/**
+ * Binary key-value entries that expire by time, stored in time segments. Expired entries are hidden even before their
+ * segment is dropped.
+ */
 export class ExpiringRows implements Rows {
   readonly marks: Record<string, number>
   readonly #options: ExpiringRowsOptions
@@ -67,8 +71,8 @@ export class ExpiringRows implements Rows {
   stage(key: RowKey, value: Uint8Array): void {
     const time = this.#options.timeOf(key)
     const segment = this.#segmentOf(time)
-    // An expired row is stored while its segment exists, because a session that expires immediately still has a final
-    // result to emit.
+    // An entry that has already expired is still stored if its time segment exists, because a session that expires
+    // immediately still has a final result to emit.
     if (this.#hasExpired((segment + 1) * this.#segmentMs - 1)) return
     let rows = this.#segments.get(segment)
     if (rows === undefined) {
@@ -95,7 +99,7 @@ export class ExpiringRows implements Rows {
     }
   }
 
-  /** Returns the rows in a time range, earliest first, including expired rows whose segment still exists. */
+  /** Returns the entries in a time range, earliest first, including expired entries whose time segment still exists. */
   byTime(fromMs: number, toMs: number): (readonly [RowKey, Uint8Array])[] {
     const { timeOf } = this.#options
     const found: (readonly [RowKey, Uint8Array])[] = []
@@ -116,7 +120,7 @@ export class ExpiringRows implements Rows {
   /** Whether a segment expires when the stream time moves from `fromMs` to `toMs`. */
   expiresSegment(fromMs: number, toMs: number): boolean {
     const firstKept = (time: number) => this.#segmentOf(time - this.#options.retentionMs + 1)
-    // Add 1 because a sliding window starts a millisecond after its record.
+    // Add 1 to `toMs`, because a record also creates a sliding window that starts one millisecond after its timestamp.
     return toMs > fromMs && firstKept(toMs + 1) > firstKept(fromMs)
   }
 
@@ -126,8 +130,8 @@ export class ExpiringRows implements Rows {
   }
 
   /**
-   * Opens a segment's table. Its name includes the retention, so a changed retention gets new tables that are restored
-   * from the changelog.
+   * Opens the `RowTable` of a time segment. Its name includes the retention, so after a change of the retention the
+   * segments start empty and are restored from the changelog.
    */
   #open(part: number | 'marks'): RowTable {
     return this.#options.open(`${this.#options.retentionMs}/${part}`)

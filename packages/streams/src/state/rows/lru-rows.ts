@@ -25,7 +25,10 @@ class Use {
   }
 }
 
-/** Rows in memory that evict the least recently read or written key. A range scan does not count as a use. */
+/**
+ * An in-memory map of binary keys and values that evicts the least recently read or written key. A range scan does not
+ * count as a read.
+ */
 export class LruRows implements Rows {
   onEvict: ((key: RowKey) => void) | undefined
   readonly #rows = new MemoryRows()

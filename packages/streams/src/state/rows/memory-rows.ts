@@ -2,7 +2,7 @@ import type { RowKey, RowRange, RowTable } from './rows.ts'
 import { SortedKeys } from './sorted-keys.ts'
 import { ValueArena } from './value-arena.ts'
 
-/** Marks a deleted row in a write buffer, where it hides older values on disk. Compared by identity. */
+/** Marks a deleted key in a write buffer, where it hides older values on disk. Compared by identity. */
 export const TOMBSTONE: Uint8Array = new Uint8Array(0)
 const TOMBSTONE_ADDRESS = -1
 
@@ -11,7 +11,10 @@ const KEY_OVERHEAD_BYTES = 64
 /** The amount of overwritten data that is always tolerated, so that small stores rarely compact. */
 const GARBAGE_BYTES_MIN = 256 * 1024
 
-/** Rows in memory. A sorted index is built only on the first range scan, because most stores are never scanned. */
+/**
+ * An in-memory map of binary keys and values. A sorted index is built only on the first range scan, because most stores
+ * are never scanned.
+ */
 export class MemoryRows implements RowTable {
   readonly marks: Record<string, number> = {}
   readonly #addresses = new Map<RowKey, number>()
@@ -37,7 +40,7 @@ export class MemoryRows implements RowTable {
     return address === undefined ? undefined : this.#valueAt(address)
   }
 
-  /** Lists all rows in no particular order. The result is valid until the next write. */
+  /** Lists all entries in no particular order. The result is valid until the next write. */
   list(): { readonly keys: readonly RowKey[]; valueAt(index: number): Uint8Array } {
     const addresses = [...this.#addresses.values()]
     return { keys: [...this.#addresses.keys()], valueAt: (index) => this.#valueAt(addresses[index]!) }

@@ -11,7 +11,7 @@ export interface CachedChange {
   record: RecordContext
   bytes: number
   order: number
-  /** True if the new value has already been copied to the underlying rows. */
+  /** True if the new value has already been copied from the cache to the underlying `Rows`. */
   isStaged: boolean
 }
 
@@ -30,8 +30,8 @@ export class RowCache {
   #unstaged: CachedChange[] = []
   #putCount = 0
   /**
-   * The key of the last cache miss. The row that was read for it is remembered, because an aggregate writes the key
-   * that it has just read.
+   * The key of the last cache miss. Its stored value is kept in `#missedRow`, which saves a second lookup when an
+   * aggregate writes the key that it has just read.
    */
   #missedKey: RowKey | undefined
   #missedRow: Uint8Array | undefined
@@ -57,7 +57,7 @@ export class RowCache {
     return this.#changes.has(key)
   }
 
-  /** Returns the row as of the last flush. */
+  /** Returns a key's stored value as of the last flush. */
   getFlushed(key: RowKey): Uint8Array | undefined {
     const change = this.#changes.get(key)
     return change === undefined ? this.#rows.get(key) : this.rowAt(change.oldAddress)
@@ -86,7 +86,7 @@ export class RowCache {
     return address === NO_ROW ? undefined : this.#arena.view(address)
   }
 
-  /** Copies the changes into the rows, so that a range scan sees them. */
+  /** Copies the cached changes into the underlying `Rows`, so that a range scan sees them. */
   stage(): void {
     if (this.#unstaged.length === 0) return
     for (const change of this.#unstaged) {

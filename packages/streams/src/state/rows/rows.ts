@@ -12,7 +12,10 @@ export interface Rows {
   get(key: RowKey): Uint8Array | undefined
   /** Stores a copy of the value. */
   set(key: RowKey, value: Uint8Array): void
-  /** Like `set`, for a cached change that will be `set` again at the flush. It does not expire other rows. */
+  /**
+   * Like `set`, for a change that is still in the record cache and will be written with `set` when the cache is
+   * flushed. Unlike `set`, it never causes other entries to expire.
+   */
   stage?(key: RowKey, value: Uint8Array): void
   delete(key: RowKey): void
   /** Iterates over a key range. `from` is inclusive, `to` is exclusive, and an omitted bound is open. */
@@ -20,9 +23,11 @@ export interface Rows {
   close(): void
 }
 
-/** Rows that are saved and deleted as a unit. */
+/** A sorted map of binary keys and values that is saved and deleted as a unit. */
 export interface RowTable extends Rows {
-  /** Numbers that a store needs again after a restart, such as its stream time. They are saved with the rows. */
+  /**
+   * Numbers that a store needs again after a restart, such as its stream time. They are saved with the store's entries.
+   */
   readonly marks: Record<string, number>
   /** Deletes the table. It must not be used afterwards. */
   drop(): void
@@ -32,7 +37,7 @@ export interface RowRange {
   readonly from?: RowKey | undefined
   readonly to?: RowKey | undefined
   readonly isReverse?: boolean | undefined
-  /** `fromMs` and `toMs` limit the result to an inclusive time range, for rows that have a timestamp. */
+  /** `fromMs` and `toMs` limit the result to an inclusive time range, for entries that have a timestamp. */
   readonly fromMs?: number | undefined
   readonly toMs?: number | undefined
 }

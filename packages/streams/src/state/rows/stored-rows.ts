@@ -8,7 +8,7 @@ import { fromRowKey, type RowKey, type Rows } from './rows.ts'
 /** Reading the clock costs as much as a cached read, so only one call in this many is timed. */
 const TIMED_EVERY = 64
 
-/** The value, timestamp and headers of the changelog record for a row. */
+/** The value, timestamp and headers of the changelog record for a store entry. */
 export interface LoggedForm {
   readonly value: Uint8Array | null
   readonly timestamp: number | undefined
@@ -21,7 +21,7 @@ export interface StoredRowsOptions {
   readonly isLogged: boolean
   /** Whether changes are cached until the next commit, which emits only the last one of each key. */
   readonly isCached: boolean
-  /** Called when a deletion is applied to the underlying rows. */
+  /** Called when a deletion is applied to the underlying `Rows`. */
   readonly onDelete?: ((key: RowKey) => void) | undefined
   toLogged(row: Uint8Array | null, record: RecordContext): LoggedForm
 }
@@ -35,7 +35,9 @@ export interface RowChange {
 
 const noTiming = (): Timing => ({ count: 0, sumMs: 0 })
 
-/** The rows of a store with their changelog and optional record cache. Reads always see the latest write. */
+/**
+ * The serialized entries of a store, with their changelog and optional record cache. Reads always see the latest write.
+ */
 export class StoredRows {
   readonly isCached: boolean
   /** Callbacks that are called for each change when it is written to the changelog. */
@@ -59,19 +61,19 @@ export class StoredRows {
     this.isCached = options.isCached
   }
 
-  /** The rows including the cached changes, for scans. */
+  /** The store's serialized entries including the cached changes, for scans. */
   get rows(): Rows {
     this.counts.scan++
     this.stage()
     return this.#rows
   }
 
-  /** The row count, excluding unflushed changes. */
+  /** The number of entries, excluding unflushed changes. */
   get flushedSize(): number {
     return this.#rows.size
   }
 
-  /** Makes the cached changes visible in the rows. */
+  /** Copies the cached changes into the underlying `Rows`, so that scans see them. */
   stage(): void {
     this.#cache.stage()
   }
@@ -128,13 +130,14 @@ export class StoredRows {
     const changes = cache.changes()
     this.#cache = new RowCache(this.#rows, this.counts)
     context.cacheRoom.usedBytes -= cache.bytes
-    // All rows are written first, because a downstream step may read any key while it processes one change.
+    // Write all cached changes to the store before forwarding any, because a downstream processor may read any key
+    // while it processes one change.
     for (const { key, newAddress } of changes) this.#write(key, cache.rowAt(newAddress) ?? null)
     const lastKey = changes.at(-1)!.key
     return inOrder(changes, ({ key, newAddress, oldAddress, record }) => {
       const newRow = cache.rowAt(newAddress)
       const oldRow = cache.rowAt(oldAddress)
-      // A row that was created and deleted between two flushes was never visible downstream.
+      // A key that was created and deleted between two cache flushes was never visible downstream.
       if (this.#onChange !== undefined && newRow === undefined && oldRow === undefined) return
       // A write from `init` or from a test belongs to no record, and so has no timestamp.
       return context.runFor(record.timestamp < 0 ? { ...record, timestamp: 0 } : record, () => {
