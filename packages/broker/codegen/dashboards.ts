@@ -1,6 +1,6 @@
 import { checked } from './query-check.ts'
 
-/** A title, a Grafana unit, and a query whose `by (...)` labels form the legend. */
+/** One dashboard panel: a title, a Grafana unit, and a PromQL query. The query's `by (...)` labels form the legend. */
 type Panel = readonly [title: string, unit: string, query: string]
 
 interface Dashboard {

@@ -29,7 +29,7 @@ const SUBJECTS: Readonly<Record<keyof typeof brokerMetrics, string>> = {
 
 type Table = Readonly<Record<string, MetricDefinition>>
 
-/** The metric tables under each heading. */
+/** The metric definitions to list under each heading of `docs/reference/metrics.md`. */
 const SECTIONS: Readonly<Record<string, readonly Table[]>> = {
   Topics: [topicMetrics],
   Partitions: [partitionMetrics, replicaTotalMetrics, waitMetrics],

@@ -203,8 +203,9 @@ export class Broker {
 /** The maximum memory that is kept for reuse by large requests and reads. */
 const POOL_BYTES_MAX = 32 * 1024 * 1024
 /**
- * The smallest buffer size that the pool serves, just below a producer's default batch size of 16 KB. Batches stay
- * cached for readers and so live long. Without pooling, only a full garbage collection would free them.
+ * The smallest buffer size that the buffer pool serves, just below a producer's default batch size of 16 KB. Produced
+ * batches are long-lived, because they stay cached for readers. Without pooling, only a full garbage collection would
+ * free them.
  */
 const POOL_PIECE_BYTES_MIN = 12 * 1024
 const POOL_TRIM_INTERVAL_MS = 10_000

@@ -46,8 +46,8 @@ export class Access {
   }
 
   /**
-   * The controller. Its methods accept only request entries that `partitionByAuthorization` or `settings` has
-   * authorized.
+   * The controller, typed so that its methods accept only authorized request entries. A handler gets such entries from
+   * `partitionByAuthorization` or `settings`.
    */
   get controller(): AuthorizedController {
     return this.#broker.controller

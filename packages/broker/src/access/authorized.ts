@@ -56,7 +56,10 @@ type WithAuthorizedEntries<Request, List extends keyof Request> = Omit<Request, 
   [Name in List]: Request[Name] extends (infer Entry)[] ? Authorized<Entry>[] : never
 }
 
-/** Splits request entries into the authorized ones and those for which the callback returns an error. */
+/**
+ * Splits the entries of a request into authorized and denied entries. An entry is denied if `refusalOf` returns an
+ * error for it.
+ */
 export function partitionByAuthorization<Entry>(
   entries: readonly Entry[],
   refusalOf: (entry: Entry) => ErrorName | undefined,

@@ -23,9 +23,9 @@ export class GroupAccess {
   }
 
   /**
-   * Runs one coordinator operation on those of the given groups that the caller is authorized for (see
-   * `CoordinatorHost.runForEach`). `failed` builds the response for a group that is unauthorized or whose operation
-   * failed.
+   * Runs a coordinator operation on the given groups, skipping any that the caller is not authorized for (see
+   * `CoordinatorHost.runForEach`). The `failed` callback builds the response for a group that was skipped or whose
+   * operation failed.
    */
   async each<Response>(
     operation: AclOperation,

@@ -59,8 +59,8 @@ export class AuditLog implements DecisionLog, RequestAudit {
   }
 
   /**
-   * Returns the component that writes the audit topic, for the node to start and stop. It must stop while the broker
-   * still leads its partitions.
+   * Returns the component that writes the audit topic, for the node to start and stop. The component must be stopped
+   * before the broker gives up partition leadership.
    */
   topicParts(partsOf: () => AuditTopicParts): Part[] {
     const queue = this.#queues.get('topic')

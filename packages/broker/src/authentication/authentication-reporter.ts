@@ -37,7 +37,7 @@ export class AuthenticationReporter {
     try {
       this.#hooks.onAuthentication?.(event)
     } catch (error) {
-      // Any peer can trigger the hook, so its failure must not end the process.
+      // Any client can trigger the `onAuthentication` hook, so an error in the hook must not end the process.
       this.#logger.error({ listener, error }, 'the onAuthentication hook failed')
     }
   }

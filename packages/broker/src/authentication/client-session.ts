@@ -27,7 +27,7 @@ export interface SessionListener {
 const NEVER = Number.POSITIVE_INFINITY
 /** As in Kafka, a connection may re-authenticate once a second. */
 const RENEWAL_INTERVAL_MS = 1_000
-/** Text from an unauthenticated peer is truncated before it is logged. */
+/** The maximum logged length of a string that an unauthenticated client sent. */
 const REPORTED_LENGTH_MAX = 400
 
 /** The identity of one connection over time: TLS handshake, SASL login, expiry and re-authentication (KIP-368). */
@@ -99,8 +99,8 @@ export class ClientSession implements Authenticator, LoginOwner {
     }
     if (this.#login?.rejection !== undefined) this.fail(this.#login.rejection)
     this.#endLogin('closed')
-    // During the failure delay the connection keeps its slot, so that a password guesser cannot skip the delay by
-    // disconnecting.
+    // While the failed authentication delay runs, the closed connection still counts as an unauthenticated connection.
+    // Otherwise a password guesser could skip the delay by disconnecting.
     if (!this.#isDelaying) this.#listener.pending.remove(this.#connection)
   }
 

@@ -17,7 +17,7 @@ export interface CertificateSetup {
   readonly protocol: SecurityProtocol
   readonly isListening: boolean
   readonly platform: Platform
-  /** The certificates that the new ones replace. */
+  /** The listener's previous certificates, if this load replaces them. */
   readonly previous: ListenerCertificates | undefined
 }
 

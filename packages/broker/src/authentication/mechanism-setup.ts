@@ -16,7 +16,7 @@ export interface MechanismSetup {
 }
 
 export interface Acceptors {
-  /** Starts one login. */
+  /** Creates the server side of one SASL login. */
   accept(node: NodeServices): SaslAcceptor
   /** Starts background work that is due. Called every second. */
   maintain?(): void

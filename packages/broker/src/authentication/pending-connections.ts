@@ -1,6 +1,9 @@
 import type { AuthenticatingConnection } from '../server/authenticator.ts'
 
-/** Unauthenticated peers get a small share of the memory for requests, so that they cannot stall authenticated clients. */
+/**
+ * Unauthenticated connections get only a small share of the request memory, so that they cannot stall authenticated
+ * clients.
+ */
 const MEMORY_SHARE = 1 / 16
 const HELD_BYTES_MAX = 8 * 1024 * 1024
 

@@ -90,13 +90,19 @@ export class CoordinatorHost<State extends Shard> {
     this.#led.clear()
   }
 
-  /** Returns the partition that owns a key, or `undefined` until the internal topic exists. */
+  /**
+   * Returns the internal topic partition that stores a coordinator key, such as a group id. Returns `undefined` until
+   * the topic exists.
+   */
   partitionOf(key: string, image: MetadataImage = this.#options.image()): number | undefined {
     const topic = image.topicsByName.get(this.#options.topic)
     return topic === undefined ? undefined : coordinatorPartition(key, topic.partitions.length)
   }
 
-  /** Returns the runtime that owns a key. Throws a `KafkaError` if this broker is not the key's coordinator. */
+  /**
+   * Returns the `PartitionRuntime` for a coordinator key, such as a group id. Throws a `KafkaError` if this broker is
+   * not the key's coordinator.
+   */
   runtimeOf(key: string): PartitionRuntime<State> {
     const partition = this.partitionOf(key)
     // The internal topic does not exist yet, so no broker is the coordinator.
@@ -125,8 +131,8 @@ export class CoordinatorHost<State extends Shard> {
   }
 
   /**
-   * Runs the operation once for each partition that owns some of the keys. Returns the responses in key order. If a
-   * partition fails, `failed` builds the response for each of its keys.
+   * Groups the coordinator keys by internal topic partition, and runs the operation once per partition. Returns the
+   * responses in key order. If a partition fails, `failed` builds the response for each of its keys.
    */
   async runForEach<Response>(
     keys: readonly string[],

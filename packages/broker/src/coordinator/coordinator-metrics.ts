@@ -166,7 +166,7 @@ const TRANSACTION_STATES = [
 ] as const
 const PARTITION_STATES = ['loading', 'active', 'failed'] as const
 
-/** How long the gauges reuse the counts from one scan of the coordinators' state before it is scanned again. */
+/** How long the coordinator gauges cache their counts before they scan the coordinators' state again. */
 const TALLY_MS = 1_000
 
 export type CoordinatorName = 'group' | 'transaction' | 'share'

@@ -24,7 +24,10 @@ export interface CoordinatorLocation {
 /** How long the controller may take to create a topic that a request needs. */
 const CREATE_TIMEOUT_MS = 30_000
 const CREATE_VERSION = 7
-/** Limits repeated failure logs, because clients retry FindCoordinator several times a second. */
+/**
+ * The minimum interval between log messages about a failure to create an internal topic. Clients retry FindCoordinator
+ * several times a second.
+ */
 const LOG_INTERVAL_MS = 60_000
 
 const replicationSettings: Readonly<Record<CoordinatorTopic, string>> = {
@@ -64,7 +67,8 @@ export class InternalTopics {
   }
 
   /**
-   * Returns the partition that owns a key, and its leader. Rejects with a `KafkaError` if the topic cannot be created.
+   * Returns the internal topic partition that stores a coordinator key, such as a group id, and that partition's
+   * leader. Rejects with a `KafkaError` if the topic cannot be created.
    */
   async placeOf(topic: CoordinatorTopic, key: string): Promise<CoordinatorLocation> {
     const image = await this.#ensure(topic).catch((error: unknown) => {

@@ -125,7 +125,7 @@ export class ReplicaLog implements CoordinatorLog {
 const EARLIEST = -2
 const LATEST = -1
 /**
- * The owner id of a coordinator's own fetches. No connection has this id, so `endWaits`, which ends the waiting fetches
- * of a connection, never cancels them.
+ * The connection id that a coordinator uses for its own fetches. No real connection has this id, so `endWaits` never
+ * cancels these fetches when it ends those of a connection.
  */
 const NOBODY = -1

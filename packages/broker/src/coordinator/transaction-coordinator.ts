@@ -39,8 +39,8 @@ export interface TransactionAdmission {
 const ADDING_VERSION = 2
 
 /**
- * The transaction operations that take several steps, each of which runs on the coordinator state that owns the
- * transactional id.
+ * Runs transaction operations that take several steps. Each step runs on the `TransactionShard` that holds the state of
+ * the transactional id.
  */
 export class TransactionCoordinator implements TransactionAdmission {
   readonly markers: TransactionMarkers

@@ -7,8 +7,9 @@ import type { TransactionMarkers } from './transaction-markers.ts'
 /** The backoff before a failed marker write is retried. */
 const RETRY_MS = 100
 /**
- * How long after a fenced marker this coordinator expects to learn that it has been replaced. A coordinator that was
- * replaced during a network partition finds out within this time, once it can reach other brokers again.
+ * How long this coordinator waits to learn that it has been replaced, after a partition rejected its transaction marker
+ * as fenced. A coordinator that was replaced during a network partition finds out within this time, once it can reach
+ * other brokers again.
  */
 const REPLACED_WITHIN_MS = 60_000
 
@@ -18,13 +19,13 @@ export interface TransactionMarkerSenderOptions {
   readonly markers: Pick<TransactionMarkers, 'write'>
   readonly image: () => MetadataImage
   readonly coordinatorEpoch: number
-  /** Tells the shard that all markers are written. */
+  /** Tells the transaction coordinator that all markers of a transaction have been written. */
   readonly complete: (end: DecidedEnd) => Promise<void>
 }
 
 /**
- * Sends the transaction markers of one shard during one coordinator epoch, and retries until every partition has its
- * marker.
+ * Sends the transaction markers for one partition of `__transaction_state` during one coordinator epoch. Retries until
+ * every partition in the transaction has its marker.
  */
 export class TransactionMarkerSender implements TransactionEffects {
   readonly #options: TransactionMarkerSenderOptions

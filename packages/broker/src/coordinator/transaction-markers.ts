@@ -83,7 +83,8 @@ export class TransactionMarkers {
       timeoutMs: timeoutMs(),
       origin: 'coordinator',
       raisesEpoch,
-      // Each partition needs its own batch, because the log writes its offset and leader epoch into it.
+      // Each partition needs its own marker batch, because appending a batch overwrites its base offset and leader
+      // epoch.
       partitions: partitions.map((partition) => ({
         topicId: topic.id,
         partition,

@@ -87,9 +87,9 @@ export class FollowerSession {
   }
 
   /**
-   * Notes that the follower ignored a partition's high watermark in the response. The leader sends the same high
-   * watermark again only in a new fetch session. Without it, consumers that read from this replica would not get the
-   * last records.
+   * Records that the follower ignored a partition's data in a fetch response, including the high watermark. The leader
+   * sends an unchanged high watermark again only in a new fetch session. Until the follower has that high watermark,
+   * consumers that read from this replica do not get the last records.
    */
   missed(topicId: Uuid, partition: number): void {
     this.#missed.add(partitionKey(topicId, partition))

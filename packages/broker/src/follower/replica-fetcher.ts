@@ -123,7 +123,7 @@ export class ReplicaFetcher {
 
   async #prepare(followed: FollowedPartition): Promise<void> {
     const { log } = followed
-    // Appends from this broker's time as leader may still be in flight.
+    // This broker may have been the leader until just now, and its appends as leader may still be in flight.
     await log.whenWritten()
     // Without a leader epoch, divergence cannot be detected. Truncate to the high watermark, below which both logs are
     // the same.

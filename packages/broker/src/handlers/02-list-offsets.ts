@@ -63,7 +63,7 @@ interface AskedOffset {
   readonly partitionIndex: number
   readonly maxNumOffsets: number
   readonly refusal: ErrorName | undefined
-  /** The lookup for the replica. Undefined if the partition already has an error. */
+  /** The offset lookup to run on the replica. Undefined if the partition already has an error. */
   readonly toReplica: WithAuthorizedIds<ListOffset> | undefined
 }
 

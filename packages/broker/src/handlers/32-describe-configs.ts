@@ -22,8 +22,8 @@ type Resource = DescribeConfigsRequest['resources'][number]
 type Result = DescribeConfigsResponse['results'][number]
 
 /**
- * The most elements to decode in the request's Ottla extension, which asks when each config was last changed. The
- * extension's only elements are tagged fields.
+ * The most elements to decode in Ottla's extension of DescribeConfigs, with which a client asks when each config was
+ * last changed. The extension has no arrays, so this limits only its tagged fields.
  */
 const TAGS_MAX = 100
 

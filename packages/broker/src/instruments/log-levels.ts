@@ -79,7 +79,7 @@ export class LogLevels {
   }
 }
 
-/** Returns a copy of `parts` that uses the named logger. */
+/** Returns a copy of `parts` in which `logger` is replaced by its child logger called `name`. */
 export function loggingAs<Parts extends { readonly logger: Logger }>(name: string, parts: Parts): Parts {
   return { ...parts, logger: parts.logger.child({ logger: name }) }
 }

@@ -41,7 +41,10 @@ interface Followed {
   readonly positions: Map<string, Position>
 }
 
-/** One group's committed offset in a partition. Committing a different offset creates a new position. */
+/**
+ * One group's committed offset in a partition, with the state for measuring its lag. A new `Position` is created
+ * whenever the group commits a different offset.
+ */
 interface Position {
   readonly groupId: string
   readonly offset: number
@@ -62,8 +65,8 @@ interface Position {
  */
 const READS_MAX = 100
 /**
- * `ENDS_MAX` limits the past end offsets that are kept for all partitions together. Each partition keeps at least
- * `ENDS_OF_PARTITION_MIN` of them.
+ * To estimate lag in seconds, the broker keeps a history of each partition's end offsets. `ENDS_MAX` limits the history
+ * entries of all partitions together, but each partition may keep at least `ENDS_OF_PARTITION_MIN`.
  */
 const ENDS_MAX = 100_000
 const ENDS_OF_PARTITION_MIN = 3
@@ -130,8 +133,8 @@ export class GroupLag {
   }
 
   /**
-   * Groups the tracked partitions by leader. First drops the committed offsets that the current measurement did not
-   * see, and the partitions that then have no committed offset.
+   * Groups the tracked partitions by leader. Before that, it stops tracking committed offsets that the current lag
+   * measurement did not find, and partitions that are left without any committed offset.
    */
   async #followedByLeader(): Promise<Map<number, Followed[]>> {
     const byLeader = new Map<number, Followed[]>()

@@ -25,8 +25,8 @@ export interface LagReader {
 
 const SAVE_EVERY_MS = 300_000
 /**
- * How often the lag history is saved while no value changes. The interval can be long, because a crash then loses only
- * the record that the values stayed the same.
+ * How often the lag history is saved while no lag value changes. The interval can be long, because a crash then loses
+ * only repeats of values that are already saved.
  */
 const SAVE_UNCHANGED_EVERY_MS = 3_600_000
 /**

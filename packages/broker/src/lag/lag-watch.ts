@@ -28,8 +28,9 @@ export type MeasuredLag = Pick<GroupLag, 'partitions' | 'groups' | 'unansweredCo
 const NOTHING_MEASURED: MeasuredLag = { partitions: [], groups: [], unansweredCount: 0 }
 const FILE_NAME = 'lag-history'
 /**
- * The time between lag measurements for each committed offset, when only the lag history needs them and no metrics do.
- * A broker with very many offsets thus measures less often. Measuring one offset takes about 5 µs.
+ * If only the lag history needs lag measurements, and no metrics do, the pause between measurements is this long per
+ * committed offset. A broker with very many committed offsets therefore measures less often. Measuring one offset takes
+ * about 5 µs.
  */
 const PAUSE_PER_OFFSET_MS = 1
 const PAUSE_MAX_MS = 60_000

@@ -373,7 +373,8 @@ export class BrokerRole {
     try {
       this.#registration = await unlessStopped(registering, this.#parts.options.stopSignal)
     } catch (error) {
-      // The start was aborted, but the broker's registration may still succeed later. If it does, stop it.
+      // The start was aborted, but the registration request may still succeed later. If it does, stop the
+      // registration's heartbeats.
       registering.then(
         (late) => late.stop(),
         () => undefined,

@@ -25,7 +25,10 @@ export class NodeAuthorization {
     this.authorizer = deciding && denials.watch(audit?.watch(deciding, explain) ?? deciding)
   }
 
-  /** Applies the ACLs of each published image. They count as loaded once an image passes `isCaughtUp`. */
+  /**
+   * Keeps the authorizer's ACLs up to date with each published metadata image. The ACLs count as fully loaded once
+   * `isCaughtUp` returns true for an image.
+   */
   follow(metadata: MetadataPublisher, isCaughtUp: (image: MetadataImage) => boolean): void {
     const standard = this.#standard
     if (standard === undefined) return

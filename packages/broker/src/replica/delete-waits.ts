@@ -43,7 +43,7 @@ export class DeleteWaits {
     })
   }
 
-  /** Completes the waits whose offset is at or below the low watermark. */
+  /** Completes the waiting DeleteRecords requests whose offset is at or below the low watermark. */
   settle(lowWatermark: number): void {
     const done = this.#waits.filter(({ offset }) => offset <= lowWatermark)
     if (done.length === 0) return
@@ -54,7 +54,7 @@ export class DeleteWaits {
     }
   }
 
-  /** Fails all waits. */
+  /** Fails all waiting DeleteRecords requests. */
   fail(result: DeleteRecordsResult): void {
     const waits = this.#waits
     this.#waits = []

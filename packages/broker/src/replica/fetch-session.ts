@@ -35,7 +35,10 @@ export function keyOf({ topic, topicId, partition }: TargetKey): string {
 /** A partition in a fetch session: its fetch parameters, and the offsets in the last response. */
 export class SessionPartition {
   target: FetchTarget
-  /** The last known name for the target's topic id, kept after the topic is deleted. */
+  /**
+   * The last known name of the partition's topic, which the fetch identifies by id. It is kept after the topic is
+   * deleted.
+   */
   topicName: string | undefined
   #highWatermark = NOT_ANSWERED
   #logStartOffset = NOT_ANSWERED

@@ -28,7 +28,7 @@ export class FetchWait implements PartitionWatcher {
     partitions: readonly WaitedPartition[]
     missingBytes: number
     maxWaitMs: number
-    /** The offset limit up to which the fetch reads. */
+    /** The offset that the fetch may read up to: the log end offset, the high watermark or the last stable offset. */
     limit: ReadLimit
     clock: Clock
     onEnd: () => void

@@ -22,7 +22,9 @@ export interface IsrChangesOptions {
   readonly partitions: () => Iterable<Partition>
 }
 
-/** The controller's response for one proposal. The resulting ISR arrives separately, through the metadata log. */
+/**
+ * The controller's response to one proposed ISR change. The resulting ISR arrives separately, through the metadata log.
+ */
 type Answer = { readonly errorName: ErrorName; readonly partitionEpoch: number }
 
 /**
@@ -81,7 +83,7 @@ export class IsrChanges implements InSyncReplicas {
     this.#waiting.set(partition, proposal)
     if (this.#isAsking) return
     this.#isAsking = true
-    // Wait until the end of this event loop turn, so that other proposals join the request.
+    // Wait until the end of this event loop turn, so that other ISR changes can be sent in the same request.
     this.#options.clock.afterTurn(() => void this.#askAll())
   }
 
@@ -98,7 +100,7 @@ export class IsrChanges implements InSyncReplicas {
     this.#isAsking = false
   }
 
-  /** Sends one AlterPartition request. Returns false if some proposals must be retried. */
+  /** Sends one AlterPartition request. Returns false if some of its ISR changes must be retried. */
   async #ask(asked: ReadonlyMap<IsrProposer, IsrProposal>): Promise<boolean> {
     const { controller, clock, brokerId, brokerEpoch } = this.#options
     let answers: ReadonlyMap<string, Answer>
@@ -148,7 +150,8 @@ export class IsrChanges implements InSyncReplicas {
       if (partitionEpoch === proposal.partitionEpoch) partition.onProposalRejected(proposal)
       return true
     }
-    // The partition has changed since the proposal, and the newer metadata will clear it.
+    // The partition has changed since this ISR change was proposed. The newer metadata will clear the pending change
+    // when it arrives.
     if (OUTDATED.includes(errorName)) return true
     if (REFUSED.includes(errorName)) {
       const refused = formatProposal(partition, proposal)
@@ -179,7 +182,7 @@ function topicsOf(asked: ReadonlyMap<IsrProposer, IsrProposal>, leaderId: number
   return [...topics.values()]
 }
 
-/** Formats a proposal for the log, as in `orders-3: 1 2`. */
+/** Formats a proposed ISR for a log message, as in `orders-3: 1 2`. */
 function formatProposal({ topic, partition }: IsrProposer, { isr }: IsrProposal): string {
   return `${topic}-${partition}: ${isr.map(({ brokerId }) => brokerId).join(' ')}`
 }

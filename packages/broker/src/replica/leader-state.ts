@@ -225,7 +225,7 @@ export class LeaderState {
     return this.#propose(this.#isr.filter((id) => id !== this.#brokerId))
   }
 
-  /** Clears a proposal that the controller did not apply. */
+  /** Clears the pending ISR change after the controller did not apply it. */
   dropProposal(proposal: IsrProposal): void {
     if (this.#proposal === proposal) this.#proposal = undefined
   }

@@ -114,7 +114,7 @@ export class LocalReplicas implements Replicas {
     if (offline?.delete(partition) && offline.size === 0) this.#offline.delete(topicId)
   }
 
-  /** Removes a partition and ends all waits on it. Does not delete its log. */
+  /** Removes a partition and completes all requests that are waiting on it. Does not delete its log. */
   remove(topicId: Uuid, partitionNumber: number): void {
     this.removeOffline(topicId, partitionNumber)
     const partitions = this.#byTopicId.get(topicId)

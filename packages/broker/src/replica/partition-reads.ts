@@ -119,8 +119,8 @@ export class PartitionReads {
         round.hasEarlyResult = true
         round.results[each.index] = late
       }
-      // If these concurrent reads returned nothing, a later partition is the first with records and must be allowed a
-      // batch above the size limit. Repeat the reads one at a time.
+      // Only the first partition that returns records may exceed the size limit with its first batch. If the concurrent
+      // reads returned nothing, that exception belongs to a later partition, so repeat the reads one at a time.
       const needsSerialReads = round.sizeBytes === 0 && togetherMax > 1 && index > start + 1
       return needsSerialReads ? this.#readFrom(request, start, round, 1) : this.#readFrom(request, index, round)
     })

@@ -18,8 +18,8 @@ const RESIGN_BACKOFF_MS = 10_000
 /** Receives a partition's notifications while a fetch waits on it. */
 export interface PartitionWatcher {
   /**
-   * Called when about `sizeBytes` more bytes have become readable below the offset that the fetch waits on, such as the
-   * high watermark.
+   * Called when about `sizeBytes` more bytes have become readable for the waiting fetch, for example because the high
+   * watermark advanced.
    */
   onNewBytes(partition: Partition, sizeBytes: number): void
   /** Called when the partition is moved, deleted or gets a new leader, which invalidates earlier reads. */
@@ -38,7 +38,8 @@ export interface InSyncReplicas extends BrokerStates {
   /** The time that a follower may lag before it is removed from the ISR (`replica.lag.time.max.ms`). */
   readonly lagMaxMs: number
   /**
-   * Sends a proposal to the controller. Success shows up as newer metadata. On failure, `onProposalRejected` is called.
+   * Sends a proposed ISR change to the controller. If it succeeds, the new ISR arrives in a metadata update. If it
+   * fails, `onProposalRejected` is called.
    */
   propose(partition: IsrProposer, proposal: IsrProposal): void
 }
@@ -277,7 +278,7 @@ export class Partition {
     this.#propose(leading.proposeWithoutLaggards(this.log.logEndOffset))
   }
 
-  /** Called when the controller did not apply a proposal. */
+  /** Called when the controller did not apply a proposed ISR change. */
   onProposalRejected(proposal: IsrProposal): void {
     const leading = this.#leading
     if (leading === undefined) return

@@ -25,7 +25,7 @@ export class ProduceWaits {
     return this.#waits.length
   }
 
-  /** Adds a wait that `settle` or `fail` resolves, or that times out with REQUEST_TIMED_OUT. */
+  /** Adds a waiting produce request. `settle` or `fail` completes it, or else it times out with REQUEST_TIMED_OUT. */
   add(result: AppendResult, timeoutMs: number): Promise<ProduceResult> {
     return new Promise((resolve) => {
       const wait: ProduceWait = {
@@ -40,7 +40,7 @@ export class ProduceWaits {
     })
   }
 
-  /** Completes the waits whose records are all below the high watermark. */
+  /** Completes the waiting produce requests whose records are all below the high watermark. */
   settle(highWatermark: number): void {
     if (this.#waits.length === 0) return
     const left: ProduceWait[] = []
@@ -55,7 +55,7 @@ export class ProduceWaits {
     this.#waits = left
   }
 
-  /** Fails all waits. */
+  /** Fails all waiting produce requests. */
   fail(failure: ProduceResult): void {
     const waits = this.#waits
     this.#waits = []

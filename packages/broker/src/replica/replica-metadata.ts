@@ -70,7 +70,10 @@ export class ReplicaMetadata {
     this.#isStopped = true
   }
 
-  /** Forgets the replicas whose logs were found. Only missing ones must be remembered as having existed before. */
+  /**
+   * Stops tracking the replicas whose logs have been found. The broker needs to remember that a replica existed before
+   * this start only while its log is missing.
+   */
   #forgetFound(): void {
     for (const partition of this.#options.replicas.partitions()) {
       this.#known.delete(partitionKey(partition.topicId, partition.partition))

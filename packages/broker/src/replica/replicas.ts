@@ -26,7 +26,7 @@ export interface Replicas {
   endOffsetsForEpochs(requests: readonly EndOffsetForEpoch[]): Promise<EndOffsetForEpochResult[]>
   /** Deletes records, and resolves when the followers have deleted them too, or at the timeout. */
   deleteRecords(requests: readonly DeleteRecords[], timeoutMs: number): Promise<DeleteRecordsResult[]>
-  /** Completes this owner's waiting fetches with the records that are available now. */
+  /** Completes the waiting fetches that were made with this `ownerId`, using the records that are available now. */
   endWaits(ownerId: number): void
   /**
    * Releases the records of results from `fetch`, so that their memory can be reused. Omitting the call only costs

@@ -15,8 +15,8 @@ export interface SchemaPlace {
 /** Looks up schemas in a registry. The application that runs the broker provides it. */
 export interface SchemaIds {
   /**
-   * Whether a schema, given by id or GUID, belongs to a subject of these keys or values. Returns a promise only if the
-   * registry must be asked. The promise rejects if no registry responds.
+   * Whether a schema, given by id or GUID, is registered under a subject for the topic's keys or values that `place`
+   * identifies. Returns a promise only if the registry must be asked. The promise rejects if no registry responds.
    */
   belongs(id: number | string, place: SchemaPlace): boolean | Promise<boolean>
 }

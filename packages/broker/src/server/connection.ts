@@ -18,8 +18,8 @@ export interface ConnectionEnvironment {
   readonly memory: RequestMemory
   readonly responses: ResponseMemory
   /**
-   * The receive buffer for bytes that belong to no request buffer yet. All connections share it, because nothing stays
-   * in it between reads.
+   * The buffer that socket reads use when a request does not have its own buffer yet. All connections share it, because
+   * it holds no data between reads.
    */
   readonly scratch: Uint8Array
   readonly pool: MemoryPool
@@ -84,7 +84,7 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
   readonly #unsent: { readonly endBytes: number; readonly bytes: number; readonly recordBytes: number }[] = []
   #queuedBytes = 0
   #sentBytes = 0
-  /** The request that blocks the next one from starting. */
+  /** The running request. The next request cannot start until this one completes or its handler calls `accepted`. */
   #current: Request | undefined
 
   constructor(id: number, options: ConnectionOptions) {
@@ -320,7 +320,8 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
       this.#started.length < STARTED_COUNT_MAX &&
       this.#startedBytes < STARTED_BYTES_MAX &&
       this.#outgoing.unsentBytes < UNSENT_BYTES_MAX &&
-      // `heldBy` also counts responses that wait for an earlier request's response, and so are not in `#outgoing` yet.
+      // `heldBy` also counts responses that are ready but must wait for an earlier request's response. Those are not in
+      // `#outgoing` yet.
       this.#environment.responses.heldBy(this) < HELD_BYTES_MAX &&
       !this.#isEvicted
     )
@@ -335,7 +336,7 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
     if (this.#authenticator === undefined || this.#authenticator.admit(request, frame)) this.route(request, frame)
   }
 
-  /** Queues the responses of the completed requests at the front of the queue. */
+  /** Moves responses to the send queue in request order, stopping at the first request that has not completed. */
   #sendAnswered(): void {
     let count = 0
     for (const { outcome, heldBytes: bytes, heldRecordBytes: recordBytes } of this.#started) {

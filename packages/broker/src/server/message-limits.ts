@@ -29,8 +29,8 @@ const LARGE_REQUEST_APIS: ReadonlySet<string> = new Set([
   'AssignReplicasToDirs',
 ])
 /**
- * The limit on a request's expanded size, in which a name such as a topic's counts once for each array element under
- * it, such as each partition. It is enough for the longest valid topic name on every element.
+ * The limit on the size that a request would have if each name were repeated for every array element under it, such as
+ * a topic name for every partition. The limit is high enough for the longest valid topic name on every element.
  */
 const EXPANDED_BYTES_MAX = 128 * 1024 * 1024
 /** The maximum encoded size of one response, excluding its records. */

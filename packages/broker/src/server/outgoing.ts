@@ -26,8 +26,8 @@ export class Outgoing {
   #queuedBytes = 0
   #writingBytes = 0
   /**
-   * Running totals of queued and sent bytes. A response is sent once `#sentBytes` reaches the value that `#pushedBytes`
-   * had after it.
+   * Running totals of queued and sent bytes. A response has been sent in full once `#sentBytes` reaches the value that
+   * `#pushedBytes` had just after the response was queued.
    */
   #pushedBytes = 0
   #sentBytes = 0
@@ -117,16 +117,16 @@ export class Outgoing {
     const sentBytes = range.sendNow(this.#socket, this.#rangeStart, wantedBytes)
     if (sentBytes > 0) {
       this.#advance(range, sentBytes)
-      // Issue an empty write, whose completion reports the sent bytes on a later event loop turn. Other connections can
-      // then run between two slices.
+      // Issue an empty write, so that its callback reports the sent bytes on a later event loop turn. Other connections
+      // can then run before the next part of this file range is sent.
       this.#write([], sentBytes)
     }
     if (sentBytes < wantedBytes) this.#copyPiece(range)
   }
 
   /**
-   * Sends a small piece of the range with a normal write, because Node reports that a full socket has room again only
-   * by completing a write.
+   * Sends a small piece of a file range with a normal socket write. This is needed when the socket buffer is full,
+   * because Node signals that it has room again only by completing a write.
    */
   #copyPiece(range: FileRange): void {
     const sizeBytes = Math.min(range.length - this.#rangeStart, PIECE_BYTES)
@@ -152,7 +152,9 @@ export class Outgoing {
     this.#parts.shift()
   }
 
-  /** Dequeues the leading bytes, up to the slice size or the next file range. */
+  /**
+   * Dequeues the bytes for the next socket write, stopping at the size limit of one write or at the next file range.
+   */
   #takeSlice(): Uint8Array[] {
     const parts = this.#parts
     const slice: Uint8Array[] = []

@@ -10,7 +10,7 @@ import type { RequestDetails } from './request-details.ts'
 export interface RequestOwner extends ConnectionContext {
   /** The principal of the connection's client. */
   readonly principal: string
-  /** Called when the next request may start. */
+  /** Called when a request no longer blocks its connection, so that the next request may start. */
   onAccepted(request: Request): void
   /** Called when a request has its outcome. Responses are sent in request order. */
   onAnswered(request: Request): void
@@ -195,8 +195,8 @@ export type RequestOutcome =
   | { readonly kind: 'close'; readonly reason: string }
 
 /**
- * Creates the connection view for a forwarded request. It has the original client's identity and the forwarding
- * broker's listener.
+ * Creates the `RequestOwner` that stands in for the connection of a forwarded request. It has the original client's
+ * identity and the listener that the forwarding broker connected to.
  */
 function ownerOfForwarded(
   connection: RequestOwner,

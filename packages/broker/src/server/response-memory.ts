@@ -1,6 +1,9 @@
 /** A connection that holds response memory. */
 export interface ResponseHolder {
-  /** The principal and address. All connections of one peer count toward the same share. */
+  /**
+   * Identifies the client by principal and address. The response memory of all connections of one client is counted
+   * together.
+   */
   readonly peer: string
   /** Closes the connection. */
   evict(reason: string): void
@@ -22,12 +25,12 @@ const GRANT_BYTES_MIN = 64 * 1024
 const PEER_SHARE = 1 / 16
 
 /**
- * Tracks the memory of unsent responses. File ranges use none.
+ * Tracks the memory of unsent responses. Records that are sent straight from log files use none.
  *
  * Slow readers hold this memory for a long time, so no request ever waits for it. Instead, there are three steps:
  *
  * - Near the limit, fetch responses shrink, down to 64 KiB or one batch.
- * - At twice the limit, peers that hold more than their share get no records.
+ * - At twice the limit, clients that hold more than their share get no records.
  * - Other responses cannot shrink. When they alone use twice the limit, the connection that holds the most is closed.
  */
 export class ResponseMemory {

@@ -33,9 +33,9 @@ export type AnyHandler = Handler<any, any>
 const modules = new WeakMap<object, Promise<unknown>>()
 
 /**
- * Imports the module of a handler, once per process. The result is cached because even a repeated `import()` takes a
- * number of ticks that depends on the module loader. A simulated broker would otherwise order its work differently
- * under a test runner and in a bundle.
+ * Imports the module of a handler, once per process. The result is cached to keep simulations deterministic: even a
+ * repeated `import()` takes a number of ticks that depends on the module loader, so a simulated broker would order its
+ * work differently under a test runner and in a bundle.
  */
 export function loadHandler<Context>(entry: HandlerEntry<Context>): ReturnType<HandlerEntry<Context>['load']> {
   const loading = modules.get(entry) ?? entry.load()

@@ -30,8 +30,8 @@ const TICK_MS = 20
 /** The longest timer, because the wall clock may be adjusted while a timer runs. */
 const TIMER_MS_MAX = 1_000
 /**
- * The number of entries that a backlog may always have, even when other backlogs have used up the broker's shared
- * limit.
+ * The number of entries (offset ranges) that one `Backlog` may always have, even when other share partitions have used
+ * up the broker-wide limit on such entries.
  */
 const OWN_ENTRIES = 1_000
 
@@ -46,13 +46,12 @@ export class Backlog {
   readonly prefetcher: Prefetcher
   readonly #options: BacklogOptions
   /**
-   * One queue per priority. A queue holds runs of consecutive offsets, and each run's value is the delivery count of
-   * its records.
+   * One queue per priority. A queue holds ranges of consecutive offsets, each with the delivery count of its records.
    */
   readonly #lanes: readonly OffsetRuns[]
   /**
-   * The delayed records, as runs of consecutive offsets. Each run's value is its priority. No delivery count is needed,
-   * since a delayed record has never been delivered.
+   * The delayed records, as ranges of consecutive offsets, each with its priority. No delivery count is needed, since a
+   * delayed record has never been delivered.
    */
   readonly #waiting = new DueHeap()
   /** One past the highest offset that has been sorted into a priority queue or the heap of delayed records. */
@@ -71,13 +70,13 @@ export class Backlog {
     return this.#waiting.offsetCount
   }
 
-  /** The queue of the highest priority that has records. */
+  /** The highest-priority queue that is not empty. */
   get firstLane(): OffsetRuns | undefined {
     return this.#lanes.find((lane) => lane.runCount > 0)
   }
 
   /**
-   * Whether records that have not been sorted into the backlog yet could have a higher priority than those in
+   * Whether records that have not been read and queued by priority yet could have a higher priority than those in
    * `firstLane`.
    */
   get mayBeOvertaken(): boolean {
@@ -134,8 +133,8 @@ export class Backlog {
   }
 
   /**
-   * Drops offsets below the share partition's start offset, and stops counting delivered entries against the broker's
-   * limit on backlog entries.
+   * Drops the queued offsets that are below the share partition's start offset. Also updates the broker-wide count of
+   * `Backlog` entries, so that delivered records no longer count against its limit.
    */
   trim(): void {
     for (const lane of this.#lanes) lane.delete(0, this.#options.deliveries.startOffset - 1)
@@ -177,7 +176,7 @@ export class Backlog {
     this.#setTimer()
   }
 
-  /** Updates the shared budget and returns this backlog's entry count. */
+  /** Counts the entries of this `Backlog`, updates the broker-wide total in `budget`, and returns the count. */
   #count(): number {
     const count = this.#lanes.reduce((sum, lane) => sum + lane.runCount, this.#waiting.size)
     this.#options.budget.usedCount += count - this.#countedEntries

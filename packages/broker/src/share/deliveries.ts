@@ -31,7 +31,7 @@ export interface AcquireOptions {
 }
 
 export interface Acquired {
-  /** The acquired runs of consecutive offsets. Each run's value is the delivery count of its records. */
+  /** The acquired ranges of consecutive offsets. The `value` of each range is the delivery count of its records. */
   readonly runs: readonly OffsetRun[]
   readonly count: number
   /** Whether the response must take no more records from this partition. */
@@ -82,8 +82,8 @@ const INT32_MAX = 2 ** 31 - 1
  */
 export class Deliveries {
   /**
-   * The available offsets, as runs of consecutive offsets. Each run's value is the delivery count of its records so
-   * far. The last run also covers all future offsets.
+   * The available offsets, as ranges of consecutive offsets. The `value` of each range is the delivery count of its
+   * records so far. The last range also covers all future offsets.
    */
   readonly available = new OffsetRuns()
   readonly #options: DeliveriesOptions
@@ -216,7 +216,7 @@ export class Deliveries {
     this.#release(this.#locks.unlockMember(memberId))
   }
 
-  /** Archives the offsets of `source` in a range that has no deliverable records. */
+  /** Archives the offsets that are both in `source` and in the given range, which has no records to deliver. */
   discard(source: OffsetRuns, { first, last }: OffsetRange): void {
     for (const run of source.within(first, last)) {
       source.delete(run.first, run.last)

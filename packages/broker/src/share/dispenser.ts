@@ -21,8 +21,8 @@ export interface DispenseOptions extends AcquireOptions {
 /** The records that one fetch acquires from one partition. */
 export class Portion {
   /**
-   * The acquired runs of consecutive offsets, in ascending order. Each run's value is the delivery count of its
-   * records.
+   * The acquired ranges of consecutive offsets, in ascending order. The `value` of each range is the delivery count of
+   * its records.
    */
   readonly runs: OffsetRun[] = []
   /** The batches, which may also contain records that were not acquired. */
@@ -162,7 +162,8 @@ export class Dispenser {
     for (const run of runs) portion.runs.push(run)
     portion.records.push(bytes)
     portion.sizeBytes += bytes.length
-    // A response must not contain a batch twice, so the last batch's other records wait for the next fetch.
+    // The remaining records of the last batch wait for the next fetch, because a response must not contain the same
+    // batch twice.
     return isFull ? FULL : lastOffset + 1
   }
 
@@ -245,8 +246,8 @@ export class Dispenser {
 }
 
 /**
- * Adds acquired offset ranges and their batches to a fetch's result for the partition. Returns whether that result now
- * references the memory of `spans`.
+ * Adds acquired offset ranges and their batches to the partition's result in a share fetch. Returns true if the result
+ * now references the bytes of the batches in `spans`.
  */
 function add(portion: Portion, runs: readonly OffsetRun[], spans: readonly LogSpan[]): boolean {
   let isLent = false

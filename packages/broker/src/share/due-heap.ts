@@ -11,9 +11,9 @@ const PAGE_BITS = 12
 const PAGE_ENTRIES = 1 << PAGE_BITS
 
 /**
- * A binary heap of runs of consecutive offsets, ordered by due time, at 24 bytes per run. It is stored in fixed-size
- * pages, because a single array that grows by doubling would create as much garbage as it holds. Only the first page
- * starts small.
+ * A binary heap of offset ranges of delayed records, ordered by due time, at 24 bytes per range. It is stored in
+ * fixed-size pages, because a single array that grows by doubling would create as much garbage as it holds. Only the
+ * first page starts small.
  */
 export class DueHeap {
   readonly #pages = [new Float64Array(ENTRIES_MIN * WIDTH)]
@@ -33,7 +33,10 @@ export class DueHeap {
     return this.#size === 0 ? Number.POSITIVE_INFINITY : this.#get(0, DUE)
   }
 
-  /** Adds a run of consecutive offsets. The run must be within one batch, and its value must be below 2^21. */
+  /**
+   * Adds a range of consecutive offsets to the heap. The range must be within one record batch, and its `value` must be
+   * below 2^21.
+   */
   push(dueMs: number, { first, last, value }: OffsetRun): void {
     this.#makeRoom()
     let index = this.#size
@@ -48,7 +51,7 @@ export class DueHeap {
     this.#offsetCount += last - first + 1
   }
 
-  /** Removes the run that is due first. The heap must not be empty. */
+  /** Removes and returns the offset range that is due first. The heap must not be empty. */
   pop(): OffsetRun {
     const run = this.#runAt(0)
     this.#size -= 1
@@ -69,7 +72,7 @@ export class DueHeap {
   }
 
   /**
-   * Returns, in ascending order, the offsets that are due after `fromMs` and no later than `toMs`. Runs of more than
+   * Returns, in ascending order, the offsets that are due after `fromMs` and no later than `toMs`. Ranges of more than
    * `runMax` consecutive offsets are skipped. Heap entries that are due after `toMs` are not searched.
    */
   offsetsDue(

@@ -8,11 +8,11 @@ import type { LoneRecord } from './thin-batch.ts'
  */
 const RECORD_BYTES_MAX = 8 * 1024
 /**
- * The most unwanted records between two wanted ones that a single prefetch read covers. Up to this many, reading them
- * is cheaper than a separate read.
+ * The largest gap, in records, between two delayed records that are prefetched with the same log read. Up to this size,
+ * reading the records in the gap is cheaper than a separate read.
  */
 const GAP_RECORDS_MAX = 1_000
-/** The longest offset range considered for one read. It is more than a read can hold. */
+/** The most offsets that one prefetch read of the log tries to cover. This is more than a single read can return. */
 const REACH_RECORDS_MAX = 50_000
 
 /**
@@ -22,14 +22,14 @@ const REACH_RECORDS_MAX = 50_000
 export class PrefetchWindow {
   readonly #pool: PagePool
   readonly #offsets: Float64Array
-  /** Each record's byte position in the concatenated pages. */
+  /** The byte position of each prefetched record, counted as if the buffers in `#pages` were concatenated. */
   readonly #places: Uint32Array
   readonly #headerPlaces: Uint32Array
-  /** Each record's size, or 0 if it is not held. */
+  /** The size of each prefetched record, or 0 if there is no copy of the record. */
   readonly #sizes: Uint16Array
   readonly #pages: Uint8Array[] = []
   #usedBytes = 0
-  /** The index of the next offset to fill. */
+  /** The index in `#offsets` of the next record to prefetch. */
   #next = 0
   #heldCount = 0
 
@@ -42,7 +42,10 @@ export class PrefetchWindow {
     this.#sizes = new Uint16Array(offsets.length)
   }
 
-  /** The next offset to copy, or `undefined` if the window is complete, closed or out of memory. */
+  /**
+   * The offset of the next record to prefetch. `undefined` if no records remain, or if this `PrefetchWindow` is closed
+   * or out of memory.
+   */
   get nextWanted(): number | undefined {
     return this.#offsets[this.#next]
   }
@@ -63,7 +66,7 @@ export class PrefetchWindow {
     return last - first + 1
   }
 
-  /** Copies the wanted records of one batch, which ends at `lastOffset`. */
+  /** Copies the records that are to be prefetched out of one batch, which ends at `lastOffset`. */
   keep(batch: Uint8Array, records: RecordCursor, lastOffset: number): void {
     let headerPlace: number | undefined
     while ((this.nextWanted ?? Number.POSITIVE_INFINITY) <= lastOffset && records.moveNext()) {
@@ -84,12 +87,15 @@ export class PrefetchWindow {
     }
   }
 
-  /** Skips the wanted offsets below `offset`. */
+  /** Gives up on prefetching the remaining records below `offset`. */
   skipTo(offset: number): void {
     while (this.#next < this.#offsets.length && this.#offsets[this.#next]! < offset) this.#next += 1
   }
 
-  /** Returns a held record. Its bytes are valid until the window is closed. */
+  /**
+   * Returns the prefetched copy of a record, if there is one. Its bytes are valid until this `PrefetchWindow` is
+   * closed.
+   */
   find(offset: number): LoneRecord | undefined {
     const index = this.#indexOf(offset)
     if (index === undefined) return undefined

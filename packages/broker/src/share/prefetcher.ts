@@ -40,7 +40,7 @@ const READ_BYTES = 512 * 1024
  */
 export class Prefetcher {
   readonly #options: PrefetcherOptions
-  /** The open windows, each with its expiry timer. */
+  /** The `PrefetchWindow` objects that are still open, each with the timer for its expiry. */
   readonly #windows = new Map<PrefetchWindow, Timer>()
   #coveredToMs = 0
   #isFilling = false
@@ -138,7 +138,10 @@ export class Prefetcher {
     }
   }
 
-  /** Copies the wanted records of one batch. Returns a promise only if decompression is asynchronous. */
+  /**
+   * Copies the records that are to be prefetched out of one batch. Returns a promise only if decompression is
+   * asynchronous.
+   */
   #copy(window: PrefetchWindow, { bytes, last, isVoid }: LogSpan): Promise<void> | undefined {
     if (isVoid || (window.nextWanted ?? Number.POSITIVE_INFINITY) > last) return undefined
     const batch = new BatchView(bytes!)

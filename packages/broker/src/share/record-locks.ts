@@ -14,7 +14,7 @@ const COUNTS = 2 ** 15
 
 /**
  * The acquisition locks of a share partition: which member holds which records, and until when. Its methods take and
- * return runs of consecutive offsets, whose value is the delivery count.
+ * return ranges of consecutive offsets, each with the delivery count as its `value`.
  */
 export class RecordLocks {
   readonly #clock: Pick<Clock, 'setTimer'>

@@ -53,7 +53,10 @@ export class SharePartition implements PartitionWatcher {
   #loaded: Loaded | undefined
   #failure: KafkaError | undefined
   #isReading = false
-  /** True while a write checks that the persisted state is still the one that was loaded. */
+  /**
+   * True while the share coordinator's state may differ from the state that this leader loaded, until a state write has
+   * checked it.
+   */
   #isInDoubt = false
 
   constructor(options: SharePartitionOptions) {

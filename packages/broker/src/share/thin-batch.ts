@@ -12,8 +12,9 @@ import {
 } from '@ottla/protocol/record'
 
 /**
- * A batch is reduced to its wanted records only if it has at least `BATCH_BYTES_MIN` bytes, and at most one in
- * `RECORDS_PER_WANTED_MIN` of its records is wanted. Otherwise the copy costs more than it saves.
+ * A share fetch strips the records that the consumer did not acquire from a batch only if the batch has at least
+ * `BATCH_BYTES_MIN` bytes, and at most one in `RECORDS_PER_WANTED_MIN` of its records was acquired. Otherwise the copy
+ * costs more than it saves.
  */
 const BATCH_BYTES_MIN = 4096
 const RECORDS_PER_WANTED_MIN = 8

@@ -75,8 +75,8 @@ export class SharePlayer {
     outcomes: async () => (await Promise.all(this.#background.splice(0))).flat(),
 
     /**
-     * kill leader|coordinator: kills the queue's leader or the share coordinator, and waits until the other nodes have
-     * noticed.
+     * kill leader|coordinator: kills the leader of the scenario's topic or the share coordinator, and waits until the
+     * other nodes have noticed.
      */
     kill: async (role) => {
       const id = role === 'leader' ? (await this.#stage.topic(QUEUE)).leader : await this.#shareCoordinator()

@@ -9,7 +9,10 @@ import { batches } from '@ottla/protocol/record'
 import { AcknowledgeType } from '../share/acknowledgements.ts'
 import { errorLines, GROUP, optionsIn, QUEUE, type ShareStage } from './share-stage.ts'
 
-/** One member of the share group in a scenario. It reads the first partition of the queue, and follows its leader. */
+/**
+ * One member of the share group in a test scenario. It reads the first partition of the scenario's topic from whichever
+ * broker leads it.
+ */
 export class ShareWorker {
   readonly #stage: ShareStage
   readonly #memberId: string

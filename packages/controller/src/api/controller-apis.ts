@@ -165,7 +165,8 @@ function withQuota<Request, Response>(
 }
 
 /**
- * A placeholder for the APIs that the Raft layer handles before they reach the controller; see `quorum-requests.ts`.
+ * A placeholder operation for the APIs that the Raft layer handles. Their requests never reach the controller; see
+ * `quorum-requests.ts`.
  */
 function handledByQuorum(): never {
   throw new AssertionError("a Raft request reached the controller's operations")

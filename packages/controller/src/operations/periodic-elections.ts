@@ -15,7 +15,7 @@ import { canBrokerLead, electionSettings, NO_LEADER, partitionChanges } from './
 export const ELECTIONS_TOGETHER_MAX = 1_000
 
 export interface Elected {
-  /** Whether more elections remain for another operation. */
+  /** Whether the limit on elections was reached, so that the operation must run again for the remaining partitions. */
   readonly hasMore: boolean
 }
 

@@ -10,7 +10,10 @@ import { unreachable } from '@ottla/platform'
 import type { AppendEnd } from '@ottla/raft'
 import type { QueuedOperation } from './operation-queue.ts'
 
-/** An operation that has run, failed or timed out, and whose caller awaits the end of the append. */
+/**
+ * A controller operation that has run, failed or timed out. Its caller gets no response until the append to the
+ * metadata log has ended.
+ */
 interface StartedOperation {
   readonly operation: QueuedOperation
   readonly hasRecords: boolean
@@ -69,8 +72,8 @@ export class OperationGroup {
           operation.reject(end.error)
           break
         case 'unknown':
-          // An operation that wrote no records is safe to retry, whatever happened to the records of the other
-          // operations in its group.
+          // A controller operation that wrote no records is safe to retry, even if the records of the operations that
+          // were batched with it may not have been committed.
           operation.reject(hasRecords ? operation.whenUnknown(end.error) : end.error)
           break
         default:

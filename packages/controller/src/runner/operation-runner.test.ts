@@ -36,7 +36,9 @@ async function setUp(log = new MemoryMetadataLog()) {
 
 const nothing: Operation<void> = () => ({ records: [], response: undefined })
 
-/** Sets up a runner on a fake quorum that ends each append with the next of `ends` and commits nothing. */
+/**
+ * Sets up an `OperationRunner` on a fake quorum that commits nothing. Each append returns the next result in `ends`.
+ */
 function setUpWith(activate: Operation<void>, ends: AppendEnd[]) {
   const { clock, random, logger } = new World(1).node('controller').platform
   const found = { image: EMPTY_IMAGE, openTransaction: undefined }

@@ -33,13 +33,13 @@ export interface RunOptions {
 }
 
 /**
- * Runs operations one at a time while this node leads the quorum. Each sees the changes of all earlier ones.
+ * Runs controller operations one at a time while this node leads the quorum. Each sees the changes of all earlier ones.
  *
  *   1. All queued operations form a group. Each one runs, and its records become one batch. They are applied to the
- *      group's image, so that the next operation sees them.
+ *      group's metadata image, so that the next operation sees them.
  *   2. The group's batches are appended together. Operations that arrive meanwhile form the next group, so the commit
- *      latency determines how many share an fsync.
- *   3. The loader publishes the committed records, without delaying the next append.
+ *      latency determines how many operations share an fsync.
+ *   3. `MetadataLoader` publishes the committed records, without delaying the next append.
  *   4. Only then are the responses sent. This includes operations that only read or that failed, because they may
  *      have seen changes of an earlier operation in the same group.
  *
@@ -112,7 +112,7 @@ export class OperationRunner {
 
   async #runAll(): Promise<void> {
     try {
-      // Yield for one microtask, so that the operations submitted by the same event form one group.
+      // Yield for one microtask, so that the operations that one event submits are appended to the log together.
       await undefined
       while (this.#queue.length > 0) await this.#runGroup(this.#queue.take())
     } finally {
@@ -152,7 +152,7 @@ export class OperationRunner {
     this.#responding = this.#responding.then(() => published).then(() => group.end(end))
   }
 
-  /** Rejects operations, but only after the pending responses of earlier groups. */
+  /** Rejects operations, but only after earlier operations have received their responses. */
   #rejectAll(operations: readonly QueuedOperation[], reason: KafkaError): void {
     this.#responding = this.#responding.then(() => {
       for (const operation of operations) operation.reject(reason)
@@ -187,7 +187,10 @@ export class OperationRunner {
     }
   }
 
-  /** Runs one operation. A `MetadataError` invalidates the whole group; any other error fails only this operation. */
+  /**
+   * Runs one controller operation. A `MetadataError` fails all operations that were to be appended together with it;
+   * any other error fails only this operation.
+   */
   #run<Response>(operation: Operation<Response>, group: OperationGroup): { response: Response; recordCount: number } {
     const { records, response } = operation(this.#stateOf(group))
     if (records.length > 0) group.add(records, this.#options.clock.now())

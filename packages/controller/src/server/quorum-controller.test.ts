@@ -305,7 +305,7 @@ describe('a controller on the log engine', () => {
       let lastEpoch = 0
       for (let life = 0; life < 4; life++) {
         const platform = life === 0 ? node.platform : node.restart()
-        // The last run is long enough for some change to be acknowledged.
+        // The controller runs longer before the last crash, so that at least one change is acknowledged.
         const crashAfterMs = (life === 3 ? 60 : 1) + world.random.integer(60)
         let isUp = true
         const work = (async () => {

@@ -83,7 +83,8 @@ export async function startController(options: ControllerOptions): Promise<Runni
     began = resolve
   })
   /**
-   * Runs the activation and registers this controller at the start of an epoch, without waiting for a client request.
+   * Runs at the start of a leader epoch, without waiting for a client request. It submits this controller's
+   * registration, which also makes the controller's activation operation run first.
    */
   const begin = async (epoch: number) => {
     try {

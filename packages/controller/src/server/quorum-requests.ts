@@ -19,8 +19,8 @@ import type { QuorumMember } from '../quorum/quorum-member.ts'
 const aboutVoters: ReadonlySet<number> = new Set([describeQuorumApi.key, addRaftVoterApi.key, removeRaftVoterApi.key])
 
 /**
- * Whether the Raft layer must handle a request. It knows the voters and their progress, and writes the records about
- * them.
+ * Whether a request must be handled by the Raft layer instead of the controller. Only the Raft layer knows the voters
+ * and their replication progress, and writes the records about them.
  */
 export function isForQuorum<Request>({ api }: { readonly api: { readonly key: number } }, request: Request): boolean {
   if (api.key !== updateFeaturesApi.key) return aboutVoters.has(api.key)

@@ -70,8 +70,8 @@ export function metadataLogOn({ log, disk }: MetadataLogParts): MetadataLog {
 }
 
 async function deleteBefore(log: PartitionLog, disk: Disk, id: SnapshotId): Promise<void> {
-  // Advance the high watermark to the snapshot, which contains only committed records. Right after startup, the quorum
-  // may not have advanced it that far yet.
+  // Advance the high watermark to the snapshot's end offset. That is safe because a snapshot contains only committed
+  // records. Right after startup, the quorum may not have advanced the high watermark that far yet.
   log.advanceHighWatermark(id.offset)
   const moved = log.incrementLogStartOffset(id.offset)
   assert(moved, `metadata log: a snapshot at ${id.offset} is above the end of the log, ${log.logEndOffset}`)

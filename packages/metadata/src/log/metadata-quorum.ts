@@ -22,7 +22,10 @@ export interface MetadataQuorum {
   append(append: QuorumAppend): Promise<AppendEnd>
   /** The snapshots of committed images. The quorum starts from the newest one and keeps the log after it. */
   readonly snapshots: SnapshotStore
-  /** The snapshots that were found corrupt at startup. They are never used as a reason to delete log segments. */
+  /**
+   * The snapshots that were found corrupt at startup. Log segments are never deleted on the grounds that one of these
+   * snapshots covers them.
+   */
   readonly damagedSnapshots: readonly SnapshotId[]
 }
 

@@ -29,7 +29,10 @@ export interface KeptSoFar {
    * in the image and would be lost.
    */
   readonly hasOpenTransaction: boolean
-  /** Corrupt snapshots, which must not be used as a reason to delete older data. */
+  /**
+   * Corrupt snapshots. Older snapshots and log segments must not be deleted on the grounds that one of these covers
+   * them.
+   */
   readonly damaged: readonly SnapshotId[]
 }
 

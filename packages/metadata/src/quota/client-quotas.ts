@@ -74,8 +74,8 @@ export class ClientQuotas {
     const { used, quota } = account
     const nowMs = this.#options.clock.monotonicMs()
     const throttleMs = used.throttleMs(quota.limit, nowMs, sizeBytes)
-    // If the client has no recent usage, allow the response even if it exceeds the quota of all sample windows
-    // together. Otherwise a batch of that size would block its consumer forever.
+    // If the client has no recent usage, allow the response even if it is larger than the quota permits over all sample
+    // windows together. Otherwise a batch of that size would block its consumer forever.
     const isAllowed = throttleMs === 0 || used.perSecond(nowMs) === 0
     if (isAllowed) used.record(sizeBytes, nowMs)
     return { isAllowed, throttleMs: account.throttle(throttleMs, nowMs) }

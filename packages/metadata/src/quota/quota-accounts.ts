@@ -84,13 +84,13 @@ export interface QuotaAccountsOptions {
 
 export const ACCOUNT_LIMITS = { sizeMax: 50_000, idleMsMax: 3_600_000 }
 /**
- * The most quota usage accounts that get their own metric series. A limit is needed because clients choose their ids,
- * and a default quota tracks usage separately for each id.
+ * The most `QuotaAccount` objects, each tracking the usage of one user or client id, that get their own metric series.
+ * A limit is needed because clients choose their ids, and a default quota tracks usage separately for each id.
  */
 export const REPORTED_ACCOUNTS_MAX = 1_000
 const RANKING_MS = 1_000
 
-/** The usage accounts of one quota type, by user and client id. */
+/** Tracks the usage of one quota type, with a `QuotaAccount` per user and client id. */
 export class QuotaAccounts {
   readonly #kind: QuotaKind
   readonly #options: QuotaAccountsOptions
@@ -124,8 +124,8 @@ export class QuotaAccounts {
   }
 
   /**
-   * Selects the usage accounts that get metric series. The selection is cached briefly, so that all metrics of one
-   * scrape cover the same accounts.
+   * Selects the `QuotaAccount` objects that get their own metric series. The selection is cached briefly, so that all
+   * metrics of one scrape cover the same clients.
    */
   #reported(nowMs: number): readonly QuotaAccount[] {
     const all = this.#accounts.values(nowMs)

@@ -8,8 +8,8 @@ import type { RequestContext } from '../../server/context.ts'
 const GROUPS_MAX = 100
 const POINTS_MAX = 1_000
 /**
- * The most elements to decode in a lag history query. It serves the same purpose as the element limit of a whole
- * request.
+ * The most array elements and tagged fields to decode in a lag history query. It bounds the memory that decoding uses,
+ * as the element limit of a whole request does.
  */
 const ELEMENTS_MAX = 10_000
 

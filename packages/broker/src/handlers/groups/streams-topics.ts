@@ -14,7 +14,7 @@ const PROBLEMS_SHOWN = 3
 const PROBLEM_LENGTH_MAX = 500
 
 interface Attempt {
-  /** Infinity while the controller's response is pending. */
+  /** The time at which creating the topic may be retried. Infinity while the controller's response is pending. */
   retryAtMs: number
   problem: string | undefined
 }
