@@ -32,7 +32,10 @@ export function loadBrokerConfig({ file, overrides }: Pick<ServerArguments, 'fil
   }
 }
 
-/** Parses broker settings. Warnings omit settings for which `isDefault` is true, since the user did not write them. */
+/**
+ * Parses broker settings. Settings for which `isDefault` returns true are left out of the warnings, because the user
+ * did not write them.
+ */
 export function parseSettings(
   settings: ReadonlyMap<string, string>,
   isDefault = (_name: string) => false,

@@ -37,7 +37,10 @@ import type { BrokerMonitoring } from './monitoring/broker-monitoring.ts'
 import { NodeLink } from './node-link.ts'
 import { BrokerSchemas, type LocalRegistry } from './schemas/broker-schemas.ts'
 
-/** The options in which `ottla-broker` and `kafka-server-start` differ from `ottla broker start`. */
+/**
+ * Startup options, with which `ottla-broker` and `kafka-server-start` change the default behaviour of `ottla broker
+ * start`.
+ */
 export interface StartOptions {
   /** The name of the command, for messages. */
   readonly command?: string
@@ -58,12 +61,12 @@ export interface Sidecars {
   stop(): Promise<void>
 }
 
-/** How the log directories are to be opened. */
+/** Options for opening the log directories: the cluster id, and whether to format or reject unformatted directories. */
 export interface StorageChoice extends Pick<StartOptions, 'unformatted'> {
   readonly clusterId?: string
 }
 
-/** The result of reading a command line and the settings. */
+/** The inputs for starting a broker, derived from the command line and the settings. */
 export interface BrokerPlan {
   readonly loaded: LoadedConfig
   readonly createSidecars?: (config: BrokerConfig, platform: Platform) => Sidecars
@@ -362,7 +365,7 @@ function explain(error: unknown, command: string): string {
     const { listenerName, host, port } = error
     return `listener ${listenerName} cannot listen on ${addressOf(host, port)}: ${listenFailureOf(error)}`
   }
-  // Only the metrics server throws a network error without a listener name.
+  // A network error that is not tied to a Kafka listener can only come from the metrics server.
   if (error instanceof NetworkError) {
     return `metrics.listen=${addressOf(error.host, error.port)}: ${listenFailureOf(error)}`
   }

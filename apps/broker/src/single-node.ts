@@ -41,8 +41,8 @@ function controllerAddress(settings: ReadonlyMap<string, string>): { host: strin
   const nodeId = (settings.get('node.id') ?? settings.get('broker.id'))?.trim()
   const [, host, port] = /@(.+):(\d+)$/.exec(voters.find((voter) => voter.startsWith(`${nodeId}@`)) ?? '') ?? []
   const ports = listenersOf(settings).map((listener) => listener.port)
-  // The controller listener uses this node's address in the voter list, because other nodes connect to it. The
-  // exception is a node that is the only controller and also a broker.
+  // The controller listener takes its address from this node's entry in the voter list, because other nodes connect to
+  // that address. A broker that is also the cluster's only controller uses a loopback address instead.
   if (host !== undefined && (voters.length > 1 || ports.length === 0)) return { host, port: Number(port) }
   // The controller listens on the port after the highest listener port, so that several brokers on one machine do not
   // collide. With port 0, the operating system chooses.

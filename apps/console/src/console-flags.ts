@@ -51,7 +51,8 @@ export function addConsoleFlags(command: Command): Command {
   for (const [flag, description, byDefault] of flags) {
     const option = new Option(flag, description).default(byDefault)
     const variable = `OTTLA_CONSOLE_${option.name().toUpperCase().replaceAll('-', '_')}`
-    // Commander treats any value of the variable as true, but `ALLOW_CHANGES=false` must not enable the flag.
+    // Commander enables a boolean flag whenever its environment variable is set, whatever the value. A value such as
+    // `ALLOW_CHANGES=false` must leave the flag disabled.
     const isOff = option.isBoolean() && /^(|0|false|no|off)$/i.test(process.env[variable] ?? 'unset')
     command.addOption(isOff ? option : option.env(variable))
   }

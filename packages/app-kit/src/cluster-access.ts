@@ -33,7 +33,7 @@ export function clientOptionsOf({ bootstrapServer, commandConfig }: ClusterAcces
 
 /** Reads client options from a `--command-config` file, and warns about unknown settings. */
 export function connectionSettings(file: string): ClientOptions & { readonly 'bootstrap.servers'?: string } {
-  // The same file often also holds schema registry settings.
+  // Skip schema registry settings, which are often kept in the same file as the Kafka client settings.
   const entries = [...readSettingsFile(file).entries].filter(([name]) => !isRegistrySetting(name))
   const { client, unknown } = settingsByOwner(entries)
   for (const { name, nearest } of unknown) {

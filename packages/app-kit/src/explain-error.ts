@@ -33,7 +33,7 @@ export function explainError(error: unknown, advice: Advice = {}): { code: numbe
     if (!(cause instanceof NetworkError)) {
       return { code, text: withAdvice(message, cause instanceof Error ? cause.message : undefined) }
     }
-    // Only the cause's kind is added, since its message would repeat the address.
+    // Append only the kind of the network error, because its message would repeat the address.
     const way = advice[cause.kind]
     return { code, text: `${message}: ${cause.kind}${way === undefined ? '' : `; ${way}`}` }
   }

@@ -9,7 +9,10 @@ import { listenFailureOf, parseListenSetting } from './listen-address.ts'
 import { addProbeRoutes, type Probed } from './probe-routes.ts'
 import { InputError } from './user-errors.ts'
 
-/** Serves `metrics.listen` for an HTTP app. It adds the metrics of the process and of the app's responses to those of `probed`. */
+/**
+ * Starts the metrics and health server on the `metrics.listen` address of an HTTP app. It serves the metrics of
+ * `probed`, plus process metrics and counts of the app's HTTP responses.
+ */
 export async function startProbeServer(address: string, probed: Probed, logger: Logger): Promise<HttpServer> {
   const registry = new prometheus.Registry()
   prometheus.collectDefaultMetrics({ register: registry })

@@ -18,8 +18,8 @@ export interface App {
 }
 
 /**
- * Runs an app's command line. Help, version and health checks exit here, so that they do not write a code cache that a
- * real start would reuse.
+ * Runs an app's command line. `--help`, `--version` and `health` exit the process in this function, so that they do not
+ * write a V8 code cache that a later server start would reuse.
  */
 export async function runApp(app: App, args: readonly string[]): Promise<void> {
   if (args.includes('--help') || args.includes('-h')) return exitWith(process.stdout, formatHelp(app), exitCode.done)
@@ -28,8 +28,8 @@ export async function runApp(app: App, args: readonly string[]): Promise<void> {
   try {
     if (isProbe) return await exitWith(process.stdout, await checkHealth(app, args.slice(1)), exitCode.done)
     exitOnEarlySignal()
-    // Writes the translated variables to `process.env`, because worker threads and the Kerberos library read the
-    // environment themselves.
+    // Translate the JVM variables to Ottla's equivalents in `process.env` itself, because worker threads and the
+    // Kerberos library read the environment directly.
     Object.assign(process.env, translateJvmVariables(process.env, app.prefix))
     await app.run(app.readSettings(parseServerArguments(app.command, args), process.env), process.env)
   } catch (error) {

@@ -110,7 +110,7 @@ export async function retryUntilKafkaIsUp<T>(
  */
 function isClusterDown(error: unknown): boolean {
   if (error instanceof ConnectionError && (error.kind === 'tls' || error.kind === 'login')) return false
-  // The other brokers have not registered yet.
+  // While a cluster is starting, this error means that not enough brokers have registered yet.
   if (error instanceof KafkaError && error.errorName === 'INVALID_REPLICATION_FACTOR') return true
   return error instanceof Error && (isRetriableError(error) || isClusterDown(error.cause))
 }

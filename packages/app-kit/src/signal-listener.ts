@@ -33,15 +33,16 @@ export function onStopSignal(options: StopSignalOptions): () => void {
     if (state === 'stopping') onForce?.(signal)
     if (state !== 'running') return
     state = 'repeats'
-    // A busy event loop runs timers before it delivers pending signals, so the window closes one turn later.
+    // Keep ignoring repeated signals for one more event loop iteration after the timer fires, because a busy event loop
+    // runs timers before it delivers pending signals.
     setTimeout(() => setImmediate(endWindow), REPEAT_WINDOW_MS).unref()
     onStop(signal)
   }
   for (const signal of signals) source.on(signal, listener)
   return () => {
     isReleased = true
-    // Keeps listening while repeats of the signal are still being ignored. Otherwise a repeated signal could kill a
-    // process that has stopped quickly and is flushing its output.
+    // Keep the signal listener installed while repeats of the first signal are still being ignored. Otherwise a
+    // repeated signal could kill a process that has stopped quickly and is flushing its output.
     if (state !== 'repeats') remove()
   }
 }

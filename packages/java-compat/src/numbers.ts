@@ -34,13 +34,13 @@ export function shortestFloat(value: number): number {
   const float = Math.fround(value)
   if (float === 0 || !Number.isFinite(float)) return float
   if (float < 0) return -shortestFloat(-float)
-  // Start at six digits for a normal (not subnormal) float. It always preserves six digits, so if a shorter decimal
-  // identifies the float, rounding to six digits yields that decimal.
+  // For a normal (not subnormal) float, start the search at six significant digits. Such a float always preserves six
+  // digits, so if a shorter decimal identifies it, rounding to six digits yields that decimal.
   for (let digits = float < FLOAT_MIN_NORMAL ? 2 : 6; ; digits++) {
     const closest = Number(float.toPrecision(digits))
     if (Math.fround(closest) === float) return closest > float ? breakTie(float, digits, closest) : closest
-    // The range of decimals that round to a power of two is wider above it than below. If the closest decimal is below
-    // and does not round back to the float, the next decimal above still might.
+    // If the float is a power of two, the range of decimals that round to it extends further above it than below. So
+    // when the closest decimal is below the float and does not round back to it, try the next decimal above.
     if (closest > float || !Number.isInteger(Math.log2(float))) continue
     const above = Number((closest + 10 ** (Math.floor(Math.log10(closest)) - digits + 1)).toPrecision(digits))
     if (Math.fround(above) === float) return above

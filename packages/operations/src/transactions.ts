@@ -10,8 +10,8 @@ export async function transactionProducerAt(client: Client, name: PartitionName,
   if (found === undefined) {
     throw new InputError(`no transaction is open in ${name.topic}-${name.partition} that begins at ${startOffset}`)
   }
-  // The coordinator epoch is -1 until the producer's first transaction marker. It is then replaced with 0, the lowest
-  // coordinator epoch, which fences no coordinator.
+  // The partition reports coordinator epoch -1 until the producer's first transaction marker is written. Use 0 in that
+  // case: it is the lowest coordinator epoch, so it fences no coordinator.
   return { ...found, coordinatorEpoch: Math.max(0, found.coordinatorEpoch) }
 }
 

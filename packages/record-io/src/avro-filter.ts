@@ -60,10 +60,10 @@ export function withStoredNumbers(expression: string): string {
 }
 
 /**
- * JavaScript source that runs in the script engine and returns the functions `storedNumber` and `select`.
- * `select(names, texts)` turns the next record's union branch names into properties that return the value itself, so
- * that `value.note.string` equals `value.note`. The properties are defined on `Object.prototype`, so strings and
- * numbers have them too and `===` still works.
+ * JavaScript source that runs in the filter's script engine and returns the functions `storedNumber` and `select`.
+ * `select(names, texts)` is called before a record is tested. It defines a property for each Avro union branch name
+ * that returns the value itself, so that `value.note.string` equals `value.note`. The properties are defined on
+ * `Object.prototype`, so strings and numbers have them too and `===` still works.
  */
 export const AVRO_ADAPTER = String.raw`(() => {
   "use strict"

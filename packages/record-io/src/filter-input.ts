@@ -57,8 +57,9 @@ export interface FilterInput extends Pick<ShownRecord, 'topic' | 'partition' | '
   /** A JSON array with the value of each variable that the expression uses. */
   readonly json: string
   /**
-   * The names of the Avro union branches that the expression mentions and that the record's displayed JSON shows
-   * without their wrapper object.
+   * The names of the Avro union branches that the filter expression may use as properties, such as `string` in
+   * `value.note.string`. Includes only branches that the expression mentions and whose wrapper object is left out of
+   * the record's displayed JSON.
    */
   readonly avroBranches?: readonly string[] | undefined
 }

@@ -43,8 +43,9 @@ export class GuardedFilter {
   /** Compiles a filter and starts its thread. The caller must close the filter or abort its signal. */
   static async compile(expression: string, options: GuardedFilterOptions): Promise<GuardedFilter> {
     try {
-      // Only checks the syntax. Code that breaks out of the wrapper function would run in the engine at compile time,
-      // without the watchdog.
+      // Check that the filter is a single valid expression, without running it. Otherwise a filter could close its
+      // wrapper function, and the code after it would run in the script engine at compile time, where no timeout
+      // applies.
       compileFunction(`"use strict"; return (${expression}\n)`)
     } catch (error) {
       throw new UsageError(`${options.label} is not a valid JavaScript expression: ${(error as Error).message}`)

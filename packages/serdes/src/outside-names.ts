@@ -60,7 +60,10 @@ const finders: Readonly<Record<SchemaTypeName, (text: string) => Iterable<string
 
 interface AvroNames {
   readonly defined: Set<string>
-  /** The candidates for each type name used: the name in the enclosing namespace, and without a namespace. */
+  /**
+   * For each type name that the schema uses, the full names that it may refer to: the name in the enclosing namespace,
+   * and the name without a namespace.
+   */
   readonly used: (readonly string[])[]
 }
 

@@ -36,7 +36,10 @@ export function bitnamiConfigFolders(env: Environment): string[] {
   return [env.KAFKA_MOUNTED_CONF_DIR || 'bitnami/kafka/config', 'opt/bitnami/kafka/config']
 }
 
-/** Adds the TLS and SASL settings that are not set yet, and returns the SCRAM users that they need. */
+/**
+ * Adds the TLS and SASL settings that Bitnami's environment variables describe, unless they are already set. Returns
+ * the SCRAM users that must be created for these settings.
+ */
 export function addBitnamiSecurity(settings: Settings, env: Environment, root: string): ScramUser[] {
   const allowsPlaintext = env.ALLOW_PLAINTEXT_LISTENER
   if (allowsPlaintext) {
@@ -101,8 +104,8 @@ function readTlsSettings(settings: Settings, env: Environment, root: string): [s
 }
 
 /**
- * Adds a listener's JAAS settings and returns its SCRAM users. `role` is set if the nodes themselves authenticate on
- * this listener.
+ * Adds a listener's JAAS settings and returns its SCRAM users. `role` is set if this is the controller listener or the
+ * inter-broker listener, on which the nodes authenticate to each other.
  */
 function addLogins(
   settings: Settings,

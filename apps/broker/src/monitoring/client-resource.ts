@@ -42,8 +42,8 @@ export function withClientAttributes({ metrics, client }: ClientMetricsPush): Ui
 }
 
 /**
- * Returns a function that extracts the length-delimited fields with a given number. All its calls share one limit on
- * the field count.
+ * Returns a function that extracts the length-delimited fields with a given field number from a Protobuf message. The
+ * limit on the number of fields read applies to all calls of that function together.
  */
 function fieldReader(): (message: Uint8Array, wanted: number) => Uint8Array[] {
   let count = 0

@@ -47,12 +47,12 @@ Examples:
   return connect
 }
 
-/** Kafka's `connect-standalone` or `connect-distributed`. */
+/** Builds the command for Kafka's `connect-standalone` or `connect-distributed` script. */
 export function kafkaConnectTool(mode: 'standalone' | 'distributed'): Command {
   return workerCommand(new Command(`connect-${mode}`), mode)
 }
 
-/** Kafka's `connect-mirror-maker`. */
+/** Builds the command for Kafka's `connect-mirror-maker` script. */
 export function kafkaMirrorMaker(): Command {
   return mirrorCommand(new Command('connect-mirror-maker'))
 }

@@ -81,7 +81,7 @@ it('finds only the hanging transactions, and aborts them', async () => {
   await write('alive', 1, added, { ...old, version: 12 })
   const forgotten = { producerId: 4_711, producerEpoch: 3 }
   await write('nobody', 1, forgotten, old)
-  // The coordinator knows this producer, but not that it writes to this partition.
+  // The transaction coordinator knows this producer, but does not know that the producer writes to this partition.
   const astray = await begin('astray')
   await write('astray', 1, astray, old)
   const find = () => run('find-hanging', '-o', 'json', '--topic', 'orders', '--partition', '1')

@@ -21,7 +21,7 @@ export function brokerAccessOf(
     throw new UsageError(`--with-config has security.protocol=${wanted}, but the listeners have ${protocols}`)
   }
   const protocol = protocolOf(listener)
-  // The TLS certificate is issued for the advertised host.
+  // A TLS connection uses the advertised address, because the broker's certificate is issued for the advertised host.
   const advertised = protocol.endsWith('SSL') && config.advertisedListeners.find(({ name }) => name === listener.name)
   const servers = advertised
     ? addressOf(advertised.host, advertised.port || listener.port)

@@ -1,6 +1,9 @@
 import type { CompanionKind } from './companion.ts'
 
-/** The companions that `--with` can run. Each is imported only when requested. They stop in reverse order. */
+/**
+ * The servers that `--with` can run in the broker's process. Each is imported only when requested. They stop in the
+ * reverse order of this list.
+ */
 export const companionKinds: ReadonlyMap<string, CompanionKind> = new Map<string, CompanionKind>([
   [
     'schema-registry',

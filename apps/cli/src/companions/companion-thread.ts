@@ -3,7 +3,7 @@ import { Worker } from 'node:worker_threads'
 import type { Logger } from '@ottla/platform'
 import type { Companion } from './companion.ts'
 
-/** The first message that a companion's thread posts, which reports whether it started. */
+/** The first message from the worker thread of a `--with` server. It reports whether the server started. */
 export type StartOutcome = { readonly url: string } | { readonly problem: string }
 
 const STOP_WITHIN_MS = 30_000

@@ -2,13 +2,13 @@ import type { RunningServer } from '@ottla/app-kit/running-server'
 import type { Broker } from '@ottla/broker'
 import type { Endpoint, Platform } from '@ottla/platform'
 
-/** A server that `--with` runs in the broker's process. */
+/** A companion: a server, such as the schema registry, that `--with` runs in the broker's process. */
 export interface Companion extends RunningServer {
   /** With `--with-auth`, the bearer token that the broker and the REST proxy use to read from the registry. */
   readonly readToken?: string | undefined
 }
 
-/** The settings that a companion needs to connect to its broker. */
+/** The settings that a server started by `--with` needs to connect to the broker in its process. */
 export interface BrokerAccess {
   /**
    * Client settings under Kafka's names: `bootstrap.servers`, `security.protocol`, and the entries of `--with-config`.
@@ -16,7 +16,9 @@ export interface BrokerAccess {
   readonly settings: Readonly<Record<string, string>>
   /** The SASL mechanisms enabled on the listener; empty without SASL. */
   readonly saslMechanisms: readonly string[]
-  /** The OAuth token claim that holds the user name on that listener. */
+  /**
+   * The OAuth token claim that holds the user name, as configured for the broker listener that this server connects to.
+   */
   readonly userClaim: string
 }
 
@@ -40,7 +42,8 @@ export interface CompanionKind {
   /** The label before the companion's address in the startup banner. */
   readonly label: string
   /**
-   * Whether the companion authenticates as the user in `--with-config`. Otherwise it uses each caller's credentials.
+   * Whether this server authenticates to the broker as the user in `--with-config`. Otherwise it uses the credentials
+   * of each caller.
    */
   readonly hasOwnLogin: boolean
   start(context: CompanionContext): Promise<Companion>

@@ -21,8 +21,8 @@ const OPEN_WARNING =
   'INSECURE: anyone who can reach this program acts with the permissions of the --with-config user; add --with-auth to require a login'
 
 /**
- * How long shutdown waits for companions that are still starting. They may be waiting for a cluster that never becomes
- * ready.
+ * How long shutdown waits for `--with` servers that are still starting. They may be waiting for a cluster that never
+ * becomes ready.
  */
 const START_GRACE_MS = 3_000
 
@@ -74,7 +74,10 @@ export class Companions implements Sidecars {
     return Promise.all([...this.#starting.keys()].map(lineOf))
   }
 
-  /** Stops the companions. Any that is still starting after the grace period ends with the process. */
+  /**
+   * Stops the `--with` servers. A server that is still starting after the grace period is left to end when the process
+   * exits.
+   */
   async stop(): Promise<void> {
     const graceEnded = setTimeout(START_GRACE_MS, 'starting' as const, { ref: false })
     for (const [program, starting] of [...this.#starting].reverse()) {
@@ -118,8 +121,8 @@ export class Companions implements Sidecars {
   }
 
   /**
-   * Validates `--with-auth` and warns about insecure setups. Without that flag, every caller acts with the companion's
-   * own credentials.
+   * Validates `--with-auth` and warns about insecure setups. Without that flag, every caller of a `--with` server acts
+   * with that server's own credentials.
    */
   #checkAuth(program: string, listener: Endpoint, { settings, saslMechanisms }: BrokerAccess): void {
     const { given, platform } = this.#options

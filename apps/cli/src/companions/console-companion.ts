@@ -6,7 +6,7 @@ import { startInThread } from './companion-thread.ts'
 
 export interface ConsoleThreadData {
   readonly place: ConsolePlace
-  /** Default flags, which environment variables override. */
+  /** Default values for the console's flags. Environment variables override them. */
   readonly defaults: Partial<ConsoleFlags>
 }
 

@@ -5,8 +5,8 @@ import type { Companion } from './companion.ts'
 import type { StartOutcome } from './companion-thread.ts'
 
 /**
- * The thread's counterpart of `startInThread`. Reports the outcome of the start, and stops the companion when the main
- * thread asks.
+ * Runs a `--with` server inside the worker thread that `startInThread` created. Reports to the main thread whether the
+ * server started, and stops the server when the main thread asks.
  */
 export function serveInThread(starting: Promise<Companion>): void {
   const report = (outcome: StartOutcome) => parentPort?.postMessage(outcome)

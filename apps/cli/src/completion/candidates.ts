@@ -9,7 +9,7 @@ interface Place {
   readonly commands: readonly Command[]
   /** The number of positional arguments typed so far. */
   readonly argumentCount: number
-  /** The option whose value comes next. */
+  /** The option whose value is being completed, if any. */
   readonly option: Option | undefined
 }
 

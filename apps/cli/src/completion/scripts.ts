@@ -1,7 +1,10 @@
 /** The output line with which `ottla completion words` asks the shell to complete a file path. */
 export const FILES = ':files'
 
-/** Each script passes the words up to the cursor to `ottla completion words`, which prints `candidate<TAB>description`. */
+/**
+ * The completion script for each shell. A script passes the words up to the cursor to `ottla completion words`, which
+ * prints `candidate<TAB>description`.
+ */
 export const completionScripts: Readonly<Record<string, string>> = {
   bash: `_ottla() {
   local line words word cut

@@ -123,7 +123,10 @@ export async function manageOffsets(
   printOutcome(message, { connector: name, action: options.reset ? 'reset-offsets' : 'set-offsets' }, options.output)
 }
 
-/** Prints the worker's JSON for the table format too, so that `--set` accepts the output. */
+/**
+ * Prints a connector's offsets. The `table` format also prints the worker's JSON response, so that the output can be
+ * passed to `--set`.
+ */
 function printOffsets(json: string, format: OutputFormat = 'table'): void {
   if (format === 'yaml') say(render(yaml().parse(json, { intAsBigInt: true }), format))
   // JSON strings cannot contain raw line breaks, so removing them is safe.

@@ -39,7 +39,7 @@ export async function consumeShared(
     topics: topics as readonly string[],
     shareAcknowledgementMode: 'explicit',
     allowAutoCreateTopics: false,
-    // Limits acquisition, because a record that is acquired but not printed loses a delivery attempt.
+    // Acquire no more records than will be printed, because acquiring a record uses up one of its delivery attempts.
     ...(max !== undefined && { shareAcquireMode: 'record_limit', maxPollRecords: Math.min(max, POLL_RECORDS_MAX) }),
   })
   const progress = new Progress()

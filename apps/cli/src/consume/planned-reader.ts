@@ -12,8 +12,8 @@ import { fractionRead, type PlannedRead, planReads, type RangeOptions } from './
 /** How long to retry a failing read. A reader without an end offset retries connection errors forever. */
 const REFUSED_MS_MAX = 30_000
 /**
- * The total fetch wait time, which is divided among all partitions. It bounds how long fetches on idle partitions can
- * delay a new record in another partition.
+ * The sum of the fetch wait times of all partitions; each partition gets an equal share. It bounds how long fetches on
+ * idle partitions can delay a new record in another partition.
  */
 const WAIT_MS_MAX = 500
 /** Limits how many partitions are read at once, since each holds one fetch response in memory. */
@@ -107,7 +107,7 @@ export class PlannedReader {
       from,
       ...(until !== undefined && { until }),
       isolation: this.#options.isolation,
-      // Transaction markers also advance the position; without them the lag would never reach 0.
+      // Read transaction markers too, so that the read position moves past them. Otherwise the lag would never reach 0.
       includeControl: true,
       includeOrigin: this.#options.includeOrigin === true,
       signal: this.#signal,

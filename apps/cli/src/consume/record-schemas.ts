@@ -16,7 +16,8 @@ export class RecordSchemas {
   async read(records: readonly ShownRecord[], avroStyle: JsonStyle): Promise<readonly ShownRecord[]> {
     const read: ShownRecord[] = []
     for (const record of records) {
-      // Awaits only when necessary: most schemas are already cached.
+      // Await a decoded key or value only if it is a promise. Most schemas are already cached, so decoding is usually
+      // synchronous.
       let [keyJson, valueJson] = [
         record.keyJson ?? this.#decodePart(record, 'key', avroStyle),
         record.valueJson ?? this.#decodePart(record, 'value', avroStyle),

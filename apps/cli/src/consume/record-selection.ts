@@ -50,7 +50,8 @@ export async function withSelection<T>(options: SelectionOptions, work: (select:
         const records = raw.map(decode)
         if (readable) return chosen(await schemas.read(records, 'readable'))
         if (!isSelective(options)) return schemas.read(records, 'standard')
-        // Searches always use the readable Avro form, so that they match the same records on a terminal and in a pipe.
+        // Search Avro records in the `readable` JSON style, whichever style is printed, so that a search matches the
+        // same records on a terminal and in a pipe.
         const searched = await schemas.read(records, 'readable')
         const found = records.flatMap((record, index) => {
           const shown = searched[index]!

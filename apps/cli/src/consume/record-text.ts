@@ -71,8 +71,8 @@ function rowOf(record: ShownRecord, { withTopic, withHeaders }: TextOptions): st
 
 function cellOf(bytes: Uint8Array | null, json?: string): string {
   if (bytes === null) return '-'
-  // Text with an invalid byte is still shown as text. Binary data, detected by a zero byte, is escaped so that no byte
-  // becomes U+FFFD.
+  // Invalid UTF-8 counts as binary data only if it also contains a zero byte; otherwise it is shown as text. Binary
+  // data is escaped, so that no byte is replaced with U+FFFD.
   const isBinary = json === undefined && bytes.includes(0) && !isUtf8(bytes)
   return isBinary ? String(forTerminal(bufferOf(bytes))) : printable(json ?? bufferOf(bytes).toString())
 }

@@ -26,7 +26,7 @@ export class TopicCopier {
   copiedCount = 0
   readonly #options: CopierOptions
   readonly #producer: Producer
-  /** For each target partition, a lower bound on the offsets that future writes will get. */
+  /** For each target partition, the lowest offset that the next record written to it can get. */
   readonly #targetOffsets: number[]
 
   constructor(options: CopierOptions, targetOffsets: readonly number[]) {

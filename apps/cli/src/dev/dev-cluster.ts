@@ -11,7 +11,7 @@ export interface DevCluster {
 }
 
 const CONTROLLERS_MAX = 3
-/** The distance between a broker's port and its controller's port. */
+/** The number that is added to a broker's port to get the port of its controller listener. */
 const CONTROLLER_PORTS = 100
 export const BROKERS_MAX = CONTROLLER_PORTS
 

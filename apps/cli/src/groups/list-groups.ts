@@ -7,7 +7,10 @@ import { type Column, kafkaTable } from './group-table.ts'
 import type { Common } from './select-groups.ts'
 
 export interface ListOptions extends Common {
-  /** `true` if the flag has no value, which shows the state without filtering by it. */
+  /**
+   * The group states to list, from `--state`. It is `true` if the flag has no value, which shows each group's state
+   * without filtering by it.
+   */
   readonly state?: string | true
   readonly type?: string | true
   readonly protocol?: string

@@ -11,7 +11,10 @@ export interface Common extends ClusterAccess {
 export interface ChosenGroups extends Common {
   readonly group?: readonly string[]
   readonly allGroups?: boolean
-  /** Selects share groups: all of them with `allGroups`, or the new group that a reset creates. */
+  /**
+   * Whether the command applies to share groups. If set, `allGroups` selects all share groups, and a group that an
+   * offset reset creates is a share group.
+   */
   readonly share?: boolean
 }
 

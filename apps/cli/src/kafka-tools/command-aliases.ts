@@ -4,8 +4,8 @@ import { commandTool, splitAccess } from './runner/command-tool.ts'
 import { KAFKA_VERSION, type ToolMain } from './runner/tool-main.ts'
 
 /**
- * Renames an `ottla` command to a Kafka tool. The tools in this file share their flags and output with such a command,
- * and differ only in name, help and exit codes.
+ * Gives an `ottla` command the name of a Kafka tool. Each tool in this file has the same flags and output as an `ottla`
+ * command, and differs from it only in name, help and exit codes.
  */
 
 function named(name: string, build: () => Command): () => Command {

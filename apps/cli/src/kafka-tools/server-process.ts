@@ -80,7 +80,8 @@ export const serverStop = flagTool({
           nodeId === undefined
             ? (roles ?? started.processRoles.join()) === started.processRoles.join()
             : nodeId === started.nodeId
-        // The directory lock distinguishes the server from a later process that reuses its pid.
+        // Check that this pid holds the lock on the metadata log directory, because the server may have exited and
+        // another process may have reused its pid.
         return isWanted && FolderLock.holder(started.metadataLogDir) === Number(pid)
       })
     if (running.length === 0) throw new InputError('No kafka server to stop')

@@ -21,8 +21,8 @@ export interface LiveOptions extends ClusterAccess {
 }
 
 /**
- * Consumers commit every five seconds by default, so over a shorter window their rate would alternate between 0 and
- * spikes.
+ * The time window over which rates are calculated. Consumers commit every five seconds by default, so over a shorter
+ * window their rate would alternate between 0 and spikes.
  */
 const RATE_WINDOW_MS = 15_000
 
@@ -123,7 +123,8 @@ async function showFrames(
     } else {
       while (recent.length > 1 && sample.atMs - recent[0]!.atMs > RATE_WINDOW_MS) recent.shift()
       recent.push(sample)
-      // Printed output skips the first sample, so that every frame has rates.
+      // When printing instead of using the full-screen view, print nothing for the first sample, because rates need two
+      // samples.
       if (screen === undefined && recent.length === 1) continue
       const { title, lines, data } = view(sample, recent[0]!, screen?.height ?? Number.POSITIVE_INFINITY)
       if (screen !== undefined) screen.show(`${clock}  ${title}`, lines)

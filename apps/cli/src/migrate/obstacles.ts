@@ -2,8 +2,8 @@ import { refusedSettings } from '@ottla/broker/format'
 import { type Admin, type ConfigResource, succeeded } from '@ottla/client'
 
 /**
- * A reason not to migrate a broker: a feature in use that Ottla does not support, or a partition that cannot spare a
- * broker now.
+ * A reason not to migrate a broker: a feature in use that Ottla does not support, or a partition that cannot currently
+ * tolerate a broker being down.
  */
 export interface Obstacle {
   readonly what: string

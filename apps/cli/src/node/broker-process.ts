@@ -42,7 +42,8 @@ export function launchBroker(program: string, member: Member, logger: Logger): R
     env: { ...process.env, [LINKED]: '1' },
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   })
-  // Forwards every level: the broker filters its own log, and its levels can change at runtime.
+  // Log the broker process's lines at every level. The broker already filters its own log, and its log levels can
+  // change at runtime.
   const log = (logger.withLevel?.('trace') ?? logger).child({ brokerId: member.id })
   const words: string[] = []
   createInterface({ input: child.stderr! }).on('line', (line) => {

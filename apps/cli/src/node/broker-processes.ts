@@ -191,7 +191,9 @@ interface Entry {
   readonly member: Member
   state: MemberState['state']
   running?: RunningMember | undefined
-  /** The details reported by the most recent successful start. */
+  /**
+   * The details, such as the cluster id and client address, that the broker reported when it last started successfully.
+   */
   facts?: BrokerFacts
   /** The times of recent unexpected exits. */
   endedMs: number[]

@@ -1,7 +1,7 @@
 import { reachableAddressOf } from '@ottla/app-kit/listen-address'
 import { type BrokerConfig, formatListener, type ListenerAddress } from '@ottla/broker'
 
-/** The settings and resources to divide among the brokers of a node. */
+/** The settings and resources to divide among the broker processes that run on one machine. */
 export interface Shares {
   /** The first broker's settings, as the operator wrote them. */
   readonly config: BrokerConfig
@@ -10,7 +10,7 @@ export interface Shares {
   readonly memoryBytes: number
 }
 
-/** One broker's id, heap size, and the settings that override the file. */
+/** The id and heap size of one broker process, and its overrides of the settings file. */
 export interface Share {
   readonly id: number
   readonly overrides: ReadonlyMap<string, string>
@@ -33,8 +33,9 @@ const HEAP_SHARE = 0.4
 const MB = 1024 * 1024
 
 /**
- * Divides a node among several brokers. The first keeps the directories and ports from the file. The others have only
- * the broker role, ids and ports at fixed distances, and sibling log directories such as `data-1001` next to `data`.
+ * Divides one machine among several broker processes. The first broker keeps the log directories and ports from the
+ * settings file. The others have only the broker role. Their ids and ports increase in fixed steps, and their log
+ * directories are siblings of the first broker's, such as `data-1001` next to `data`.
  */
 export function divideNode({ config, count, memoryBytes }: Shares): Share[] {
   const { nodeId, processRoles } = config
@@ -109,7 +110,10 @@ export function folderOf(folder: string, id: number): string {
   return `${folder}-${id}`
 }
 
-/** Returns the local address of the first process's controller, for a node in which it is the entire quorum. */
+/**
+ * Returns the local address of the controller in the first broker process. It is used when that controller is the
+ * quorum's only voter.
+ */
 function ownController({ listeners, controllerListenerNames }: BrokerConfig): string {
   const found = listeners.find(({ name }) => controllerListenerNames.includes(name))
   if (found === undefined || found.port === 0) {

@@ -98,7 +98,8 @@ function configOf(args: readonly string[]): BrokerConfig {
 }
 
 function sharesOf(config: BrokerConfig, count: number): Share[] {
-  // A container may have less memory than the machine. Without a limit, the value is 0 or exceeds the total.
+  // Use the container's memory limit, which may be lower than the machine's memory. If there is no limit,
+  // `constrainedMemory` returns 0 or more than the machine has.
   const limit = process.constrainedMemory()
   const memoryBytes = limit > 0 ? Math.min(limit, totalmem()) : totalmem()
   try {

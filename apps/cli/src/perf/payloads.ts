@@ -16,7 +16,8 @@ export function randomLetters(size: number): Payloads {
   const pool = randomFillSync(new Uint8Array(Math.min(size * 4_096, POOL_BYTES) + size)).map((byte) => 65 + (byte % 26))
   let at = 0
   return () => {
-    // The extra byte in each step keeps later passes over the pool from repeating earlier values.
+    // Advance by one byte more than the value size, so that values do not repeat when the position wraps around the
+    // pool of random bytes.
     at = (at + size + 1) % (pool.length - size + 1)
     return pool.subarray(at, at + size)
   }

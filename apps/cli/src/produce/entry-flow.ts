@@ -8,7 +8,10 @@ export type Entries = AsyncIterable<readonly Entry[]>
 const REPEATED_BYTES_MAX = 256 * 1024 * 1024
 /** The approximate memory overhead of a record, excluding its key and value. */
 const ENTRY_BYTES = 200
-/** A short input is repeated several times per chunk, so that batches fill up. */
+/**
+ * The number of records to yield at once with `--repeat`. A short input is repeated to reach this number, so that the
+ * producer's batches fill up.
+ */
 const REPEATED_TOGETHER = 1_000
 
 /** Yields the whole input `times` times. */

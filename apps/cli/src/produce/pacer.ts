@@ -1,7 +1,8 @@
 import { sleepUnlessStopped } from '@ottla/app-kit/stop-signal'
 
 /**
- * The most lost time that the pacer catches up on. Without a limit, a pause in the input would be followed by a burst.
+ * How far behind its schedule the rate limiter may fall and still make up the time. Without this limit, a pause in the
+ * input would be followed by a burst of records.
  */
 const CATCH_UP_MS = 100
 const SLICE_MS = 10

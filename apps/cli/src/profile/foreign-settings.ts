@@ -44,8 +44,8 @@ const javaNames = new Map([
 ])
 
 /**
- * File settings whose content is inlined, because Java clients take a certificate and key either from one file or as
- * two PEM strings.
+ * Maps librdkafka settings that name a PEM file to the Java settings that hold the file's content. Java clients cannot
+ * read the certificate and the key from separate files: they take either one file or two PEM strings.
  */
 const inlined = new Map([
   ['ssl.certificate.location', 'ssl.keystore.certificate.chain'],

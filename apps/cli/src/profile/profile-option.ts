@@ -4,7 +4,8 @@ import { currentProfile, existingProfile } from './profile-files.ts'
 
 /** Adds `--profile` to every command that takes `--command-config`, since a profile is such a file. */
 export function addProfileOption(command: Command): void {
-  // Servers read their own settings files, and Kafka's tools accept only Kafka's flags.
+  // Skip the `start` commands, because servers read their own settings files. Skip the `kafka-*` tools, because they
+  // accept only Kafka's flags.
   if (command.name() === 'start' || command.name().startsWith('kafka-')) return
   if (hasOption(command, 'commandConfig')) {
     const option = new Option('--profile <name>', 'use the address and credentials of this saved profile')
@@ -14,9 +15,9 @@ export function addProfileOption(command: Command): void {
 }
 
 /**
- * Applies the selected profile. Flags take precedence over the environment, and the environment over the current
- * profile. Only an explicit `--profile` combines with another address, so that a saved password is never sent to
- * another cluster by accident.
+ * Applies the selected connection profile. Flags take precedence over environment variables, and those over the profile
+ * chosen with `ottla profile use`. If the user gives an address, a profile applies only when it is named with
+ * `--profile`, so that a saved password is never sent to another cluster by accident.
  */
 export function applyProfile(command: Command): void {
   const address = hasOption(command, 'bootstrapServer') ? 'bootstrapServer' : 'registry'

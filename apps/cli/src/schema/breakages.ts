@@ -8,7 +8,7 @@ export interface Breakage {
    * which cannot read new records.
    */
   readonly breaks: 'consumers with the new schema' | 'consumers with the older schema'
-  /** The older version. */
+  /** The version number of the older schema that the new schema was compared with. */
   readonly version: number
   readonly path: string
   /** For Avro, whose paths contain field indexes, the field names, such as `customer.name`. */

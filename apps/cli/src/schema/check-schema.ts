@@ -34,7 +34,8 @@ interface Verdict {
   /** The reasons why the schema is incompatible. */
   readonly problems: readonly (Breakage | { readonly text: string })[]
   /**
-   * Incompatibilities that the level permits, provided that consumers and producers are upgraded in the right order.
+   * Incompatibilities that the compatibility level permits, provided that consumers and producers are upgraded in the
+   * right order.
    */
   readonly allowed: readonly Breakage[]
 }
@@ -130,7 +131,8 @@ class Check {
     const isRefused = (one: Breakage | { readonly text: string }) =>
       level !== 'NONE' && (!('breaks' in one) || !level.startsWith(mayBreak[one.breaks]))
     const problems = found.filter(isRefused)
-    // The registry may reject the schema for other reasons.
+    // If the local comparison found no problem, ask the registry too, because it may reject the schema for other
+    // reasons.
     const others =
       problems.length === 0 && references
         ? await fetchRejections(registry, subject, { body, options: this.#options })
@@ -142,8 +144,8 @@ class Check {
 }
 
 /**
- * For each kind of consumer that a schema change breaks, the compatibility level that still permits the change,
- * provided that clients are upgraded in the right order.
+ * Maps the consumers that a schema change breaks to the compatibility level that still permits the change. For example,
+ * `FORWARD` permits breaking consumers that use the new schema, provided that clients are upgraded in the right order.
  */
 const mayBreak: Readonly<Record<Breakage['breaks'], string>> = {
   'consumers with the new schema': 'FORWARD',
@@ -172,7 +174,10 @@ async function compare(
 interface SubjectConfig {
   readonly compatibilityLevel?: string
   readonly compatibilityPolicy?: string
-  /** The name of a metadata property. Only versions with the same value for it are compared. */
+  /**
+   * The name of a schema metadata property. A new schema is compared only with the versions that have the same value
+   * for this property.
+   */
   readonly compatibilityGroup?: string
 }
 
@@ -213,7 +218,8 @@ async function fetchRejections(
   subject: string,
   { body, options }: { readonly body: object; readonly options: CheckOptions },
 ): Promise<readonly { readonly text: string }[]> {
-  // The registry applies its configured level, so it cannot check one given with `--level`.
+  // The registry always checks with its configured compatibility level, so it cannot check a level given with
+  // `--level`.
   if (options.level !== undefined) return []
   const path = `/compatibility${pathOf(subject)}/versions?verbose=true`
   try {

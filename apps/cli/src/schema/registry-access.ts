@@ -48,7 +48,8 @@ export function translateRegistryError(error: unknown): unknown {
     const advice = 'use --registry for another URL, or start one with ottla schema-registry start'
     return new ConnectionError('unreachable', `${message} (${advice})`)
   }
-  // The method and URL help to diagnose a server error, but only clutter a client error.
+  // Keep the HTTP method and URL in the message only for a 5xx error. They help to diagnose a server failure, but only
+  // clutter other errors.
   const said = code >= 500 && code < 600 ? message : message.replace(/^[A-Z]+ https?:\/\/\S+: /, '')
   const isAboutLogin = code === 401 || code === 403 || /^40[13]\d\d$/.test(String(code))
   const advice = isAboutLogin

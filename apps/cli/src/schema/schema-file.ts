@@ -37,7 +37,10 @@ export class SchemaFiles {
   readonly #resolving = new Set<string>()
   readonly #elsewhere: ReadonlySet<string>
 
-  /** Names in `elsewhere` are resolved by the registry, so no file is searched for them. */
+  /**
+   * `elsewhere` lists the reference names that the schema registry resolves. These names are not looked up in local
+   * files.
+   */
   constructor(elsewhere: Iterable<string> = []) {
     this.#elsewhere = new Set(elsewhere)
   }
@@ -207,7 +210,8 @@ function addressOf(name: string, text: string): string {
 }
 
 /**
- * Returns a URL's path relative to the schema's id, on the assumption that neighbouring files have neighbouring URLs.
+ * Returns a URL's path relative to the schema's id, for use as a file path. This assumes that the schema files are laid
+ * out like their URLs.
  */
 function relativeTo(text: string, address: string): string | undefined {
   const id = idOfText(text)

@@ -46,7 +46,8 @@ export function subjectFiles(
   if (subject !== undefined) throw new UsageError('--folder cannot be combined with a subject and a file')
   const paths = schemaFilesIn(folder, { recursive: false })
   const found = paths.map((path) => ({ subject: parse(path).name, file: files.read(path, schemaType) }))
-  // A file that others reference is registered with them, under the name that they use for it.
+  // Leave out the files that other schema files reference. They are registered as references of those files, under the
+  // reference name.
   const referenced = new Set(found.flatMap(({ file }) => file.references.map((one) => one.file)))
   return found.filter(({ file }) => !referenced.has(file))
 }

@@ -1,4 +1,7 @@
-/** An open group: the size of its parts so far, and the part that a repetition would apply to. */
+/**
+ * A regular expression group whose closing parenthesis has not been read yet. It holds the estimated size of the
+ * group's contents so far, and separately that of the last element, which a following quantifier would repeat.
+ */
 interface OpenGroup {
   sizeBefore: number
   lastPart: number

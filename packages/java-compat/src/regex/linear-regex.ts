@@ -18,8 +18,8 @@ export const MAX_PATTERN_LENGTH = 10_000
 export const MAX_PROGRAM_SIZE = 5_000
 
 /**
- * The number of matching steps to run before yielding to other work. They take about 10 ms for the worst expression.
- * Most expressions are a thousand times faster.
+ * The number of regular expression matching steps to run before yielding to the event loop. This many steps take about
+ * 10 ms for the slowest pattern; most patterns are a thousand times faster.
  */
 export const STEPS_PER_TURN = 100_000
 
@@ -45,8 +45,9 @@ export function compileLinearRegex(pattern: string, subject: string): LinearRege
   if (pattern.length > MAX_PATTERN_LENGTH) {
     throw invalid(pattern, subject, `it has ${pattern.length} characters, and ${MAX_PATTERN_LENGTH} may be`)
   }
-  // Allow twice the limit, because the estimate ignores shared prefixes of alternatives. This check only bounds compile
-  // time.
+  // Reject the pattern before compiling it only if its estimated size is more than twice the limit, because the
+  // estimate ignores the prefixes that alternatives share. This check only bounds compile time; the exact size is
+  // checked after compiling.
   if (expandedSize(pattern) > 2 * MAX_PROGRAM_SIZE) throw invalid(pattern, subject, TOO_LARGE)
   const regex = compile(pattern, subject)
   const programSize = regex.programSize()

@@ -12,7 +12,10 @@ export interface Translation {
   /** Whether the pattern has nested character classes, which need JavaScript's `v` flag. */
   readonly hasClassSets: boolean
   readonly hasBackReference: boolean
-  /** The number of choices that a match may backtrack into; infinite if a group is repeated. */
+  /**
+   * A weighted count of the points in the pattern to which a match can backtrack. It is infinite if a group is
+   * repeated.
+   */
   readonly choices: number
 }
 
@@ -123,8 +126,8 @@ class Translator {
   }
 
   #countChoice(quantifier: string, repeated: string): void {
-    // An optional element (`?`) counts as a quarter of a choice, because its two alternatives cost much less
-    // backtracking than a repetition of any length.
+    // An optional element (`?`) counts as only a quarter of a backtracking point, because trying its two alternatives
+    // costs much less than backtracking through a repetition of any length.
     if (quantifier.startsWith('?')) this.#choices += 0.25
     else if (repeated.endsWith(')')) this.#choices = Number.POSITIVE_INFINITY
     else if (!/^\{\d+\}/.test(quantifier)) this.#choices++

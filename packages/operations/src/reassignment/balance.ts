@@ -36,7 +36,8 @@ interface Planned extends PlacedPartition {
 }
 
 /**
- * A per-broker count to even out (replicas or leaderships), and an operation that transfers one unit between brokers.
+ * The number of replicas or leaderships on each broker, together with the operation that moves one of them to another
+ * broker. Balancing evens out these counts.
  */
 interface Shares {
   readonly counts: ReadonlyMap<number, number>
@@ -47,9 +48,9 @@ interface Shares {
 type FindTransfer = (from: number) => (to: number) => Planned | undefined
 
 /**
- * Transfers units from brokers with more to brokers with fewer, until counts differ by at most one or no transfer is
- * possible. If a direct transfer is impossible, it may go through other brokers, each of which passes on a different
- * partition.
+ * Moves replicas or leaderships from brokers with more to brokers with fewer, until the counts differ by at most one or
+ * no move is possible. If no direct move exists between two brokers, a chain of moves through other brokers may be
+ * used, each with a different partition.
  */
 function equalize(shares: Shares, findTransfer: FindTransfer): void {
   const stuck = new Set<number>()
@@ -59,7 +60,8 @@ function equalize(shares: Shares, findTransfer: FindTransfer): void {
     if (richest === undefined) return
     const [from, count] = richest
     const poor = ranked.filter(([, other]) => other <= count - 2).map(([id]) => id)
-    // The remaining brokers have no higher counts, so they cannot transfer anything either.
+    // No broker has a count at least two below this broker's. The brokers still to be tried have no higher counts than
+    // this one, so balancing is finished.
     if (poor.length === 0) return
     if (
       !transferAlong(
@@ -74,8 +76,8 @@ function equalize(shares: Shares, findTransfer: FindTransfer): void {
 }
 
 /**
- * Finds the shortest chain of transfers to one of `targets` by breadth-first search, trying brokers with the lowest
- * counts first.
+ * Uses breadth-first search to find the shortest chain of replica or leadership moves that ends at one of the `targets`
+ * brokers. Brokers with the lowest counts are tried first.
  */
 function pathToAny(
   from: number,
@@ -101,8 +103,8 @@ function pathToAny(
 }
 
 /**
- * Performs the transfers along a path. If one transfer makes a later one impossible, all are undone and the result is
- * false.
+ * Performs a chain of replica or leadership moves between brokers. If one move makes a later one impossible, undoes all
+ * of them and returns false.
  */
 function transferAlong(shares: Shares, findTransfer: FindTransfer, path: readonly number[]): boolean {
   const given: [Planned, number, number][] = []
@@ -166,8 +168,8 @@ class PlannedCluster implements Shares {
   }
 
   /**
-   * Moves a partition's replicas off brokers that are not targets, then off racks and machines that they share
-   * unnecessarily.
+   * Moves a partition's replicas off the brokers that are not among the target brokers. Then separates replicas that
+   * share a rack or a machine, where possible.
    */
   spread(one: Planned): void {
     if (one.replicas.length > this.#places.size) {
@@ -187,8 +189,8 @@ class PlannedCluster implements Shares {
   }
 
   /**
-   * Finds a replica that can move without reducing rack or machine diversity, preferring the topic that the destination
-   * has least of relative to the source.
+   * Finds a replica that can move to another broker without reducing its partition's spread across racks and machines.
+   * Prefers the topic of which the destination broker has the fewest replicas compared with the source broker.
    */
   canMove(from: number): (to: number) => Planned | undefined {
     const held = this.#held.get(from)!
@@ -229,7 +231,10 @@ class PlannedCluster implements Shares {
     this.counts.set(id, this.counts.get(id)! + 1)
   }
 
-  /** Picks the best replica move: the one that improves diversity most, and then the one to the least loaded broker. */
+  /**
+   * Picks the replica move that most improves the partition's spread across racks and machines. Among equal moves,
+   * picks the one to the least loaded broker.
+   */
   #bestChange(one: Planned, from: readonly number[]) {
     let best: { from: number; to: number; crowding: number; difference: number } | undefined
     for (const id of from) {
@@ -245,8 +250,8 @@ class PlannedCluster implements Shares {
   }
 
   /**
-   * Returns how much closer together a partition's replicas become if one moves from `from` to `to`. Negative is
-   * better.
+   * Returns the change in how much a partition's replicas share racks and machines if one replica moves from broker
+   * `from` to broker `to`. A negative result means a better spread.
    */
   #crowdingAdded({ replicas }: Planned, from: number, to: number): number {
     const [before, after] = [this.#places.get(from), this.#places.get(to)]

@@ -147,8 +147,8 @@ class Comparison {
   }
 
   /**
-   * Returns the reader's branches that could match: the unnamed ones, or those with the writer's name. A union can have
-   * thousands of others.
+   * Returns the branches of the reader's union that could match the writer's type: the unnamed types, or those with the
+   * same name as the writer's type. The rest are skipped, because a union can have thousands of branches.
    */
   #candidates(reader: UnionType, writer: AvroType): readonly AvroType[] {
     let byName = this.#branchesByName.get(reader)

@@ -22,7 +22,7 @@ import {
 } from './type.ts'
 
 interface Place {
-  /** The JSON pointer of the position, for error messages. */
+  /** The JSON pointer to this part of the schema, for error messages. */
   readonly path: string
   readonly namespace: string
 }

@@ -40,11 +40,14 @@ interface DecodedParts {
   readonly valueJson?: string | undefined
 }
 
-/** The information that a search needs about a record shown as readable Avro. */
+/** The information needed to search a record whose Avro key or value is displayed in the `readable` JSON style. */
 export interface ReadableAvro {
-  /** The union branches that are printed without their wrapper. */
+  /**
+   * The names of the union branches whose values are printed without the wrapper object of Avro's standard JSON
+   * encoding.
+   */
   readonly branches: readonly string[]
-  /** Returns a part in Avro's JSON encoding, or `undefined` if that part is not Avro. */
+  /** Returns the record's key or value in Avro's standard JSON encoding, or `undefined` if it is not Avro. */
   standardJson(part: SerdeContext['part']): string | undefined
 }
 

@@ -20,8 +20,8 @@ function intoBranches(writer: ResolvedNode, reader: CombinedNode, oracle: Oracle
 }
 
 function asAlternative(writer: ResolvedNode, { branches }: CombinedNode, { accepts }: Oracle): Claim[] | undefined {
-  // Call `accepts` for all branches now, not only up to the first match. Otherwise each branch that later turns out to
-  // be incompatible would cause this pair of schemas to be evaluated again.
+  // Call `accepts` for every branch instead of stopping at the first match, because its results are provisional.
+  // Otherwise this pair of schemas would be compared again each time a matching branch turned out to be incompatible.
   const [found] = branches.filter(({ node }) => mayContain(resolved(node), writer) && accepts(writer, node))
   return found && [{ writer, reader: found.node, path: '' }, difference('SUM_TYPE_EXTENDED')]
 }

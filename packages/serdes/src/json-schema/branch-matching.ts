@@ -14,7 +14,8 @@ export function matchBranches(
   const readerOf = new Array<number | undefined>(writers.length).fill(undefined)
   const writerOf = new Array<number | undefined>(readers.length).fill(undefined)
 
-  // Most branches are unchanged. Trying those that look alike first keeps the work linear, however they were reordered.
+  // First try to pair each of the writer's branches with a reader's branch that looks the same. Most branches are
+  // unchanged between schema versions, so this keeps the work linear even if they were reordered.
   for (const likeness of ['exact', 'rough'] as const) {
     const alike = new Map<string, number[]>()
     for (let reader = readers.length - 1; reader >= 0; reader--) {
@@ -67,9 +68,9 @@ export function matchBranches(
  * the branches of real schemas differ.
  */
 interface Outline {
-  /** The type, the title and the constants, which seldom change. */
+  /** A summary of the branch's type, title and constants, which seldom change between schema versions. */
   readonly rough: string
-  /** The rough outline plus all property names. */
+  /** The `rough` summary of the branch, plus all its property names. */
   readonly exact: string
 }
 

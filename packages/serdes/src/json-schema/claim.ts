@@ -17,7 +17,10 @@ export type Claim = Difference | Obligation
 
 /** Provides the facts about subschemas on which the comparison of two schemas depends. */
 export interface Oracle {
-  /** Whether the reader accepts all data of the writer, as far as is known. An answer can only change from true to false. */
+  /**
+   * Whether the reader's subschema accepts all data that the writer's subschema allows. The result is provisional: it
+   * can later change from true to false, but never from false to true.
+   */
   accepts(writer: SchemaNode, reader: SchemaNode): boolean
   /** Whether a property name matches a key of `patternProperties`. */
   matches(pattern: string, name: string): boolean

@@ -28,7 +28,10 @@ export function claimsAbout(writer: ResolvedNode, reader: ResolvedNode, oracle: 
   return [...notes, ...ofKind.flatMap((rule) => rule(writer, reader, oracle))]
 }
 
-/** The rules for two schemas of the same kind. */
+/**
+ * The comparison rules for each kind of schema, such as string or number. They apply when the writer's and the reader's
+ * schemas are of the same kind.
+ */
 const rules: { readonly [K in Kind]?: readonly Rule<NodeOf<K>>[] } = {
   string: [
     bound('maxLength', 'MAX_LENGTH'),

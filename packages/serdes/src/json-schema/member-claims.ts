@@ -52,7 +52,10 @@ export function sortedUnion(one: ReadonlyMap<string, unknown>, other: ReadonlyMa
   return [...new Set([...one.keys(), ...other.keys()])].sort()
 }
 
-/** A member that only one schema declares, with all the schemas that apply to it in the other. */
+/**
+ * A property or tuple item that only one of the two compared schemas declares, together with the subschemas that apply
+ * to it in the other schema.
+ */
 interface Member {
   readonly node: SchemaNode
   readonly path: string

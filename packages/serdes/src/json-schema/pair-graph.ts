@@ -19,7 +19,10 @@ interface Pair {
 const STEPS_MAX = 1_500_000
 const STEPS_PER_PAIR = 20
 const PATH_DEPTH_MAX = 1000
-/** Beyond this many differences, a subschema that is used in several places is reported only at the first. */
+/**
+ * Once this many differences have been found, a subschema that is used in several places has its differences reported
+ * at only the first place.
+ */
 const REPEATED_DIFFERENCES_MAX = 1000
 
 /**
@@ -60,10 +63,16 @@ export class PairGraph {
     return verdict === 'fits' || (verdict === 'lenient' && this.#policy === 'LENIENT')
   }
 
-  /** Returns the differences of all pairs reachable from the root, in the order of their claims and with full paths. */
+  /**
+   * Returns the differences between the two schemas and all their subschemas, with full paths, in the order in which
+   * the comparison lists them.
+   */
   differences(): Difference[] {
     const found: Difference[] = []
-    /** The pairs on the current path, and those that have nothing more to report. */
+    /**
+     * The pairs of subschemas not to visit again: those on the path being traversed, and those that have no more
+     * differences to report.
+     */
     const closed = new Set([this.#root])
     const stack = [{ pair: this.#root, path: '', next: 0, foundBefore: 0 }]
     for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {

@@ -27,8 +27,8 @@ export class Run {
   }
 
   /**
-   * Charges steps for visiting items and properties. References can repeat such visits far more often than the value's
-   * size justifies.
+   * Counts steps toward the work limit of this validation, and throws if it is exceeded. The limit is needed because
+   * `$ref`s can make a schema visit the same items and properties very many times.
    */
   spend(steps: number): void {
     this.#steps += steps
@@ -41,7 +41,7 @@ export class Run {
     }
   }
 
-  /** Charges the steps for reading a whole value, and returns the value. */
+  /** Counts the cost of reading a whole value toward the validation's work limit, and returns the value. */
   scan<T>(value: T): T {
     this.spend(typeof value === 'object' ? sizeOf(value) : scalarSize(value))
     return value

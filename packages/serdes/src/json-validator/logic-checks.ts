@@ -21,7 +21,10 @@ export function* logicChecks(site: Site): Generator<Check> {
   }
 }
 
-/** Runs a check that may fail without failing the schema. Only a success contributes evaluated members. */
+/**
+ * Runs the check of a subschema that may fail without making the value invalid. The properties and items that it
+ * evaluated are added to `evaluated` only if it succeeds.
+ */
 function attempt(check: Check, value: unknown, run: Run, evaluated: Evaluated | undefined): boolean {
   if (evaluated === undefined) return check(value, run, undefined)
   const own: Evaluated = new Set()

@@ -26,7 +26,7 @@ export class Pattern {
   readonly #source: string
   readonly #native: RegExp
   readonly #translation: Translation
-  /** The exponent of the string's length in the worst case of backtracking. */
+  /** The degree of worst-case backtracking: a match takes up to about the string's length to this power in steps. */
   readonly #degree: number
   #linear: LinearRegex | 'unsupported' | undefined
 

@@ -100,7 +100,8 @@ function multipleTest(divisor: JsonNumber): (value: number) => boolean {
   if (whole === undefined) return exactly
   const [scale, step] = [10 ** fraction.length, Number(whole + fraction)]
   return (value) => {
-    // Fast path: no two decimals of up to 15 digits convert to the same double, so the scaled integer is exact.
+    // Fast path: scale the value to an integer and test the remainder. The integer is exact if it has at most 15
+    // digits, because no two such decimals convert to the same double.
     const scaled = Math.round(value * scale)
     return Math.abs(scaled) < 1e15 && scaled / scale === value ? scaled % step === 0 : exactly(value)
   }

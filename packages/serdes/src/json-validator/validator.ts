@@ -37,7 +37,10 @@ export class Validator {
    * is already compiled.
    */
   readonly #compiled = new Map<JsonObject, Check>()
-  /** The checks that follow a reference. Only these can nest deeper than their document, so only these track depth. */
+  /**
+   * The compiled checks that follow a schema reference such as `$ref`. Only these checks can nest deeper than the
+   * schema document does, so only they track the nesting depth.
+   */
   readonly #referring = new Set<Check>()
 
   constructor(documents: Documents, formats?: Formats) {

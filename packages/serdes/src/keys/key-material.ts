@@ -2,8 +2,9 @@ import type { Random } from '@ottla/platform'
 import type { Algorithm } from './key.ts'
 
 /**
- * The key formats of Google Tink, which all Confluent clients read. Each key is a Protobuf message whose version, 0, is
- * omitted. `field` is the tag of the only remaining field, which holds the key's bytes.
+ * The size and encoding of each algorithm's key in Google Tink's format, which all Confluent clients read. A key is a
+ * Protobuf message with a version, omitted because it is 0, and the key's bytes. `field` is the Protobuf tag of the
+ * field that holds the bytes.
  */
 const forms: Readonly<Record<Algorithm, { readonly size: number; readonly field: number }>> = {
   AES128_GCM: { size: 16, field: 0x1a },

@@ -25,7 +25,10 @@ function valueToJson({ kind }: Value): JsonValue {
   return kind.case === undefined || kind.case === 'nullValue' ? null : kind.value
 }
 
-/** The members of a message that every object inherits, such as `hasOwnProperty` for a field `has_own_property`. */
+/**
+ * Returns the names of a message's fields that collide with properties of `Object.prototype`, such as `hasOwnProperty`
+ * for the field `has_own_property`.
+ */
 export const inheritedNames = cached((type: DescMessage) =>
   type.members.map(({ localName }) => localName).filter((name) => name in Object.prototype),
 )

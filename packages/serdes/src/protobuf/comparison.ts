@@ -114,8 +114,8 @@ class Comparison {
   }
 
   /**
-   * Compares oneofs. Data set at most one field of a oneof, so fields that could be set together must not be moved into
-   * one.
+   * Compares the oneofs of two versions of a message. A oneof holds at most one field, so moving fields that existing
+   * data may set together into the same oneof is incompatible.
    */
   #oneofs(
     original: Message,

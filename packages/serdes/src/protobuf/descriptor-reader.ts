@@ -171,7 +171,10 @@ class Reader {
   }
 }
 
-/** Records the index of each group's message among the nested types, unless it is where a .proto text would put it. */
+/**
+ * Sets `messageIndex` on each proto2 group of a message, unless the descriptor's nested types are already in the order
+ * that the .proto text would produce.
+ */
 function withGroupIndexes(message: Message, { nestedType }: DescriptorProto): Message {
   if (allMessages(message).every(({ name }, index) => nestedType[index]?.name === name)) return message
   const indexes = new Map(nestedType.map(({ name }, index) => [name, index]))

@@ -1,6 +1,6 @@
 /**
- * Renders the test of a scaffolded connector. Both examples use a directory as the external system; `lines` holds the
- * code that differs between them.
+ * Renders the test file of a generated example connector. The example source and the example sink both use a directory
+ * as their external system; `lines` holds the test code that differs between them.
  */
 export function testOf(check: string, imports: string, lines: readonly string[], properties = '{ folder }'): string {
   return `import assert from 'node:assert/strict'

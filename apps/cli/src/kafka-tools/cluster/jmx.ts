@@ -13,8 +13,8 @@ const WAIT_MS = 10_000
 const RETRY_MS = 100
 
 /**
- * The report formats that print one line per value. Any other name selects Kafka's `original` format: a header, then
- * one line per reading.
+ * The report formats that print one line per attribute value. Any other format name selects Kafka's `original` format:
+ * a header, then one line each time the MBeans are polled.
  */
 const lineFormats = new Map<string | undefined, (name: string, value: string) => string>([
   ['properties', (name, value) => `${name}=${value}`],
@@ -87,8 +87,8 @@ function valuesOf(objects: ReadonlyMap<string, Attributes>, flags: Flags): Map<s
 }
 
 /**
- * Returns a function that prints one reading. The first reading fixes the columns; if an MBean disappears later, its
- * columns are empty.
+ * Returns a function that prints the attribute values from one poll of the MBeans. The first poll determines the
+ * columns; if an MBean disappears later, its columns are empty.
  */
 function reporterOf(flags: Flags, columns: readonly string[]) {
   const pattern = flags.text('date-format')

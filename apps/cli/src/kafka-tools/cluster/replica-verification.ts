@@ -84,8 +84,8 @@ export async function verifyReplicas(client: Client, options: Verification): Pro
   let reportedMs = clock.monotonicMs()
   onLine('verification process is started')
   for (let round = 0; !stop.aborted; round += 1) {
-    // Only the first partition in a response may exceed the fetch size, so the order rotates to let every partition
-    // make progress.
+    // Rotate the order of the partitions in each fetch, so that every partition makes progress. Only the first
+    // partition in a response may exceed the fetch size.
     const inTurn = [...all.slice(round % all.length), ...all.slice(0, round % all.length)]
     const answers = new Map(all.map((one) => [one, new Map<number, ReplicaAnswer>()]))
     const outOfRange = new Set<ReplicaComparison>()

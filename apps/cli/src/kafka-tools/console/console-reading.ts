@@ -94,7 +94,10 @@ export class ConsoleReading {
     })
   }
 
-  /** Polls for no more records than may still be printed, and polls again only after printing them. */
+  /**
+   * Polls the consumer and prints the records. Each poll asks for no more records than may still be printed, and starts
+   * only after the previous records have been printed.
+   */
   async run<R extends ConsumedRecord>(
     consumer: { poll(options: PollOptions): Promise<R[]> },
     stop: AbortSignal,

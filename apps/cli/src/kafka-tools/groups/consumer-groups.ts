@@ -92,8 +92,8 @@ const actions = {
     for (const [index, { rows, text }] of (await groupTables(client, groups, view)).entries()) {
       const notice = noticeOf(groups[index]!)
       if (notice !== undefined) warn(`\n${notice}`)
-      // Kafka's tool pads the last column only in the table of members. Without `--verbose`, it adds one more space to
-      // each line of that table.
+      // Match the spacing of kafka-consumer-groups: it pads the last column only in the `--members` table, and without
+      // `--verbose` it adds one more space to each line of that table.
       const table = text({ isPadded: view.members }).replaceAll('\n', view.members && !view.verbose ? ' \n' : '\n')
       if (rows.length > 0 || view.members) process.stdout.write(`\n${table}`)
     }

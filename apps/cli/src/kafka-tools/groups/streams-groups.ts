@@ -232,7 +232,7 @@ async function planReset(
   group: StreamsGroup | undefined,
   flags: Flags,
 ): Promise<Reset | string> {
-  // A file may set the offsets of an application that has not run yet.
+  // With `--from-file` the group need not exist, so that offsets can be set for an application that has not run yet.
   if (group === undefined && !flags.has('from-file')) return notAGroup(groupId)
   const state = await activeState(client, groupId)
   if (state !== undefined) {

@@ -124,7 +124,10 @@ function settingsOf(flags: Flags) {
   }
 }
 
-/** Formats the output columns. Amounts are totals, and rates cover the time since `before`. */
+/**
+ * Formats the statistics columns of an output line. The megabyte and record counts are totals for the whole run, and
+ * the rates cover the time since `before`.
+ */
 function figures(before: Reading, now: Reading): string {
   const [megabytes, records] = [(now.bytes - before.bytes) / MEGABYTE, now.records - before.records]
   const [elapsedMs, joiningMs] = [now.atMs - before.atMs, now.joiningMs - before.joiningMs]

@@ -102,7 +102,7 @@ async function run(flags: Flags): Promise<void> {
     overrides: transactionalId === undefined ? {} : { 'transactional.id': transactionalId },
   }
   await withPerfClient(settings, async (client, { client: connection, producer: config }) => {
-    // The client starts collecting metrics at the first call.
+    // Call `metrics()` before producing, because the client collects metrics only after the first call.
     if (flags.printMetrics) client.metrics()
     if (warmupRecords > 0)
       print(`The first ${warmupRecords} records warm up; a summary without them follows the whole one.`)

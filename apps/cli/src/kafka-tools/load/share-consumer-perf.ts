@@ -104,7 +104,7 @@ class Load {
     this.#intervalMs = countOf(flags, 'reporting-interval', 5_000)
   }
 
-  /** Runs one share consumer. It accepts only the records that count toward the limit. */
+  /** Runs one share consumer. Records that are polled beyond the record limit are not acknowledged as accepted. */
   async read(client: Client, sorted: SettingsByOwner, number: number, stop: AbortSignal) {
     if (this.#flags.has('print-metrics')) client.metrics()
     const consumer = client.shareConsumer({ ...sorted.shareConsumer, topics: [this.#topic] })
@@ -138,7 +138,10 @@ class Load {
     print(this.line(this.#total))
   }
 
-  /** Formats an output line with the rates of `span` and the amounts of `totals`. */
+  /**
+   * Formats an output line. The rates are calculated from `span`, and the megabyte and record counts come from
+   * `totals`.
+   */
   line(span: Amount, totals: Amount = span): string {
     const elapsedMs = span.endMs - span.startMs
     const rate = (amount: number) => ((amount * 1_000) / Math.max(elapsedMs, 1)).toFixed(4)

@@ -44,8 +44,8 @@ export function commandTool(build: () => Command, style: FailureStyle = {}): Too
 }
 
 /**
- * Splits off the leading connection flags. Kafka's tools take them before the subcommand, and `ottla` commands after
- * it.
+ * Splits the arguments into the leading connection flags and the rest. Kafka's tools take connection flags before the
+ * subcommand, whereas `ottla` commands take them after it.
  */
 export function splitAccess(args: readonly string[]): [access: string[], rest: string[]] {
   let count = 0

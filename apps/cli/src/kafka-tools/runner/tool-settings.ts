@@ -5,8 +5,8 @@ import type { Flags } from './flags.ts'
 import { fileSettings } from './tool-client.ts'
 
 /**
- * Prints a notice for each deprecated flag, on stdout as Kafka does. Returns a function that maps a flag to the name
- * that was actually used.
+ * Prints a notice for each deprecated flag, on stdout as Kafka does. Returns a function that takes a flag's current
+ * name and returns its deprecated name if the user gave that one, or else the current name.
  */
 export function renamedFlags(flags: Flags, formerNames: Readonly<Record<string, string>>, lead: string) {
   for (const [name, former] of Object.entries(formerNames)) flags.atMostOne([name, former])

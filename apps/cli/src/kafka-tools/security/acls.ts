@@ -80,7 +80,8 @@ function runKafkaAcls(options: KafkaAclsOptions): Promise<void> {
   const resources = aclResources({ ...options, cluster }, patternType)
   if (options.list) return withAnyAdmin(options, (admin) => list(admin, resources, options.principal))
   const all = requireResources(resources).map((resource) => ({ resource, rules: rulesOf(resource, options) }))
-  // Skips resources for which the role needs no ACL, because `--remove` with no rules would delete all their ACLs.
+  // With `--producer` or `--consumer`, skip the resources on which that client needs no ACL. Otherwise `--remove` would
+  // get no ACLs to match for such a resource, and would delete all of its ACLs.
   const changes = options.producer || options.consumer ? all.filter(({ rules }) => rules.length > 0) : all
   return withAnyAdmin(options, async (admin) => {
     for (const change of changes) await (options.add ? add(admin, change) : remove(admin, change, options))

@@ -85,7 +85,10 @@ function changeExpiry(action: 'renew' | 'expire', options: KafkaTokenOptions, pe
   }
 }
 
-/** Without an owner, lists the caller's tokens. Kafka's tool announces them in that case but lists nothing. */
+/**
+ * Lists delegation tokens. Without `--owner-principal`, lists the caller's own tokens, whereas Kafka's tool prints the
+ * heading for the current user but no tokens.
+ */
 function describe(options: KafkaTokenOptions): Work {
   const owners = options.ownerPrincipal?.map(parseTypedPrincipal)
   return async (tokens) => {

@@ -97,7 +97,7 @@ const actions = {
     const more = (await existing(client, flags)).map(({ name, partitions }) => ({
       topic: name,
       count,
-      // `--replica-assignment` also lists the existing partitions, which are skipped.
+      // `--replica-assignment` covers the existing partitions too, so pass on only the entries for the new partitions.
       ...(assignment && { assignment: assignment.slice(partitions.length) }),
     }))
     succeeded(await client.admin.topics.createPartitions(more))

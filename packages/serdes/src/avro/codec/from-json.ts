@@ -68,7 +68,10 @@ class JsonWriter {
   readonly #output: AvroOutput
   /** True when writing a field default, which never names a union branch and may have unknown fields. */
   readonly #isDefault: boolean
-  /** The scalar encodings in order of preference. Each is tried on all branches of a union before the next. */
+  /**
+   * The functions that write a JSON scalar as Avro, in order of preference. For a union, each function is tried on all
+   * branches before the next function is tried.
+   */
   readonly #scalarWriters: readonly WriteScalar[]
   /** Memoized mismatches. Without them, nested unions would try their branches an exponential number of times. */
   #mismatches: Map<Json, Map<AvroType, Mismatch>> | undefined
@@ -83,9 +86,9 @@ class JsonWriter {
   }
 
   /**
-   * Returns an error message if the JSON had a decimal in quotes. Avro's standard JSON encoding reads `"19.99"` as five
-   * bytes, which are the decimal 2114127281.21. That is rarely intended, so a quoted decimal is accepted only if the
-   * whole value is in the standard encoding and the bytes are within the precision.
+   * Returns an error message if the JSON contained a quoted decimal that is probably a mistake. Avro's standard JSON
+   * encoding reads `"19.99"` as five bytes, which represent the decimal 2114127281.21. A quoted decimal is therefore
+   * accepted only if the whole JSON value is in the standard encoding and the bytes fit the decimal's precision.
    */
   quotedDecimalProblem(): string | undefined {
     if (this.#isStandard || this.#quotedDecimal === undefined) return undefined

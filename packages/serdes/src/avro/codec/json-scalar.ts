@@ -53,7 +53,8 @@ export const writeStandard: WriteScalar = (type, json, output) => {
 }
 
 /**
- * Writes a logical type given in the readable style. No such value is also valid in the standard encoding of that type.
+ * Writes a logical type from its `readable` JSON form, such as a number for a decimal or an ISO 8601 string for a
+ * timestamp. These forms are never valid in Avro's standard JSON encoding of the same type.
  */
 export const writeReadable: WriteScalar = (type, json, output) => {
   const logical = logicalTypeOf(type)
@@ -66,8 +67,9 @@ export const writeReadable: WriteScalar = (type, json, output) => {
 }
 
 /**
- * Writes a field's default value as Java interprets it. Its result selects the branch of a union, and the string
- * `"NaN"` does not match a double branch.
+ * Writes a field's default value as Avro for Java interprets it, and returns whether the value matches the type. For a
+ * union, this decides which branch the default belongs to; the string `"NaN"`, for example, does not match a `double`
+ * branch.
  */
 export const writeDefault: WriteScalar = (type, json, output) => {
   if (type.kind === 'float' || type.kind === 'double') {

@@ -2,8 +2,9 @@
 export const DEPTH_MAX = 1000
 
 /**
- * Nulls and empty records take no bytes, so the size of the input does not bound the decoded value. One value may have
- * `VALUES_FREE + VALUES_PER_BYTE * size` fields and items in total.
+ * The number of fields and items allowed in a decoded Avro value regardless of its encoded size. The total limit is
+ * `VALUES_FREE + VALUES_PER_BYTE * size`. It is needed because nulls and empty records take no bytes, so a small input
+ * could decode to a huge value.
  */
 export const VALUES_FREE = 100_000
 export const VALUES_PER_BYTE = 8

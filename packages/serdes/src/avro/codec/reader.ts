@@ -100,7 +100,8 @@ class ReaderCompiler {
     const number = `input.${writer.kind}()`
     const logical = convertedTypeOf(reader, this.#form)
     if (logical !== undefined) {
-      // The stored number has the writer's scale or unit, whatever the reader's is.
+      // If the two schemas differ in decimal scale or time unit, convert with the writer's logical type, because the
+      // number was encoded with it.
       const convert = converterFor(hasOtherUnit(writer, reader) ? logicalTypeOf(writer)! : logical)
       return call(convert, writer.kind === 'int' || writer.kind === 'long' ? number : bytes)
     }

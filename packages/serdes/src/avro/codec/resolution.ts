@@ -36,8 +36,8 @@ export function branchMatcher(
   const byName = new Map(reader.branches.map((branch) => [branchName(branch), branch]))
   const byAlias = new Map<string, AvroType>()
   for (const branch of reader.branches) {
-    // Ignore a branch's aliases if the writer's schema already has the branch's current name. That schema was written
-    // after the rename, so a type with the old name in it is a different type.
+    // Ignore the aliases of a reader's union branch if the writer's schema already uses the branch's current name. The
+    // writer's schema then dates from after the rename, so any type in it with the old name is a different type.
     if (!isNamed(branch) || writtenNames.has(fullName(branch))) continue
     for (const alias of aliasNames(branch.aliases)) byAlias.set(alias, branch)
   }
@@ -75,8 +75,8 @@ export function matchFields(writer: RecordType, reader: RecordType): Map<Field, 
   const written = new Map(writer.fields.map((field) => [field.name, field]))
   const targets = new Map(reader.fields.map((field) => [field.name, field]))
   for (const field of reader.fields) {
-    // Ignore an alias that the writer's schema also has on the same field. That schema was written after the rename,
-    // and may use the old name for a new field.
+    // Ignore an alias of the reader's field if the writer's field of the same name has that alias too. The writer's
+    // schema then dates from after the rename, and may use the old name for a new field.
     const applied = new Set(written.get(field.name)?.aliases)
     for (const alias of field.aliases) if (!applied.has(alias)) targets.set(alias, field)
   }

@@ -6,8 +6,8 @@ type ReadAscii = (bytes: Uint8Array, start: number) => string | undefined
 const SIZE_MAX = 48
 
 /**
- * The string readers by size, compiled on first use. A fixed number of arguments lets the engine create the string in
- * one step.
+ * The functions that decode an ASCII string, indexed by string length and compiled on first use. Each calls
+ * `String.fromCharCode` with a fixed number of arguments, which lets V8 create the string in one step.
  */
 const readers = Array.from<ReadAscii | undefined>({ length: SIZE_MAX + 1 })
 

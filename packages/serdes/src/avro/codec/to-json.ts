@@ -40,7 +40,8 @@ class PrinterCompiler {
 
   compile(type: AvroType): JsonPrinter {
     const print = this.#value(type)
-    // Fields are compiled here and not recursively, because records can form cycles and long chains.
+    // Compile the fields of all record types in this loop instead of recursively, because record types can refer to
+    // each other in cycles and long chains.
     for (const [record, members] of this.#records) {
       for (const { name, type: fieldType } of record.fields) {
         members.push({
