@@ -28,7 +28,7 @@ interface Section {
   readonly title: IconName
   /** The shortcut key that opens this section after `g`. */
   readonly key: string
-  /** Views by path. The menu links to the first one. */
+  /** The views of this section, keyed by URL path. The menu links to the first view. */
   readonly views: Readonly<Record<string, FunctionComponent>>
 }
 

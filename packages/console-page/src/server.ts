@@ -36,7 +36,10 @@ export async function change<Name extends ChangeName>(name: Name, input: InputOf
   return result
 }
 
-/** Opens a socket, sends `opening`, and receives events or an error. */
+/**
+ * Opens a WebSocket to the console's server and sends `opening` as the first message. Passes each event or error that
+ * arrives to `onEvent`.
+ */
 export function openSocket<Event>(opening: object, onEvent: (event: Event & { error?: string }) => void): WebSocket {
   const socket = new WebSocket(`${location.origin.replace('http', 'ws')}/api/socket`)
   socket.onopen = () => socket.send(JSON.stringify({ token: state.session?.token, ...opening }))
@@ -51,14 +54,14 @@ export function closeSocket(socket: WebSocket | undefined): void {
   socket.close()
 }
 
-/** Renders the first view from the data embedded in the page before opening a connection. */
+/** Renders the first view from the data that the server embedded in the HTML, and only then connects to the server. */
 export function start(draw: () => void): void {
   const carried = document.getElementById('first-view')?.textContent
   const first: FirstView | undefined = carried ? JSON.parse(carried) : undefined
   state.session = first?.session
   firstAnswer = first?.answer
-  // Rows below the window are deferred only on a fresh navigation. After a reload, the browser restores the previous
-  // scroll position and needs them.
+  // Table rows below the visible area are rendered late only on a fresh navigation. After a reload, the browser
+  // restores the previous scroll position, so those rows must exist from the start.
   state.isFirstFrame = firstAnswer !== undefined && navigationType() === 'navigate'
   draw()
   firstAnswer = undefined

@@ -6,7 +6,9 @@ interface State {
   /** Whether the console's server is unreachable. */
   isOffline: boolean
   isPaused: boolean
-  /** Until the first frame is on the screen, tables leave out the rows below the window. */
+  /**
+   * True until the browser has painted the first frame. Until then, tables leave out the rows below the visible area.
+   */
   isFirstFrame: boolean
   /** Incremented when views should refetch their data. */
   tick: number

@@ -283,7 +283,7 @@ describe('with sign-in', () => {
     expect(await register('news-value')).toContain('alter-configs on the cluster, or write on news')
     await served.signIn('lister', 'lister-secret')
     for (const subject of ['salaries-value', 'news']) expect(await register(subject)).toContain('needs the right')
-    // The user has the permission, so the call reaches the registry check.
+    // This user has the permission, so the call fails only later, because no schema registry is configured.
     expect(await register('news-value')).toContain('without a schema registry')
   })
 

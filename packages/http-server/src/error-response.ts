@@ -5,11 +5,14 @@ import { HttpError } from './http-error.ts'
 
 /** How a server, or one of its APIs, reports errors. */
 export interface ErrorFormat {
-  /** Converts an error of the application. `undefined` means a bug: it is logged, and the client gets status 500 without details. */
+  /**
+   * Converts an error thrown by the application to an HTTP error. Returning `undefined` marks the error as a bug: it is
+   * logged, and the client gets status 500 without details.
+   */
   explain?(error: unknown): HttpError | undefined
   /** The JSON body. The default is `errorBodyOf`. */
   body?(error: HttpError): unknown
-  /** More headers, which may replace `content-type`. */
+  /** Additional headers of the error response. They may override `content-type`. */
   headers?(error: HttpError): OutgoingHttpHeaders
 }
 
@@ -23,7 +26,7 @@ interface ErrorHandlerOptions {
 const DISCARD_MS = 5_000
 const formats = new WeakMap<FastifyRequest, ErrorFormat>()
 
-/** Makes later errors of this request use another format than the server's. */
+/** Sets the error format for the rest of this request, overriding the server's default format. */
 export function useErrorFormat(request: FastifyRequest, format: ErrorFormat): void {
   formats.set(request, format)
 }

@@ -16,7 +16,8 @@ export interface HttpServerOptions {
   readonly tls?: TlsIdentity
   readonly tlsRules?: TlsRules
   /**
-   * Returns a cached response, or `undefined` to pass the request to the routes. Routing costs several times as much.
+   * Called for each request before routing. Returns a cached response, or `undefined` to pass the request to the
+   * router. Serving a request through the router costs several times as much as serving it from here.
    */
   readonly answerAtOnce?: (request: IncomingMessage) => ReadyAnswer | undefined
   /** How errors are sent, unless the API of the route has a format of its own. */
@@ -27,7 +28,10 @@ export interface HttpServerOptions {
   readonly bodyBytesMax?: number
   /** How long `stop` waits for in-flight requests. */
   readonly stopWithinMs?: number
-  /** How long a request may take to arrive, with its body; 0 leaves the deadline for bodies to the routes. */
+  /**
+   * The time limit for receiving a complete request, including its body. With 0, the server sets no limit on bodies,
+   * and each route must enforce its own.
+   */
   readonly requestWithinMs?: number
   readonly connectionsMax?: number
   /** Routes WebSocket upgrade requests like other requests. Handlers detect them with `wantsWebSocket`. */
@@ -114,7 +118,8 @@ function createServer(options: HttpServerOptions): FastifyInstance {
   server.setNotFoundHandler(({ method, url }) => {
     throw new HttpError(404, `there is no ${method} ${url} here`)
   })
-  // Without a request timeout, Node would wait forever for a body that continues after the response.
+  // Without a request timeout, Node would wait forever for a request body that the client is still sending after the
+  // response was sent.
   if (options.requestWithinMs === 0) {
     server.addHook('onResponse', (request, _reply, done) => {
       discardBody(request.raw, clock)
@@ -140,7 +145,7 @@ function httpsOptions(identity: TlsIdentity, rules: TlsRules = {}) {
   }
 }
 
-/** Installs `answerAtOnce` in front of the router. */
+/** Passes each request to `answerAtOnce` first, and to Fastify's router only if that returns no cached response. */
 function interceptRequests(
   { server }: FastifyInstance,
   answerAtOnce: NonNullable<HttpServerOptions['answerAtOnce']>,

@@ -11,14 +11,20 @@ export interface WebGuardOptions {
   readonly origins: readonly string[]
   /** Host names of the server, besides `localhost` and IP addresses. */
   readonly hosts: readonly string[]
-  /** Whether requests without an `Origin` header are served under other host names too. */
+  /**
+   * If true, a request without an `Origin` header is accepted even if its `Host` header names a host that is not in
+   * `hosts`.
+   */
   readonly takesAnyHost: boolean
   /**
    * Whether to reject requests caused by links and images on other sites, which carry no `Origin` header. Set it for
    * servers on which a GET has side effects.
    */
   readonly rejectsLinks?: boolean
-  /** The OPTIONS requests that `protect` treats as CORS preflights. Without it, they go to the routes. */
+  /**
+   * Which OPTIONS requests `protect` handles as CORS preflights. If this is not set, all OPTIONS requests are passed to
+   * the routes.
+   */
   readonly preflights?: 'all' | 'with-origin'
 }
 
@@ -90,7 +96,10 @@ export function isKnownHost(host: string, names: ReadonlySet<string>): boolean {
   return names.has(name) || /^(localhost|\d{1,3}(\.\d{1,3}){3}|[\da-f]*:[\da-f:.]+)$/.test(name)
 }
 
-/** False if a page of another origin has made the browser send the request. Check `isKnownHost` first. */
+/**
+ * Returns false if a web page from another origin made the browser send the request. Call `isKnownHost` before relying
+ * on the result.
+ */
 export function isSameOrigin(headers: IncomingHttpHeaders, publicOrigin?: string): boolean {
   const { origin, host = '', 'sec-fetch-site': site = 'none' } = headers
   const isOwn = origin === undefined || origin === publicOrigin || isOriginOf(host, origin)

@@ -13,8 +13,9 @@ export interface ProviderSources {
 }
 
 /**
- * Who wrote the settings. An operator's own file may use a provider that has no allow-list. Settings from the network may not:
- * their author could read every file of the process (CVE-2024-31141).
+ * Where a set of settings came from. Settings from the operator's own file may use a config provider that has no
+ * allow-list. Settings received over the network may not, because their author could then read every file that the
+ * process can read (CVE-2024-31141).
  */
 export type SettingsOrigin = 'operator' | 'network'
 
@@ -41,7 +42,9 @@ export class ConfigProviderError extends Error {
 type Lookup = { readonly value: string } | { readonly problem: string }
 
 interface Provider {
-  /** The name of the provider's allow-list setting, if that setting is not set. */
+  /**
+   * If this config provider has no allow-list, the name of the setting that would configure one. Otherwise `undefined`.
+   */
   readonly missingAllowList: string | undefined
   lookUp(path: string, key: string): Lookup
 }
@@ -62,8 +65,9 @@ export class ConfigProviders {
   }
 
   /**
-   * Reads the sources again at each call. Text that names no configured provider stays as it is, and a value is not searched for
-   * further references. Throws `ConfigProviderError`.
+   * Replaces the config provider references in `settings`, reading the files and environment variables again on each
+   * call. A reference to a provider that is not configured is left unchanged, and substituted values are not searched
+   * for further references. Throws `ConfigProviderError`.
    */
   resolve(settings: Iterable<readonly [string, string]>, origin: SettingsOrigin): ResolvedTexts {
     const values = new Map<string, string>()
@@ -148,7 +152,8 @@ function allowedFiles(setting: string, allowList: string | undefined, sources: P
   return (path) => {
     try {
       if (allowList === undefined) return { value: sources.readText(path) }
-      // The path as written is checked first, so that errors do not reveal which other files exist.
+      // Checks the path against the allow-list before resolving symbolic links, so that errors do not reveal which
+      // files exist outside the allowed directories.
       const absolute = sources.absolutePath(path)
       const around = roots.filter((root) => isWithin(absolute, root))
       if (around.length === 0) return refused

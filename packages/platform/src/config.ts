@@ -54,7 +54,7 @@ export type Importance = 'high' | 'medium' | 'low'
 /** Whether Ottla implements a setting: yes, not yet, or never, because Ottla lacks the mechanism that it tunes. */
 export type Support = 'acted-on' | 'not-yet' | 'no-effect'
 
-/** A rule that fails startup if a setting's value asks for a protection that Ottla does not provide yet. */
+/** A rule that makes startup fail if a setting enables a protection that Ottla does not implement yet. */
 export interface Refusal {
   readonly when: (text: string) => boolean
   /** The reason, which completes the message "cannot be honoured: ...". */

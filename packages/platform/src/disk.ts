@@ -33,8 +33,8 @@ export interface Disk {
   /** Makes creations, renames and removals in the directory durable. */
   syncDirectory(path: string): Promise<void>
   /**
-   * Replaces a small file atomically: writes `PATH.tmp`, syncs it and renames it. A disk implements this only if one
-   * call is cheaper than the five separate calls.
+   * Replaces a small file atomically: writes `PATH.tmp`, syncs it and renames it. This method is optional: a `Disk`
+   * implements it only if that is cheaper than performing the steps as five separate calls.
    */
   readonly replace?: ((path: string, bytes: Uint8Array) => Promise<void>) | undefined
   /** Total and free bytes of the volume that holds `path`. */

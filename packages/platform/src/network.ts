@@ -22,8 +22,8 @@ export interface ListenOptions {
   port: number
   onConnection: (socket: Socket) => void
   /**
-   * Encrypts connections; called for each handshake. A socket is handed over before its handshake, which starts once the
-   * socket has handlers and is not paused. Write to it only after `onSecured`.
+   * Enables TLS. The function is called for each handshake. `onConnection` receives the socket before the handshake,
+   * which starts once the socket has handlers and is not paused. Write to the socket only after `onSecured`.
    */
   tls?: (() => TlsServerOptions) | undefined
 }
@@ -65,13 +65,14 @@ export interface Socket {
   /** The number of queued bytes that the operating system has not accepted yet. */
   readonly pendingWriteBytes: number
   /**
-   * The file descriptor for `DiskFile.sendNow`, valid until the caller yields. Absent while the socket is encrypted, is
-   * closing or has bytes queued.
+   * The socket's file descriptor, to pass to `DiskFile.sendNow`. It is valid only until the caller yields to the event
+   * loop. Absent if the socket is encrypted, is closing or has bytes queued.
    */
   readonly descriptor?: number | undefined
   /**
-   * Sends bytes that directly precede a `DiskFile.sendNow`, so that the peer is woken once for both. Returns the number
-   * of bytes accepted, which may be 0 for any reason. The caller passes the rest to `write`.
+   * Sends the bytes that come directly before the file data of a `DiskFile.sendNow` call, so that the receiver is woken
+   * only once for both. Returns the number of bytes accepted, which may be 0 for any reason. The caller passes the rest
+   * to `write`.
    */
   sendAhead?(bytes: Uint8Array): number
   /** Stops reading until `resume`, so that TCP flow control slows the peer down. */

@@ -2,9 +2,10 @@ import type { Clock } from './clock.ts'
 import type { LogFields, Logger, LogLevel } from './logger.ts'
 
 /**
- * Returns a logger that writes each message at most once per `intervalMs`. The next line reports the number of dropped
- * lines in `suppressed`. Lines are compared by level and message only, because a misbehaving peer has a new port on
- * every line. For the same reason, child loggers share their parent's limits.
+ * Returns a logger that writes each distinct message at most once per `intervalMs`. When the message is next written,
+ * its `suppressed` field has the number of dropped repeats. Repeats are detected by level and message only, not by
+ * fields, because a misbehaving client connects from a new port each time. For the same reason, child loggers share
+ * their parent's limits.
  */
 export function rateLimited(logger: Logger, clock: Clock, intervalMs: number): Logger {
   return limit(logger, clock, intervalMs, new Map())

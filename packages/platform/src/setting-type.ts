@@ -20,16 +20,21 @@ export type ParseOutcome<Value> = { readonly value: Value } | { readonly expecte
 interface Shape<Value> {
   readonly type: ConfigType
   readonly read: (text: string) => Value | typeof UNREADABLE
-  /** The start of the `expected` phrase, such as "an integer". */
+  /** The start of the phrase that describes the valid values in error messages, such as "an integer". */
   readonly noun: string
   readonly checks: readonly ((value: never) => boolean)[]
   readonly min?: number | undefined
   readonly max?: number | undefined
-  /** The lowest and the highest value that the type itself can hold, for messages; no limit where it is absent. */
+  /**
+   * The lowest and highest values that the type can hold, for error messages. Absent if the type has no such limits.
+   */
   readonly range?: readonly [lowest: string, highest: string]
   readonly choices?: readonly string[]
   readonly expected?: string
-  /** `undefined`: there is no default and the setting must be given. `null`: unset, as Kafka shows it. */
+  /**
+   * The default value as a string. It is `undefined` if the setting is required, and `null` if the default is "not
+   * set", as Kafka reports it.
+   */
   readonly defaultText: string | null | undefined
 }
 
@@ -196,7 +201,7 @@ export function double(): SettingType<number> {
   return shape('double', 'a number', readDouble)
 }
 
-/** Comma-separated; white space around an element is not part of it. */
+/** A comma-separated list. White space around each element is removed. */
 export function list(): SettingType<readonly string[]> {
   return shape('list', 'a comma-separated list', (text) => (text === '' ? [] : text.split(/\s*,\s*/)))
 }

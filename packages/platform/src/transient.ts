@@ -15,7 +15,7 @@ export class TransientError extends Error {
   }
 }
 
-/** The codes of Node's sockets, its resolver and `fetch` for a peer that cannot be reached. */
+/** The error codes with which Node's sockets, its DNS resolver and `fetch` report an unreachable server. */
 const networkCodes: ReadonlySet<unknown> = new Set([
   ...['ECONNREFUSED', 'ECONNRESET', 'ECONNABORTED', 'ETIMEDOUT', 'EPIPE', 'EHOSTUNREACH', 'ENETUNREACH', 'ENETDOWN'],
   ...['ENOTFOUND', 'EAI_AGAIN', 'UND_ERR_CONNECT_TIMEOUT', 'UND_ERR_HEADERS_TIMEOUT', 'UND_ERR_BODY_TIMEOUT'],

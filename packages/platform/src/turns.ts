@@ -2,7 +2,10 @@ import type { Clock } from './clock.ts'
 
 const TURN_MS = 2
 
-/** Lets timers and sockets run. A loop over promises that are already resolved would starve them. */
+/**
+ * Yields to the event loop, so that timers and socket callbacks can run. A loop that awaits only already resolved
+ * promises would starve them.
+ */
 export function nextTurn(clock: Pick<Clock, 'afterTurn'>): Promise<void> {
   return new Promise((resolve) => clock.afterTurn(resolve))
 }

@@ -9,9 +9,9 @@ export interface ApiInfo {
   readonly name: string
   /** The oldest advertised version. The codec may also decode older versions. */
   readonly oldest: number
-  /** The newest version that is offered. */
+  /** The newest version of the API that is advertised. */
   readonly latestStable: number
-  /** The newest version that can be decoded, offered or not. */
+  /** The newest version of the API that can be decoded, even if it is not advertised. */
   readonly latest: number
   readonly requestHeaderVersion: (version: number) => number
   readonly responseHeaderVersion: (version: number) => number

@@ -5,8 +5,8 @@ type CrcFunction = (bytes: Uint8Array, initial?: number) => number
 let implementation: CrcFunction | undefined
 
 /**
- * CRC-32C (Castagnoli) of `bytes` as an unsigned number. `initial` is the CRC of the bytes before, so that the
- * checksum of several pieces can be taken in turn.
+ * Returns the CRC-32C (Castagnoli) of `bytes` as an unsigned number. To checksum data in several pieces, pass the CRC
+ * of the preceding pieces as `initial`.
  */
 export function crc32c(bytes: Uint8Array, initial?: number): number {
   implementation ??= loadNative() ?? crc32cPortable

@@ -1,4 +1,7 @@
-/** `String.hashCode` of Java, as an int32: over UTF-16 code units, which JavaScript's strings have too. */
+/**
+ * Computes Java's `String.hashCode` as an int32. Java hashes UTF-16 code units, which JavaScript strings also consist
+ * of.
+ */
 export function javaHashCode(text: string): number {
   let hash = 0
   for (let index = 0; index < text.length; index += 1) hash = (Math.imul(hash, 31) + text.charCodeAt(index)) | 0

@@ -7,7 +7,7 @@ import type { Writer } from './writer.ts'
 export interface MessageCodec<T> {
   /** Kafka's name, such as `ProduceRequest`. */
   readonly name: string
-  /** The API key of a request or response; the type number of a record that has one. */
+  /** The API key of a request or response. For a stored record, this is its record type number, if it has one. */
   readonly apiKey?: number
   readonly lowestVersion: number
   readonly highestVersion: number
@@ -50,7 +50,7 @@ export class UnsupportedFieldError extends Error {
   }
 }
 
-/** A version that the message does not have. */
+/** Thrown for a version number that the message's schema does not define. */
 export class UnsupportedVersionError extends Error {
   readonly messageName: string
   readonly version: number
@@ -68,7 +68,7 @@ export function checkVersion(messageName: string, version: number, lowest: numbe
   if (version < lowest || version > highest) throw new UnsupportedVersionError(messageName, version)
 }
 
-/** For generated code: an unknown tag must not have the number of a tag that the version knows. */
+/** For generated code: checks that no field in `unknownTags` uses a tag number that this message version defines. */
 export function refuseTag(tags: readonly UnknownTag[], known: number, messageName: string, version: number): void {
   for (const { tag } of tags) {
     if (tag === known) throw new UnsupportedFieldError(messageName, `unknownTags (tag ${tag} is a known one)`, version)

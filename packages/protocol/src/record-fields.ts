@@ -7,8 +7,8 @@ export interface RecordField {
   /** The nested fields, if this is a struct or an array of structs. */
   readonly fields?: StructFields
   /**
-   * The default of a tagged field, at which it is omitted. `'empty'` means an empty array or byte field, and
-   * `'defaults'` a struct with only default values.
+   * The default value of a tagged field. A tagged field is omitted when it has this value. `'empty'` means an empty
+   * array or byte field, and `'defaults'` means a struct with only default values.
    */
   readonly unless?: string | number | boolean | null
 }

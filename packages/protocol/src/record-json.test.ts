@@ -15,7 +15,7 @@ describe.each(['3.9.1', '4.3.1'])('records of %s as JSON', (release) => {
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line) as GoldenLine)
-    // ShareGroupMetadataValue had a different layout at the same version in 3.9.1.
+    // In Kafka 3.9.1, ShareGroupMetadataValue had a different layout under the same version number.
     .filter(
       ({ message, json }) => json !== undefined && message in recordFields && message !== 'ShareGroupMetadataValue',
     )

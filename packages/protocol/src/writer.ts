@@ -8,7 +8,9 @@ import { UUID_BYTES, type Uuid, writeUuid } from './uuid.ts'
 /** Shorter byte fields are copied, which is cheaper than a separate chunk in `writev`. */
 const BY_REFERENCE_BYTES = 4096
 
-/** The longest text whose length prefix is one byte: compact lengths are one more than the length. */
+/**
+ * The length of the longest string whose compact length prefix fits in one byte. The prefix stores the length plus one.
+ */
 const ONE_BYTE_PREFIX_MAX = 126
 
 /** A message has outgrown `Writer.bufferBytesMax`. */
@@ -31,10 +33,13 @@ export class MessageTooLargeError extends RangeError {
 export class Writer {
   /** The buffer does not grow beyond this size. Byte fields that are carried by reference do not count. */
   bufferBytesMax = Number.POSITIVE_INFINITY
-  /** Returns what to write for a string above Kafka's limit, or throws. Without it, a compact string may have any length. */
+  /**
+   * Called for a string that exceeds Kafka's length limit. It returns the string to write instead, or throws. If it is
+   * not set, a compact string may have any length.
+   */
   onOverlongString: ((value: string) => string) | undefined
   #buffer: Buffer
-  /** Where the open segment begins. */
+  /** The buffer position of the first byte that has not yet been added to `#segments`. */
   #start = 0
   #position = 0
   readonly #segments: Uint8Array[] = []
@@ -244,7 +249,7 @@ export class Writer {
     }
   }
 
-  /** The message in one piece. */
+  /** Returns the encoded message as one byte array. */
   finish(): Uint8Array {
     if (this.#segments.length === 0) return this.#open()
     const whole = new Uint8Array(this.length)
@@ -256,7 +261,10 @@ export class Writer {
     return whole
   }
 
-  /** The message in pieces; the first holds all that was written before the first long byte field. */
+  /**
+   * Returns the encoded message as a list of chunks, without copying long byte fields. The first chunk holds everything
+   * that was written before the first such field.
+   */
   chunks(): Uint8Array[] {
     return this.#position === this.#start ? [...this.#segments] : [...this.#segments, this.#open()]
   }

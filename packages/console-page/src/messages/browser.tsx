@@ -69,7 +69,7 @@ export function Browser({ topic, masked }: { topic: string; masked: readonly str
   const query = { topic, ...Object.fromEntries(given) }
   const [round, setRound] = useState(0)
   const isLive = param('from') === 'live'
-  // Repeats the search after each change made from this page, so that a message that the user has just written appears
+  // Repeats the search after each change that the user makes in the console, so that a newly produced message appears
   // in the list.
   const search = useSearch(query, round + (isLive ? 0 : state.changes))
   const { messages, isRunning, rest } = search

@@ -14,7 +14,10 @@ const ROWS_MAX = 1_000
 const TAIL_ROWS_MAX = 200
 const START: Progress = { messages: [], scanned: 0, total: 0, skipped: 0, notes: [], isRunning: true }
 
-/** Runs a search or a live tail, and starts again when the query or `round` changes. */
+/**
+ * Runs a message search or a live tail, and restarts it when the query changes. Change the counter `round` to repeat
+ * the same query.
+ */
 export function useSearch(
   query: Readonly<Record<string, string>>,
   round: number,

@@ -8,7 +8,10 @@ import { restoreLineEnds } from './line-ends.ts'
 import { primitiveChoices } from './part-types.ts'
 
 const FILE_BYTES_MAX = 24 * 1024 * 1024
-/** The format that keeps the schema of an edited message, which may be older than the latest. */
+/**
+ * The format choice that writes an edited message with its original schema, which may be older than the topic's latest
+ * schema.
+ */
 const OWN_SCHEMA = 'own-schema'
 
 export function writtenText({ partition, offset }: ResultOf<'write-message'>): string {

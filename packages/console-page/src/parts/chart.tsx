@@ -36,7 +36,10 @@ export function RangePicker() {
   )
 }
 
-/** The charts of a topic, a group or all of them. If `count` is 1, the second chart is omitted. */
+/**
+ * The two time-series charts of one topic, one group, all topics or all groups. If `count` is 1, only the first chart
+ * is shown.
+ */
 export function Charts({
   of,
   name,
@@ -86,7 +89,7 @@ function Figure(props: { line: Line; times: Chart['times'] | undefined; values: 
   )
 }
 
-/** A sparkline. Its scale extends at least to `least`, so that noise looks flat. */
+/** A sparkline. The top of its vertical scale is never below `least`, so that small fluctuations look flat. */
 export function Trend({ of, tone = 'accent', least = 0 }: { of: Chart['first']; tone?: string; least?: number }) {
   const top = Math.max(least, ...of.map((value) => value ?? 0))
   if (of.length < 2 || top === 0) return <span class="trend" />

@@ -49,7 +49,10 @@ export function Problem({ text, isMild, children }: Parent & { text: string | un
   )
 }
 
-/** Shows a response once it arrives, below the error from the last attempt, if any. */
+/**
+ * Renders the result of an API request: the error of the last attempt, if any, and below it the data once it has
+ * arrived.
+ */
 export function Loaded<T>({ reading, children }: { reading: Reading<T>; children: (data: T) => ComponentChildren }) {
   const { data, error } = reading
   return (
@@ -94,7 +97,7 @@ const tones: readonly [RegExp, string][] = [
   [/rebalance|assigning|reconciling|notready|ongoing|prepare|restarting|unassigned|under-/i, 'warn'],
 ]
 
-/** A state in words, with a colored dot. */
+/** Shows the name of a state, such as that of a consumer group, next to a colored dot. */
 export function Status({ of }: { of: string }) {
   return (
     <span class="status">

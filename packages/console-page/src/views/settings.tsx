@@ -19,8 +19,8 @@ function inWords({ name, value }: Setting): string | undefined {
 }
 
 /**
- * The column that shows since when a setting has had its value. Only Ottla brokers report this, and only for dynamic
- * settings.
+ * The table column that shows when each setting got its current value. Only Ottla brokers report this time, and only
+ * for dynamic settings.
  */
 const sinceColumn: Column<Setting> = {
   title: 'Since',

@@ -37,7 +37,8 @@ function graphOf(subtopologies: Subtopologies): { boxes: Box[]; edges: [Box, Box
       edges.push([box, topicBox(store, 'changelog')])
     }
   }
-  // Limit the rounds to the number of subtopologies, so that cycles terminate.
+  // Each pass moves boxes to the right of their inputs. There is one pass per subtopology, so the loop ends even if the
+  // graph has a cycle.
   for (const _ of subtopologies) for (const [from, to] of edges) to.column = Math.max(to.column, from.column + 1)
   return { boxes: [...boxes.values()], edges }
 }

@@ -6,8 +6,8 @@ import type { Grant } from './oidc.ts'
 import { keepRenewed } from './renewal.ts'
 
 /**
- * Runs a session with 100-second tokens. The provider responds to each renewal with the next entry: a token for that
- * user, or that status.
+ * Runs a session whose access tokens last 100 seconds. Each renewal gets the next entry of `answers` from the identity
+ * provider: a string is the user of the new token, and a number is an HTTP error status.
  */
 async function sessionWith(answers: (string | number)[] | undefined, signOutAtSeconds = Number.POSITIVE_INFINITY) {
   let nowMs = 0

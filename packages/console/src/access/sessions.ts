@@ -79,8 +79,8 @@ export class Sessions {
     const entry = this.#entries.get(id)!
     const onToken = (renewed: string) => {
       token = renewed
-      // The old registry client is not closed, because that would fail its in-flight requests. The registry closes its
-      // idle connections.
+      // The previous schema registry client is not closed, because that would fail its in-flight requests. The registry
+      // server closes that client's connections once they are idle.
       entry.session = { ...entry.session, credentials: { token }, registry: openRegistry?.({ token }) }
     }
     void keepRenewed(grant, { ...platform, signal: entry.end.signal, onToken }).then(() => this.signOut(id))

@@ -6,7 +6,7 @@ import { type CallContext, call, name, whole } from './call.ts'
 
 const CHART_POINTS = 240
 const TREND = { seconds: 900, points: 24 }
-/** How long a page waits for lag history from an unreachable broker. */
+/** How long a chart request waits for a broker's lag history, in case the broker is unreachable. */
 const BROKER_TIMEOUT_MS = 1_000
 
 export const chartReads = {
@@ -30,7 +30,7 @@ export function trendOf(context: CallContext, line: string): Chart['first'] {
   return chartOf(context, line, TREND).first
 }
 
-/** Rows of groups, each with the trend of its lag. */
+/** Adds the recent lag history, for a sparkline, to each row of a table of consumer groups. */
 export async function withLagTrends<Row extends { readonly id: string }>(context: CallContext, rows: readonly Row[]) {
   const ids = rows.map(({ id }) => id)
   const { charts } = await context.client.admin.groups.lagHistory(ids, { ...TREND, timeoutMs: BROKER_TIMEOUT_MS })
@@ -49,8 +49,8 @@ function withBrokerHistory(sampled: Chart, { times, records, seconds }: LagChart
 }
 
 /**
- * Returns a chart from the history that the console records with its own credentials, if the user may see every topic
- * and group in that chart. Otherwise returns it from the history of the user's own session.
+ * Returns the data of a chart. The console records one history with its own credentials and one per user session. The
+ * console's history is used only if the user may see every topic and group in the chart.
  */
 function chartOf({ watch, recorder }: CallContext, line: string, span: ChartSpan): Chart {
   const isShared = watch.latest && recorder?.latest && isCovered(line, watch.latest, recorder.latest)

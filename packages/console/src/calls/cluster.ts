@@ -11,7 +11,10 @@ const TOP_ROWS = 8
 const allPartitions = ({ topics }: Sample) =>
   [...topics.values()].flatMap(({ name: topic, partitions }) => partitions.map((one) => ({ topic, ...one })))
 
-/** Brokers that hold replicas and are not in the cluster count as down. */
+/**
+ * Returns the rows of the broker list. A broker that is assigned replicas but is missing from the cluster metadata is
+ * listed as down.
+ */
 function brokerRows(sample: Sample) {
   const counts = new Map(sample.brokers.map(({ id }) => [id, { leaders: 0, replicas: 0, outOfSync: 0 }]))
   for (const { partitions } of sample.topics.values()) {
@@ -51,8 +54,8 @@ function replicaBytes({ brokers }: Sample): Map<string, number> {
 function settingRow({ name, value, source, isReadOnly, isSensitive, synonyms, documentation, since }: ConfigSetting) {
   const base = synonyms.find((one) => one.source === 'default')
   const isChanged = source !== 'default' && (isSensitive || value !== base?.value)
-  // The default of a setting in milliseconds can come from a related setting in hours or minutes, in which case the
-  // unit is shown.
+  // A `.ms` setting can inherit its default from a synonym that ends in `.hours` or `.minutes`. That default is shown
+  // with its unit.
   const unit = name.endsWith('.ms') ? /\.(hours|minutes)$/.exec(base?.name ?? '')?.[1] : undefined
   const byDefault = unit === undefined ? base?.value : `${base?.value} ${unit}`
   return { name, value, source, isReadOnly, isSensitive, isChanged, byDefault, documentation, since }

@@ -14,7 +14,10 @@ import { requireReadable } from './subject-permissions.ts'
 
 export const messagePlace = z.object({ topic: name, partition: whole, offset: whole, ...partTypes })
 
-/** Reads one record, decoded and masked. The returned selection holds any decoding problems. */
+/**
+ * Reads one record, decoded and masked. Also returns the `Selection` that decoded it, which lists any decoding
+ * problems.
+ */
 export async function recordAt(
   context: CallContext,
   { partition, offset, ...given }: z.output<typeof messagePlace>,
@@ -70,8 +73,8 @@ const content = z.object({
   text: z.string(),
   messageType: z.string().optional(),
   /**
-   * Use the schema of this existing message instead of the latest one. A schema id is not accepted, because errors
-   * could then reveal any schema.
+   * The position of an existing message whose schema is used instead of the topic's latest schema. The caller cannot
+   * pass a schema id, because error messages could then reveal any schema in the registry.
    */
   schemaFrom: z.object({ partition: whole, offset: whole }).optional(),
 })

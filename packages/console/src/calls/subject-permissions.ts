@@ -8,7 +8,10 @@ import { clusterPermissions } from './cluster-permissions.ts'
 
 const topicOf = (subject: string) => subject.replace(/-(key|value)$/, '')
 
-/** The subjects whose topic the user may describe. A subject without `-key` or `-value` counts as a topic of its own name. */
+/**
+ * Returns the subjects whose topic the user may describe. If a subject does not end in `-key` or `-value`, its whole
+ * name is taken as the topic name.
+ */
 export async function filterReadable(client: Client, subjects: readonly string[]): Promise<readonly string[]> {
   if ((await clusterPermissions(client)).includes('alter-configs')) return subjects
   const topics = [...new Set(subjects.map(topicOf))].filter((topic) => /^[\w.-]{1,249}$/.test(topic))

@@ -73,7 +73,7 @@ export const topicChanges = {
   }),
 
   'empty-topic': call({ name }, async ({ client }, { name: topic }) => {
-    // The last sample may lack partitions that were added since.
+    // The console's latest snapshot of the cluster may lack partitions that were added after it was taken.
     const { partitions } = await client.topic(topic, { fresh: true, allowAutoTopicCreation: false })
     const ends = partitions.map(({ partition }) => ({ topic, partition, offset: -1 }))
     succeeded(await client.admin.topics.deleteRecords(ends))

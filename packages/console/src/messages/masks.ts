@@ -11,7 +11,10 @@ const MASK_BYTES = Buffer.from('****')
  */
 const ANY_BYTES = '"@bytes"'
 
-/** Protobuf's `card_number` is `cardNumber` in JSON, and one rule has to hide both. */
+/**
+ * Normalizes a field name. A Protobuf field `card_number` is named `cardNumber` in JSON, and one masking rule must
+ * match both.
+ */
 const plainName = (name: string) => name.toLowerCase().replace(/[_-]/g, '')
 
 /** Masks record fields before any other processing, so that filters cannot probe them either. */

@@ -69,7 +69,8 @@ function partOf(record: MaskedRecord, part: 'key' | 'value', limit: number): Con
 function contentOf(bytes: Uint8Array | null, json: string | undefined, limit: number): Content | null {
   if (bytes === null) return null
   const buffer = bufferOf(bytes)
-  // Copies the start of the JSON into a buffer, because a slice of a string would keep the whole string in memory.
+  // Only the start of the JSON is displayed. It is copied into a buffer, because a slice of a string would keep the
+  // whole string in memory.
   const shown = json === undefined ? buffer : Buffer.from(json.slice(0, limit + 1))
   const format = json === undefined ? formatOf(buffer) : 'schema'
   const length = format === 'hex' ? limit / 4 : limit

@@ -14,7 +14,7 @@ export interface SearchEvent {
   readonly skipped: number
   readonly notes: readonly string[]
   readonly isDone: boolean
-  /** The ranges that remain for the next page; empty at the end. */
+  /** The offset ranges that remain to be searched for the next page of results; empty when the search is complete. */
   readonly rest?: readonly Range[]
 }
 
@@ -22,7 +22,7 @@ export interface Search {
   readonly client: Client
   readonly query: MessageQuery
   readonly selection: Selection
-  /** The ranges that remained after the previous page. */
+  /** The offset ranges that the previous page of results left unsearched. */
   readonly rest: readonly Range[] | undefined
   readonly signal: AbortSignal
   /** Sends an event and resolves when it is flushed, so that a slow browser slows the search down. */
@@ -101,8 +101,8 @@ function narrowed(ranges: readonly Range[], rest: readonly Range[] | undefined):
 }
 
 /**
- * Reads a partition's next window of offsets. The window grows until it holds about a megabyte, so huge messages are
- * read a few at a time.
+ * Reads the next range of offsets from one partition. The ranges grow until one holds about a megabyte, so huge
+ * messages are read a few at a time.
  */
 async function advance(scan: PartitionScan, { client, query, selection, signal }: Search): Promise<void> {
   const { range, window } = scan
@@ -118,7 +118,7 @@ async function advance(scan: PartitionScan, { client, query, selection, signal }
     if (isFirst || !isBackward) scan.reachedMs = records.at(isBackward ? 0 : -1)!.timestampMs
     isFirst = false
     bytes += sumOf(records, ({ key, value }) => (key?.length ?? 0) + (value?.length ?? 0))
-    // Keeps one more match than fits on a page, so that the next page can begin at that match.
+    // Keeps one more matching message than fits on a page of results, so that the next page can begin at that message.
     const page = <T>(all: T[]) => (isBackward ? all.slice(-PAGE - 1) : all.slice(0, PAGE + 1))
     found = page([...found, ...page(await selection.select(records, signal)).map((one) => messageOf(one, ROW))])
   }
@@ -130,8 +130,8 @@ async function advance(scan: PartitionScan, { client, query, selection, signal }
 }
 
 /**
- * Sends new matches, oldest first, until the page closes. It polls instead of long-polling, so that it does not block
- * the user's other fetches.
+ * Runs a live tail: sends new matching messages, oldest first, until the browser disconnects. It polls instead of
+ * long-polling, so that it does not block the user's other Fetch requests.
  */
 export async function tail({ client, query, selection, signal, emit }: Search): Promise<void> {
   const { ranges, notes } = await rangesOf(client, query)

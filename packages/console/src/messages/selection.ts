@@ -46,7 +46,7 @@ export interface SelectionSources {
 }
 
 const FILTER_LIMITS = { timeMs: 1_000, memoryBytes: 128 * 1024 * 1024 }
-/** A search yields to other requests after this much work. */
+/** A search yields to the event loop after this many milliseconds of work, so that other requests are served. */
 const TURN_MS = 20
 
 /** Decodes, masks and filters the records of one topic, in that order. */
@@ -62,7 +62,10 @@ export class Selection {
   #filter: GuardedFilter | undefined
   #schemaProblem: string | undefined
 
-  /** Creates a selection. Its filter runs on a thread, which ends on `close` or when `signal` is aborted. */
+  /**
+   * Creates a `Selection`. The query's filter runs on a separate thread, which ends when `close` is called or `signal`
+   * is aborted.
+   */
   static async open(query: MessageQuery, sources: SelectionSources, signal: AbortSignal): Promise<Selection> {
     const { topic, keyType, valueType } = query
     if ((keyType ?? valueType) !== undefined && sources.masks.fieldsOf(topic).size > 0) {
@@ -124,7 +127,10 @@ export class Selection {
     return verdicts === undefined ? chosen : chosen.filter((_, index) => verdicts[index])
   }
 
-  /** Selects the same records of one partition as `select`, but returns Avro in its JSON encoding, as `ottla export` does. */
+  /**
+   * Like `select`, but returns Avro data in Avro's standard JSON encoding, as `ottla export` does. All records must be
+   * from one partition.
+   */
   async selectForExport(records: readonly ConsumedRecord[], signal: AbortSignal): Promise<MaskedRecord[]> {
     const byOffset = new Map(records.map((record) => [record.offset, record]))
     const exported: MaskedRecord[] = []
@@ -135,7 +141,7 @@ export class Selection {
     return exported
   }
 
-  /** The Protobuf message type of a part of a record that `select` has returned. */
+  /** Returns the Protobuf message type of a record's key or value. The record must come from `select`. */
   messageTypeOf(record: ShownRecord, part: 'key' | 'value'): string | undefined {
     if (record[`${part}Json`] === undefined || record[`${part}Format`] !== undefined) return undefined
     return this.#json?.messageTypeOf(record[part]!, { topic: record.topic, part }, record.headers)

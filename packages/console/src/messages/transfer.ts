@@ -23,7 +23,7 @@ export interface ImportedFile {
 
 const IMPORTED_RECORDS_MAX = 200_000
 
-/** All matches as `ottla export` writes them, partition by partition. */
+/** Yields all records that match the query, partition by partition, in the format of `ottla export`. */
 export async function* exportText(
   { client, query, selection, signal }: Pick<Search, 'client' | 'query' | 'selection' | 'signal'>,
   ranges: readonly Range[],

@@ -28,8 +28,9 @@ const readsByPath = new Map<string, keyof typeof reads>([
 ])
 
 /**
- * Returns the data to embed in the page, or `undefined` for a cross-site navigation. Such a request has no session
- * cookie, and must not get the CSRF token in a compressed response. The page then fetches the data itself.
+ * Returns the data to embed in the HTML for the first view. Returns `undefined` if the user navigated from another
+ * site, because that request has no session cookie and must not get the CSRF token in a compressed response. The
+ * browser then fetches the data separately.
  */
 export async function firstView(gate: Gate, headers: IncomingHttpHeaders, url: string): Promise<FirstView | undefined> {
   if (!gate.isSameOrigin(headers)) return undefined

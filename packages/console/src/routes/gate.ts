@@ -10,7 +10,7 @@ import type { ConsoleOptions } from '../console-options.ts'
 import { Masks } from '../messages/masks.ts'
 
 const SCANS_MAX = 32
-/** The limit on concurrent filters, each of which has its own JavaScript engine and memory. */
+/** The maximum number of message filters that run at once. Each filter has its own JavaScript engine and memory. */
 const FILTERS_MAX = 8
 
 /** The checks that precede every route: authentication, origin and concurrency limits. */

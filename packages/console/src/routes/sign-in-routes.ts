@@ -89,7 +89,10 @@ function oidcRoutes(gate: Gate, flow: OidcFlow): Route[] {
   return [redirecting('/oidc/start', start), redirecting('/oidc/callback', finish)]
 }
 
-/** Redirects to the address that `work` returns, or to the page that shows its error. */
+/**
+ * Creates a route that redirects to the URL that `work` returns. If `work` fails with an expected error, the route
+ * redirects to the console's start page, which shows the error.
+ */
 function redirecting(
   path: string,
   work: (query: Record<string, unknown>, reply: FastifyReply) => Promise<string>,

@@ -23,14 +23,20 @@ const SOCKETS_MAX = 500
 const PING_EVERY_MS = 30_000
 const offset = z.number().int().min(0)
 
-/** The only message that a page sends on a socket. Without a query, it subscribes to live events. */
+/**
+ * The schema of the only message that the browser sends on a WebSocket. With `query`, the message starts a search.
+ * Without it, the message subscribes to notifications of new cluster snapshots.
+ */
 const opening = z.object({
   token: z.string(),
   query: messageQuery.optional(),
   rest: z.array(z.object({ partition: offset, start: offset, end: offset })).optional(),
 })
 
-/** The WebSockets at `/api/socket`: one for the live events of a page, and one for each search. */
+/**
+ * The WebSockets at `/api/socket`. Each browser tab opens one for notifications of new cluster snapshots, and one for
+ * each message search.
+ */
 export class Sockets {
   readonly #gate: Gate
   readonly #open = new Set<WebSocket>()

@@ -8,9 +8,9 @@ import { takeSample } from './take-sample.ts'
 export interface WatchOptions {
   readonly client: Client
   readonly history: History
-  /** The interval between samples while a page is open. */
+  /** The interval between snapshots of the cluster while the console is open in a browser. */
   readonly everyMs: number
-  /** Whether to keep sampling for the history while no page is open. */
+  /** Whether to keep taking cluster snapshots for the chart history while no browser has the console open. */
   readonly isAlwaysOn: boolean
 }
 
@@ -25,8 +25,8 @@ const PAUSE_PER_WORK = 9
 const USABLE_MS = 120_000
 
 /**
- * Periodically samples a cluster as one user. Pages are served from the latest sample, so they do not wait for the
- * cluster.
+ * Periodically takes a snapshot (`Sample`) of the cluster with one user's credentials. The console serves requests from
+ * the latest snapshot, so they do not wait for the brokers.
  */
 export class ClusterWatch {
   readonly history: History
@@ -66,7 +66,10 @@ export class ClusterWatch {
     return this.latest
   }
 
-  /** Resolves with a sample that began after this call, and so shows a change that was just made. */
+  /**
+   * Resolves with a cluster snapshot that was started after this call, so that it includes any change made before the
+   * call.
+   */
   async refresh(): Promise<Sample> {
     await this.#sampling
     await this.#sample()
@@ -125,7 +128,10 @@ export class ClusterWatch {
   }
 }
 
-/** Yields a sample's history series: each topic's rate and size, and each group's lag in records and seconds. */
+/**
+ * Yields the values that a cluster snapshot adds to the chart history: each topic's produce rate and size, and each
+ * group's lag in records and in seconds.
+ */
 function* figuresOf({ topics, groups }: Sample): Generator<[string, number, number]> {
   const own = [...topics.values()].filter(({ isInternal }) => !isInternal)
   yield ['topics', sumOf(own, ({ rate }) => rate), sumOf(own, ({ bytes }) => bytes)]

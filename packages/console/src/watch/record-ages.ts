@@ -7,7 +7,10 @@ export interface Unread extends TopicPartition {
   readonly offset: number
 }
 
-/** The maximum number of timestamp reads per sample. Remaining offsets are read in the next sample. */
+/**
+ * The maximum number of record timestamps to fetch for one cluster snapshot. The rest are fetched for the next
+ * snapshot.
+ */
 const READS_MAX = 50
 const READ_BYTES_MAX = 16 * 1024 * 1024
 const MARKS_MAX = 64

@@ -26,7 +26,10 @@ interface CommittedGroup extends GroupListing {
  */
 const AT_ONCE = 1_000
 
-/** Fetches everything that the lists show, yielding regularly to other requests. Rates are measured since `before`. */
+/**
+ * Takes a snapshot of the cluster's brokers, topics and groups, yielding regularly to the event loop. Rates are
+ * calculated against the earlier snapshot `before`.
+ */
 export async function takeSample(client: Client, ages: RecordAges, before: Sample | undefined): Promise<Sample> {
   const { clock } = client
   const gaps: string[] = []
@@ -58,8 +61,8 @@ export async function takeSample(client: Client, ages: RecordAges, before: Sampl
 }
 
 /**
- * Requests items in slices of `AT_ONCE`. After a retriable error, all remaining items go in one request, so that the
- * console waits for an unreachable broker at most twice.
+ * Calls `ask` for the items in batches of `AT_ONCE`. After a retriable error, all remaining items go in one batch, so
+ * that the console waits for an unreachable broker at most twice.
  */
 async function inSlices<Item, Answer extends { readonly error: KafkaError | undefined }>(
   items: readonly Item[],

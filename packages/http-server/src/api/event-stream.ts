@@ -9,7 +9,9 @@ export interface ServerSentEvent {
 }
 
 export interface EventStream {
-  /** Resolves when the connection can take more, or has closed. Wait for it before the next call. */
+  /**
+   * Resolves when the connection can accept more data, or has closed. Await the result before sending the next event.
+   */
   send(events: readonly ServerSentEvent[]): Promise<void>
   /** Closes the connection after the events that were sent. */
   end(): void

@@ -3,7 +3,10 @@ import type { Clock } from '@ottla/platform'
 import type { HttpError } from '../http-error.ts'
 
 export interface LoginCacheOptions {
-  /** How long an accepted login is trusted without a new check. Without it, a login stays until it is evicted. */
+  /**
+   * How long an accepted login is trusted without a new check. If this is not set, a login stays cached until it is
+   * evicted.
+   */
   readonly expiry?: { readonly clock: Clock; readonly afterMs: number }
   /** How many logins are remembered; 1,000 by default. The oldest is evicted first. */
   readonly keptMax?: number
@@ -23,7 +26,9 @@ export class LoginCache<User> {
   readonly #options: LoginCacheOptions
   readonly #accepted = new Map<string, { readonly user: User; readonly checkedMs: number }>()
   readonly #inFlight = new Map<string, Promise<User>>()
-  /** Logins that were forgotten during their check, whose result may therefore be out of date. */
+  /**
+   * The logins that were invalidated while their check was in flight. The result of such a check may be out of date.
+   */
   readonly #outdated = new Set<string>()
 
   constructor(options: LoginCacheOptions = {}) {

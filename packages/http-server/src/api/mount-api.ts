@@ -21,9 +21,15 @@ interface ApiRules<User> {
   readonly acceptsTrailingSlash?: boolean
   /** Whether each GET route also serves HEAD. Leave it off if a GET has an effect or is endless. */
   readonly acceptsHead?: boolean
-  /** Whether another method on a known path gets status 405 instead of 404, and OPTIONS gets the list of methods. */
+  /**
+   * If true, a request to a known path with an unsupported method gets status 405 instead of 404, and an OPTIONS
+   * request gets the list of supported methods.
+   */
   readonly listsMethods?: boolean
-  /** Called when a result has been written to the connection, which may still buffer it. */
+  /**
+   * Called after a handler's result has been written to the connection. The bytes may still be in the connection's
+   * buffer.
+   */
   onSent?(response: ServerResponse): void
 }
 
@@ -76,7 +82,10 @@ export function mountApi<User = undefined, R extends Operation = Operation>(
   })
 }
 
-/** Sets how bodies are read, as `bodies` does for one API. On the server itself, it applies to all APIs and to unknown paths. */
+/**
+ * Sets how request bodies are parsed in a Fastify scope; see `ApiRules.bodies` for the formats. If `scope` is the root
+ * server, the format applies to all APIs and to unknown paths.
+ */
 export function setBodyFormat(scope: FastifyInstance, bodies: ApiRules<unknown>['bodies']): void {
   if (bodies === undefined) return
   scope.removeAllContentTypeParsers()

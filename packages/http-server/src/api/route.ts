@@ -26,13 +26,19 @@ export interface Operation<Body = unknown, Query = unknown, Result = unknown> {
   readonly resultTypes?: readonly string[]
   /** The success status. The default is 200 with a result and 204 without. */
   readonly status?: number
-  /** Additional success statuses for the OpenAPI description. They have the same result, except for 204. */
+  /**
+   * Additional success statuses to list in the OpenAPI description. Each is described with the route's result schema,
+   * except 204, which has no body.
+   */
   readonly otherStatuses?: readonly number[]
   /** Overrides the server's body size limit. */
   readonly bodyBytesMax?: number
   /** The API's `authenticate` is not called for this route. */
   readonly isPublic?: boolean
-  /** The handler writes the response itself, and resolves when it has ended it or has handed it over. */
+  /**
+   * If true, the handler writes the response itself. It resolves once it has ended the response or handed it over to
+   * other code.
+   */
   readonly isStreaming?: boolean
 }
 
@@ -52,13 +58,19 @@ export interface Route<Argument = Call> extends Operation {
   handle(call: Argument): unknown
 }
 
-/** A response that is not JSON, is serialized already, or has another status than the route declares. */
+/**
+ * A handler's result for a response that is not JSON, is already serialized, or has a different status from the one
+ * that the route declares.
+ */
 export class HttpResponse {
   readonly status: number
   readonly body: string | Uint8Array | undefined
   readonly type: string | undefined
 
-  /** `; charset=utf-8` is appended to the JSON media type of a string. Bytes are sent with exactly this type. */
+  /**
+   * The media type. If it is a JSON type and the body is a string, `; charset=utf-8` is appended. A body of bytes is
+   * sent with exactly this type.
+   */
   constructor(status: number, body?: string | Uint8Array, type?: string) {
     this.status = status
     this.body = body

@@ -17,8 +17,8 @@ export interface ChartSpan {
 }
 
 /**
- * How to combine the first values of several time series, whose points have two values each. The second values are
- * always combined by taking the maximum.
+ * How to combine several time series into one. Each data point has two values: this option applies to the first, and
+ * the second is always combined by taking the maximum.
  */
 export type Merging = 'sum' | 'largest'
 
@@ -39,7 +39,10 @@ export class ChartBuilder {
     mergeInto(this.#second, resampled(line, 2, this.#times), 'largest')
   }
 
-  /** Builds the chart. `isMeasured` returns whether a sample was taken between two times. */
+  /**
+   * Builds the chart. `isMeasured` returns whether any measurement was taken between two times; if none was, the chart
+   * has a gap there.
+   */
   build(isMeasured: (after: number, until: number) => boolean = () => true): Chart {
     const times = this.#times
     const step = times.length > 1 ? times[1]! - times[0]! : 1

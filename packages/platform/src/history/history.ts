@@ -39,7 +39,10 @@ const weightOf = (name: string, line: Timeline) => line.length / POINT + 6 + Mat
  * all series yield to the event loop regularly. Calls of `add` and `restore` must not overlap.
  */
 export class History {
-  /** The number of points ever added. It does not change while all series only continue their current trend. */
+  /**
+   * The number of data points ever added. A sample that only extends the last point of each series, such as an
+   * unchanged value, does not count.
+   */
   changes = 0
   readonly #clock: Clock
   readonly #pointsMax: number
@@ -156,8 +159,8 @@ export class History {
     this.#thinnedAt = now
     const oldest = now - KEPT_SECONDS
     const hasRoom = () => this.#weight <= this.#pointsMax * 0.8
-    // Starts downsampling near the resolution that was used last time. If the history was full then, higher resolutions
-    // would exceed the point limit again.
+    // Starts downsampling close to the resolution that the previous downsampling ended with. If the history was full at
+    // that time, a much higher resolution would exceed the limit on data points again.
     for (let density = Math.min(DENSITY, this.#density * 1.5); density >= 1; density /= 1.5) {
       this.#density = density
       await inTurns(this.#clock, this.#lines, ([name, line]) => {

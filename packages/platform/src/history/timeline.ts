@@ -9,9 +9,9 @@ export const POINT = 3
 export const NO_VALUE = -1
 
 /**
- * Appends a point to a time series. Of consecutive points with equal values, only the first and last are kept, so an
- * idle topic or group costs two points. The same applies if the second value grows in step with the time, like the lag
- * in seconds of a group that has stopped.
+ * Appends a point, which has a time and two values, to a time series. Of consecutive points with equal values, only the
+ * first and last are kept, so an idle topic or group costs two points. Points are merged in the same way if the second
+ * value grows by one per second, as the time lag of a stopped consumer group does.
  */
 export function append(line: Timeline, at: number, first: number, second: number): void {
   const last = line.length - POINT

@@ -32,7 +32,7 @@ export function readCpuQuota(read: ReadFile): number | undefined {
 }
 
 interface Mount {
-  /** The cgroup that is mounted. In a container this is often the container's own cgroup. */
+  /** The cgroup at the root of this mount. In a container this is often the container's own cgroup. */
   readonly root: string
   readonly directory: string
   readonly type: string

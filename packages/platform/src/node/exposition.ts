@@ -14,7 +14,8 @@ export async function exposeMetrics(registry: MetricRegistry, _promClient?: obje
   const families: string[] = []
   for (const family of registry.eachFamily()) {
     families.push(formatFamily(family))
-    // A broker with many partitions has large families, and clients must not wait for all of them.
+    // Yields to the event loop after each large metric family. A broker with many partitions has several of them, and
+    // Kafka clients must not wait until all are formatted.
     if (family.samples.length > SAMPLES_PER_TURN) await setImmediate()
   }
   return { contentType: CONTENT_TYPE, body: families.join('\n') }

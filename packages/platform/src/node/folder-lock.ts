@@ -35,8 +35,8 @@ export interface FolderLockOptions {
    */
   readonly excludesSelf?: boolean
   /**
-   * Called if a lease is lost: the lock file was removed, or another process took the directory while this one was
-   * paused. Never called for a kernel lock.
+   * Called if the directory lock is lost: the lock file was removed, or another process took the directory while this
+   * one was paused. Only a lock that is renewed as a lease can be lost; a kernel lock cannot.
    */
   readonly onLost?: (error: Error) => void
   /** For tests: `null` disables kernel locks. */
@@ -69,7 +69,10 @@ const heldLocks = new Map<string, SharedLock>()
  * (`lock-owner.ts`). Kafka does not detect a lease, so callers report `fallbackReason`.
  */
 export class FolderLock {
-  /** Why this is not a kernel lock; `undefined` if it is one. */
+  /**
+   * The reason why the directory is locked with a lease file instead of a kernel lock, or `undefined` if a kernel lock
+   * is used.
+   */
   readonly fallbackReason: string | undefined
   #shared: SharedLock | undefined
 
@@ -124,7 +127,7 @@ export class FolderLock {
 }
 
 export class FolderInUseError extends Error {
-  /** `holder` is a process id, or describes the process. */
+  /** `holder` identifies the process that holds the lock, either by its process id or by a description. */
   constructor(folder: string, holder: number | string) {
     const byId = holder === UNKNOWN_HOLDER ? 'a process of another container or machine' : `process ${holder}`
     super(`${folder} is in use by ${typeof holder === 'string' ? holder : byId}`)
@@ -253,11 +256,13 @@ function takeLease(path: string, rules: Rules, fallbackReason: string, onLost: F
   let hasWarned = false
   const timer = setInterval(() => {
     try {
-      // Renew first, because that needs no file descriptor, and a flood of connections may have used them all.
+      // Renews the lease before checking the lock file's owner. Renewing needs no file descriptor, so it works even if
+      // a flood of connections has used them all.
       if (existsSync(path)) utimesSync(path, new Date(), new Date())
       if (isMine()) return
     } catch (cause) {
-      // The lease is not lost until another process takes it, which a later renewal detects.
+      // A failed renewal only causes a warning. The lease is lost only when another process takes it, which a later
+      // renewal detects.
       if (!hasWarned) process.emitWarning(`the lock of ${rules.folder} cannot be renewed: ${(cause as Error).message}`)
       hasWarned = true
       return

@@ -13,8 +13,9 @@ export interface KernelLocks {
   tryLock(descriptor: number): 'locked' | 'busy' | { readonly unsupported: string }
   unlock(descriptor: number): void
   /**
-   * Takes a shared lock on an open directory, which cannot have an exclusive one, and returns `false` if someone else has one too.
-   * Returns `true` if the file system has no locks on directories.
+   * Takes a shared lock on an open directory, because a directory cannot be locked exclusively. Returns `false` if
+   * another holder also has a lock on it. Returns `true` otherwise, including when the file system does not support
+   * directory locks.
    */
   claimDirectory?(descriptor: number): boolean
 }
@@ -59,10 +60,10 @@ function bind(libc: Libc): KernelLocks {
 }
 
 /**
- * The holder of a lock on this file according to /proc/locks, which needs no native call. Linux leaves out the locks that
- * processes in other containers have taken with `F_SETLK`. With `isOwnLockHeld`, the caller has the `fcntl` lock.
- *
- * A line is `1: POSIX  ADVISORY  WRITE 1234 fd:01:5678 0 EOF`, with device and inode in the sixth field.
+ * Returns the id of the process that holds a lock on this file according to /proc/locks, which needs no native call.
+ * Linux omits the locks that processes in other containers have taken with `F_SETLK`. Set `isOwnLockHeld` if the caller
+ * holds the `fcntl` lock itself, so that only `flock` locks count. A line of /proc/locks looks like `1: POSIX ADVISORY
+ * WRITE 1234 fd:01:5678 0 EOF`, with the device and inode in the sixth field.
  */
 export function findListedHolder(path: string, { isOwnLockHeld = false } = {}): number | undefined {
   const file = identifyFile(path)

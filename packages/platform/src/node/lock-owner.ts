@@ -30,7 +30,7 @@ export function formatOwner(owner: { readonly isLease: boolean }): string {
 export function readLockFile(path: string): LockFile | undefined {
   const descriptor = unlessAbsent(() => openSync(path, 'r'))
   if (descriptor === undefined) {
-    // A file that this user cannot read names no owner.
+    // If this user may not read the lock file, its content counts as empty, so it has no known owner.
     const status = unlessAbsent(() => lstatSync(path, { bigint: true }))
     return status && { content: readIfThere(path) ?? '', inode: status.ino, modifiedMs: Number(status.mtimeMs) }
   }
@@ -114,7 +114,8 @@ function isAlive(pid: number): boolean {
 function readStartTime(pid: number): number {
   const status = readIfThere(`/proc/${pid}/stat`)
   if (status === undefined) return 0
-  // The second field is the name in parentheses, which may hold anything; the start is the 22nd field.
+  // In /proc/PID/stat, the second field is the process name in parentheses, which may contain any character. The start
+  // time is the 22nd field.
   const fields = status.slice(status.lastIndexOf(')') + 2).split(' ')
   // A killed process keeps its id until its parent has waited for it, which in a container may be never.
   if (fields[0] === 'Z' || fields[0] === 'X') return DEAD

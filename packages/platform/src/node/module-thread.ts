@@ -23,7 +23,7 @@ export interface ModuleThreadOptions {
   readonly data: unknown
   /** Describes the expected default export, for the error message. */
   readonly expected: string
-  /** Node's options for the thread; those of the process by default. */
+  /** Node's command-line options for the thread. Defaults to the options of this process. */
   readonly execArgv?: readonly string[] | undefined
 }
 

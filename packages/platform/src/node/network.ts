@@ -102,7 +102,8 @@ class NodeListener implements NetworkListener {
 
   close(): Promise<void> {
     this.#closed ??= new Promise((resolve) => {
-      // Node calls back only when the last connection is gone; the port itself is free at once.
+      // Do not wait for the callback of `server.close`, which Node calls only after the last connection has closed. The
+      // port is released immediately.
       this.#server.close()
       setImmediate(resolve)
     })

@@ -27,7 +27,8 @@ function bind(libc: Libc): PageCache {
       const spanBytes = position + sizeBytes - start
       const count = Math.ceil(spanBytes / pageBytes)
       if (pages.length < count) pages = Buffer.alloc(count)
-      // The mapping is never read, so a truncated file or a bad disk cannot raise SIGBUS.
+      // The memory mapping is used only for `mincore` and is never read, so a truncated file or a bad disk cannot raise
+      // SIGBUS.
       const address = mmap(0, spanBytes, PROT_READ, MAP_SHARED, descriptor, start)
       if (address === MAP_FAILED) return false
       const isKnown = mincore(address, spanBytes, pages) === 0

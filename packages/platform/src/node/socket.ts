@@ -32,7 +32,7 @@ export class NodeSocket implements Socket {
   #isDestroyedByUs = false
   #hasSentAhead = false
   #linger: NodeJS.Timeout | undefined
-  /** Set until the handshake starts. */
+  /** The function that starts the TLS handshake. It is cleared when the handshake starts. */
   #handshake: Handshake | undefined
   #isSecuring: boolean
 
@@ -64,8 +64,8 @@ export class NodeSocket implements Socket {
     const { descriptor } = this
     if (descriptor === undefined) return 0
     const calls = socketCalls()
-    // TCP pacing is disabled here, at the first zero-copy send on a same-host connection, and not earlier. By now the
-    // native calls are loaded, and the connection is known to carry bulk data.
+    // Disables TCP pacing at the first zero-copy send on a same-host connection. It is not done earlier, because only
+    // now are the native bindings loaded and the connection known to carry bulk data.
     if (!this.#hasSentAhead && this.remote.host === this.local.host) calls?.stopPacing(descriptor)
     this.#hasSentAhead = true
     return calls?.sendAhead(descriptor, bytes) ?? 0

@@ -14,7 +14,10 @@ const BACKLOG_PER_THREAD = 3
  * syncs.
  */
 const TRIM_AFTER_MS = 5_000
-/** The number of initial jobs that run on libuv's pool; more than an empty broker needs to start. */
+/**
+ * The first this many sync jobs run on libuv's thread pool instead of a dedicated thread. That is more jobs than an
+ * empty broker needs to start.
+ */
 const POOL_JOBS = 32
 
 /**

@@ -23,7 +23,10 @@ export interface TaskScript {
   readonly source: string
 }
 
-/** Tasks on worker threads, which start when first needed and keep the process alive only while busy. */
+/**
+ * Runs tasks on worker threads. The threads start when first needed, and keep the process alive only while they are
+ * busy.
+ */
 export class NodeWorkers implements Workers {
   readonly #options: NodeWorkersOptions
   #threadsMax: number | undefined

@@ -8,7 +8,7 @@ import { Volume } from './volume.ts'
 export interface DiskDeviceOptions {
   latency?: DiskLatency
   capacityBytes?: number
-  /** After this long the operating system writes back what was not synced. */
+  /** The time after which the simulated operating system writes unsynced data to the drive. */
   writeBackMs?: number
 }
 

@@ -42,7 +42,8 @@ export class Incarnation {
   resume(): void {
     const held = this.#held ?? []
     this.#held = undefined
-    // Space the events out, so that the promise callbacks of each run before the next event.
+    // Schedules the events that came due during the pause at slightly different times, so that the promise callbacks of
+    // one event run before the next event.
     for (const [index, again] of held.entries()) again(SHORTEST_MS * (index + 1))
   }
 

@@ -48,7 +48,7 @@ export class SimulatedNetwork {
   readonly #hosts = new Map<string, Host>()
   readonly #links = new Map<string, Link>()
   readonly #peers = new WeakMap<SimulatedSocket, SimulatedSocket>()
-  /** The pipes that are waiting for a link or host to come back. */
+  /** The `Pipe`s (directions of a connection) that are blocked until a cut link is restored or a host is up again. */
   readonly #held = new Set<Pipe>()
   #quality: LinkQuality
 
@@ -238,7 +238,7 @@ export class SimulatedNetwork {
     })
   }
 
-  /** Both ends of a new connection. Nothing arrives at either before `accept`. */
+  /** Creates both sockets of a new connection. Neither receives data until the returned `accept` is called. */
   #establish(parts: {
     from: Host
     to: Host

@@ -15,12 +15,18 @@ export interface PipeEvents {
   onBroken(): void
   /** The sender timed out waiting for an acknowledgement. */
   onTimeout(): void
-  /** The kernel has accepted bytes from the process. `callbacks` belong to the completed writes. */
+  /**
+   * Called when the simulated kernel has accepted bytes from the sending process. `callbacks` are the callbacks of the
+   * writes that are now complete.
+   */
   onTaken(callbacks: (() => void)[]): void
   /** Whether the receiving host is up. Segments to a host that is down are retransmitted. */
   isReceiverUp(): boolean
   isSenderUp(): boolean
-  /** The pipe is waiting for a link or host. Call `recheck` when either changes. */
+  /**
+   * Called when delivery is blocked by a cut link or a host that is down. Call `recheck` when the link or host changes
+   * state.
+   */
   onHeld(): void
 }
 

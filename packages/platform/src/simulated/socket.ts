@@ -4,7 +4,7 @@ import type { Incarnation } from './incarnation.ts'
 import type { Pipe, Segment } from './pipe.ts'
 import type { ScheduledEvent } from './scheduler.ts'
 
-/** As in the real network: how long an ended connection waits for the end of its peer. */
+/** How long a socket waits after `end` for the other side to close, as in the real network. */
 const LINGER_MS = 5_000
 
 /** One end of a simulated connection, including its kernel state. */

@@ -3,7 +3,10 @@ import { StoredFile } from './stored-file.ts'
 
 export type Stored = StoredFile | StoredDirectory
 
-/** One historical target of a directory entry. `sequence` orders the changes across the volume. */
+/**
+ * One version of a directory entry: the file or directory that its name referred to at some time. `sequence` orders the
+ * changes across the whole volume.
+ */
 interface Version {
   sequence: number
   stored: Stored | undefined
@@ -55,8 +58,9 @@ export class StoredDirectory {
   }
 
   /**
-   * Picks the entries that survive a crash. If both names of a rename survive, which no real crash allows, the older
-   * name is removed. `found` tracks this across all directories of the volume.
+   * Picks the directory entries that survive a crash. If both the old and the new name of a renamed file survive, which
+   * no real crash allows, the old name is removed. `found` records the surviving name of each file across all
+   * directories of the volume.
    */
   crash(
     random: SeededRandom,

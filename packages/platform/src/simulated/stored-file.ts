@@ -131,7 +131,7 @@ function applyTo(target: SparseBytes, change: Change): void {
   else target.truncate(change.sizeBytes)
 }
 
-/** The length of the file after 0, 1, 2, ... of the changes. */
+/** Returns the file's length before the first change and after each change. */
 function sizesAfter(startBytes: number, changes: readonly Change[]): number[] {
   const sizes = [startBytes]
   for (const change of changes) {

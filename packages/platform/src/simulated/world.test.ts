@@ -4,7 +4,10 @@ import type { Platform } from '../platform.ts'
 import { failureKindOf } from '../testing/index.ts'
 import { World } from './world.ts'
 
-/** A small program that uses every part of the world, and is killed and crashed while it does. */
+/**
+ * Runs a small program that uses every part of the simulation, and injects process kills and machine crashes while it
+ * runs.
+ */
 async function busyWorld(seed: number): Promise<World> {
   const world = new World(seed, { network: { quality: { lossProbability: 0.02, resetProbability: 0.001 } } })
   const server = world.node('server', { clockSkewMs: 500, clockRate: 1.0001 })

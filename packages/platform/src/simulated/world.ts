@@ -8,7 +8,7 @@ import { type ScheduledEvent, Scheduler } from './scheduler.ts'
 
 export interface WorldOptions {
   network?: SimulatedNetworkOptions
-  /** The wall clock at the beginning. */
+  /** The wall-clock time at which the simulation starts. */
   startMs?: number
   logLevel?: LogLevel
   /**
@@ -63,7 +63,7 @@ export class World {
     this.#eventsPerTurn = options.eventsPerTurn ?? 1
   }
 
-  /** Virtual milliseconds since the world began. */
+  /** Virtual milliseconds since the simulation started. */
   get nowMs(): number {
     return this.#scheduler.nowMs
   }

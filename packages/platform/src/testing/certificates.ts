@@ -8,9 +8,9 @@ export interface TestCertificate {
 }
 
 export interface CertificateRequest {
-  /** The common name of its subject. */
+  /** The common name (CN) of the certificate's subject. */
   readonly name: string
-  /** The whole subject in place of `name`, in the order of the certificate. */
+  /** The certificate's complete subject, used instead of `name`. Its attributes are encoded in the order given. */
   readonly subject?: Readonly<Partial<Record<keyof typeof attributeIds, string>>>
   /** The subject alternative names: host names and IPv4 addresses. */
   readonly hosts?: readonly string[]

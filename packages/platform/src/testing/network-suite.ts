@@ -305,7 +305,10 @@ class Side {
     })
   }
 
-  /** Polls with empty writes, whose callback is asynchronous on every platform. */
+  /**
+   * Rechecks the awaited conditions repeatedly. It schedules each check with an empty write, because a write's callback
+   * is asynchronous on every platform.
+   */
   #ask(): void {
     if (this.#waiters.length === 0 || this.isClosed) return
     this.socket.write([], () => {

@@ -32,7 +32,7 @@ function compressSyncOnce(type: CompressionType, bytes: Uint8Array): () => Uint8
   }
 }
 
-/** The kind of the error of a decompression, or its output. */
+/** Returns the output of a decompression, or the `kind` of its error if it fails. */
 async function outcomeOf(work: () => MaybePromise<Uint8Array>): Promise<DecompressionError['kind'] | Uint8Array> {
   try {
     return await work()

@@ -5,8 +5,9 @@ const DISTANCE_MAX = 65_535
 let table: Int32Array | undefined
 
 /**
- * Greedy LZ77 search for the TypeScript compressors. Reports each repeat of at least four bytes with the start of the literals
- * before it, and returns the start of the remaining literals. No match starts after `startMax` or extends beyond `endMax`.
+ * A greedy LZ77 match search for the compressors written in TypeScript. Calls `onMatch` for each repeated sequence of
+ * at least four bytes, passing also the position of the literal bytes before it. Returns the position of the literal
+ * bytes after the last match. No match starts after `startMax` or extends beyond `endMax`.
  */
 export function findMatches(
   bytes: Uint8Array,

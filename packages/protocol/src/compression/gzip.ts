@@ -145,11 +145,11 @@ function plainMembers(bytes: Uint8Array, limitBytes: number): Uint8Array | undef
 }
 
 interface InflateEngine {
-  /** Bytes of the input that were used. */
+  /** The number of input bytes that zlib consumed. */
   readonly bytesWritten: number
 }
 
-/** Checksum and length of the content. */
+/** The size of a gzip member's trailer, which holds the checksum and the length of the content. */
 const TRAILER_BYTES = 8
 const FLAG_HEADER_CHECKSUM = 2
 const FLAG_EXTRA = 4
@@ -161,7 +161,7 @@ function isMember(bytes: Uint8Array, position: number): boolean {
   return bytes[position] === 0x1f && bytes[position + 1] === 0x8b
 }
 
-/** How long the header of a member is, with its optional parts. */
+/** Returns the length of a gzip member's header, including its optional fields. */
 function headerBytes(member: Uint8Array): number {
   const flags = member[3] ?? 0
   let end = 10

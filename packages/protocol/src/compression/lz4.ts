@@ -62,13 +62,16 @@ const HEADER_BYTES = 7
 const QUICK_BYTES_MIN = 256
 /** The maximum expansion ratio of an lz4 block. */
 const EXPANSION_MAX = 255
-/** How far back a copy may reach. */
+/** The maximum distance of an lz4 back-reference, in bytes. */
 const HISTORY_BYTES = 64 * 1024
 
 export interface Lz4Library {
   /** Returns the uncompressed length as uint32 LE, followed by one block. */
   compressSync(bytes: Uint8Array): Uint8Array
-  /** Compresses a frame on another thread. The fallbacks do not implement it. */
+  /**
+   * Compresses the bytes into an lz4 frame on another thread. Only the native library implements this; the WebAssembly
+   * and TypeScript fallbacks do not.
+   */
   compressFrame?(bytes: Uint8Array): Promise<Uint8Array>
 }
 

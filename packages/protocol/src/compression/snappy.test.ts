@@ -69,7 +69,8 @@ test.each([
 
 test('checks the sum of declared lengths before decompressing', () => {
   const chunk = `00000005${abc}`
-  // The second chunk is corrupt, so 'too-large' proves that the sum was checked first.
+  // The second chunk is corrupt, so a 'too-large' error proves that the total declared size was checked before any
+  // chunk was decompressed.
   const bytes = hex(header, chunk, '00000005', '03ffffffff')
   expect(kindOf(() => snappy.decompressSync(bytes, { limitBytes: 5 }))).toMatch(/^too-large: /)
 })

@@ -56,7 +56,8 @@ function load(): RoomDecompressor | undefined {
 function decompressorOf(run: CFunction, contexts: (number | bigint)[]): RoomDecompressor {
   const waiting: ((context: number | bigint) => void)[] = []
   return async (bytes, sizeMax, room) => {
-    // Allocate the output only after getting a context, because each small queued input may need megabytes.
+    // Allocate the output buffer only once a zstd decompression context is free. Otherwise every waiting call would
+    // hold a buffer, which can be megabytes even for a small input.
     const context = contexts.pop() ?? (await new Promise<number | bigint>((resolve) => waiting.push(resolve)))
     try {
       const target = room(sizeMax)

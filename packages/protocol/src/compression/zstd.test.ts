@@ -102,7 +102,8 @@ function streamedFrameOf(content: Uint8Array): Uint8Array {
   const descriptor = frame[4]!
   const contentSizeBytes = [(descriptor & 0x20) === 0 ? 0 : 1, 2, 4, 8][descriptor >>> 6]!
   const blocksStart = 5 + ((descriptor & 0x20) === 0 ? 1 : 0) + contentSizeBytes
-  // The checksum stays as it was; the window is 8 MiB, which is enough for every level used here.
+  // The new frame header keeps the checksum flag and declares an 8 MiB window, which is enough for every compression
+  // level in these tests.
   return new Uint8Array([...frame.subarray(0, 4), descriptor & 0x04, 0x68, ...frame.subarray(blocksStart)])
 }
 

@@ -167,7 +167,10 @@ export function zstdByWasm(): NativeZstd {
 interface WasmZstd {
   init(): Promise<void>
   compress(bytes: Uint8Array, level: number): Uint8Array
-  /** Reserves `defaultHeapSize` bytes for a frame without a content size, and fails where that is too little. */
+  /**
+   * For a frame that declares no content size, allocates `defaultHeapSize` bytes of output, and fails if the content is
+   * larger.
+   */
   decompress(bytes: Uint8Array, options: { defaultHeapSize: number }): Uint8Array
 }
 

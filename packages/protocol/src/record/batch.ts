@@ -151,7 +151,7 @@ export class BatchView {
     return this.magic < 2 ? NO_SEQUENCE : readInt32(this.bytes, this.position + BASE_SEQUENCE_AT)
   }
 
-  /** The sequence number of the last record; -1 without one. */
+  /** The sequence number of the last record, or -1 if the batch has no sequence numbers. */
   get lastSequence(): number {
     const { baseSequence } = this
     return baseSequence === NO_SEQUENCE ? NO_SEQUENCE : sequenceAfter(baseSequence, this.lastOffsetDelta)
@@ -299,8 +299,8 @@ export class BatchView {
       const offsetBase = lastOffset - lastOffsetIn(bytes)
       return new LegacyRecordCursor(bytes, 0, bytes.length, {
         magic,
-        // In magic 0 the inner offsets are absolute. The wrapper's offset usually equals the last of them, but readers
-        // never relied on that.
+        // In magic 0, the messages inside a compressed wrapper have absolute offsets, so nothing is added. The
+        // wrapper's offset usually equals the last inner offset, but readers never relied on that.
         offsetBase: magic === 1 ? offsetBase : 0,
         appendTime,
       })

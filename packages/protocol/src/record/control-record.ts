@@ -67,7 +67,7 @@ export function controlRecordType(key: Uint8Array | null): ControlRecordType | u
 
 /** Reads the key. Throws a `CorruptBatchError` if it is not that of a control record. */
 export function decodeControlRecordKey(key: Uint8Array | null): ControlRecordKey {
-  // A newer version may append fields, but always has these two.
+  // A newer version of the key may append fields, but always starts with the version and the type.
   if (key === null || key.length < KEY_BYTES) {
     throw new CorruptBatchError('bad-control-record', 0, `Control record key of ${key?.length ?? 'no'} bytes`)
   }

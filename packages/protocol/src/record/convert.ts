@@ -42,7 +42,10 @@ export function convertToV2Sync(bytes: Uint8Array, options: ConvertOptions): Uin
   return rebatch(sources, options).buildSync()
 }
 
-/** A decompression limit shared by all batches, which are all held in memory before the first record is written. */
+/**
+ * A limit on the total decompressed size of the batches being converted. They share one limit because all are held in
+ * memory before the first converted record is written.
+ */
 class Budget {
   leftBytes: number
 
@@ -50,7 +53,10 @@ class Budget {
     this.leftBytes = limitBytes
   }
 
-  /** Charges the decompressed size of `records`, or nothing if they are an uncompressed view of `source`. */
+  /**
+   * Subtracts the decompressed size of `records` from the remaining budget. Uncompressed records are a view of
+   * `source`, and cost nothing.
+   */
   spend(records: RecordIterator, source: Uint8Array): RecordIterator {
     if (records.bytes !== source) this.leftBytes -= records.bytes.length
     return records

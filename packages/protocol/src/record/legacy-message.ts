@@ -18,7 +18,10 @@ export interface LegacyContext {
   readonly magic: number
   /** The amount to add to each offset, because inner offsets are relative in magic 1. */
   readonly offsetBase: number
-  /** With LogAppendTime, the two int32 halves of every message's timestamp; otherwise `undefined`. */
+  /**
+   * With LogAppendTime, the timestamp that applies to every message, as its upper and lower 32 bits; otherwise
+   * `undefined`.
+   */
   readonly appendTime: { readonly high: number; readonly low: number } | undefined
 }
 

@@ -51,7 +51,10 @@ export class MessageSetBuilder {
     this.appendExact(offset, highOf(timestampMs), lowOf(timestampMs), key, value)
   }
 
-  /** Like `append`, with the exact 64-bit timestamp as two halves. Magic 0 has no timestamp. */
+  /**
+   * Like `append`, but takes the exact 64-bit timestamp as its upper and lower 32 bits. Magic 0 does not store the
+   * timestamp.
+   */
   appendExact(
     offset: number,
     timestampHigh: number,

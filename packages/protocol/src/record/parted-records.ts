@@ -61,7 +61,8 @@ export class PartedRecords {
         if (byte < 0x80) break
       }
       const end = at + (zigzag >>> 1)
-      // An invalid length is reported later, by the parser of split records.
+      // Stop at a record whose length is negative or extends past this chunk of decompressed data. The parser for
+      // records that span chunks takes over, and reports an invalid length.
       if ((zigzag & 1) !== 0 || end > part.length) return count
       position = end
       this.#position = end
@@ -155,6 +156,6 @@ export class PartedRecords {
   }
 }
 
-/** Attributes, timestamp delta and offset delta. */
+/** The number of record fields between the length and the key: attributes, timestamp delta and offset delta. */
 const FIXED_FIELDS = 3
 const VARLONG_BYTES_MAX = 10

@@ -120,7 +120,7 @@ export class RecordBatchBuilder {
     return this.appendExact(highOf(timestampMs), lowOf(timestampMs), key, value, headers, offsetDelta)
   }
 
-  /** Like `append`, with the exact 64-bit timestamp as two halves. */
+  /** Like `append`, but takes the exact 64-bit timestamp as its upper and lower 32 bits. */
   appendExact(
     timestampHigh: number,
     timestampLow: number,
@@ -265,7 +265,7 @@ function attributesOf(options: RecordBatchOptions): number {
   )
 }
 
-/** Bytes of the headers of a record, their count not included. */
+/** Returns the encoded size of a record's headers in bytes, excluding the header count field. */
 export function sizeOfHeaders(headers: readonly RecordHeader[]): number {
   let size = 0
   for (let index = 0; index < headers.length; index += 1) {

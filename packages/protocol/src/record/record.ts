@@ -265,7 +265,7 @@ export class RecordCursor implements RecordIterator {
         if ((size & 1) !== 0) break
         at += size >>> 1
       }
-      // Only the header count may remain, and it must be 0.
+      // On the fast path a record has no headers, so the only byte after its value must be a header count of 0.
       if (at + 1 !== recordEnd || bytes[at] !== 0) break
       if (delta > largest) largest = delta
       position = recordEnd
@@ -305,7 +305,7 @@ export class RecordCursor implements RecordIterator {
     return headers
   }
 
-  /** The headers as they are in the bytes, their count not included. */
+  /** The record's headers in their encoded form, excluding the header count field. */
   get headersBytes(): Uint8Array {
     return this.bytes.subarray(this.headersPosition, this.position)
   }
@@ -406,7 +406,8 @@ export class RecordCursor implements RecordIterator {
       return
     }
     const sum = this.baseTimestamp + delta
-    // Beyond 2^53 the base and delta may be rounded, and beyond 2^63 their sum wraps around, so use the exact halves.
+    // Beyond 2^53 the base timestamp and the delta may be rounded, and beyond 2^63 their sum wraps around. Compute the
+    // timestamp from its exact upper and lower 32 bits instead.
     this.timestamp =
       Number.isSafeInteger(sum) && Number.isSafeInteger(delta) && Number.isSafeInteger(this.baseTimestamp)
         ? sum

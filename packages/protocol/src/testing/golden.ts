@@ -55,7 +55,7 @@ const codecs = new Map(
     .map((codec) => [codec.name, codec]),
 )
 
-/** Every codec there is. */
+/** All message codecs. */
 export const allCodecs: readonly MessageCodec<unknown>[] = [...codecs.values()]
 
 export function checkGolden(line: GoldenLine): GoldenResult {

@@ -18,7 +18,10 @@ export interface AclPolicyOptions {
   readonly allowsIfNoAcl?: boolean
 }
 
-/** A decision with its reason. `no-acl`: the resource has no rules. `no-match`: none of its rules covers the request. */
+/**
+ * An authorization decision with its reason. `no-acl` means that the resource has no ACLs, and `no-match` that none of
+ * its ACLs matches the request.
+ */
 export type AclVerdict =
   | { readonly isAllowed: boolean; readonly reason: 'acl'; readonly acl: AclBinding }
   | { readonly isAllowed: boolean; readonly reason: 'super-user' | 'no-acl' | 'no-match' }
@@ -62,7 +65,8 @@ export class AclPolicy {
   /** Decides whether the caller may perform the operation on at least one resource of the type, existing or not. */
   decideForAny(caller: AclCaller, operation: AclOperation, resourceType: ResourceType): AclVerdict {
     const rules = this.#rulesOf(resourceType)
-    // Only wildcard rules and the default apply to a name that no other rule covers.
+    // First try a resource name that no literal or prefixed ACL matches. Only wildcard ACLs and the default decision
+    // apply to such a name.
     const general = this.#decideBy(rules.coveringAllWith(''), caller, operation)
     if (general.isAllowed || general.reason === 'acl') return general
     for (const principal of [caller.principal, WILDCARD_PRINCIPAL]) {
@@ -121,7 +125,7 @@ class TypeRules {
     return this.#byPrincipal.get(principal) ?? []
   }
 
-  /** The patterns that apply to the resource of this name. */
+  /** Returns the ACLs of every resource pattern (wildcard, prefixed or literal) that matches this resource name. */
   covering(name: string): PatternRules[] {
     const found = this.coveringAllWith(name)
     const literal = this.#literal.get(name)
@@ -129,7 +133,7 @@ class TypeRules {
     return found
   }
 
-  /** The patterns that apply to every name with this prefix. */
+  /** Returns the ACLs of every resource pattern that matches all resource names starting with `prefix`. */
   coveringAllWith(prefix: string): PatternRules[] {
     const wildcard = this.#literal.get(WILDCARD)
     const found = wildcard === undefined ? [] : [wildcard]

@@ -62,7 +62,7 @@ export const WILDCARD = '*'
 /** The principal that matches all principals of any type. */
 export const WILDCARD_PRINCIPAL = 'User:*'
 
-/** The name of a number in one of the tables above, or `undefined` for an unknown number. */
+/** Returns the name that `table` maps to this numeric code, or `undefined` for an unknown code. */
 export function nameOfCode<Name extends string>(table: Readonly<Record<Name, number>>, code: number): Name | undefined {
   return (Object.keys(table) as Name[]).find((name) => table[name] === code)
 }

@@ -45,7 +45,10 @@ export class PatternRules {
     this.#indexed?.remove(acl)
   }
 
-  /** Returns the deciding ACL among these and `soFar`: any matching DENY, or else the first matching ALLOW. */
+  /**
+   * Returns the ACL that decides the request: any matching DENY, or else the first matching ALLOW. `soFar` is the
+   * deciding ACL from the resource patterns that were checked earlier.
+   */
   decide(caller: AclCaller, operation: number, soFar: AclBinding | undefined): AclBinding | undefined {
     if (this.#indexed !== undefined) return this.#indexed.decide(caller, operation, soFar)
     let rule = soFar

@@ -39,7 +39,10 @@ export class GssContext {
   readonly #context: Handle[] = [null]
   readonly #credential: Handle[] = [null]
   readonly #names: Handle[][] = []
-  /** The arguments of the latest call, kept from the garbage collector while another thread reads their bytes. */
+  /**
+   * Holds the arguments of the latest GSS-API call, so that they are not garbage collected while another thread reads
+   * them.
+   */
   #inUse: unknown[] = []
   #isClosed = false
 

@@ -9,7 +9,10 @@ import { endpointTokens } from './token-endpoint.ts'
 export interface ClientAssertion {
   readonly tokenEndpointUrl: string
   readonly clientId?: string | undefined
-  /** The key and claims to sign, or a function that returns them or a signed assertion. It is called for each new token. */
+  /**
+   * The source of the JWT assertion: a signing key with claims, or a function that returns either those or an already
+   * signed assertion. The function is called for each new token.
+   */
   readonly clientAssertion: AssertionSource
   readonly scope?: string | undefined
   readonly timeoutMs?: number | undefined

@@ -36,7 +36,8 @@ export interface AssertionWorld extends TokenCacheWorld {
 export interface JwtBearer {
   readonly tokenEndpointUrl: string
   /**
-   * The key and claims to sign, or a function that returns them or a signed assertion. It is called for each new token.
+   * The source of the JWT assertion: a signing key with claims, or a function that returns either those or an already
+   * signed assertion. The function is called for each new token.
    */
   readonly assertion: AssertionSource
   readonly scope?: string | undefined

@@ -44,7 +44,7 @@ export function retrieverOf({ saslOauthbearerJwtRetrieverClass, ...settings }: J
   return isFile ? 'FileJwtRetriever' : 'ClientCredentialsJwtRetriever'
 }
 
-/** Tokens that another program writes into a file, read at each login. */
+/** Returns a token provider that reads the token from a file at each login. Another program writes that file. */
 export function fileTokens(url: string, files: TokenFiles): TokenProvider {
   if (!/^file:\/\//i.test(url)) {
     throw new SecurityConfigError(
@@ -56,8 +56,8 @@ export function fileTokens(url: string, files: TokenFiles): TokenProvider {
 }
 
 /**
- * Whether the grant `client_credentials` uses an assertion. As in Kafka, an assertion file comes first, then a key with an issuer,
- * and then the secret.
+ * Whether the OAuth `client_credentials` grant authenticates with a JWT assertion instead of a client secret. As in
+ * Kafka, the order of precedence is an assertion file, then a private key with an issuer, then the secret.
  */
 export function usesClientAssertion(settings: JwtSettings, hasSecret: boolean): boolean {
   if (settings.saslOauthbearerAssertionFile !== undefined) return true

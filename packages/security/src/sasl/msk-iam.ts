@@ -49,7 +49,10 @@ export interface MskSigner {
 const SIGNER_PACKAGE = 'aws-msk-iam-sasl-signer-js'
 const MSK_HOST = /\.kafka(?:-serverless)?\.([a-z0-9-]+)\.(?:amazonaws\.com(?:\.cn)?|api\.aws)\.?$/i
 
-/** An IAM listener of MSK accepts a signed URL as an OAUTHBEARER token, which is how Amazon serves clients other than Java's. */
+/**
+ * Creates the SASL mechanism for Amazon MSK's IAM authentication. It sends a signed URL as an OAUTHBEARER token, which
+ * is the method that Amazon provides for non-Java clients.
+ */
 export function mskIamMechanism(login: MskIamLogin, world: TokenCacheWorld): SaslMechanism {
   const sources = (['credentials', 'profile', 'roleArn'] as const).filter((name) => login[name] !== undefined)
   if (sources.length > 1) {

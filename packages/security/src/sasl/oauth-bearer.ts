@@ -58,7 +58,10 @@ export function tokenMessage({ value, extensions = {} }: AccessToken): Uint8Arra
   return Buffer.from(`n,,\x01${fields.map((field) => `${field}\x01`).join('')}\x01`)
 }
 
-/** Returns the name of the first invalid extension. Control characters such as \x01 could inject other fields. */
+/**
+ * Returns the name of the first invalid SASL extension, if any. Extensions are validated because a control character
+ * such as \x01 could inject other fields into the message.
+ */
 function findInvalidExtension(extensions: Readonly<Record<string, string>>): string | undefined {
   const isValid = (name: string, value: string) =>
     /^[A-Za-z]+$/.test(name) && name !== 'auth' && value !== undefined && /^[\x20-\x7e\t\r\n]*$/.test(value)

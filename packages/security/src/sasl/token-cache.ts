@@ -14,9 +14,12 @@ export interface TokenCacheWorld {
 const REFRESH_AFTER = 0.8
 /** A token that expires sooner than this might not reach the broker in time. */
 const EXPIRY_MARGIN_MS = 1_000
-/** How long a login that has a valid token waits for the refresh. */
+/** How long a login waits for a token refresh before it falls back to the cached token, if that is still valid. */
 const REFRESH_WAIT_MS = 2_000
-/** The time between two refreshes while the provider fails and the old token is valid. */
+/**
+ * The interval between token refresh attempts while the identity provider is failing and the cached token is still
+ * valid.
+ */
 const RETRY_MS = 5_000
 
 /**

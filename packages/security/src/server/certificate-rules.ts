@@ -1,7 +1,10 @@
 import { SecurityConfigError } from '../security-config-error.ts'
 import { compileRulePattern, inLetterCase } from './rule-pattern.ts'
 
-/** Returns the user for a name, or undefined if no rule matches. */
+/**
+ * Maps a name, such as a certificate's distinguished name, to a Kafka user name. Returns `undefined` if no mapping rule
+ * matches.
+ */
 export type NameMapping = (name: string) => string | undefined
 
 const SETTING = 'ssl.principal.mapping.rules'

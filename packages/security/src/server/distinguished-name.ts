@@ -1,8 +1,8 @@
 /**
- * The subject of a certificate as Java prints it (RFC 2253): last part first, without spaces. ACLs contain this exact text.
- * Node prints other keywords and escapes, and drops the encoded values that Java shows for attributes without a keyword.
- *
- * `certificate` is DER that OpenSSL has verified.
+ * Returns a certificate's subject as Java prints it (RFC 2253): components in reverse order, with no spaces between
+ * them. ACLs contain this exact string. Node's own format cannot be used: it has different keywords and escapes, and
+ * omits the encoded values that Java shows for attributes without a keyword. `certificate` must be DER that OpenSSL has
+ * verified.
  */
 export function subjectOf(certificate: Uint8Array): string {
   const [whole] = elementsIn(Buffer.from(certificate))
@@ -69,7 +69,7 @@ function objectIdOf(bytes: Buffer): string {
     arcs.push(arc)
     arc = 0n
   }
-  // The first encoded number of an object identifier holds its first two arcs.
+  // In DER, the first encoded number of an object identifier (OID) combines the OID's first two components.
   const [both = 0n, ...rest] = arcs
   const first = both < 80n ? both / 40n : 2n
   return [first, both - first * 40n, ...rest].join('.')

@@ -4,7 +4,10 @@ import type { NameMapping } from './certificate-rules.ts'
 import { kerberosMapping } from './kerberos-rules.ts'
 import { NO_REPLY, type SaslAcceptor, type SaslStep } from './sasl-acceptor.ts'
 
-/** The offer of no security layer, with a buffer size of 0. Kafka uses TLS for encryption instead. */
+/**
+ * The GSSAPI message in which the server offers no SASL security layer, with a buffer size of 0. Kafka uses TLS for
+ * encryption instead.
+ */
 const NO_LAYER = Uint8Array.of(1, 0, 0, 0)
 /** The maximum number of context tokens from a client. Kerberos needs only one. */
 const CONTEXT_STEPS_MAX = 4

@@ -6,7 +6,7 @@ import { invalidCredentials, NO_REPLY, type SaslAcceptor, type SaslStep } from '
 /** Throws for a token that is not valid. */
 export type BearerVerifier = (token: AccessToken) => VerifiedToken | Promise<VerifiedToken>
 
-/** A valid token that lacks a scope which the server requires. */
+/** Thrown for an OAuth token that is otherwise valid but lacks a scope that the server requires. */
 export class MissingScopeError extends InvalidTokenError {
   readonly required: readonly string[]
 

@@ -2,7 +2,7 @@ import { KafkaError } from '@ottla/protocol'
 
 /** The server's side of one SASL login. */
 export interface SaslAcceptor {
-  /** The user that the client claims to be, once it has said so. Not verified: for logs only. */
+  /** The user name that the client has sent, if any yet. It is not verified, so use it only for logging. */
   readonly claimedUser?: string | undefined
   /** Takes the client's next message. Rejects with a `KafkaError` whose message the client may see; its cause is for the log. */
   step(message: Uint8Array): Promise<SaslStep>

@@ -5,7 +5,10 @@ import { invalidCredentials, type SaslAcceptor, type SaslIdentity, type SaslStep
 
 export interface ScramAccount {
   readonly credential: ScramCredential
-  /** `undefined` for an unknown user. A fake credential makes that login fail at the same step as a wrong password. */
+  /**
+   * The account's identity, or `undefined` for an unknown user. An unknown user gets a fake credential, so that the
+   * login fails at the same step as with a wrong password.
+   */
   readonly identity: SaslIdentity | undefined
 }
 

@@ -3,7 +3,10 @@ import { InvalidTokenError, objectIn } from '../sasl/token-verifier.ts'
 import { SecurityConfigError } from '../security-config-error.ts'
 import { type BearerVerifier, MissingScopeError } from './oauth-bearer-acceptor.ts'
 
-/** Accepts unsigned tokens, so a client can be any user: for development. `options` are those of Kafka's login module. */
+/**
+ * Returns a verifier that accepts unsigned tokens. Use it only for development, because a client can claim to be any
+ * user. `options` are the JAAS options of Kafka's OAUTHBEARER login module.
+ */
 export function unsecuredVerifier(options: ReadonlyMap<string, string>, clock: Clock): BearerVerifier {
   const userClaim = options.get('unsecuredValidatorPrincipalClaimName') || 'sub'
   const scopeClaim = options.get('unsecuredValidatorScopeClaimName') || 'scope'

@@ -34,7 +34,8 @@ export function identityIn(chain: string, key: string, source: string, keyPasswo
 
 function blocksIn(text: string): { label: string; pem: string }[] {
   return [...text.matchAll(block)].map(([whole, label = '', body = '']) => {
-    // A key with headers (`Proc-Type: 4,ENCRYPTED`) needs its lines as they are.
+    // A PEM block with headers, such as `Proc-Type: 4,ENCRYPTED`, is not reformatted, because its line breaks are
+    // significant.
     if (body.includes(':')) return { label, pem: `${whole}\n` }
     const lines = body.replace(/\s+/g, '').match(/.{1,64}/g) ?? []
     return { label, pem: `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n` }
