@@ -157,7 +157,7 @@ function resourceProblem(
   }
 }
 
-/** Checks that every setting is in the table and that its value is valid for its type. */
+/** Checks that every given setting is a known one (listed in `settings`) and that its value is valid for its type. */
 function tableProblem(
   settings: ReadonlyMap<string, Setting>,
   kind: string,
@@ -231,7 +231,10 @@ function brokerProblem(
   return open.length === 0 ? undefined : invalidRequest(openListenersProblem(open))
 }
 
-/** Validates broker settings whose rules the settings table cannot express. */
+/**
+ * Validates the broker settings that need more than a type check: `cordoned.log.dirs` and
+ * `max.connections.per.ip.overrides`.
+ */
 function brokerRuleProblem(name: string, text: string, { logDirs, logDirPaths }: BrokerConfig): string | undefined {
   if (name === 'cordoned.log.dirs')
     return cordonProblems(

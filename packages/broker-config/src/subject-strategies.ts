@@ -1,4 +1,7 @@
-/** Maps the class name of each Confluent subject name strategy to the source of the subject name. */
+/**
+ * Maps the class name of each Confluent subject name strategy to what it builds the subject name from: the topic name,
+ * the record name, or both.
+ */
 export const subjectStrategies = {
   'io.confluent.kafka.serializers.subject.TopicNameStrategy': 'topic',
   'io.confluent.kafka.serializers.subject.RecordNameStrategy': 'record',

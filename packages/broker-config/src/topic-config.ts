@@ -39,7 +39,8 @@ export function resolveTopicConfig(
 }
 
 /**
- * Applies Kafka 3.9's `message.timestamp.difference.max.ms` to each of the two newer timestamp limits that is not set.
+ * Uses a topic's `message.timestamp.difference.max.ms` (a Kafka 3.9 setting) as the value of
+ * `message.timestamp.before.max.ms` and `message.timestamp.after.max.ms`, unless the topic sets those itself.
  */
 function applyFormerDifference(fields: Record<string, unknown>, own: SettingTexts): void {
   if (!own.has(MAX_DIFFERENCE)) return

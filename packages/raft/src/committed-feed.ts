@@ -26,7 +26,7 @@ const READ_BYTES = 1024 * 1024
 const COMMITTED: AppendEnd = { kind: 'committed' }
 
 /**
- * Delivers committed records and leadership changes to the `QuorumListener`, in order. The feed runs independently of
+ * Delivers committed records and leadership changes to the `QuorumListener`, in order. Delivery runs independently of
  * the Raft node, so reading a long log does not delay the node's responses.
  */
 export class CommittedFeed {
@@ -81,7 +81,8 @@ export class CommittedFeed {
   }
 
   /**
-   * Prepares for a snapshot to replace the log. Resolves when any log read that this feed has in flight has finished.
+   * Prepares for a snapshot to replace the log. Resolves when any in-flight log read for the `QuorumListener` has
+   * finished.
    */
   async leaveLog(snapshot: LogEnd): Promise<void> {
     this.cut(0)
@@ -132,7 +133,8 @@ export class CommittedFeed {
   }
 
   /**
-   * Delivers the records or snapshot that must precede the event. Returns a promise if they have to be read from disk.
+   * Delivers the records or snapshot that the `QuorumListener` must receive before `event`. Returns a promise if they
+   * have to be read from disk.
    */
   #prepare(event: FeedEvent): Promise<void> | undefined {
     if (event.kind === 'snapshot' && event.snapshot.offset > this.#offset) return this.#load(event.snapshot)

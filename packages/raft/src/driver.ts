@@ -72,9 +72,9 @@ const ASKS_FOR_SNAPSHOT = 'a snapshot of the metadata is damaged; the leader of 
 const WAITING_EFFECTS_MAX = 10_000
 
 /**
- * Runs a Raft node: passes network, disk and timer events to the pure core, and performs the core's effects. The
- * application appends through the driver while this node is the leader, and receives all committed records through a
- * `QuorumListener`.
+ * Runs a Raft node: passes network, disk and timer events to the Raft state machine, which does no I/O itself, and
+ * performs the actions (effects) that it returns. The application appends through the driver while this node is the
+ * leader, and receives all committed records through a `QuorumListener`.
  */
 export class QuorumDriver {
   readonly #options: QuorumDriverOptions

@@ -28,7 +28,7 @@ export interface PerformerOptions {
   readonly isDurable: boolean
   readonly voterIds: () => readonly number[]
   readonly feed: CommittedFeed
-  /** Passes the outcome of an effect back to the core. */
+  /** Passes the outcome of an `Effect` back to the Raft state machine. */
   take(raftEvent: RaftEvent): void
   reply(id: number, response: Response, records: readonly Uint8Array[]): void
   /** Reports a disk failure that leaves the on-disk state unknown. */
@@ -42,8 +42,8 @@ const SAVE_RETRY_MS = 1000
 const TROUBLE_INTERVAL_MS = 60_000
 
 /**
- * Performs the Raft core's effects in order. Each effect blocks the next, except log reads, log syncs and network
- * requests.
+ * Performs the `Effect`s of the Raft state machine in order. Each one finishes before the next starts, except for log
+ * reads, log syncs and network requests.
  */
 export class EffectPerformer {
   readonly #options: PerformerOptions
@@ -58,8 +58,8 @@ export class EffectPerformer {
   /** The sequence number (`cutCount`) of the last completed log truncation. */
   #cutCount = 0
   /**
-   * After a failed write, the `cutCount` of the truncation that removes the unwritten records from the Raft core's view
-   * of the log. Writes are skipped until that truncation.
+   * After a failed write, the Raft state machine truncates the unwritten records from its view of the log. This is the
+   * sequence number (`cutCount`) of that truncation. Writes are skipped until the truncation is reached.
    */
   #skipsUntilCut: number | undefined
   /** Validates the snapshot that is being fetched. Undefined after a chunk has failed. */
@@ -203,8 +203,8 @@ export class EffectPerformer {
   }
 
   /**
-   * Reports the real log end offset to the core after a failed write. The writes queued after the failed one are
-   * dropped too.
+   * Reports the real log end offset to the Raft state machine after a failed write. The writes queued after the failed
+   * one are dropped too.
    */
   #rollBack({ baseOffset }: Records, cause: unknown): void {
     const { log, feed, take } = this.#options
@@ -269,7 +269,7 @@ export class EffectPerformer {
     feed.push({ kind: 'snapshot', snapshot })
   }
 
-  /** Abandons a fetched snapshot. The log is unchanged, and the core fetches again. */
+  /** Abandons a fetched snapshot. The log is unchanged, and the node fetches again. */
   #dropSnapshot(snapshot: LogEnd, error: unknown): void {
     if (error instanceof AssertionError) throw error
     this.#options.logger.error({ error, ...snapshot }, 'cannot install a snapshot from the quorum leader')
@@ -365,7 +365,10 @@ export class EffectPerformer {
   }
 }
 
-/** Adds a snapshot chunk to a FetchSnapshot response, or sets the error if there is none. */
+/**
+ * Adds a snapshot chunk to a FetchSnapshot response. Sets an error instead if the snapshot does not exist or the
+ * position is past its end.
+ */
 function withPart(response: Response, { position }: SnapshotRead, part: SnapshotPart | undefined): Response {
   if (response.kind !== 'fetch-snapshot') return response
   if (part === undefined) return { ...response, error: 'SNAPSHOT_NOT_FOUND' }

@@ -1,8 +1,7 @@
 /**
- * Measures the overhead of the log engine over raw disk I/O. Run `pnpm bench storage --help` for the options.
- *
- * Each row alternates with a baseline loop of the same system calls on the same file system. The absolute figures
- * describe the machine, and the ratio describes Ottla.
+ * Measures the overhead of the log engine over raw disk I/O. Run `pnpm bench storage --help` for the options. Each
+ * benchmark alternates with a baseline loop that makes the same system calls on the same file system. The absolute
+ * figures depend on the machine; the ratio to the baseline shows Ottla's overhead.
  */
 import fs from 'node:fs'
 import os from 'node:os'

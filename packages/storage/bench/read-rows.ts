@@ -105,7 +105,7 @@ async function lookupRows({ isWanted, onRow }: Bench, log: PartitionLog, segment
   const recordCount = new DataView(template.buffer).getInt32(RECORD_COUNT_AT)
   const batchCount = Math.floor(log.logEndOffset / recordCount) - 200
   const fd = fs.openSync(segment, 'r')
-  // As in Kafka, the index points to the batch before the target, so the log reads two batches.
+  // As in Kafka, the offset index points to the batch before the requested one, so each lookup reads two batches.
   const maxBytes = template.length * 2
   const buffer = new Uint8Array(maxBytes)
   const random = () => Math.floor(Math.random() * batchCount)

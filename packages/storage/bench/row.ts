@@ -7,10 +7,10 @@ export interface Row {
   readonly bare?: number
   readonly ratio?: number
   readonly bareIs?: string
-  /** A description of the target. Informational rows have none. */
+  /** A description of the performance target. Absent for a result that is only informational. */
   readonly aim?: string
   readonly isMet?: boolean
-  /** User and system CPU seconds per GB, for throughput rows. */
+  /** User and system CPU seconds per GB. Set only by throughput benchmarks. */
   readonly oursCpu?: number
   readonly bareCpu?: number
 }
@@ -56,10 +56,10 @@ export async function inTurn<Name extends string>(sides: Sides<Name>, rounds: nu
   return used
 }
 
-/** A target: a fraction of the baseline rate, or an absolute rate in MB/s. */
+/** A performance target: a fraction of the baseline loop's throughput, or an absolute rate in MB/s. */
 export type Aim = { readonly share: number } | { readonly mbPerSecond: number }
 
-/** Measures the throughput of Ottla and the baseline, and reports the row. */
+/** Measures the throughput of Ottla and of the baseline loop, and reports both in one row of the result table. */
 export async function rateRow(
   bench: Bench,
   row: { name: string; bareIs: string; aim?: Aim | undefined },
@@ -70,8 +70,8 @@ export async function rateRow(
 }
 
 /**
- * Builds a throughput row. The ratio is the median of the per-round ratios, so it compares measurements taken close
- * together.
+ * Builds the result table's row for a throughput benchmark. The ratio of Ottla to the baseline is the median of the
+ * ratios of the individual rounds, so that it compares measurements taken close together in time.
  */
 export function comparison(
   { name, bareIs, aim }: { name: string; bareIs: string; aim?: Aim | undefined },

@@ -120,7 +120,10 @@ export interface StorageConfig {
    * loop turn and share one write.
    */
   readonly writeAtOnceBytes: number
-  /** The size of the tail cache across all logs. `recentBytesPerLogMax` limits a single log. */
+  /**
+   * The size limit of the cache of recently written batches, across all logs. `recentBytesPerLogMax` limits a single
+   * log.
+   */
   readonly recentBytesMax: number
   readonly recentBytesPerLogMax: number
   /** The memory limit for the loaded indexes of inactive segments. */

@@ -230,8 +230,8 @@ function printRecordJson(
 }
 
 /**
- * Reads the per-message checksums of magic 0 and 1, including those inside a compressed wrapper. Advances in step with
- * the record iterator.
+ * Reads the checksum of each message in the legacy formats (magic 0 and 1), including messages inside a compressed
+ * wrapper. Call `next` once for each record that the record iterator returns.
  */
 class LegacyChecksums {
   readonly #bytes: Uint8Array

@@ -1,6 +1,6 @@
 import { type Json, jsonText } from '@ottla/protocol/record-json'
 
-/** Formats one row, including the trailing newline. */
+/** Formats one object of a dump's structured output, including the trailing newline. */
 export type RowFormat = (row: { readonly [name: string]: Json }) => string
 
 /** `text` is the output of kafka-dump-log, and `json` has one object on each line. */
@@ -15,8 +15,8 @@ export interface DumpStreams {
 const FULL_CHARACTERS = 64 * 1024
 
 /**
- * Buffers the output of a dump and preserves its order. Rows go to standard output, and damage reports go to standard
- * error.
+ * Buffers the output of a dump and preserves its order. The dumped content goes to standard output, and reports of file
+ * damage go to standard error.
  */
 export class DumpOutput {
   readonly format: DumpFormat
@@ -31,7 +31,7 @@ export class DumpOutput {
     this.#streams = streams
   }
 
-  /** Whether rows are written as objects (JSON or YAML) instead of text. */
+  /** Whether the dump is written as objects (JSON or YAML) instead of text. */
   get isJson(): boolean {
     return this.format !== 'text'
   }
@@ -46,7 +46,7 @@ export class DumpOutput {
     this.#add('out', `${line}\n`)
   }
 
-  /** Writes a row of structured output. */
+  /** Writes one object of structured (JSON or YAML) output. */
   json(row: { readonly [name: string]: Json }): void {
     this.#add('out', typeof this.format === 'function' ? this.format(row) : `${jsonText(row)}\n`)
   }

@@ -2,7 +2,7 @@ import { UsageError } from '@ottla/record-io'
 import type { MetadataShell, ShellOutput } from './shell.ts'
 import type { Node } from './tree-node.ts'
 
-/** A file or folder of the metadata tree, as a row of structured output. */
+/** A file or folder of the metadata tree, as one object of the shell's structured output (`--output`). */
 export interface EntryRow {
   readonly path: string
   readonly kind: Node['kind']
@@ -16,7 +16,10 @@ const commands: ReadonlyMap<string, { readonly depth: number; readonly hasText: 
   ['tree', { depth: Number.POSITIVE_INFINITY, hasText: true }],
 ])
 
-/** Runs a shell command and returns its result as rows with absolute paths. */
+/**
+ * Runs a metadata shell command for `--output`. Returns one object, with an absolute path, for each file or folder in
+ * the result.
+ */
 export function entryRows(
   shell: MetadataShell,
   [name = '', ...paths]: readonly string[],

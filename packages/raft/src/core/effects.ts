@@ -4,13 +4,17 @@ import type { ControlRecord, LogEnd, Records } from './records.ts'
 import type { Endpoint } from './voters.ts'
 
 /**
- * An action that the Raft core asks the driver to perform. The driver finishes each effect before it starts the next,
- * so a node never sends a message that depends on state that a crash could still lose.
+ * An action, such as a disk write or a request, that the Raft core (the state machine, which does no I/O) asks the
+ * driver to perform. The driver finishes each effect before it starts the next, so a node never sends a message that
+ * depends on state that a crash could still lose.
  */
 export type Effect =
   /** Writes the election state to `quorum-state` and syncs it. */
   | { readonly kind: 'save-election'; readonly election: Election; readonly kraftVersion: number }
-  /** Appends records to the log. The driver syncs them in the background and then reports `synced`. */
+  /**
+   * Appends records to the log. The Raft driver syncs them to disk in the background, and then passes a `synced` input
+   * to the state machine.
+   */
   | { readonly kind: 'write'; readonly records: Records }
   | {
       readonly kind: 'write-control'
@@ -31,9 +35,9 @@ export type Effect =
       readonly bytes: Uint8Array
     }
   /**
-   * Installs a fully fetched snapshot, which replaces the log. With `keepsLog`, the log is kept, because the node
-   * lacked only the snapshot that covers the records before the log start offset. The driver then reports
-   * `snapshot-installed` or `snapshot-failed`.
+   * Replaces the log with a fully fetched snapshot. If `keepsLog` is set, the log is kept instead, because the node was
+   * only missing a snapshot of the records before its log start offset. The Raft driver reports the outcome with a
+   * `snapshot-installed` or `snapshot-failed` input.
    */
   | {
       readonly kind: 'install-snapshot'

@@ -2,7 +2,7 @@ import { backoffAfter } from '@ottla/platform'
 import type { Peer } from './effects.ts'
 import type { Request } from './messages.ts'
 
-/** An in-flight request. Each peer has at most one. */
+/** An in-flight request to another quorum node. At most one request is in flight to each node. */
 export interface Exchange {
   readonly number: number
   readonly peer: Peer
@@ -23,10 +23,10 @@ export interface ExchangeLimits {
   readonly retryBackoffMs: number
 }
 
-/** The longest backoff for a peer that keeps failing or has no useful response. */
+/** The longest retry backoff for a quorum node whose responses keep failing or contain nothing useful. */
 const BACKOFF_MAX_MS = 500
 
-/** Tracks the in-flight request and the retry backoff of each peer. */
+/** Tracks the in-flight request and the retry backoff for each quorum node that this node sends requests to. */
 export class Exchanges {
   readonly #limits: ExchangeLimits
   readonly #peers = new Map<string, PeerState>()
@@ -65,7 +65,10 @@ export class Exchanges {
     return exchange
   }
 
-  /** Returns the in-flight request with this number, or undefined if its response is no longer expected. */
+  /**
+   * Returns the in-flight request with the sequence number `number`, or undefined if its response is no longer
+   * expected.
+   */
   find(number: number): Exchange | undefined {
     return this.#stateOf(number)?.exchange
   }

@@ -10,8 +10,8 @@ import type { LogEnd, Records } from './records.ts'
  * discover the leader. Only one fetch is in flight, because each starts where the previous one ended.
  */
 export function fetchNext(node: RaftNode, leader: Peer | undefined): void {
-  // The leader treats the fetch offset as durable on this node, so wait for the sync. The `synced` input resumes
-  // fetching.
+  // Do not fetch until the local log is synced, because the leader assumes that this node has durably stored all
+  // records below the fetch offset. The `synced` input resumes fetching.
   if (!node.log.isSynced || node.isInstalling || !node.isDue(node.diskBackoffUntilMs)) return
   const awaitedUntilMs = node.exchanges.awaitedUntilMs(node.nowMs)
   if (awaitedUntilMs !== undefined) {

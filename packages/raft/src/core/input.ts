@@ -9,11 +9,14 @@ export type RaftEvent =
   | { readonly kind: 'tick' }
   /** A request from another node or a client. The core responds with a `reply` effect that has the same ID. */
   | { readonly kind: 'request'; readonly id: number; readonly request: Request }
-  /** The response to the `send` effect with this number. */
+  /** The response to an outgoing request. `number` identifies the `send` effect that sent the request. */
   | { readonly kind: 'response'; readonly number: number; readonly response: Response }
-  /** The request with this number failed without a response. */
+  /** An outgoing request failed without a response. `number` identifies the `send` effect that sent it. */
   | { readonly kind: 'failure'; readonly number: number; readonly reason: 'failed' | 'unsupported-version' }
-  /** Application records that were built for the current log end offset while this node leads `epoch`. */
+  /**
+   * Records that the application wants to append while this node is the leader of `epoch`. Their offsets start at the
+   * current log end offset.
+   */
   | { readonly kind: 'append'; readonly epoch: number; readonly records: Records }
   /** The log is synced below `offset`. `cutCount` is the number of truncations completed before the sync started. */
   | { readonly kind: 'synced'; readonly offset: number; readonly cutCount: number }

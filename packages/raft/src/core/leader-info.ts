@@ -13,7 +13,8 @@ export function learn(node: RaftNode, { epoch, leaderId, leaderEndpoints }: Lead
     return true
   }
   if (epoch === node.epoch && node.hasLeader) {
-    // An epoch has only one leader, so ignore a different leader ID. Only the known leader's endpoints can be new.
+    // An epoch has only one leader, so ignore a message that names a different one. The only new information that it
+    // can carry is the endpoints of the known leader.
     const isNews =
       leaderId === node.election.leaderId && node.leaderEndpoints.length === 0 && leaderEndpoints.length > 0
     if (!isNews) return false
@@ -26,8 +27,8 @@ export function learn(node: RaftNode, { epoch, leaderId, leaderEndpoints }: Lead
 }
 
 /**
- * Handles a peer that reports this node as the leader. If this node has no record of leading that epoch, it has lost
- * state and must not vote in that epoch.
+ * Handles a message in which another node names this node as the leader of an epoch. If this node does not remember
+ * leading that epoch, it has lost state and must not vote in that epoch.
  */
 function learnOfOwnEpoch(node: RaftNode, epoch: number): boolean {
   if (node.election.leaderId === node.self.id && epoch === node.epoch) return false

@@ -10,8 +10,9 @@ export type Verdict =
   | { readonly kind: 'needs-snapshot'; readonly snapshot: LogEnd }
 
 /**
- * The Raft core's in-memory view of the log: start and end offsets, epoch boundaries and synced offset. The core
- * changes the view first, and the driver then applies the same changes to the files in the same order.
+ * The Raft state machine's in-memory view of the log: start and end offsets, epoch boundaries and synced offset. The
+ * state machine changes the view first, and the driver, which does the I/O, then applies the same changes to the files
+ * in the same order.
  */
 export class LogView {
   #startOffset: number

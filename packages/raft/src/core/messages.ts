@@ -152,14 +152,20 @@ export interface FetchResponse extends Answer {
   readonly diverging: LogEnd | undefined
   /** Set if the follower must fetch this snapshot before it can fetch records. */
   readonly snapshot: LogEnd | undefined
-  /** The fetched records. On the leader, the core leaves this undefined and the driver fills it in. */
+  /**
+   * The fetched records. On the leader, the Raft state machine leaves this undefined, and the driver fills it in from
+   * the log.
+   */
   readonly records: Records | undefined
 }
 
 export interface FetchSnapshotResponse extends Answer {
   readonly kind: 'fetch-snapshot'
   readonly snapshot: LogEnd
-  /** The total size of the snapshot. On the leader, the driver fills in this field and `bytes`. */
+  /**
+   * The total size of the snapshot. On the leader, this field and `bytes` are filled in by the Raft driver, which does
+   * the disk I/O.
+   */
   readonly sizeBytes: number
   readonly position: number
   readonly bytes: Uint8Array

@@ -27,8 +27,8 @@ export interface NodeOptions {
 export type RoleName = 'unattached' | 'prospective' | 'candidate' | 'follower' | 'leader' | 'resigned' | 'observer'
 
 /**
- * The node's current Raft state, such as follower or leader. A role requests transitions, and only `become` performs
- * them.
+ * The node's current Raft role, such as follower or leader. A role only requests a transition to another role; the
+ * `become` function performs it.
  */
 export interface Role {
   readonly name: RoleName

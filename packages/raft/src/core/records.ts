@@ -12,7 +12,10 @@ export interface LogEnd {
   readonly epoch: number
 }
 
-/** Consecutive complete batches, with the metadata that the Raft core needs. The core never parses the bytes. */
+/**
+ * Consecutive complete record batches, with the metadata that the Raft state machine needs. The state machine never
+ * parses the bytes.
+ */
 export interface Records {
   readonly bytes: Uint8Array
   readonly baseOffset: number

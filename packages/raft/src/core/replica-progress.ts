@@ -14,7 +14,10 @@ export interface Replica {
   leaderEndOffset: number
 }
 
-/** Bounds the leader's memory if a peer invents replica IDs. The limit is enough for the largest clusters. */
+/**
+ * Bounds the leader's memory if a misbehaving node fetches with made-up replica IDs. The limit is enough for the
+ * largest clusters.
+ */
 const OBSERVERS_MAX = 10_000
 /** The leader forgets an observer that has not fetched for this long. */
 const OBSERVER_SESSION_MS = 300_000

@@ -41,8 +41,8 @@ export function startNode(options: NodeOptions, found: Found, nowMs: number): Ra
 }
 
 function electionAfter(last: Election, lastEpoch: number, { self }: NodeOptions): Election {
-  // The log has a newer epoch than `quorum-state`, so the record of a vote in that epoch may have been lost. Record a
-  // vote for this node itself: it then cannot vote twice in the epoch, and no new epoch is needed.
+  // The log has a newer epoch than `quorum-state`, so this node may have voted in that epoch and lost the vote. Store a
+  // vote for itself, which prevents a second vote in the epoch without starting a new epoch.
   if (last.epoch < lastEpoch) return { epoch: lastEpoch, leaderId: NO_LEADER, vote: self }
   return last.leaderId === self.id ? { ...last, vote: self } : last
 }

@@ -17,8 +17,8 @@ import { Prospective } from './roles/prospective.ts'
 import { Resigned } from './roles/resigned.ts'
 
 /**
- * Applies one input to a Raft node and returns the effects to perform. This is the core's only entry point. It never
- * blocks, reads a clock, or throws because of a peer's message.
+ * Applies one input to a Raft node and returns the effects (disk writes, messages) for the caller to perform. This is
+ * the state machine's only entry point. It never blocks, reads a clock, or throws because of another node's message.
  */
 export function step(node: RaftNode, input: Input): readonly Effect[] {
   node.nowMs = input.nowMs

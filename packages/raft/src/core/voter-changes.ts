@@ -33,8 +33,8 @@ export class VoterChanges {
   readonly #progress: ReplicaProgress
   #pending: PendingChange | undefined
   /**
-   * With `kraft.version` 0, the details that voters sent in UpdateVoter. They are written to the log during the
-   * upgrade.
+   * The endpoints and supported versions that voters sent in UpdateVoter while `kraft.version` is 0. They are written
+   * to the log when `kraft.version` is upgraded.
    */
   readonly #reportedVoters = new Map<number, Voter>()
 

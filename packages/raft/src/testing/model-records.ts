@@ -8,7 +8,7 @@ export interface Entry {
   readonly control?: ControlRecord
 }
 
-/** Records for scenarios. They need no bytes, because the core never parses them. */
+/** Builds records for test scenarios. They need no bytes, because the Raft state machine never parses them. */
 export interface ModelRecords extends Records {
   readonly entries: readonly Entry[]
 }

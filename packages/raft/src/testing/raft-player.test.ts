@@ -1,4 +1,4 @@
-// This package is compiled without Node's types, so that the core cannot do I/O.
+// This package is compiled without Node's types, so that the Raft state machine cannot do I/O.
 // @ts-expect-error
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 // @ts-expect-error

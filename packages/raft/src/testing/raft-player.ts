@@ -65,7 +65,7 @@ export class RaftPlayer {
     },
   }
 
-  /** Runs the blocks and returns the output lines of each. */
+  /** Runs the blocks of commands from a scenario file, and returns the output lines of each block. */
   play(blocks: readonly ScenarioBlock[]): string[][] {
     return blocks.map(({ commands }) => {
       this.#scene.lines = []

@@ -73,7 +73,7 @@ export class RaftScene implements SceneAround {
     return node
   }
 
-  /** Partitions the network between the group and all other nodes. */
+  /** Partitions the network between the nodes in `group` and all other nodes. */
   cut(group: readonly number[]): void {
     for (const inside of group) {
       for (const outside of this.nodes.keys()) {

@@ -257,7 +257,7 @@ export class SceneNode {
     this.#mustSync = true
   }
 
-  /** Adds the requested data to a response. A model snapshot has one byte per record. */
+  /** Adds the requested records or snapshot bytes to a response. In scenarios, a snapshot has one byte per record. */
   #withRecords({ response, read }: Effect & { kind: 'reply' }): Response {
     if (read === undefined) return response
     if (response.kind === 'fetch-snapshot' && 'snapshot' in read) {

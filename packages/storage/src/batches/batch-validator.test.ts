@@ -432,7 +432,10 @@ describe('unusually compressed data', () => {
 describe('highly compressed batches', () => {
   const nearlyNothing = new Uint8Array(1_000_000)
 
-  /** Builds a batch with that many megabytes of zeros, including a record larger than the validator's chunk size. */
+  /**
+   * Builds a batch that holds the given number of megabytes of zeros. One of its records is larger than the chunks that
+   * the validator decompresses at a time.
+   */
   function largeBatch(megabytes: number, compression: 'gzip' | 'snappy' | 'lz4' | 'zstd'): Uint8Array {
     const builder = new RecordBatchBuilder({ compression, initialBytes: megabytes * 1_000_000 })
     for (let index = 3; index < megabytes; index += 1)

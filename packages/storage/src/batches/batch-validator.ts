@@ -111,8 +111,8 @@ const USED_ATTRIBUTES = 0x7f
 const KEPT_ATTRIBUTES = 0x38
 
 /**
- * The validator has a fast path that checks consecutive ordinary records in one step. If a step covers fewer records
- * than this, the fast path is turned off for the rest of the batch.
+ * The validator's fast path checks many consecutive records in one call and stops at a record that needs a full check.
+ * If a call covers fewer records than this, the fast path is turned off for the rest of the batch.
  */
 const ORDINARY_RUN_MIN = 8
 
@@ -455,7 +455,10 @@ function recoded(
   return finish(withRecords(view, bytes, target))
 }
 
-/** Returns an error that Kafka raises only when it has to rebuild a batch. */
+/**
+ * Returns the problem, if any, that makes Kafka reject a batch only when it has to rebuild it: a negative timestamp or
+ * inconsistent producer fields.
+ */
 function checkRebuildable(view: BatchView, { hasNegativeTimestamp }: RecordSummary): string | undefined {
   if (hasNegativeTimestamp) return 'a record has a negative timestamp'
   if (view.producerId >= 0 && view.producerEpoch < 0)

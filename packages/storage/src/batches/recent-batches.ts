@@ -5,7 +5,7 @@ import { BatchCursor } from '@ottla/protocol/record'
 const OVERHEAD_BYTES = 300
 
 /**
- * The memory budget shared by the caches of recently written batches of all logs. The oldest cache entry across all
+ * The memory budget for recently written batches, shared by the caches of all logs. The oldest cache entry across all
  * logs is evicted first.
  */
 export class RecentBytes {
@@ -55,9 +55,9 @@ interface RecentChunk {
 export interface RecentRead {
   readonly chunks: readonly Uint8Array[]
   readonly sizeBytes: number
-  /** The offset after the returned chunks, or the requested offset if there are none. */
+  /** The offset after the last returned batch, or the requested offset if no batch is returned. */
   readonly nextOffset: number
-  /** The shared buffers behind the chunks. The reader holds a reference to each and must release it. */
+  /** The shared buffers that contain `chunks`. The reader holds a reference to each and must release it. */
   readonly memory: readonly SharedMemory[]
 }
 
@@ -81,13 +81,13 @@ export class RecentBatches {
   }
 
   /**
-   * Caches newly written batches and releases them on eviction, which may be immediate. Chunks must be added without
-   * offset gaps.
+   * Caches newly written batches and releases their memory on eviction, which may be immediate. Each call must continue
+   * at the offset where the previous one ended.
    */
   add(records: HeldBytes, baseOffset: number, lastOffset: number): void {
     const costBytes = records.memoryBytes + OVERHEAD_BYTES
     if (costBytes > this.#budget.bytesPerLogMax) {
-      // The cache must have no gaps, so evict the older chunks too.
+      // These batches are too large to cache. The cache must have no offset gaps, so evict the older batches too.
       this.clear()
       records.letGo()
       return
@@ -123,7 +123,7 @@ export class RecentBatches {
     }
   }
 
-  /** Evicts the chunks that start below `offset`, because they no longer match the segment files. */
+  /** Evicts the cache entries that start below `offset`, because they no longer match the segment files. */
   dropBelow(offset: number): void {
     while (this.startOffset < offset) this.dropOldest()
   }

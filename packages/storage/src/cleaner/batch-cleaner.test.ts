@@ -221,7 +221,7 @@ describe('an empty batch', () => {
       lastSequence: 11,
       maxTimestamp: 5_000,
     })
-    // A second cleaning leaves the empty batch unchanged.
+    // Cleaning the empty batch a second time leaves it unchanged.
     expect(clean([view!.batchBytes.slice(), newer], { lastRecords })[0]!.batchBytes).toEqual(view!.batchBytes)
   })
 

@@ -138,8 +138,8 @@ export function writeLegacy(batch: BatchView, records: readonly LegacyRecord[], 
 }
 
 /**
- * Compresses the uncompressed records in `out`, which follow the reserved header and stop at `end`, and writes the
- * batch header.
+ * Finishes a rewritten batch in `out`. The uncompressed records are already there, between the space reserved for the
+ * header and `end`. Compresses them if the batch has a codec, and writes the header.
  */
 function finish(
   batch: BatchView,

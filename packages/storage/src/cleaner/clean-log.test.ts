@@ -149,7 +149,8 @@ describe('a cleaning round', () => {
           log.producers = lastRecordsOf(log.batches())
           const range = await cleanableRange(log, 0, platform.clock.now())
           if (range.endOffset === 0) return
-          // The second round still sets the delete horizon on markers whose records the first round removed.
+          // The second compaction round still sets the delete horizon on transaction markers whose records were removed
+          // in the first round.
           const clock: Clock = Object.assign(Object.create(platform.clock), { now: () => startMs })
           const options = roundOptions(platform, { clock })
           await cleanLog(log, range, options)

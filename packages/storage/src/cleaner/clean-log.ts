@@ -25,7 +25,7 @@ export interface RoundOptions {
   readonly segmentBytesMax?: number
   /** The size of one read. A larger batch is still read in full. */
   readonly chunkBytes: number
-  /** Aborts the round at the next chunk boundary and removes its partial output. */
+  /** Aborts the compaction round before it processes its next chunk of batches, and removes the partial output. */
   readonly signal: AbortSignal
 }
 
@@ -148,8 +148,8 @@ class Round {
     this.#options.mapMemory.give(this.#map.memory)
     return {
       ...this.#stats,
-      // If the offset map covered the whole dirty section, any offset gap between the last batch and the end of the
-      // range is clean too.
+      // If the offset map covered the whole dirty section, the offsets between the last batch and the end of the
+      // cleanable range count as clean too.
       endOffset: isMapFull ? upTo : endOffset,
       bytesRead: this.#bytesRead,
       bytesWritten: this.#bytesWritten,
@@ -278,7 +278,7 @@ class Round {
         await throttle.spend(chunk.sizeBytes + done.outputBytes, signal)
         await writing
         writing = writer.append(new Uint8Array(done.output, 0, done.outputBytes), done.entries)
-        // The write overlaps with cleaning the next chunk, and is awaited afterwards.
+        // This write runs while the next chunk of batches is being cleaned, and is awaited after that.
         writing.catch(() => undefined)
         void writing.then(
           () => this.#memory.give(done.output),

@@ -23,7 +23,10 @@ export interface CleanedWriterOptions {
 /** Writes the files of a cleaned segment, each with a `.cleaned` suffix. */
 export class CleanedWriter {
   readonly baseOffset: number
-  /** The indexing state, which is passed to each cleaning task and updated from its result. */
+  /**
+   * The state for building the cleaned segment's offset and time indexes. It is passed to each cleaning task and
+   * updated from the task's result.
+   */
   progress: IndexProgress
   readonly #disk: Disk
   readonly #folder: string
@@ -75,7 +78,7 @@ export class CleanedWriter {
       this.#write('timeindex', this.#timeIndex.encode()),
       this.#write('txnindex', transactionIndex),
     ])
-    // All writes have ended, so the caller can remove the files.
+    // Throw only after all writes have ended, so that the caller can safely remove the files.
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
     await this.#file.close()
     return {

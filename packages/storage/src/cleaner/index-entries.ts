@@ -2,8 +2,8 @@ import { type BatchView, LEGACY_TIMESTAMP_AT, MAX_TIMESTAMP_AT, readInt32 } from
 import { compareInt64 } from '../indexes/time-index.ts'
 
 /**
- * The indexing state of a cleaned segment. It is plain data, so that it can go to a worker thread with each chunk.
- * Index entries follow the same rule as in `Segment.plan`.
+ * The state for building the offset and time indexes of a cleaned segment. It is plain data, so that it can be sent to
+ * a worker thread with each chunk of batches. Index entries follow the same rule as in `Segment.plan`.
  */
 export interface IndexProgress {
   /** The size of the new segment so far. */

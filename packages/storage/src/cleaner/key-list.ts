@@ -9,7 +9,7 @@ const CAPACITY = 256
  */
 export class KeyList {
   count = 0
-  /** Four words for each key. */
+  /** The key hashes, as four 32-bit words for each key. */
   hashes = new Int32Array(CAPACITY * HASH_WORDS)
   offsets = new Float64Array(CAPACITY)
   /**

@@ -18,8 +18,8 @@ export const UNKNOWN = -2
 const FIELDS = 3
 
 /**
- * Packs the entries into one typed array sorted by producer ID. There can be many, and every cleaning task receives
- * them.
+ * Packs each producer's last batch offset into one typed array, sorted by producer ID. The form is compact because
+ * there can be many producers, and every cleaning task receives the array.
  */
 export function packLastRecords(records: Iterable<LastRecord>): Float64Array<ArrayBuffer> {
   const sorted = [...records].sort((left, right) => left.producerId - right.producerId)

@@ -11,7 +11,10 @@ import type { CleanerCheckpoint } from './cleaner-checkpoint.ts'
 import { cleanerMetrics } from './metrics.ts'
 import { TableMemory } from './offset-map.ts'
 
-/** A chunk is half of a thread's I/O buffer, so that the next chunk can be read while one is processed. */
+/**
+ * Segments are read in chunks of half a cleaner thread's I/O buffer, so that the next chunk can be read while the
+ * current one is processed.
+ */
 const CHUNKS_IN_MEMORY = 2
 const CHUNK_BYTES_MIN = 16 * 1024
 
@@ -29,8 +32,9 @@ export interface LogCleanerOptions {
   readonly checkpointOf: (directory: string) => CleanerCheckpoint
   readonly directories: readonly string[]
   /**
-   * Checkpoints a log directory's recovery points before a round. Cleaning leaves offset gaps between segments, and if
-   * the topic is no longer compacted, recovery treats a gap above the recovery point as lost data.
+   * Checkpoints a log directory's recovery points before a compaction round. Compaction leaves offset gaps between
+   * segments. If the topic later stops being compacted, recovery would treat such a gap above the recovery point as
+   * lost data.
    */
   readonly beforeRound: (directory: string) => Promise<void>
   /** Reports an I/O error that takes the log directory offline. */
@@ -60,10 +64,13 @@ export class LogCleaner {
   readonly #work: ChunkWork
   readonly #mapMemory = new TableMemory()
   #config: LogCleanerConfig
-  /** The rounds in progress, by partition directory. */
+  /** The compaction rounds in progress, by partition directory. */
   readonly #running = new Map<string, Running>()
   readonly #paused = new Map<string, number>()
-  /** The logs that were paused while the cleaner was choosing a log. Their computed ranges are stale. */
+  /**
+   * The logs whose cleaning was paused while the cleaner was choosing the next log. The cleanable ranges computed for
+   * them are stale.
+   */
   readonly #disturbed = new Set<string>()
   readonly #uncleanable = new Map<string, CleanableLog>()
   /** The loop of each cleaner thread. */
@@ -94,7 +101,7 @@ export class LogCleaner {
     this.#startThreads()
   }
 
-  /** Aborts the rounds in progress and removes their partial output. */
+  /** Aborts the compaction rounds in progress and removes their partial output. */
   async stop(): Promise<void> {
     this.#isStopped = true
     for (const { abort } of this.#running.values()) abort.abort()
@@ -136,7 +143,7 @@ export class LogCleaner {
     this.#paused.delete(log.path)
   }
 
-  /** Carries over the uncleanable mark of a log that has moved to another log directory. */
+  /** Keeps a log marked as uncleanable after it has moved to another log directory. */
   moved(from: string, log: CleanableLog): void {
     if (this.#uncleanable.delete(from)) this.#uncleanable.set(log.path, log)
   }
@@ -291,7 +298,8 @@ export class LogCleaner {
   }
 
   /**
-   * Handles a failed round: marks the log uncleanable if a retry would fail too, and reports I/O errors to `onFailure`.
+   * Handles a failed compaction round: marks the log uncleanable if a retry would fail too, and reports I/O errors to
+   * `onFailure`.
    */
   #fail(log: CleanableLog, error: unknown): void {
     const { logger, onFailure } = this.#options

@@ -59,7 +59,7 @@ export function newOffsetMap(options: {
   return { ...taken, slots, countMax, baseOffset, count: 0, latestOffset: -1 }
 }
 
-/** Caches the memory of a released offset map for the next round. */
+/** Caches the memory of a released offset map for the next compaction round. */
 export class TableMemory {
   #kept: SharedArrayBuffer | undefined
 
@@ -70,7 +70,7 @@ export class TableMemory {
     return { memory: new SharedArrayBuffer(sizeBytes), needsZeroing: false }
   }
 
-  /** Returns memory for reuse. No thread may still be using it. */
+  /** Hands back an offset map's memory so that it can be reused. No thread may still be using it. */
   give(memory: SharedArrayBuffer): void {
     if (memory.byteLength > (this.#kept?.byteLength ?? 0)) this.#kept = memory
   }

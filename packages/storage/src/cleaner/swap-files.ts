@@ -70,8 +70,8 @@ export async function settle(disk: Disk, folder: string, baseOffset: number): Pr
 }
 
 /**
- * Renames the replaced segments to `.deleted`, where readers can still finish. `baseOffsets` excludes the first
- * segment, which was overwritten.
+ * Renames the segments that a cleaned segment replaces to `.deleted`, so that reads in flight can still finish.
+ * `baseOffsets` excludes the first segment, which the cleaned segment has overwritten.
  */
 export async function retire(disk: Disk, folder: string, baseOffsets: readonly number[]): Promise<void> {
   if (baseOffsets.length === 0) return
@@ -88,14 +88,19 @@ export async function endSwap(disk: Disk, folder: string, baseOffset: number): P
   if ((await disk.stat(path))?.sizeBytes === 0) await disk.remove(path)
 }
 
-/** Deletes the retired segments' files. This is the final step, once no reader needs them. */
+/**
+ * Deletes the files of the segments that a cleaned segment replaced. This is the final step, once no reader needs them.
+ */
 export async function removeRetired(disk: Disk, folder: string, baseOffsets: readonly number[]): Promise<void> {
   for (const baseOffset of baseOffsets) {
     for (const kind of ALL_KINDS) await disk.remove(deletedPath(folder, baseOffset, kind))
   }
 }
 
-/** Whether a file name indicates an unfinished swap, which requires `finishSwaps`. */
+/**
+ * Whether a file name shows that the replacement of segments by a cleaned segment was interrupted. `finishSwaps` must
+ * then be called.
+ */
 export function isOfUnfinishedSwap(name: string): boolean {
   return name.endsWith(CLEANED_SUFFIX) || name.endsWith(SWAP_SUFFIX)
 }
@@ -141,8 +146,8 @@ async function finishSwap(
     for (const kind of OFFSET_KINDS) {
       // Kafka renames the log to `.swap` before the indexes.
       await move(disk, folder, { baseOffset, kind, from: CLEANED_SUFFIX, to: SWAP_SUFFIX })
-      // Without a `.swap` file, the index in place could be the old one if a crash lost the rename. Delete it so that
-      // it is rebuilt.
+      // If the index has no `.swap` file, a crash may have lost its rename, and the file under the final name could
+      // still be the old segment's index. Delete that file so that the index is rebuilt.
       const path = joinPath(folder, segmentFileName(baseOffset, kind))
       if ((await disk.stat(path + SWAP_SUFFIX)) === undefined) await disk.remove(path)
     }

@@ -1,17 +1,25 @@
 import { type BatchView, CorruptBatchError, controlRecordType } from '@ottla/protocol/record'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 
-/** The cleaner's transaction tracking state. It is plain data, so that it can go to a worker thread with each chunk. */
+/**
+ * The cleaner's transaction tracking state. It is plain data, so that it can be sent to a worker thread with each chunk
+ * of batches.
+ */
 export interface TransactionWalkState {
   /**
-   * The producers for which the scan has seen a batch of a transaction that is not aborted and whose marker the scan
-   * has not reached yet.
+   * The producers with an open, non-aborted transaction at the cleaner's current position in the log: the cleaner has
+   * seen a batch of the transaction, but not yet its marker.
    */
   readonly committed: Set<number>
   readonly aborted: Map<number, OngoingAbort>
-  /** The aborted transactions that have not started yet, in descending order of first offset. */
+  /**
+   * The aborted transactions whose first offset the cleaner has not reached yet, in descending order of first offset.
+   */
   readonly waiting: AbortedTransaction[]
-  /** The completed aborted transactions that still had batches. They become the cleaned segment's transaction index. */
+  /**
+   * The aborted transactions whose marker the cleaner has passed and that still had batches in the log. They become the
+   * cleaned segment's transaction index.
+   */
   readonly kept: AbortedTransaction[]
 }
 

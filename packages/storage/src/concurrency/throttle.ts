@@ -7,7 +7,7 @@ const WAIT_MS_MAX = 300
 export class Throttle {
   readonly #clock: Clock
   #bytesPerSecond: number
-  /** The time from which the bytes counted so far no longer exceed the rate limit. */
+  /** The earliest time at which the bytes counted so far are within the rate limit. */
   #paidAtMs = 0
 
   constructor(clock: Clock, bytesPerSecond: number) {

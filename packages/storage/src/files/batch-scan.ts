@@ -64,7 +64,8 @@ export async function scanBatches(
       const size = sizeOfFirst(buffer, read)
       if (size > to - position || read < wanted.length) return { end: position, damage: `cut short at ${position}` }
       if (size <= buffer.length) continue
-      // One flipped bit in the length could otherwise allocate half a gigabyte.
+      // Verify the CRC before allocating a buffer for the batch. Otherwise one flipped bit in its length field could
+      // allocate half a gigabyte.
       const isDoubtful = verifyCrc && size > LARGE_BYTES
       if (isDoubtful && !(await isWholeInFile(file, new BatchView(buffer), position))) {
         return { end: position, damage: `wrong checksum at ${position}` }
@@ -80,7 +81,8 @@ export async function scanBatches(
 /** Verifies the CRC of the batch whose header `view` shows, reading the file in chunks. */
 async function isWholeInFile(file: DiskFile, view: BatchView, position: number): Promise<boolean> {
   const { sizeBytes, crc, magic } = view
-  // Skip this check for legacy formats, in which current clients do not write batches this large.
+  // Skip the CRC check for the legacy formats (magic 0 and 1). Current clients do not write batches this large in those
+  // formats.
   if (magic < 2) return true
   const piece = new Uint8Array(CHUNK_BYTES)
   let found = 0

@@ -59,7 +59,7 @@ test('a clean shutdown marker that a killed start removed does not come back aft
       await node.platform.disk.makeDirectory('/data')
       await writeCleanShutdownMark(node.platform.disk, '/data', 7)
       node.disk.volume.settle()
-      // The first start is killed after it removed the file, and before it synced the directory.
+      // The broker's first startup is killed after it removed the file, and before it synced the directory.
       await node.platform.disk.remove(`/data/${CLEAN_SHUTDOWN_MARK}`)
       expect(await takeCleanShutdownMark(node.restart().disk, '/data')).toBeUndefined()
       node.crash()

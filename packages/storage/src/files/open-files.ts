@@ -130,7 +130,10 @@ export class LazyFile {
     return this.#useCount > 0
   }
 
-  /** The file if it is open. It is valid only within the current event loop turn. */
+  /**
+   * The file handle, if the file is open. Do not keep it across an `await`: it is valid only in the current event loop
+   * turn.
+   */
   get ifOpen(): DiskFile | undefined {
     if (this.#file !== undefined) this.#files.touch(this)
     return this.#file

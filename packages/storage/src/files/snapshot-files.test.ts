@@ -61,7 +61,7 @@ it('receives a snapshot in chunks, and lists it only when it is complete', async
   await world.run(async () => {
     await disk.makeDirectory('/d')
     const [first, second] = chunksOf(3, 5) as [Uint8Array, Uint8Array]
-    // Leave a longer, abandoned transfer behind first.
+    // First write a longer partial snapshot, as an abandoned transfer would leave it.
     await receiveSnapshotPart(disk, '/d', id, { position: 0, bytes: new Uint8Array(20) })
     await receiveSnapshotPart(disk, '/d', id, { position: 0, bytes: first })
     await receiveSnapshotPart(disk, '/d', id, { position: 3, bytes: second })

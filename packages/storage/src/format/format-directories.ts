@@ -19,8 +19,8 @@ export interface FormatDirectoriesOptions {
   readonly disk: Disk
   readonly random: Random
   /**
-   * The directories, with the metadata log directory first. Formatting it first means that a retry after a crash keeps
-   * the requested features.
+   * The directories to format. The metadata log directory comes first, so that a retry after a crash keeps the
+   * requested features.
    */
   readonly directories: readonly string[]
   readonly nodeId: number

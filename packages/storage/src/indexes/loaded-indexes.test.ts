@@ -101,7 +101,7 @@ it('are not evicted while missing ones are rebuilt, even if the segment is alrea
       sizeBytes: (await disk.stat(`${log.path}/00000000000000000000.log`))!.sizeBytes,
       indexIntervalBytes: 4096,
     })
-    // Loading the transaction index puts a segment into the cache like this.
+    // Add the segment to the cache of loaded indexes, as loading its transaction index would.
     loadedIndexes.touch(segment)
     const scan = segment.scan.bind(segment)
     segment.scan = (options, visit) => {

@@ -123,9 +123,9 @@ export function grown(entries: Int32Array, neededLength: number): Int32Array<Arr
 }
 
 /**
- * Counts the entries before the trailing zeros from preallocation. A real entry is not all zeros, because it would
- * refer to the segment's first batch, which is never indexed. The exception is a first time index entry with timestamp
- * 0, which `keepAtLeast` preserves.
+ * Counts the entries of an index file, excluding the trailing zeros from preallocation. A real entry is never all
+ * zeros, because it would refer to the segment's first batch, which is not indexed. The exception is a first time index
+ * entry with timestamp 0; the minimum count `keepAtLeast` preserves it.
  */
 export function countWithoutZeros(view: DataView, entryBytes: number, keepAtLeast: number): number {
   let end = view.byteLength

@@ -36,9 +36,9 @@ export function isEmptyTimeEntry({ high, low }: MaxTimestamp): boolean {
 }
 
 /**
- * Whether the last time index entry, which determines a segment's age, matches the maximum timestamp of a batch.
- * Returns undefined if the batch is before the entry's offset. A corrupt batch cannot disprove the entry, so it counts
- * as a match.
+ * Checks the last time index entry, which determines a segment's age, against a batch: returns whether its timestamp
+ * equals the batch's maximum timestamp. Returns undefined if the batch is before the entry's offset. A corrupt batch
+ * cannot disprove the entry, so it counts as a match.
  */
 export function checkEntry(entry: MaxTimestamp, view: BatchView): boolean | undefined {
   if (view.lastOffset < entry.lastOffset) return undefined

@@ -12,9 +12,10 @@ const CHUNK_BYTES = 1024 * 1024
 const NO_BYTES = new Uint8Array(0)
 
 /**
- * The future replica of an online log: a separate log in a `-future` directory, with the same batches and segment
- * boundaries. The source must not be cleaned between `settle` and the last `copyAll`. Otherwise the copy could keep a
- * record whose tombstone or abort marker was removed before it was copied.
+ * A future replica: the copy of an online log that is moving to another log directory. The copy is a separate log in a
+ * `-future` directory, with the same batches and segment boundaries. The source must not be compacted between `settle`
+ * and the last `copyAll`. Otherwise the copy could keep a record whose tombstone or abort marker was removed before it
+ * was copied.
  */
 export class LogCopy {
   readonly path: string
@@ -27,7 +28,10 @@ export class LogCopy {
    * source.
    */
   #cutCount: number
-  /** The source's log end offset when this object was created. A leftover copy cannot be trusted beyond it. */
+  /**
+   * The source log's end offset when this object was created. A future replica left by the previous run of the broker
+   * cannot be trusted beyond this offset.
+   */
   readonly #endWhenFound: number
 
   constructor(environment: LogEnvironment, log: PartitionLog, target: LogDirectoryState, path: string) {
@@ -87,8 +91,8 @@ export class LogCopy {
   }
 
   /**
-   * Reconciles a leftover copy with the source: keeps the prefix that matches in records and segments, or restarts the
-   * copy.
+   * Reconciles a future replica left by the previous run of the broker with its source log. Keeps the leading part that
+   * has the same records and segments, or else starts copying again from the beginning.
    */
   async settle(): Promise<void> {
     const future = this.#openFuture
@@ -186,8 +190,8 @@ export class LogCopy {
       partition,
       path: this.path,
       directory: this.#target.path,
-      // The copy rolls only where the source does, so disable rolling by size and time. Skip preallocation, because the
-      // final sizes are unknown.
+      // The future replica must roll exactly where its source log does, so disable rolling by size and time. Skip
+      // preallocation, because the final segment sizes are unknown.
       config: {
         ...config,
         flushMessages: unlimited,
@@ -259,8 +263,8 @@ export class LogCopy {
     const log = this.#log
     const [ours, theirs] = await Promise.all([future.layoutBelow(endOffset), log.layoutBelow(endOffset)])
     const sizes = new Map(theirs.map(({ baseOffset, sizeBytes }) => [baseOffset, sizeBytes]))
-    // A power loss may have removed a whole segment from the middle of the copy. Offset gaps are normal in a compacted
-    // log, so there only this comparison with the source's segments detects the loss.
+    // A power loss may have removed a whole segment from the middle of the future replica. In a compacted log, offset
+    // gaps are normal, so the loss can be detected only by comparing segments with the source log.
     const bases = new Set(ours.map(({ baseOffset }) => baseOffset))
     const isMissing = theirs.some(({ baseOffset, sizeBytes }) => {
       return sizeBytes > 0 && baseOffset > (ours[0]?.baseOffset ?? 0) && !bases.has(baseOffset)
@@ -282,7 +286,10 @@ export class LogCopy {
     return isSame
   }
 
-  /** Wraps a disk error, and takes the target directory offline on an I/O error. An open log does this itself. */
+  /**
+   * Converts a disk error to a `StorageError`. An I/O error also takes the move's target log directory offline. Errors
+   * from an open `PartitionLog` do not need this, because the log reports them itself.
+   */
   #failureOf(error: unknown, what: string): StorageError {
     const failure = storageErrorOf(error, what)
     if (failure.kind === 'io') this.#environment.onFailure(this.#target.path, failure)

@@ -141,7 +141,8 @@ export class LogCreator {
       await disk.makeDirectory(path)
       await draftPartitionMetadata(disk, path, topicId)
       log = await this.#opener.openNew(directory, options)
-      // After a power loss, other logs can be recreated from the metadata log, but the metadata log itself cannot.
+      // Sync the metadata log's directory now. After a power loss, other logs can be recreated from the metadata log,
+      // but the metadata log itself cannot.
       if (topic === METADATA_TOPIC) await log.syncFolder()
     } catch (error) {
       await log?.discard()

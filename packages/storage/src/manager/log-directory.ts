@@ -45,8 +45,8 @@ export interface ClaimedDirectories {
 }
 
 /**
- * Verifies that all log directories belong to this node and cluster before modifying them, and formats those that have
- * no owner.
+ * Verifies that all log directories belong to this node and cluster before modifying them, and formats those that
+ * belong to no node yet.
  */
 export async function claimDirectories(options: ClaimOptions): Promise<ClaimedDirectories> {
   const { disk, directories, random, nodeId } = options
@@ -247,7 +247,8 @@ export class LogDirectoryState {
       RECOVERY_POINT_CHECKPOINT,
       recoveryPoints,
       (log) => log.lastingRecoveryPoint,
-      // Skip a future replica whose name matches an existing log here, which belongs to a different topic ID.
+      // Leave a future replica out of the checkpoint if this directory also has a log with the same topic name and
+      // partition. That log belongs to a different topic ID.
       () => [...this.copies].filter((copy) => ![...this.logs].some((log) => hasSameName(log, copy))),
     )
     this.highWatermarks = this.#checkpoint(HIGH_WATERMARK_CHECKPOINT, highWatermarks, (log) => log.highWatermark)
@@ -268,8 +269,8 @@ export class LogDirectoryState {
   }
 
   /**
-   * Syncs the directory's entries. Calls made during an fsync share one following fsync, because many logs are created
-   * at once.
+   * Syncs the directory's entries. Calls made while an fsync is running are all served by a single later fsync, because
+   * many logs can be created at once.
    */
   syncNames(): Promise<void> {
     if (this.#syncing === undefined) {

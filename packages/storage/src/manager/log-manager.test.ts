@@ -266,8 +266,8 @@ describe('logs', () => {
       await log.append(testBatch(10), fromClient)
       await log.flush()
       await world.sleep(60_100)
-      // The checkpointed recovery point is one below the synced offset, because the segment's indexes are not on disk
-      // and the next segment could start at offset 10.
+      // The checkpointed recovery point is 9, although the log is synced up to offset 10. The segment's indexes are not
+      // on disk yet, and recovery would trust them if the recovery point were 10 and a new segment started there.
       expect(textOf(node, `${log.directory}/recovery-point-offset-checkpoint`)).toBe('0\n1\nt 0 9\n')
       await log.append(testBatch(10), fromClient)
       log.advanceHighWatermark(20)
@@ -338,7 +338,7 @@ describe('logs', () => {
       await node.platform.disk.syncDirectory('/')
       const manager = await started(node)
       const logs = await Promise.all([0, 1, 2, 3].map((partition) => create(manager, partition)))
-      // The unsynced records may be lost, but the first write has synced each partition directory.
+      // These records are not synced and may be lost, but the first append to each log syncs its partition directory.
       await Promise.all(logs.map((log) => log.append(testBatch(1), { leaderEpoch: 1, origin: 'client' })))
       const metadata = manager.get('AAAAAAAAAAAAAAAAAAAAAQ', 0)!
       await metadata.append(testBatch(3), { leaderEpoch: 1, origin: 'controller' })

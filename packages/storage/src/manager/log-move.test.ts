@@ -378,7 +378,8 @@ it('keeps flushes, record deletions and an empty epoch that arrive during the ha
       log.handOver = (prepare, onSwitched) =>
         handOver(async () => {
           const copy = await prepare()
-          // At this point the records are copied and the new files are open.
+          // At this point the records have been copied to the future replica and its files are open, but the log has
+          // not switched to them yet.
           log.beginLeaderEpoch(4)
           expect(log.incrementLogStartOffset(255)).toBe(true)
           answers.push(log.flush(), log.removeHead())

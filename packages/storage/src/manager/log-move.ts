@@ -16,7 +16,7 @@ export interface MoveActions {
   readonly throttle: Throttle
   /** Runs `work` while cleaning of the log is paused. */
   readonly whileNotCompacted: (work: () => Promise<void>) => Promise<void>
-  /** Copies the log's cleaner checkpoint to the target directory, before the switch. */
+  /** Copies the log's cleaner checkpoint to the target log directory, before the log switches to that directory. */
   readonly carryCompaction: () => Promise<void>
   /** Called synchronously when the log switches to the target directory. */
   readonly onSwitched: (from: { readonly directory: string; readonly path: string }) => void
@@ -44,10 +44,10 @@ export class LogMove {
   readonly #actions: MoveActions
   readonly #abort = new AbortController()
   readonly #copy: LogCopy
-  /** Whether this move resumes a copy from the previous run. */
+  /** Whether this move continues with a future replica that the previous run of the broker left behind. */
   readonly #isResumed: boolean
   #staysForNextStart = false
-  /** Whether the log has switched to the target, after which the move cannot be cancelled. */
+  /** Whether the log has switched to the target log directory, after which the move cannot be cancelled. */
   #isHandedOver = false
 
   constructor(
@@ -76,7 +76,10 @@ export class LogMove {
     return Math.max(0, this.log.logEndOffset - this.#copy.logEndOffset)
   }
 
-  /** Cancels the move unless the log has already switched. The copy is removed, or left for the next startup. */
+  /**
+   * Cancels the move unless the log has already switched to the target log directory. The future replica is removed, or
+   * left for the next startup.
+   */
   async cancel(copied: 'remove' | 'leave' = 'remove'): Promise<void> {
     this.#staysForNextStart = copied === 'leave'
     this.#abort.abort()
@@ -111,7 +114,10 @@ export class LogMove {
     await this.#handOver()
   }
 
-  /** Closes the copy. A copy that will be resumed is flushed first, to shorten its recovery. */
+  /**
+   * Closes the future replica. If the move will resume after a restart, the replica is flushed first, to shorten its
+   * recovery.
+   */
   async #closeCopy(): Promise<void> {
     try {
       if (this.#staysForNextStart && !this.#isHandedOver) await this.#copy.close()
@@ -138,7 +144,10 @@ export class LogMove {
     )
   }
 
-  /** Copies the remaining records without throttling, and gives the copy its final name. Appends are held meanwhile. */
+  /**
+   * Copies the remaining records without throttling, and renames the future replica's directory to its final name.
+   * Appends to the log wait meanwhile.
+   */
   async #prepare(): Promise<PartitionLog> {
     const { disk } = this.#environment
     const { topic, partition } = this.log
@@ -164,8 +173,8 @@ export class LogMove {
   }
 
   /**
-   * Marks the renamed copy for deletion after a failed handover. Otherwise it would remain as a stale duplicate of the
-   * log.
+   * Marks the future replica for deletion if it already has its final name but the log failed to switch to it.
+   * Otherwise it would remain as a stale duplicate of the log.
    */
   async #undoRename(path: string): Promise<void> {
     const { disk, random, logger } = this.#environment
@@ -197,7 +206,10 @@ export class LogMove {
     })
   }
 
-  /** Wraps a disk error, and takes the target directory offline on an I/O error. An open log does this itself. */
+  /**
+   * Converts a disk error to a `StorageError`. An I/O error also takes the move's target log directory offline. Errors
+   * from an open `PartitionLog` do not need this, because the log reports them itself.
+   */
   #failureOf(error: unknown, what: string): StorageError {
     const failure = storageErrorOf(error, what)
     if (failure.kind === 'io') this.#environment.onFailure(this.target.path, failure)

@@ -55,12 +55,15 @@ export class LogMoves {
     this.#throttle.setRate(bytesPerSecondMax)
   }
 
-  /** Cancels a log's move unless it has already switched. Resolves when the move has ended. */
+  /**
+   * Cancels a log's move, unless the log has already switched to the target log directory. Resolves when the move has
+   * ended.
+   */
   async cancel(log: PartitionLog): Promise<void> {
     await this.#moves.get(log)?.cancel()
   }
 
-  /** Suspends all moves for shutdown, keeping their copies for the next startup. */
+  /** Suspends all log moves for shutdown, keeping their future replicas for the next startup. */
   async leaveAll(): Promise<void> {
     await Promise.all([...this.#moves.values()].map((move) => move.cancel('leave')))
   }
@@ -77,8 +80,8 @@ export class LogMoves {
   }
 
   /**
-   * Resumes the moves left by the previous run. Call it before any append, because each copy is compared with the log
-   * as it is now.
+   * Resumes the log moves that the previous run of the broker did not finish. Call it before any append, because each
+   * future replica is compared with its source log as it is now.
    */
   async resume(copies: readonly LeftCopy[]): Promise<void> {
     await Promise.all(copies.map((copy) => this.#background.run(copy.directory, this.#resume(copy))))
@@ -91,7 +94,7 @@ export class LogMoves {
     const topicId = await readPartitionMetadata(disk, path)
     const log = folder.kind === 'future' ? this.#logOf(folder, topicId) : undefined
     if (topicId !== undefined && log === undefined) {
-      // The source log may be in an offline directory, and then this copy could be the only data left.
+      // The source log may be in an offline directory, and then this future replica could be the only data left.
       if (!this.#options.areAllOpen()) {
         logger.warn({ path }, 'copy kept: its log is missing, and a directory is offline')
         return

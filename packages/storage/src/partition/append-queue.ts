@@ -4,7 +4,10 @@ import type { AppendOptions, AppendResult } from '../batches/append.ts'
 import type { Validated } from '../batches/batch-validator.ts'
 
 interface Arrival {
-  /** The action that admits this entry, or undefined while its validation is still running. */
+  /**
+   * The callback that passes this queued append on to be written, or undefined while the append is still being
+   * validated.
+   */
   admit: (() => void) | undefined
 }
 

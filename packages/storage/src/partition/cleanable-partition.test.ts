@@ -202,7 +202,7 @@ describe('a partition', () => {
       expect(lastOffset()).toEqual([4])
       const writes = [log.append(batchAt(1), fromClient)]
       expect(lastOffset()).toEqual([4])
-      // None of the five batches that the producer state retains is written yet.
+      // The producer state keeps the last five batches, and none of those five is written yet.
       for (let index = 2; index < 6; index += 1) writes.push(log.append(batchAt(index), fromClient))
       expect(lastOffset()).toEqual([UNKNOWN])
       await Promise.all(writes)

@@ -55,7 +55,8 @@ export class CleanablePartition implements CleanableLog {
   }
 
   segments(): readonly CleanableSegment[] {
-    // Hide a planned segment whose file does not exist yet, because the segment before it is still being written.
+    // Hide from the cleaner a new segment whose file does not exist yet, because the segment before it is still being
+    // written.
     const created = [...this.#state.segments].filter((segment) => segment.isCreated)
     return created.map((segment) => this.#cleanable(segment))
   }
@@ -134,8 +135,8 @@ export class CleanablePartition implements CleanableLog {
   }
 
   /**
-   * Rolls back a failed swap if the `.log.swap` file was not created and the error is transient. Otherwise takes the
-   * log offline.
+   * Handles a failure to replace segments with a cleaned one. Rolls back if the `.log.swap` file was not created and
+   * the error is transient. Otherwise takes the log offline.
    */
   async #rollBack(old: readonly Segment[], baseOffset: number, error: StorageError): Promise<void> {
     const state = this.#state
@@ -181,7 +182,7 @@ export class CleanablePartition implements CleanableLog {
   }
 }
 
-/** Detaches all the segments, or none if one fails. */
+/** Calls `Segment.detach` on every segment. If one call fails, the earlier ones are undone. */
 async function detachAll(segments: readonly Segment[]): Promise<void> {
   const detached: Segment[] = []
   try {

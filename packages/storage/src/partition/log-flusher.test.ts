@@ -129,7 +129,8 @@ test('an index is evicted from memory only after it is written', async () => {
     await log.flush()
     const isFound = async () => {
       expect(await log.offsetForTimestamp(testTimestampMs + 3)).toMatchObject({ offset: 1 })
-      // Loading this segment's index evicts the other one if that is allowed.
+      // This lookup loads the first segment's index, which evicts the second segment's index from memory if that index
+      // is evictable.
       expect(await log.offsetForTimestamp(testTimestampMs + 1)).toMatchObject({ offset: 0 })
     }
     node.disk.faults.add({ operations: ['write'], path: /0001\.(time)?index/, kind: 'full' })

@@ -87,12 +87,12 @@ export class LogFlusher {
       await this.#writeEpochs()
       if (isLast) await this.#complete()
       await this.#syncNames()
-      // Remove the unsynced-rolls marker file only if no segment roll started during this flush, because such a roll
-      // may depend on the marker.
+      // The unsynced-rolls marker file tells recovery that a rolled segment may not be synced. Remove it only if no
+      // segment roll started during this flush, because such a roll may depend on it.
       if (isMarkObsolete && segments.active.baseOffset === baseOffset) await state.unsyncedRolls.clear()
     } catch (error) {
-      // This flush failed, and the next flush may serve the same callers. If this one had to sync the active segment,
-      // the next one must too.
+      // This flush failed, and its callers may now be waiting for the next flush. If this flush had to sync the active
+      // segment, the next flush must sync it too.
       this.#includesActive ||= includesActive
       throw this.#failureOf(error, 'flush')
     }

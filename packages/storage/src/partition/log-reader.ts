@@ -33,8 +33,8 @@ interface ResumePoint {
 }
 
 /**
- * Reads batches by offset, from the tail cache or from segment files. A file read goes into one buffer that is not
- * copied again.
+ * Reads batches by offset, from the cache of recently written batches or from segment files. A file read goes into one
+ * buffer that is not copied again.
  */
 export class LogReader {
   readonly #state: LogState

@@ -121,8 +121,9 @@ export class LogState {
 
   /**
    * The recovery point to write to the checkpoint file. Recovery trusts all segments before the one that contains the
-   * recovery point, including their indexes. If the indexes on disk do not reach the recovery point, the value is one
-   * less, because a later roll could start a segment exactly there while the previous segment's indexes are unwritten.
+   * recovery point, including their indexes. If the indexes on disk do not reach the recovery point yet, this value is
+   * the recovery point minus one. Otherwise a later roll could start a segment exactly at the recovery point, and
+   * recovery would trust the previous segment's unwritten indexes.
    */
   get lastingRecoveryPoint(): number {
     const { recoveryPoint, indexedOffset } = this

@@ -319,9 +319,10 @@ export class LogWriter {
   }
 
   /**
-   * Whether enough bytes are queued to write immediately: at least `writeAtOnceBytes` and half the size of the previous
-   * write. With half, the appends of pipelined producers split into two groups, and one group is validated while the
-   * other is written. Always false if `flush.messages` is set, because two groups would double the number of fsyncs.
+   * Whether enough bytes are queued to write immediately: at least `writeAtOnceBytes`, and at least half the size of
+   * the previous write. The second condition splits the appends of pipelining producers into two groups, so that one
+   * group is validated while the other is written. Always false if `flush.messages` is set, because two groups would
+   * double the number of fsyncs.
    */
   get #shouldWriteNow(): boolean {
     if (this.#state.config.flushMessages < Number.POSITIVE_INFINITY) return false

@@ -35,7 +35,10 @@ export interface OpenLogOptions {
   readonly directory: string
   readonly config: LogConfig
   readonly wasCleanShutdown: boolean
-  /** The checkpointed recovery point. This and the next two offsets are 0 if there is no checkpoint entry. */
+  /**
+   * The checkpointed recovery point. Like `logStartOffset` and `highWatermark`, it is 0 if there is no checkpoint
+   * entry.
+   */
   readonly recoveryPoint: number
   readonly logStartOffset: number
   readonly highWatermark: number
@@ -512,7 +515,8 @@ export class PartitionLog {
           this.#writer.forgetFlushes()
           return work(state)
         }
-        // Abort any cleaning round before entering the `fileWork` queue, because the round may be using that queue.
+        // Abort any compaction of this log before entering the `fileWork` queue, because the compaction may be using
+        // that queue.
         await this.#environment.whileCut(this.cleanable, offset, () => this.#holding(cut))
       } catch (error) {
         const failure = storageErrorOf(error, `truncate ${state.path}`)
@@ -541,9 +545,9 @@ export class PartitionLog {
           throw this.#busy()
         }
         const { highWatermark, config } = old
-        // Carry over the producer state, the leader epochs and the log start offset. The copy knows only the last batch
-        // of each producer whose records it has, and lacks the epochs that have no records. The log start offset may
-        // also have advanced during the move.
+        // Carry over the producer state, the leader epochs and the log start offset to the moved log. The future
+        // replica knows only the last batch of each producer whose records it has, and lacks the epochs that have no
+        // records. The log start offset may also have advanced during the move.
         other.#state.producers.takeOver(old.producers)
         other.#state.epochs.takeOver(old.epochs)
         other.#state.moveStart(old.retainedStartOffset)
@@ -555,7 +559,8 @@ export class PartitionLog {
         this.setConfig(config)
         this.advanceHighWatermark(highWatermark)
         const switched = onSwitched()
-        // Mark the old state as failed first, so that errors in the old files no longer take a directory offline.
+        // Mark the `LogState` from before the move as failed first, so that errors in the old files no longer take a
+        // log directory offline.
         old.failure = new StorageError('offline', `${old.path} has moved`)
         old.recent.clear()
         for (const segment of old.segments) {

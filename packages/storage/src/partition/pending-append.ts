@@ -31,14 +31,17 @@ export interface PendingAppend {
   readonly resolve: Resolve
 }
 
-/** A buffer of batches that is written to the segment and then added to the tail cache. */
+/** A buffer of batches that is written to the segment and then added to the cache of recently written batches. */
 export interface Gathered {
   readonly records: HeldBytes
   readonly baseOffset: number
   readonly lastOffset: number
 }
 
-/** Pairs an append's bytes with the shared request buffer, if they are still in it. */
+/**
+ * Wraps an append's bytes together with the shared request buffer that contains them. If the bytes are no longer in
+ * that buffer, the buffer is released.
+ */
 export function recordsToWrite(bytes: Uint8Array, memory: SharedMemory | undefined): HeldBytes {
   if (memory === undefined || memory.holds(bytes)) return new HeldBytes(bytes, memory)
   // The batch was rebuilt in a new buffer, so release the request buffer.

@@ -53,7 +53,7 @@ export class ReadResult implements LogOffsets {
       readonly range?: FileRange
       readonly sizeBytes?: number
       readonly hasMore?: boolean
-      /** The pooled buffers behind the chunks. The result holds a reference to each. */
+      /** The pooled buffers that contain `chunks`. The result holds a reference to each. */
       readonly memory?: readonly SharedMemory[]
       readonly abortedTransactions?: readonly AbortedTransaction[]
     },

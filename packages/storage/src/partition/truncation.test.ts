@@ -332,8 +332,8 @@ it('never checkpoints a recovery point beyond the synced data', () => {
     isFull = false
     await log.truncateTo(190)
     await log.truncateTo(100)
-    // The checkpoint is one lower, because a segment could roll at offset 100 before the previous segment's indexes are
-    // written.
+    // The checkpointed recovery point is one below the synced offset, because a segment could roll at offset 100 before
+    // the previous segment's indexes are written.
     expect(written).toEqual([99, 180, 99])
     expect([log.recoveryPoint, log.lastingRecoveryPoint]).toEqual([100, 99])
   })

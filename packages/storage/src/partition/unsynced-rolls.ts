@@ -25,7 +25,10 @@ export class UnsyncedRollsMark {
     return this.#isSet
   }
 
-  /** Creates the marker durably. It must exist before the new segment does. */
+  /**
+   * Durably creates the marker file, which tells recovery that a rolled segment may not be synced. The file must exist
+   * before the new segment does.
+   */
   async set(): Promise<void> {
     if (this.#isSet) return
     const { disk } = this.#environment
@@ -36,12 +39,13 @@ export class UnsyncedRollsMark {
   }
 
   /**
-   * Removes the marker. Call it only when all inactive segments are synced, and before the log gets a legitimate offset
-   * gap.
+   * Removes the marker file. Call it only when all inactive segments are synced, and before the log gets a legitimate
+   * offset gap, which recovery would otherwise treat as lost data.
    */
   async clear(): Promise<void> {
     if (!this.#isSet) return
-    // Clear the flag first, so that a concurrent roll sets the marker again.
+    // Clear the in-memory flag before removing the marker file, so that a concurrent segment roll creates the file
+    // again.
     this.#isSet = false
     const { disk } = this.#environment
     await disk.remove(joinPath(this.#folder, UNSYNCED_ROLLS_MARK))

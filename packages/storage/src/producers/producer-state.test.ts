@@ -99,7 +99,8 @@ test('rolls back any sequence of batches and markers completely', () => {
       const undo = undone.map((each) => [each.producerId, add(each)] as const)
       for (const [producerId, previous] of undo.reverse()) state.restore(producerId, previous)
       const left = [...state.entries()].filter(
-        // A producer that started at sequence 0 stays known without batches; see the next test.
+        // A producer that started at sequence 0 keeps an entry with no batches after the rollback, so ignore such
+        // entries. The next test covers that case.
         ({ producerId, batches }) => before.entries.has(producerId) || batches.length > 0,
       )
       expect(new Map(left.map((entry) => [entry.producerId, entry]))).toEqual(before.entries)

@@ -254,9 +254,9 @@ export class ProducerState {
   restore(producerId: number, previous: ProducerEntry | undefined): void {
     const first = this.#producers.get(producerId)
     if (previous !== undefined) this.#set(previous)
-    // Remember that this producer starts at sequence 0. Otherwise it would count as unknown, and its second batch,
-    // which may be in flight, would be accepted at any sequence. The retry of the first batch would then be out of
-    // order.
+    // The producer's first batch is rolled back, but keep an entry to remember that it starts at sequence 0. Otherwise
+    // the producer would count as unknown, and its second batch, which may be in flight, would be accepted at any
+    // sequence. The retry of the first batch would then be out of order.
     else if (first !== undefined && beginsAtZero(first)) {
       this.#set({ ...first, currentTxnFirstOffset: -1, batches: NO_BATCHES })
     } else if (first !== undefined) {

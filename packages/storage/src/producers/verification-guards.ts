@@ -88,23 +88,23 @@ export class VerificationGuards {
     return guard
   }
 
-  /** Whether the guard is still valid for this producer. */
+  /** Whether the verification guard is still valid for this producer. */
   holds(producerId: number, guard: number): boolean {
     return this.#byProducer.get(producerId)?.guard === guard
   }
 
   /**
-   * Returns the lowest sequence number among the producer's batches that are being verified and are not appended yet.
-   * For a producer that the log does not know yet, this reveals that a second batch has overtaken a temporarily
-   * rejected first batch.
+   * Returns the lowest sequence number among the producer's batches that are being verified and are not appended yet. A
+   * producer that the log does not know may start at any sequence, so this value is needed to detect that its second
+   * batch has overtaken a temporarily rejected first batch.
    */
   lowestSequenceOf(producerId: number): number | undefined {
     return this.#byProducer.get(producerId)?.lowestSequence
   }
 
   /**
-   * Removes the guard after an append, because the log now knows that the transaction is open. A late batch of an older
-   * epoch has no effect.
+   * Removes the producer's verification guard after an append, because the log now knows that the transaction is open.
+   * A late batch of an older producer epoch has no effect.
    */
   noteBatch(producerId: number, producerEpoch: number): void {
     const known = this.#byProducer.get(producerId)

@@ -44,7 +44,8 @@ test('rebuilds lost leader epochs from the batches and checkpoints them', () =>
 
 test.each([5, 8, 13])('infers a lost log start offset of %i from the epochs, unless an epoch starts there', (start) =>
   withLog(start, async (node) => {
-    // At an epoch boundary, the previous record has another epoch anyway, so the deletion cannot be detected.
+    // A log start offset at the start of an epoch cannot be inferred, because the leader epochs then look the same as
+    // if no records had been deleted.
     expect((await open(node, { isLogStartLost: true })).logStartOffset).toBe(start === 8 ? 0 : start)
     expect((await open(node)).logStartOffset).toBe(0)
   }),

@@ -28,9 +28,9 @@ export async function epochsInBatches(segments: readonly Segment[]): Promise<Lea
 }
 
 /**
- * Infers a lost log start offset from the leader epoch checkpoint, or returns 0. Advancing the log start offset moves
- * the first epoch entry up to it. So if the record just before the first entry has the same epoch as the entry, the
- * entry's offset is the log start offset.
+ * Infers a lost log start offset from the leader epoch checkpoint, or returns 0. When the log start offset advances,
+ * the checkpoint's first entry is moved to that offset, which is often in the middle of an epoch. So if the record just
+ * before the first entry has the same epoch as the entry, the entry's offset is the log start offset.
  */
 export async function startInEpochs({ entries }: LeaderEpochs, segments: readonly Segment[]): Promise<number> {
   const first = entries[0]

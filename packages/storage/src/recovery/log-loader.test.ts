@@ -795,7 +795,8 @@ describe('recovery from a damaged auxiliary file', () => {
   }
 
   const kinds = [/\.index$/, /timeindex$/, /txnindex$/, /index$/, /snapshot$/, /leader-epoch-checkpoint$/]
-  // If only the transaction index is missing, nothing shows that it ever existed.
+  // If only the transaction index is missing, the loss cannot be detected, because nothing shows that the file ever
+  // existed.
   const isNoticed = (kind: RegExp, damage: FileDamage) =>
     !(kind.test('txnindex') && damage === 'missing') || kind.test('index')
   const cases = kinds.flatMap((kind) => fileDamages.map((damage) => [kind, damage] as const))

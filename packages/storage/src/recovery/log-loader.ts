@@ -126,7 +126,8 @@ class LogLoader {
     let logEndOffset = await this.#findEnd()
     await this.#removeLeftovers()
     if (logEndOffset < checkpointedStart) {
-      // DeleteRecords advanced the start offset, and then a crash lost the tail, so all remaining records are deleted.
+      // All remaining records are below the log start offset and count as deleted. This happens if DeleteRecords
+      // advanced the log start offset and a crash then lost the end of the log.
       this.#logger.warn({ path, logStartOffset: checkpointedStart, logEndOffset }, 'log ends before its start offset')
       for (const segment of this.#segments) await this.#removeSegment(segment)
       this.#segments = []
@@ -251,8 +252,8 @@ class LogLoader {
   }
 
   /**
-   * Finds the start of a tiered log's remote part. Kafka records it in both the checkpoint and the leader epochs, and
-   * either may lag.
+   * Finds the first offset of a tiered log's records in remote storage. Kafka stores it in both the log start offset
+   * checkpoint and the leader epoch checkpoint, and either may be out of date.
    */
   #findRemoteStart(checkpointedStart: number, logStartOffset: number): number | undefined {
     const { config, path } = this.#options
@@ -445,7 +446,8 @@ class LogLoader {
   async #createFirst(baseOffset: number): Promise<void> {
     const segment = this.#segment(baseOffset, 0, this.#environment.clock.now(), false)
     const { config, syncFolder } = this.#options
-    // Startup assumes that a non-empty segment has records, so the topic ID must be durable before preallocation.
+    // Make the topic ID durable before preallocating the segment file, because the next startup assumes that a
+    // non-empty segment has records.
     if (config.isPreallocated) await syncFolder?.()
     await segment.create(preallocatedBytes(config))
     segment.startEmpty()

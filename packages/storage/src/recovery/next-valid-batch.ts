@@ -98,8 +98,8 @@ function plausibleSize(bytes: Uint8Array, at: number, nextOffset: number, remain
 }
 
 /**
- * Whether any sector between the damage and the first valid batch is all zeros. A power loss leaves such holes in
- * unsynced data, while bit rot does not.
+ * Whether any disk sector between the damage and the next valid batch is all zeros. A power loss leaves such holes in
+ * unsynced data, while corruption of synced data (bit rot) does not.
  */
 export async function hasUnwrittenSector(file: DiskFile, range: DamagedRange, wholeAt: number): Promise<boolean> {
   const chunk = new Uint8Array(CHUNK_BYTES)

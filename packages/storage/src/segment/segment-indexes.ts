@@ -6,8 +6,8 @@ import { type MaxTimestamp, timestampOf } from '../indexes/time-entry.ts'
 import { compareInt64, TIME_ENTRY_BYTES, TimeIndex } from '../indexes/time-index.ts'
 
 /**
- * The offset and time indexes of one segment, in memory and on disk. Pass batches to `plan` in log order; `revert`
- * rolls back the latest ones. Lookups require the indexes to be loaded.
+ * The offset and time indexes of one segment, in memory and on disk. `plan` adds the entries for a batch and must be
+ * called in log order; `revert` removes the latest entries. Lookups require the indexes to be loaded.
  */
 export class SegmentIndexes {
   /** The maximum timestamp of all batches, including those not written yet. */

@@ -25,7 +25,10 @@ export class SegmentList {
     return this.get(this.#segments.length - 1)
   }
 
-  /** The last segment whose file exists, which receives the current writes. Later segments are queued rolls. */
+  /**
+   * The last segment whose file exists, which receives the current writes. Later segments in the list have no file yet,
+   * because their rolls are still queued.
+   */
   get lastCreated(): Segment {
     const segment = this.#segments.findLast(({ isCreated }) => isCreated)
     assert(segment !== undefined, 'a log has at least one segment on disk')

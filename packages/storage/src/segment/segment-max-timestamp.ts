@@ -62,13 +62,16 @@ export class SegmentMaxTimestamp {
     this.#isVerified = true
   }
 
-  /** Drops a maximum that may not cover all records. */
+  /** Forgets a maximum timestamp that may not cover all of the segment's records. */
   forget(): void {
     this.#max = undefined
     this.#isVerified = false
   }
 
-  /** Takes the maximum from the last entry of a loaded time index, unless a verified value exists. */
+  /**
+   * Takes the segment's maximum timestamp from the last entry of a loaded time index, unless a value that was verified
+   * against the log is already known.
+   */
   setEntry(entry: MaxTimestamp): void {
     if (!this.#isVerified) this.#max = entry
   }

@@ -158,7 +158,7 @@ export class Segment implements IndexHolder {
       this.sendableFrom = this.plannedBytes
   }
 
-  /** Adds the transaction index entry for a planned abort marker. The index must be loaded. */
+  /** Adds the transaction index entry for an abort marker that is queued for writing. The index must be loaded. */
   planAborted(aborted: AbortedTransaction): void {
     this.#transactions.append(aborted)
   }
@@ -171,7 +171,10 @@ export class Segment implements IndexHolder {
     this.#max.committed = max
   }
 
-  /** Discards the planned batches that were not written. `endOffset` is the offset after the written ones. */
+  /**
+   * Discards the batches that were given a position by `plan` but were not written. `endOffset` is the offset after the
+   * written batches.
+   */
   revert(endOffset: number): void {
     this.plannedBytes = this.sizeBytes
     if (this.sizeBytes === 0) this.#firstTimestampMs = undefined
@@ -273,7 +276,8 @@ export class Segment implements IndexHolder {
    * `withIndexes`.
    */
   loadIndexes(): Promise<void> | undefined {
-    // During a rebuild, the indexes are in memory but incomplete. Using them then could also get them evicted.
+    // `areIndexesLoaded` is false during a rebuild, when the indexes are in memory but incomplete. Marking them as
+    // recently used at that time could also get them evicted.
     if (this.areIndexesLoaded) {
       this.#touch()
       return undefined
@@ -451,7 +455,7 @@ export class Segment implements IndexHolder {
     if (!this.#isPreallocated) return
     await this.withLog((file) => file.truncate(this.sizeBytes))
     this.#isPreallocated = false
-    // Set the flag after the truncation, because an fsync in flight may not have covered it.
+    // Set `isDirty` after the truncation, because an fsync in flight may not have covered the truncation.
     this.isDirty = true
   }
 
@@ -491,7 +495,7 @@ export class Segment implements IndexHolder {
   }
 
   async syncLog(): Promise<void> {
-    // Clear the flag before the fsync. A write during the fsync may not be covered by it, and sets the flag again.
+    // Clear `isDirty` before the fsync. A write during the fsync may not be covered by it, and sets `isDirty` again.
     this.isDirty = false
     try {
       await this.withLog((file) => file.sync())
@@ -502,8 +506,8 @@ export class Segment implements IndexHolder {
   }
 
   /**
-   * Pins an inactive segment's open file and indexes before a compaction swap reuses its file names. Readers can
-   * continue until `close`. `attach` undoes this if the swap fails.
+   * Keeps an inactive segment's file open and its indexes in memory, before a cleaned segment takes over its file
+   * names. Readers can continue until `close`. `attach` undoes this if the replacement fails.
    */
   async detach(): Promise<void> {
     try {

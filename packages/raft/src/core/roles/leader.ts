@@ -139,8 +139,8 @@ export class Leader implements Role {
   }
 
   /**
-   * Counts a request other than Fetch as a sign of life for check quorum (the leader's check that it still reaches a
-   * majority). A voter that is fetching a snapshot is still alive.
+   * Records that a voter sent a request other than Fetch, for example FetchSnapshot. Such a voter still counts as
+   * reachable when the leader checks that it is in contact with a majority (check quorum).
    */
   noteAlive(node: RaftNode, replica: ReplicaKey): void {
     if (findVoter(node.voters, replica) !== undefined) this.#noteVoterAlive(node, replica.id)
@@ -223,7 +223,8 @@ export class Leader implements Role {
 
   #reply(node: RaftNode, { id, request }: Pick<WaitingFetch, 'id' | 'request'>): void {
     const { offset } = request.end
-    // Compare again: while the fetch was waiting, a snapshot may have replaced the requested records.
+    // Compare the follower's log end with the leader's log again: while the fetch was waiting, a snapshot may have
+    // replaced the requested records.
     const verdict = node.log.compare(request.end)
     const hasRecords = verdict.kind === 'matches' && node.log.endOffset > offset
     const read = { offset, maxBytes: Math.min(request.maxBytes, FETCH_BYTES_MAX) }
