@@ -29,9 +29,9 @@ const REPEATED_DIFFERENCES_MAX = 1000
  * Decides whether a reader's schema accepts the data of a writer's, as the greatest fixed point over pairs of their
  * subschemas.
  *
- * Every pair is assumed compatible until its own claims refute that. The pairs that relied on it are then evaluated
- * again. A pair breaks at most once, so this terminates even for recursive schemas. The algorithm is iterative, so no
- * schema can exhaust the stack.
+ * Every pair is assumed compatible until comparing its two subschemas shows otherwise. The pairs that relied on that
+ * assumption are then evaluated again. A pair becomes incompatible at most once, so this terminates even for recursive
+ * schemas. The algorithm is iterative, so no schema can exhaust the stack.
  */
 export class PairGraph {
   readonly #policy: CompatibilityPolicy

@@ -3,7 +3,7 @@ import { JsonRecords } from '../json-records/json-records.ts'
 import { RegistryClient, type SchemaText } from '../serde/registry-client.ts'
 import { createSamples } from './samples.ts'
 
-// No schema here has references, so nothing is requested.
+// The schemas in these tests have no references, so this client never sends a request.
 const registry = new RegistryClient({ urls: 'http://127.0.0.1:1' })
 
 async function writableSamples(schema: SchemaText) {

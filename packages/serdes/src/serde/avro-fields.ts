@@ -8,7 +8,10 @@ type Owner = Omit<Field, 'type'> | undefined
 export interface AvroFieldsOptions {
   readonly form: ValueForm
   readonly metadata: MetadataTags
-  /** The schemas whose `confluent:tags` apply. The reader's schema may lack tags that the data were written with. */
+  /**
+   * The schemas whose `confluent:tags` apply to the fields. There can be several, because the reader's schema may lack
+   * tags that the writer's schema has.
+   */
   readonly tagged: readonly AvroType[]
 }
 

@@ -39,9 +39,12 @@ export interface GivenSchema {
   text(): Promise<SchemaText>
 }
 
-/** The information about decoded values that rules need. */
+/** The parts of an encoder or decoder that data contract rules use to inspect values. */
 export interface Values {
-  /** Creates a visitor over the fields of values. Formats without it support only rules for whole values. */
+  /**
+   * Creates a function that visits each field of a value. A format without this method supports only the data contract
+   * rules that apply to a whole value.
+   */
   fields?(tags: MetadataTags): FieldMap
   /** The descriptor of Protobuf values. */
   readonly message?: DescMessage
@@ -54,8 +57,9 @@ export interface Encoder extends Values {
   /** Validates and encodes a value, and returns it after the prefix. */
   encode(value: unknown, output: PrefixedWriter, prefix: Uint8Array): Uint8Array
   /**
-   * Present if data contract rules see values in a different representation than the application does. Returns the
-   * conversion to the rules' representation, and the encoder for that representation.
+   * Present if data contract rules use a different JavaScript representation of values than the application does.
+   * Returns a function that converts an application's value to the representation for rules, and an encoder that
+   * accepts the converted value.
    */
   forRules?(): { readonly encoder: Encoder; convert(value: unknown): unknown }
 }
@@ -68,8 +72,9 @@ export interface Decoder extends Values {
   /** Converts a migrated value to the type that the application receives. */
   settle?(value: unknown): unknown
   /**
-   * Present if data contract rules see values in a different representation than the application does. Returns the
-   * decoder for the rules' representation, and the conversion from it to the application's.
+   * Present if data contract rules use a different JavaScript representation of values than the application does.
+   * Returns a decoder that produces the representation for rules, and a function that converts its result to the
+   * application's representation.
    */
   forRules?(): { readonly decoder: Decoder; convert(value: unknown): unknown }
 }

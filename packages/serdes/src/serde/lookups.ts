@@ -77,8 +77,8 @@ export class Lookups<K, V> {
   }
 
   /**
-   * Stores an entry and evicts the oldest if the cache is full: ids come from records, and a producer can invent any
-   * number of them.
+   * Stores an entry, and evicts the oldest one if the cache is full. The cache is bounded because schema ids come from
+   * records, and a producer can invent any number of them.
    */
   #keep<T>(entries: Map<K, T>, key: K, entry: T): void {
     entries.delete(key)

@@ -69,8 +69,8 @@ async function versionOf(
 }
 
 /**
- * Creates an encoder. `message` encodes the data; `registered` is the same message in the registry's file, which
- * determines the index path.
+ * Creates a Protobuf encoder. Values are encoded with the descriptor `message`. `registered` describes the same message
+ * type in the registry's copy of the schema, and determines the message indexes that are written before the payload.
  */
 export function encoderOf(message: DescMessage, registered: DescMessage): Encoder {
   return {

@@ -84,8 +84,8 @@ export class RegistryClientError extends Error {
   /** The HTTP status of the response, if there was one. */
   readonly status: number | undefined
   /**
-   * Whether the failure may be temporary. It is false only if the registry rejected the schema or ID itself. After an
-   * outage, a rate limit or a failed login, the record may be valid, so consumers do not skip it.
+   * Whether the failure may be temporary, as with an outage, a rate limit or a failed login. The record may then be
+   * valid, so consumers do not skip it. False only if the registry rejected the schema or schema ID itself.
    */
   readonly isTransient: boolean
 

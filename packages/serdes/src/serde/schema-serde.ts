@@ -44,7 +44,10 @@ interface Place {
   readonly isStore?: boolean
   /** The writers by type name. */
   readonly writers: Lookups<string, Writer>
-  /** The readers by schema id or GUID, plus the message path unless it is the first message. */
+  /**
+   * The cached readers, keyed by schema id or GUID. For Protobuf, the key also includes the message indexes, unless the
+   * record holds the first message type of the schema.
+   */
   readonly readers: Lookups<number | string, Reader>
 }
 
@@ -61,7 +64,10 @@ export class SchemaSerde<T> implements Serde<T> {
   readonly #subjects: SubjectNames
   readonly #places = { key: new Map<string, Place>(), value: new Map<string, Place>() }
   readonly #output = new PrefixedWriter()
-  /** The most recently used entry, since records come in batches of one topic. */
+  /**
+   * The most recently used set of cached writers and readers. It is kept at hand because consecutive records usually
+   * belong to the same topic.
+   */
   #last: Place | undefined
 
   constructor(format: Format, options: SerdeOptions) {

@@ -44,8 +44,8 @@ export class SubjectNames {
   }
 
   /**
-   * Returns the subject to pass when fetching a schema by id. Undefined for record-based names, which only the schema
-   * itself reveals.
+   * Returns the subject to pass to the registry when fetching a schema by id. Returns `undefined` for the `RecordName`
+   * and `TopicRecordName` strategies, because the record name is not known until the schema has been fetched.
    */
   async findForReading(context: SerdeContext): Promise<string | undefined> {
     const strategy = await this.#strategyFor(context)

@@ -13,7 +13,10 @@ export class AvroTypes {
     this.#form = form
   }
 
-  /** Declares a type and returns its name. An unnamed type is named after its source. */
+  /**
+   * Declares the TypeScript type for an Avro type and returns its name. A type other than a record or enum is named
+   * after `sourceName`.
+   */
   add(type: AvroType, sourceName: string): string {
     if (type.kind === 'record' || type.kind === 'enum') return this.#type(type)
     return this.#module.name(type, [capitalized(sourceName)], (name) => `export type ${name} = ${this.#type(type)}`)

@@ -24,7 +24,10 @@ export class JsonTypes {
     this.#documents = documents
   }
 
-  /** Declares a schema's type and returns its name, which comes from its title or its source. */
+  /**
+   * Declares the TypeScript type for a JSON Schema and returns its name. The name comes from the schema's `title`, or
+   * else from the name of the schema's source.
+   */
   add({ json, place }: Target, sourceName: string): string {
     const title = isJsonObject(json) ? json.get('title') : undefined
     return this.#named({ json, place }, [typeof title === 'string' ? title : '', sourceName])

@@ -14,7 +14,8 @@ export class TypeModule {
     if (known !== undefined) return known
     const name = this.#free(wanted.map(typeName).filter((one) => one !== ''))
     this.#names.set(key, name)
-    // Reserve the position first, so that a type is declared before the types that it contains.
+    // Reserve this declaration's position in the module before generating it, so that a type comes before the types
+    // that it contains.
     const place = this.#declarations.push('') - 1
     this.#declarations[place] = declare(name)
     return name

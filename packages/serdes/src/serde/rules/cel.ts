@@ -32,8 +32,8 @@ const functionsOf = ({ strings, celMethod, CelScalar }: Cel) => [
 ]
 
 /**
- * Matches CEL calls that loop over items or multiply a string's length, and so need a time limit. Other expressions
- * take time proportional to their length.
+ * Matches calls of the CEL functions that loop over items or can multiply a string's length. An expression with such a
+ * call needs a time limit; any other expression takes time proportional to its length.
  */
 const mayBeLong = /\.\s*(all|exists|exists_one|existsOne|filter|map|format|join|replace|split)\s*\(/
 

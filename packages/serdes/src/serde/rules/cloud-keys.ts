@@ -159,7 +159,8 @@ export function vaultKeys({ url, token, namespace }: VaultOptions): KeyService {
       const [key, ciphertext] = [parseId(kmsKeyId), Buffer.from(encrypted).toString()]
       const plaintext = await ask('decrypt', key, ciphertext).catch((error: Error) => {
         if (key.mount === DEFAULT_MOUNT || !isRejected(error)) throw error
-        // Some existing data keys were encrypted in the default mount, whichever mount their key id names.
+        // Retry with Vault's default transit mount, because some existing data keys were encrypted there even though
+        // their key id names another mount.
         return ask('decrypt', { ...key, mount: DEFAULT_MOUNT }, ciphertext).catch((second: Error) => {
           throw isRejected(second) ? error : second
         })

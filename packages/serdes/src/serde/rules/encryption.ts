@@ -41,7 +41,10 @@ export function encryptPayload(runtime: RuleDependencies): (rule: Rule, place: R
   }
 }
 
-/** Thrown when a field needs a key that is not cached. The key is fetched and the whole value is processed again. */
+/**
+ * Thrown when a field needs a data encryption key that is not cached. The key is then fetched, and the rule runs again
+ * on the whole value.
+ */
 class KeyNeeded extends Error {
   readonly version: number | undefined
 

@@ -18,7 +18,10 @@ export class RuleList {
   readonly #place: RulePlace
   readonly #runtime: RuleRuntime
 
-  /** Returns undefined if no rule applies, so that records need no promise. */
+  /**
+   * Creates the list of a schema's rules for one phase. Returns `undefined` if no rule applies, so that records can be
+   * processed synchronously.
+   */
   static of(name: RuleListName, place: RulePlace, runtime: RuleRuntime): RuleList | undefined {
     const rules = rulesFor(place.schema.ruleSet, name, place.mode)
     return rules.length === 0 ? undefined : new RuleList(rules, place, runtime)
@@ -33,7 +36,8 @@ export class RuleList {
   async run(given: unknown, record: FailedRecord): Promise<unknown> {
     let value = given
     for (const { rule, run } of this.#prepared) {
-      // Skip the rule that made this record a dead letter; on replay it would fail again.
+      // When a record is replayed from a dead letter topic, skip the rule that sent it there, because that rule would
+      // fail again.
       if (nameIn(record.headers) === rule.name) continue
       let error: unknown
       try {
@@ -42,7 +46,8 @@ export class RuleList {
           if (result === false) throw new RuleError(rule.doc ?? `${rule.expr ?? 'the condition'} does not hold`)
         } else value = result
       } catch (thrown) {
-        // The rule has not run, so its failure action does not apply.
+        // A missing optional library means that the rule never ran, so throw without applying the rule's `onFailure`
+        // action.
         if (thrown instanceof MissingLibraryError) throw thrown
         error = thrown
       }
@@ -61,7 +66,7 @@ export class RuleList {
     // The timeout error comes from another realm, so `instanceof Error` would fail.
     const { message: reason = 'it returned no value' } = Object(error) as { readonly message?: string }
     const failure = new RuleError(`rule ${rule.name} of ${this.#place.subject}: ${reason}`, { cause: error })
-    // The record is retried after an outage, so it is not a dead letter.
+    // A record that fails because of an outage is retried later, so do not send it to the dead letter topic.
     if (isTransientFailure(error)) throw failure
     if (action === 'DLQ') await this.#runtime.writeDeadLetter({ rule, place: this.#place, record, reason })
     else if (action !== 'ERROR') throw new RuleError(`rule ${rule.name} has the unknown action ${action}`)

@@ -46,7 +46,10 @@ export function readRulesOf(
   return isNone ? undefined : { domain, encoding, migrations }
 }
 
-/** Migration rules see only whole values, because intermediate values match neither schema. */
+/**
+ * A field visitor that visits no fields, for migration rules. They work only on whole values, because a partly migrated
+ * value matches neither the writer's nor the reader's schema.
+ */
 const whole: Values = { fields: () => (value) => value }
 
 /**
