@@ -8,7 +8,17 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { TestSummary } from './test-summary.mjs'
-import { buildProgram, hashOf, install, pnpmCommand, requireNode, root, run, runQuietly } from './workspace.mjs'
+import {
+  buildProgram,
+  hashOf,
+  install,
+  memberFiles,
+  pnpmCommand,
+  requireNode,
+  root,
+  run,
+  runQuietly,
+} from './workspace.mjs'
 
 requireNode()
 process.env.TURBO_TELEMETRY_DISABLED = '1'
@@ -25,13 +35,14 @@ if (vitestArguments.length > 0) process.exit(await run(bin('vitest'), ['run', ..
 
 // turbo runs scripts with the pnpm on the PATH, and `pnpm exec` puts it there.
 const [pnpm, ...pnpmArguments] = pnpmCommand()
-const turbo = (task) => [
+const turboTest = [
   ...pnpmArguments,
-  ...['exec', 'turbo', 'run', task, '--continue=always', '--output-logs=errors-only', '--log-order=grouped'],
+  ...['exec', 'turbo', 'run', 'test', '--continue=always', '--output-logs=errors-only', '--log-order=grouped'],
 ]
 const failedSteps = []
 
-await step('types', pnpm, turbo('check'))
+// One incremental build of the whole workspace is several times faster than `turbo run check`, which starts tsc for each member.
+await step('types', bin('tsc'), ['-b', '.', ...memberFiles(join('codegen', 'tsconfig.json'))])
 await step('lint', bin('biome'), ['check', '--diagnostic-level=warn', '.'])
 await step('layers', bin('turbo'), ['boundaries', '--no-color'])
 await step('tidy', process.execPath, [join('tools', 'tidy', 'bin', 'tidy.js')])
@@ -42,7 +53,7 @@ rmSync(moduleCache, { recursive: true, force: true })
 
 const summary = new TestSummary()
 const timer = setInterval(() => summary.printNewReports(), 500)
-const testCode = await runQuietly(pnpm, turbo('test'), {
+const testCode = await runQuietly(pnpm, turboTest, {
   env: { ...process.env, OTTLA_TEST_MACHINE: describeMachine(), VITEST_MODULE_CACHE: moduleCache },
 })
 clearInterval(timer)

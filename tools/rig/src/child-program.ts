@@ -14,12 +14,13 @@ export function runProgram(
 ): Promise<ProgramResult> {
   return new Promise((resolve, reject) => {
     const child = spawn(file, args, { cwd: options.cwd, env: options.env ?? process.env })
+    const { timeoutMs = 60_000 } = options
     const stdout: Buffer[] = []
     let stderr = ''
     const timer = setTimeout(() => {
       child.kill('SIGKILL')
-      reject(new Error(`${file} was not done after ${options.timeoutMs} ms; it had said: ${lastLines(stderr, 3)}`))
-    }, options.timeoutMs ?? 60_000)
+      reject(new Error(`${file} was not done after ${timeoutMs} ms; it had said: ${lastLines(stderr, 3)}`))
+    }, timeoutMs)
     child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk))
     child.stderr.on('data', (chunk: Buffer) => {
       stderr += chunk.toString()
