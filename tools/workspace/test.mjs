@@ -42,7 +42,7 @@ const turboTest = [
 const failedSteps = []
 
 // One incremental build of the whole workspace is several times faster than `turbo run check`, which starts tsc for each member.
-await step('types', bin('tsc'), ['-b', '.', ...memberFiles(join('codegen', 'tsconfig.json'))])
+await step('types', bin('tsc'), ['-b'])
 await step('lint', bin('biome'), ['check', '--diagnostic-level=warn', '.'])
 await step('layers', bin('turbo'), ['boundaries', '--no-color'])
 await step('tidy', process.execPath, [join('tools', 'tidy', 'bin', 'tidy.js')])
