@@ -110,7 +110,7 @@ export interface ErrorSchema {
   name: string
   /** The same request may succeed later. */
   retriable: boolean
-  /** What happened, in one sentence. */
+  /** The error's default message, in one sentence. */
   text: string
 }
 

@@ -58,7 +58,7 @@ async function run(...args: string[]): Promise<{ out: string; err: string; code:
   const texts = { out: '', err: '' }
   const spies = (['out', 'err'] as const).map((name) =>
     vi.spyOn(name === 'out' ? process.stdout : process.stderr, 'write').mockImplementation((text) => {
-      // Ignores Node's warnings about leftovers from other tests in this process.
+      // Ignores Node's process warnings, which other tests in the same process can cause.
       if (!/^\((node:|Use `node)/.test(String(text))) texts[name] += String(text)
       return true
     }),

@@ -46,7 +46,7 @@ export interface AssignmentOptions {
 export class Assignment implements AssignmentOwner {
   readonly #options: AssignmentOptions
   readonly #partitions = new Map<string, AssignedPartition>()
-  /** Callbacks that wait for records in processing to finish. */
+  /** Callbacks to run when the application has finished the records that it is processing. */
   readonly #waiting = new Set<() => void>()
   readonly #pauses = new Pauses()
   #commits: Timer | undefined

@@ -86,7 +86,7 @@ export class JsonRecords {
       .then((found) => decodeToJson(bytes, header, found, avroStyle))
   }
 
-  /** The full name of the Protobuf message in bytes that `read` has decoded. `undefined` for other formats. */
+  /** Returns the Protobuf message type of a value that `read` has already decoded, or `undefined` for other formats. */
   messageTypeOf(bytes: Uint8Array, { part }: SerdeContext, headers: readonly RecordHeader[]): string | undefined {
     const header = schemaHeaderIn(headers, part)
     const codec = this.#codecs.known(header === undefined ? schemaIdOf(bytes) : guidOf(header))

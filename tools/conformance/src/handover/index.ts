@@ -22,7 +22,7 @@ type Ending = 'stop' | 'kill'
 /** Kafka 3.9 needs this setting for the consumer protocol. Other brokers enable it by default. */
 const settings = { ...patientGroups, 'group.coordinator.rebalance.protocols': 'classic,consumer' }
 
-/** The releases to format for, and the Kafka versions that must be able to open each. */
+/** Each `--release-version` for formatting a log directory, with the Kafka versions that must open that directory. */
 const handovers: readonly { readonly release: string | undefined; readonly kafkas: readonly string[] }[] = [
   { release: '3.9', kafkas: ['3.9.1', '4.3.1'] },
   { release: undefined, kafkas: ['4.3.1'] },
