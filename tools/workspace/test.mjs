@@ -8,17 +8,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { TestSummary } from './test-summary.mjs'
-import {
-  buildProgram,
-  hashOf,
-  install,
-  memberFiles,
-  pnpmCommand,
-  requireNode,
-  root,
-  run,
-  runQuietly,
-} from './workspace.mjs'
+import { buildProgram, hashOf, install, pnpmCommand, requireNode, root, run, runQuietly } from './workspace.mjs'
 
 requireNode()
 process.env.TURBO_TELEMETRY_DISABLED = '1'
