@@ -147,7 +147,7 @@ test('startup fails and names --with-config if a companion service has no creden
   const { file, args } = program.command(place)
   const { stderr } = await runProgram(file, args)
   expect(stderr).toContain(
-    '--with schema-registry has to log in, because the listener has SASL_PLAINTEXT; --with-config',
+    '--with schema-registry has to log in, because the listener has SASL_PLAINTEXT; use --with-config',
   )
 })
 
