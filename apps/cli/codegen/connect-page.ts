@@ -1,11 +1,14 @@
-import { describeConfig } from '@ottla/connect'
+import { type ConfigDef, converters, describeConfig, type Original, type OriginalSetting } from '@ottla/connect'
 import { workerReference } from '@ottla/connect/worker'
 import { mirrorReference } from '@ottla/connect-mirror'
+import { builtInPlugins } from 'ottla-connect/built-in-plugins'
 
 const code = (text: string | null | undefined) => (text ? `\`${text}\`` : '')
 
+const escapeCell = (text: string) => text.replaceAll('|', '\\|').replaceAll('\n', '\\n')
+
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
+  return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.map(escapeCell).join(' | ')} |`).join('\n')
 }
 
 /** Renders the reference page for the settings and metrics of a Connect worker. */
@@ -25,18 +28,53 @@ export function mirrorPage(): string {
   ])
 }
 
-function page(reference: typeof workerReference, opening: readonly string[]): string {
-  const settings = Object.entries(reference.settings).flatMap(([title, def]) => {
-    const rows = describeConfig(def).map(({ name, required, default_value, documentation }) => {
-      const choices = def[name]?.recommended?.map(code).join(', ')
-      return [
-        code(name),
-        required ? 'required' : code(default_value),
-        choices ? `${documentation} One of ${choices}.` : documentation,
-      ]
-    })
-    return [`## ${title}`, table(['setting', 'default', 'meaning'], rows)]
+/** Renders the settings of each plug-in that replaces a Java plug-in, including those that it rejects. */
+export function connectorsPage(): string {
+  const plugins: readonly { className: string; config: ConfigDef; original?: Original }[] = [
+    ...builtInPlugins,
+    ...converters.values(),
+  ]
+  const sections = plugins.flatMap(({ className, config, original }) => {
+    if (original === undefined) return []
+    const others = Object.entries(original.settings)
+      .filter(([name]) => !Object.hasOwn(config, name))
+      .map(([name, setting]) => [code(name), statusOf(setting), setting.note])
+    return [
+      `## ${original.name}`,
+      `Class: ${code(className)}`,
+      settingsTable(config),
+      ...(others.length > 0 ? [table(['other setting of the original', 'status', 'note'], others)] : []),
+    ]
   })
+  const parts = [
+    '<!-- Generated from the `settings` and `original` of each built-in plug-in; do not edit. -->',
+    '# Connectors: settings',
+    'Each section is named after the Java plug-in that the built-in one replaces. Its first table lists the settings that work. Its second table lists the other settings of the original, where `*` matches any characters.',
+    'A rejected setting fails validation, and fails a task that starts with it. An empty value counts as absent. When a task starts, it logs the settings that have no effect and those that it does not know.',
+    ...sections,
+  ]
+  return `${parts.join('\n\n')}\n`
+}
+
+function statusOf(setting: OriginalSetting): string {
+  if (setting.status === 'fixed') return `only ${setting.values.map(code).join(' or ')}`
+  return setting.status === 'unsupported' ? 'rejected' : setting.status
+}
+
+function settingsTable(def: ConfigDef): string {
+  const rows = describeConfig(def).map(({ name, required, default_value, documentation }) => {
+    const choices = def[name]?.recommended?.filter(Boolean).map(code).join(', ')
+    return [
+      code(name),
+      required ? 'required' : code(default_value),
+      choices ? `${documentation} One of ${choices}.` : documentation,
+    ]
+  })
+  return table(['setting', 'default', 'meaning'], rows)
+}
+
+function page(reference: typeof workerReference, opening: readonly string[]): string {
+  const settings = Object.entries(reference.settings).flatMap(([title, def]) => [`## ${title}`, settingsTable(def)])
   const metrics = reference.metrics.map(({ name, labels, text, kafkaName }) => [
     code(name),
     labels.join(', '),

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { program } from '../src/program/all-commands.ts'
 import { cliPage } from './cli-page.ts'
-import { connectPage, mirrorPage } from './connect-page.ts'
+import { connectorsPage, connectPage, mirrorPage } from './connect-page.ts'
 import { toolsPage } from './tools-page.ts'
 
 /** Writes the reference pages, or with `--check` verifies that they are current. Returns the exit code. */
@@ -10,6 +10,7 @@ export function main(root: string, args: readonly string[]): number {
   const pages = [
     { path: 'docs/reference/cli.md', content: cliPage(program()) },
     { path: 'docs/reference/connect-worker.md', content: connectPage() },
+    { path: 'docs/reference/connectors.md', content: connectorsPage() },
     { path: 'docs/reference/kafka-tools.md', content: toolsPage() },
     { path: 'docs/reference/mirror-maker.md', content: mirrorPage() },
   ]

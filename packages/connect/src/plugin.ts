@@ -1,5 +1,6 @@
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { ConfigDef, Properties } from './config/config-def.ts'
+import type { Original } from './config/original-settings.ts'
 import type { ConnectRecord } from './record.ts'
 import type { ConnectSchema, SchemaAndValue } from './values/schema.ts'
 import type { ConnectValue } from './values/value.ts'
@@ -61,6 +62,8 @@ export interface Plugin<T> {
   readonly aliases?: readonly string[]
   readonly version?: string
   readonly config: ConfigDef
+  /** The Java plug-in that this one replaces. */
+  readonly original?: Original
   /** Creates an instance. Throws a ConfigError if the settings are invalid. */
   create(properties: Properties): T
 }

@@ -1,5 +1,6 @@
 import type { Logger, Platform } from '@ottla/platform'
 import type { ConfigDef, Properties } from '../config/config-def.ts'
+import type { Original } from '../config/original-settings.ts'
 import type { SinkRecord, SourcePosition, SourceRecord, SourceRecordInput } from '../record.ts'
 import type { ConnectValue } from '../values/value.ts'
 
@@ -37,6 +38,8 @@ interface ConnectorPlugin {
   readonly taskClassName?: string
   readonly version: string
   readonly config: ConfigDef
+  /** The Java connector that this one replaces. */
+  readonly original?: Original
   /**
    * Validates settings against each other or against the external system. It runs only if every individual setting is
    * valid.

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { z } from 'zod'
 import { answerConfig } from '../config/config-answer.ts'
+import { originalSetting } from '../config/original-settings.ts'
 import { converters } from '../converters/index.ts'
 import { findPlugin } from '../plugin-name.ts'
 import { type SinkRecord, sourceRecord } from '../record.ts'
@@ -116,4 +117,46 @@ it('defines sinks and transforms in the same way', async () => {
   await task.put([record, record])
   expect(written).toEqual([2])
   expect((await sink.taskConfigs({ limit: '3' }, 5)).length).toBe(1)
+})
+
+const { fixed, noEffect, supported, unsupported } = originalSetting
+const original = {
+  name: 'Example 2.1',
+  settings: {
+    format: fixed(['json', 'text'], 'Convert the topic first.'),
+    threads: noEffect('A task does not use threads.'),
+    'mask.*.chars': supported('Masks a column.'),
+    'mask.*': unsupported('Use a transform.'),
+    'topic.*': unsupported(),
+  },
+}
+const replacement = defineSource({
+  name: 'example.Replacement',
+  version: '1',
+  settings: { 'topic.prefix': z.string().default('').describe('The prefix of the topics.') },
+  original,
+  start: () => ({ poll: async () => [] }),
+})
+
+it.each([
+  [{ format: ' JSON ', threads: '4', 'mask.3.chars': 'a', 'mask.hash': '', typo: 'x' }, {}],
+  [{ 'topic.prefix': 'a', 'topic.creation.default.partitions': '1' }, {}],
+  [{ format: 'xml' }, { format: 'format is supported only with the value json or text. Convert the topic first.' }],
+  [{ 'mask.chars': 'a' }, { 'mask.chars': 'mask.chars is not supported by this plug-in. Use a transform.' }],
+])('validates the settings of the original in %j', async (properties, problems) => {
+  expect(await replacement.validate?.(properties)).toEqual(problems)
+})
+
+it('rejects unsupported settings of the original when a task starts or a transform is created', async () => {
+  await expect(replacement.startTask({ format: 'xml' }, sourceContext())).rejects.toThrow('format is supported only')
+  const transform = defineTransform({ name: 'example.Same', settings: {}, original, create: () => (record) => record })
+  expect(() => transform.create({ 'mask.hash': 'a' })).toThrow('mask.hash is not supported')
+})
+
+it('logs settings that have no effect and settings that are unknown', async () => {
+  const warnings: unknown[] = []
+  const context = sourceContext()
+  const logger = { ...context.logger, warn: (fields: unknown) => void warnings.push(fields) }
+  await replacement.startTask({ threads: '4', typo: 'x', 'tasks.max': '1' }, { ...context, logger })
+  expect(warnings).toEqual([{ settings: { threads: 'A task does not use threads.' } }, { settings: ['typo'] }])
 })

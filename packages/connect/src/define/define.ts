@@ -1,4 +1,5 @@
 import type { Properties } from '../config/config-def.ts'
+import { checkOriginalSettings, type Original, rejectUnsupportedSettings } from '../config/original-settings.ts'
 import type { Plugin, Transformation } from '../plugin.ts'
 import type { ConnectRecord } from '../record.ts'
 import type { ConnectValue } from '../values/value.ts'
@@ -16,6 +17,7 @@ import type {
 } from './connector.ts'
 import { connectorContext } from './context.ts'
 import { configOf, parseSettings, propertiesOf, type SettingsOf, type SettingsShape } from './settings.ts'
+import { withOriginal } from './with-original.ts'
 
 interface ConnectorDefinition<Shape extends SettingsShape, Offset> {
   /** The value of `connector.class` that selects this connector. */
@@ -26,6 +28,8 @@ interface ConnectorDefinition<Shape extends SettingsShape, Offset> {
   readonly taskClassName?: string
   readonly version: string
   readonly settings: Shape
+  /** The Java connector that this one replaces, with those of its settings that `settings` does not declare. */
+  readonly original?: Original
   /**
    * Validates settings against each other or against the external system. Returns error messages keyed by setting name,
    * such as `{ 'pk.fields': 'is required for upserts' }`.
@@ -114,13 +118,14 @@ export function defineSource<Shape extends SettingsShape>(definition: SourceDefi
   const { settings, start, supportsExactlyOnce, definesTransactions } = definition
   const base = connectorOf(definition)
   const parse = (properties: Properties) => parseSettings(settings, base.config, properties)
-  return {
+  const plugin: SourcePlugin = {
     ...base,
     kind: 'source',
     startTask: async (properties, context) => start(parse(properties), context),
     supportsExactlyOnce: (properties) => supportsExactlyOnce?.(parse(properties)) ?? false,
     definesTransactions: (properties) => definesTransactions?.(parse(properties)) ?? false,
   }
+  return withOriginal(plugin, definition.original)
 }
 
 /**
@@ -150,12 +155,13 @@ export function defineSink<Shape extends SettingsShape, Key = ConnectValue, Valu
 ): SinkPlugin {
   const { settings, start } = definition
   const base = connectorOf(definition)
-  return {
+  const plugin: SinkPlugin = {
     ...base,
     kind: 'sink',
     startTask: async (properties, context) =>
       (await start(parseSettings(settings, base.config, properties), context)) as SinkTask,
   }
+  return withOriginal(plugin, definition.original)
 }
 
 function connectorOf<Shape extends SettingsShape, Offset>(definition: ConnectorDefinition<Shape, Offset>) {
@@ -203,6 +209,8 @@ export interface TransformDefinition<Shape extends SettingsShape> {
   readonly aliases?: readonly string[]
   readonly version?: string
   readonly settings: Shape
+  /** The Java transform that this one replaces, with those of its settings that `settings` does not declare. */
+  readonly original?: Original
   /** Returns the function that transforms one record. That function returns null to drop the record. */
   create(settings: SettingsOf<Shape>): <R extends ConnectRecord>(record: R) => R | null
 }
@@ -225,7 +233,7 @@ export interface TransformDefinition<Shape extends SettingsShape> {
 export function defineTransform<Shape extends SettingsShape>(
   definition: TransformDefinition<Shape>,
 ): Plugin<Transformation> & { readonly kind: 'transformation' } {
-  const { name: className, aliases, version, settings, create } = definition
+  const { name: className, aliases, version, settings, original, create } = definition
   const config = configOf(settings)
   return {
     kind: 'transformation',
@@ -233,6 +241,10 @@ export function defineTransform<Shape extends SettingsShape>(
     ...(aliases !== undefined && { aliases }),
     ...(version !== undefined && { version }),
     config,
-    create: (properties) => ({ apply: create(parseSettings(settings, config, properties)) }),
+    ...(original !== undefined && { original }),
+    create: (properties) => {
+      if (original !== undefined) rejectUnsupportedSettings(checkOriginalSettings(original, config, properties))
+      return { apply: create(parseSettings(settings, config, properties)) }
+    },
   }
 }
