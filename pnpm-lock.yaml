@@ -1656,6 +1656,40 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
 
+  packages/sql:
+    dependencies:
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../serdes
+      '@ottla/streams':
+        specifier: workspace:*
+        version: link:../streams
+    devDependencies:
+      '@ottla/broker':
+        specifier: workspace:*
+        version: link:../broker
+      '@ottla/schema-registry':
+        specifier: workspace:*
+        version: link:../schema-registry
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
   packages/storage:
     dependencies:
       '@ottla/platform':

@@ -1,0 +1,25 @@
+import type { Field } from '../types/sql-type.ts'
+
+export type FormatName = 'KAFKA' | 'DELIMITED' | 'JSON' | 'JSON_SR' | 'AVRO' | 'PROTOBUF' | 'PROTOBUF_NOSR' | 'NONE'
+
+/** A format with its options from the WITH clause. It is plain data, so that it can be stored in a plan. */
+export interface Format {
+  readonly name: FormatName
+  /** The character between the fields of DELIMITED. `TAB` and `SPACE` are already replaced with their characters. */
+  readonly delimiter?: string | undefined
+  readonly schemaId?: number | undefined
+  readonly schemaFullName?: string | undefined
+  readonly nullableRepresentation?: 'OPTIONAL' | 'WRAPPER' | undefined
+  /**
+   * Whether a single column is wrapped in a record. It is set for a single key column, and for a value if the statement
+   * or a setting asked for it. If it is undefined, the format's default applies.
+   */
+  readonly isWrapped?: boolean | undefined
+}
+
+/** The key or the value of a stream or table: its columns, and the format in which they are stored. */
+export interface RecordPart {
+  readonly part: 'key' | 'value'
+  readonly format: Format
+  readonly columns: readonly Field[]
+}

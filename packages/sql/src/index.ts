@@ -1,0 +1,7 @@
+export { type Column, formatColumns, type Source } from './catalog/source.ts'
+export { type Position, SqlError, type SqlErrorCode } from './errors.ts'
+export type { Scope } from './expressions/scope.ts'
+export { formatExpression } from './syntax/format-expression.ts'
+export { Decimal } from './types/decimal.ts'
+export { type Field, formatType, type SqlType } from './types/sql-type.ts'
+export type { Row, Value } from './types/value.ts'
