@@ -1,4 +1,4 @@
-export { extractNewRecordState } from './cdc/extract-new-record-state.ts'
-export { postgresCdc } from './cdc/postgres-cdc.ts'
+export { postgresCdc } from './cdc/postgres/postgres-cdc.ts'
+export { extractNewRecordState } from './cdc/transforms/extract-new-record-state.ts'
 export { jdbcSink } from './jdbc/sink/jdbc-sink.ts'
 export { jdbcSource } from './jdbc/source/jdbc-source.ts'

@@ -9,7 +9,7 @@ import {
   sourceRecord,
 } from '@ottla/connect'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
-import { isMissing, openTestDatabase, type TestDatabase } from '../testing/test-database.ts'
+import { isMissing, openTestDatabase, type TestDatabase } from '../../testing/test-database.ts'
 import { postgresCdc } from './postgres-cdc.ts'
 
 type Row = Record<string, unknown>

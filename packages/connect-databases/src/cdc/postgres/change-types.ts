@@ -1,9 +1,9 @@
 /** Maps PostgreSQL types to schemas and values, modelled on Debezium's mapping. */
 import { type ConnectSchema, type ConnectValue, Decimal, dateOf, int64, type SchemaType, schemas } from '@ottla/connect'
 import { TimeZone } from '@ottla/java-compat/time-zone'
-import { numericLimits, type PostgresType } from '../postgres/postgres-catalog.ts'
-import { parseBytes } from '../postgres/postgres-text.ts'
-import { arrayReader, type FieldReader, readDecimal, readInt64 } from '../sql/row-struct.ts'
+import { numericLimits, type PostgresType } from '../../postgres/postgres-catalog.ts'
+import { parseBytes } from '../../postgres/postgres-text.ts'
+import { arrayReader, type FieldReader, readDecimal, readInt64 } from '../../sql/row-struct.ts'
 import {
   DAY_MS,
   formatIso,
@@ -13,7 +13,7 @@ import {
   parseTime,
   parseTimestamp,
   unitsOfInstant,
-} from '../sql/sql-time.ts'
+} from '../../sql/sql-time.ts'
 import type { CdcSettings } from './cdc-settings.ts'
 
 const PLAIN_TEXTS = /^(text|varchar|bpchar|char|name|citext|inet|cidr|macaddr8?|(int[48]|num|ts|tstz|date)range)$/

@@ -5,20 +5,20 @@ import {
   type SourceRecordInput,
   type SourceTask,
 } from '@ottla/connect'
-import { PostgresCatalog } from '../postgres/postgres-catalog.ts'
-import { PostgresClient } from '../postgres/postgres-client.ts'
-import type { ConnectionOptions } from '../sql/database.ts'
-import { pause } from '../sql/pause.ts'
-import { isTransient } from '../sql/sql-error.ts'
+import { PostgresCatalog } from '../../postgres/postgres-catalog.ts'
+import { PostgresClient } from '../../postgres/postgres-client.ts'
+import type { ConnectionOptions } from '../../sql/database.ts'
+import { pause } from '../../sql/pause.ts'
+import { isTransient } from '../../sql/sql-error.ts'
 import type { CaptureOptions } from './captured-table.ts'
-import { type CdcOffset, parseCdcOffset } from './cdc-offset.ts'
 import { type CdcSettings, connectionOptions } from './cdc-settings.ts'
 import { type ChangeEvent, ChangeEvents } from './change-events.ts'
+import { SafePosition } from '../events/safe-position.ts'
+import { type CdcOffset, parseCdcOffset } from './cdc-offset.ts'
 import { ChangeReader } from './change-reader.ts'
 import { ensurePublication, publishedTables } from './publication.ts'
 import { dropSlot, ReplicationSlot } from './replication-slot.ts'
 import { ReplicationStream } from './replication-stream.ts'
-import { SafePosition } from './safe-position.ts'
 import { SnapshotReader } from './snapshot-reader.ts'
 
 /** A task's database connections and readers. They are all replaced when one connection fails. */

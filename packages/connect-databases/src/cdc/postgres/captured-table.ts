@@ -1,14 +1,14 @@
 import { ConfigError, type ConnectSchema, type ConnectValue, Decimal, type Properties } from '@ottla/connect'
-import type { CatalogColumn, PostgresCatalog } from '../postgres/postgres-catalog.ts'
-import { findColumn, qualifiedName } from '../sql/database.ts'
-import { kindOfField } from '../sql/field-kind.ts'
-import { type FieldReader, optional, type RowField, RowStruct, type RowValue } from '../sql/row-struct.ts'
-import { nameFilter } from '../sql/settings.ts'
-import { shown } from '../sql/sql-time.ts'
-import { type CdcSettings, COLUMN_RULE, keyRules, splitList } from './cdc-settings.ts'
+import type { CatalogColumn, PostgresCatalog } from '../../postgres/postgres-catalog.ts'
+import { findColumn, qualifiedName } from '../../sql/database.ts'
+import { kindOfField } from '../../sql/field-kind.ts'
+import { type FieldReader, optional, type RowField, RowStruct, type RowValue } from '../../sql/row-struct.ts'
+import { nameFilter } from '../../sql/settings.ts'
+import { shown } from '../../sql/sql-time.ts'
 import { changeReader } from './change-types.ts'
-import { envelopeSchema } from './envelope.ts'
 import type { Relation, Tuple } from './pgoutput.ts'
+import { type CdcSettings, COLUMN_RULE, keyRules, splitList } from './cdc-settings.ts'
+import { envelopeSchema } from './envelope.ts'
 
 export interface CaptureOptions {
   readonly settings: CdcSettings

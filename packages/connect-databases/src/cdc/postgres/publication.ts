@@ -1,6 +1,6 @@
 import { ConfigError } from '@ottla/connect'
-import type { PostgresClient } from '../postgres/postgres-client.ts'
-import { doubleQuoted } from '../sql/standard-sql.ts'
+import type { PostgresClient } from '../../postgres/postgres-client.ts'
+import { doubleQuoted } from '../../sql/standard-sql.ts'
 import { captureFilter } from './captured-table.ts'
 import type { CdcSettings } from './cdc-settings.ts'
 

@@ -10,9 +10,9 @@ import {
   schemas,
 } from '@ottla/connect'
 import { z } from 'zod'
-import { optional } from '../sql/row-struct.ts'
-import { choice, list } from '../sql/settings.ts'
-import { DEBEZIUM_VERSION } from './cdc-settings.ts'
+import { optional } from '../../sql/row-struct.ts'
+import { choice, list } from '../../sql/settings.ts'
+import { DEBEZIUM_VERSION } from '../postgres/cdc-settings.ts'
 
 const settings = {
   'delete.tombstone.handling.mode': choice(

@@ -1,7 +1,7 @@
 import type { Properties, SettingProblems, SettingsOf } from '@ottla/connect'
 import { z } from 'zod'
-import type { ConnectionOptions } from '../sql/database.ts'
-import { choice, compiled, list, patterns } from '../sql/settings.ts'
+import type { ConnectionOptions } from '../../sql/database.ts'
+import { choice, compiled, list, patterns } from '../../sql/settings.ts'
 
 /** The Debezium release on which the event format is modelled. */
 export const DEBEZIUM_VERSION = '2.7.4.Final'

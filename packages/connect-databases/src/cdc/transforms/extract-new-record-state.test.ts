@@ -1,6 +1,6 @@
 import { type ConnectRecord, type ConnectValue, schemas, sourceRecord } from '@ottla/connect'
 import { expect, it } from 'vitest'
-import { envelopeSchema } from './envelope.ts'
+import { envelopeSchema } from '../postgres/envelope.ts'
 import { extractNewRecordState } from './extract-new-record-state.ts'
 
 const row = schemas.struct({ id: schemas.int32(), to: schemas.string() }, { name: 'db.t.Value', optional: true })
