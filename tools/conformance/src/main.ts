@@ -18,7 +18,7 @@ import { compareReplicatedDeletes } from './compare/replicated-deletes.ts'
 import { Conformance } from './conformance.ts'
 import { replayConnect } from './connect/replay.ts'
 import { addConnectWorkerCommands } from './connect/worker-commands.ts'
-import { replayDebezium } from './debezium/replay.ts'
+import { addDebeziumCommands } from './debezium/commands.ts'
 import { FailoverCluster } from './failover-cluster.ts'
 import { type FolderOptions, judgeFolder } from './folder/index.ts'
 import { differenceCount, renderRound } from './folder/report.ts'
@@ -247,24 +247,7 @@ export async function main(argv: readonly string[]): Promise<number> {
       exitCode = (await replayConnect(fromHere(folder), (line) => process.stdout.write(`${line}\n`))) ? 0 : 1
     })
 
-  program
-    .command('debezium')
-    .argument('<folder>', 'a folder with a postgres.jsonl')
-    .option('--only <scenario>', 'only scenarios whose name contains this')
-    .description("compare the PostgreSQL CDC connector with Debezium's recorded records; needs PostgreSQL")
-    .action(async (folder: string, { only }: { only?: string }) => {
-      const total = { equal: 0, different: 0 }
-      for (const [name, { equalCount, equalRowCount, differences }] of await replayDebezium(fromHere(folder), only)) {
-        process.stdout.write(
-          `${name}: ${equalCount} records agree, ${equalRowCount} in their rows; ${differences.length} differences\n`,
-        )
-        for (const line of differences.slice(0, only === undefined ? 1 : undefined)) process.stdout.write(`  ${line}\n`)
-        total.equal += equalCount
-        total.different += differences.length
-      }
-      process.stdout.write(`${total.equal} records agree, ${total.different} differences\n`)
-      exitCode = total.equal > 0 && total.different === 0 ? 0 : 1
-    })
+  addDebeziumCommands(program, fromHere)
 
   program
     .command('streams')

@@ -17,7 +17,14 @@ export { ConsoleProcess } from './console-process.ts'
 export { FilePipe } from './file-pipe.ts'
 export { FrameSplitter } from './frame-splitter.ts'
 export { freePort, freePortRange, freePorts } from './free-port.ts'
-export { findJava, type JavaTools, kafkaJars, kafkaShellJars, kafkaStreamsTestJars } from './java.ts'
+export {
+  debeziumPluginPath,
+  findJava,
+  type JavaTools,
+  kafkaJars,
+  kafkaShellJars,
+  kafkaStreamsTestJars,
+} from './java.ts'
 export { apacheKafka } from './kafka-program.ts'
 export { kafkaMirror, MirrorProcess, ottlaMirror } from './mirror-process.ts'
 export { ottla, ottlaBuild, ottlaFile } from './ottla-program.ts'

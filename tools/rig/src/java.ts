@@ -62,32 +62,51 @@ const MORE_ARTIFACTS: Readonly<Record<string, readonly string[]>> = {
 async function jarsOf(version: string, name: string, filter: readonly string[] = []): Promise<string> {
   const given = process.env.OTTLA_KAFKA_HOME
   if (given !== undefined && existsSync(join(given, version, name))) return join(given, version, name)
-  const folder = cacheFolder('kafka', version)
-  const jars = join(folder, name)
+  const dependencies = kafkaDependencies(version, MORE_ARTIFACTS[name] ?? [])
+  return download(join(cacheFolder('kafka', version), name), `Apache Kafka ${version} (${name})`, dependencies, filter)
+}
+
+/** Returns a `plugin.path` with one of Debezium's connectors, such as `postgres`, in a version such as `2.7.4.Final`. */
+export async function debeziumPluginPath(connector: string, version: string): Promise<string> {
+  const path = join(cacheFolder('debezium', version), connector)
+  const dependency = ['io.debezium', `debezium-connector-${connector}`, version]
+  await download(join(path, 'jars'), `Debezium ${version} (${connector})`, [dependency])
+  return path
+}
+
+/** The group, artifact and version of a Maven dependency. */
+type Dependency = readonly string[]
+
+async function download(
+  jars: string,
+  what: string,
+  dependencies: readonly Dependency[],
+  filter: readonly string[] = [],
+): Promise<string> {
   if (existsSync(jars)) return jars
 
   await runProgram('mvn', ['-v']).catch((cause) => {
-    throw new ToolError(`Maven is not installed (it brings the jars of Apache Kafka ${version})`, { cause })
+    throw new ToolError(`Maven is not installed (it brings the jars of ${what})`, { cause })
   })
-  process.stderr.write(`Downloading Apache Kafka ${version} (${name}) with Maven into ${folder} (once)\n`)
+  process.stderr.write(`Downloading ${what} with Maven into ${jars} (once)\n`)
   // Download into a temporary directory and rename it, so that an interrupted download never looks complete.
-  const partial = join(folder, `${name}.${process.pid}`)
+  const partial = `${jars}.${process.pid}`
   mkdirSync(partial, { recursive: true })
   const pom = join(partial, 'pom.xml')
-  writeFileSync(pom, pomOf(version, MORE_ARTIFACTS[name] ?? []))
+  writeFileSync(pom, pomOf(dependencies))
   const goals = ['dependency:copy-dependencies', `-DoutputDirectory=${partial}`, '-DincludeScope=runtime', ...filter]
   const maven = await runProgram('mvn', ['-q', '-B', '-f', pom, ...goals], { timeoutMs: 600_000 })
   if (maven.code !== 0) {
     rmSync(partial, { recursive: true })
-    throw new ToolError(`Maven could not bring Apache Kafka ${version}: ${lastLines(maven.stdout.toString(), 5)}`)
+    throw new ToolError(`Maven could not bring ${what}: ${lastLines(maven.stdout.toString(), 5)}`)
   }
   renameSync(partial, jars)
   return jars
 }
 
-function pomOf(version: string, more: readonly string[]): string {
+function kafkaDependencies(version: string, more: readonly string[]): Dependency[] {
   const isFour = Number(version.split('.')[0]) >= 4
-  const dependencies = [
+  return [
     ['org.apache.kafka', 'kafka_2.13', version],
     ['org.apache.kafka', 'kafka-tools', version],
     ['org.apache.kafka', 'kafka-shell', version],
@@ -96,6 +115,9 @@ function pomOf(version: string, more: readonly string[]): string {
     ['com.fasterxml.jackson.core', 'jackson-databind', isFour ? '2.21.2' : '2.16.2'],
     ...(isFour ? [['org.apache.logging.log4j', 'log4j-slf4j-impl', '2.25.4']] : []),
   ]
+}
+
+function pomOf(dependencies: readonly Dependency[]): string {
   const rows = dependencies.map(
     ([group, artifact, wanted]) =>
       `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${wanted}</version></dependency>`,

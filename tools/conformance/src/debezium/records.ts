@@ -9,6 +9,8 @@ export interface Scenario {
   readonly steps: readonly (readonly string[])[]
   readonly schemas: readonly string[]
   readonly records: readonly RecordedRecord[]
+  /** Describes a fault of Debezium that the records show. */
+  readonly doNotCopy?: string
 }
 
 interface RecordedRecord {
@@ -37,7 +39,11 @@ export interface Comparison {
    */
   readonly equalRowCount: number
   readonly differences: readonly string[]
+  /** Reasons for the differences, such as a failure of the connector. */
+  readonly notes: readonly string[]
 }
+
+type Mask = (json: string) => string
 
 /** The table that gets a row after each group of statements, to show that the connector has caught up. */
 export const MARKER_TABLE = 'zz_mark'
@@ -47,13 +53,32 @@ export function recordedRecords({ schemas, records }: Scenario): TextRecord[] {
   return records.map((record) => ({ ...record, key: toJson(record.key), value: toJson(record.value) }))
 }
 
+/** Returns a scenario with the given records in the recorded form. Marker rows and later heartbeats are left out. */
+export function withRecords(scenario: Scenario, records: readonly TextRecord[]): Scenario {
+  const schemas: string[] = []
+  const toPart = (json: string | null): RecordedPart => {
+    if (json === null) return null
+    const [, schema, payload] = /^\{"schema":(.*?[}l]),"payload":(.*)\}$/s.exec(json) ?? []
+    if (schema === undefined) throw new Error(`${scenario.name} has a record without a schema: ${json}`)
+    if (!schemas.includes(schema)) schemas.push(schema)
+    return [schemas.indexOf(schema), payload!]
+  }
+  const kept = [...new Set(records.map(({ topic }) => topic))].flatMap((topic) => comparedRecords(records, topic))
+  const recorded = kept.map((record) => ({ ...record, key: toPart(record.key), value: toPart(record.value) }))
+  return { ...scenario, records: recorded, schemas }
+}
+
 /** Compares the records of each topic in order, byte for byte apart from the values that change from run to run. */
-export function compareRecords(ours: readonly TextRecord[], recorded: readonly TextRecord[]): Comparison {
+export function compareRecords(
+  ours: readonly TextRecord[],
+  recorded: readonly TextRecord[],
+  maskMore: Mask = (json) => json,
+): Comparison {
   const differences: string[] = []
   let equalCount = 0
   let equalRowCount = 0
   for (const topic of new Set([...recorded, ...ours].map((record) => record.topic))) {
-    const [actual, expected] = [comparable(ours, topic), comparable(recorded, topic)]
+    const [actual, expected] = [comparable(ours, topic, maskMore), comparable(recorded, topic, maskMore)]
     for (let index = 0; index < Math.max(actual.length, expected.length); index++) {
       const [one, other] = [actual[index], expected[index]]
       if (one?.row === other?.row) equalRowCount++
@@ -61,18 +86,23 @@ export function compareRecords(ours: readonly TextRecord[], recorded: readonly T
       else differences.push(`${topic}, record ${index}: ${describeDifference(one?.whole, other?.whole)}`)
     }
   }
-  return { equalCount, equalRowCount, differences }
+  return { equalCount, equalRowCount, differences, notes: [] }
 }
 
-function comparable(records: readonly TextRecord[], topic: string): { whole: string; row: string }[] {
-  if (topic.endsWith(`.${MARKER_TABLE}`)) return []
+function comparedRecords(records: readonly TextRecord[], topic: string): TextRecord[] {
+  if (topic.endsWith(MARKER_TABLE)) return []
   let selected = records.filter((record) => record.topic === topic)
-  if (topic.startsWith('__debezium-heartbeat.')) selected = selected.slice(0, 1)
-  if (topic.endsWith('.transaction')) selected = withoutMarkerTransactions(selected)
-  return selected.map(({ key, value, headers }) => {
-    const maskedHeaders = headers.map(([name, text]) => [name, name.endsWith('lsn') ? '<varies>' : text])
+  const hasSchema = (name: string) => selected[0]?.value?.includes(`"io.debezium.connector.common.${name}"`)
+  if (hasSchema('Heartbeat')) selected = selected.slice(0, 1)
+  if (hasSchema('TransactionMetadataValue')) selected = withoutMarkerTransactions(selected)
+  return selected
+}
+
+function comparable(records: readonly TextRecord[], topic: string, maskMore: Mask): { whole: string; row: string }[] {
+  return comparedRecords(records, topic).map(({ key, value, headers }) => {
+    const maskedHeaders = headers.map(([name, text]) => [name, /(lsn|ts_ms|txId)$/.test(name) ? '<varies>' : text])
     return {
-      whole: `key ${mask(key)} value ${mask(value)} headers ${JSON.stringify(maskedHeaders)}`,
+      whole: maskMore(`key ${mask(key)} value ${mask(value)} headers ${JSON.stringify(maskedHeaders)}`),
       row: `key ${payloadOf(key)} value ${payloadOf(value)}`,
     }
   })
@@ -90,10 +120,12 @@ function payloadOf(json: string | null): string | undefined {
 
 function mask(json: string | null): string | undefined {
   return json
-    ?.replace(/"(ts_[mun]s|txId|lsn|__lsn|__at)":\d+/g, '"$1":<varies>')
+    ?.replace(/"(\w*ts_[mun]s|\w*txId|\w*lsn|__at)":\d+/g, '"$1":<varies>')
     .replace(/"sequence":"(?:[^"\\]|\\.)*"/g, '"sequence":<varies>')
     .replace(/(?<="source":\{"version":)"[^"]*"/, '<varies>')
     .replace(/"id":"\d+:\d+"/g, '"id":<varies>')
+    .replace(/[\da-f-]{36}(?=-(open|close)")/g, '<varies>')
+    .replace(/(?<=WindowTimestamp\\": \\")[^\\]+/g, '<varies>')
 }
 
 function describeDifference(actual: string | undefined, expected: string | undefined): string {

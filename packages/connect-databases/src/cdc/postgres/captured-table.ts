@@ -5,10 +5,10 @@ import { kindOfField } from '../../sql/field-kind.ts'
 import { type FieldReader, optional, type RowField, RowStruct, type RowValue } from '../../sql/row-struct.ts'
 import { nameFilter } from '../../sql/settings.ts'
 import { shown } from '../../sql/sql-time.ts'
-import { changeReader } from './change-types.ts'
-import type { Relation, Tuple } from './pgoutput.ts'
 import { type CdcSettings, COLUMN_RULE, keyRules, splitList } from './cdc-settings.ts'
+import { changeReader } from './change-types.ts'
 import { envelopeSchema } from './envelope.ts'
+import type { Relation, Tuple } from './pgoutput.ts'
 
 export interface CaptureOptions {
   readonly settings: CdcSettings

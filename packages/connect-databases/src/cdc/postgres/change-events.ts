@@ -7,10 +7,10 @@ import {
   type SourceRecordInput,
 } from '@ottla/connect'
 import type { RowValue } from '../../sql/row-struct.ts'
-import type { RowChange, Tuple } from './pgoutput.ts'
 import type { CapturedTable } from './captured-table.ts'
 import { type CdcSettings, DEBEZIUM_VERSION } from './cdc-settings.ts'
 import { heartbeatKeySchema, heartbeatSchema } from './envelope.ts'
+import type { RowChange, Tuple } from './pgoutput.ts'
 
 /** The position in the WAL or the snapshot from which an event comes. */
 export interface Origin {

@@ -1,7 +1,7 @@
 import { ConnectError, int64, type SourcePosition } from '@ottla/connect'
 import { CapturedTable, type CaptureOptions, captureFilter } from './captured-table.ts'
-import type { ChangeEvent, ChangeEvents, Origin } from './change-events.ts'
 import type { CdcOffset } from './cdc-offset.ts'
+import type { ChangeEvent, ChangeEvents, Origin } from './change-events.ts'
 import type { Message, Relation } from './pgoutput.ts'
 import type { ReplicationStream } from './replication-stream.ts'
 

@@ -1,7 +1,7 @@
 import { ConnectError, defineSource } from '@ottla/connect'
 import { throwIfProblems } from '../../sql/settings.ts'
-import { cdcProblems, cdcSettings, DEBEZIUM_VERSION } from './cdc-settings.ts'
 import { parseCdcOffset } from './cdc-offset.ts'
+import { cdcProblems, cdcSettings, DEBEZIUM_VERSION } from './cdc-settings.ts'
 import { CdcTask } from './cdc-task.ts'
 
 /**

@@ -2,8 +2,8 @@ import { PostgresClient, postgresError } from '../../postgres/postgres-client.ts
 import type { ConnectionOptions } from '../../sql/database.ts'
 import { SqlError } from '../../sql/sql-error.ts'
 import { doubleQuoted, singleQuoted } from '../../sql/standard-sql.ts'
-import type { CdcSettings } from './cdc-settings.ts'
 import type { SafePosition } from '../events/safe-position.ts'
+import type { CdcSettings } from './cdc-settings.ts'
 import { decodeMessage, encodeStatus, formatLsn, type Message } from './pgoutput.ts'
 
 /** The socket is paused while the queued messages exceed this size. */

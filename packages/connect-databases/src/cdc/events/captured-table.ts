@@ -1,0 +1,182 @@
+import { type ConnectorContext, type ConnectSchema, type ConnectValue, DataError, schemas } from '@ottla/connect'
+import type { RowValue } from '../../sql/row-struct.ts'
+import { nameFilter } from '../../sql/settings.ts'
+import { shown } from '../../sql/sql-time.ts'
+import type { CaptureSettings } from './capture-settings.ts'
+import { findColumnRule, type SqlType } from './column-rules.ts'
+import { envelopeSchema } from './envelope.ts'
+import { type FieldType, placeholderBytes, placeholderOf, zeroOf } from './field-types.ts'
+import { adjustFieldName, adjustSchemaName, nameTopic } from './names.ts'
+import { type Row, type StructField, StructReader } from './struct-reader.ts'
+import { nameOfTable, parseKeyRules, type TableId } from './table-selection.ts'
+
+export interface CapturedColumn<Cell = string> {
+  readonly name: string
+  /** The mapping of the column's values. A column without one is left out of records. */
+  readonly type: FieldType<Cell> | undefined
+  readonly sqlType: SqlType
+  readonly isNullable: boolean
+  /** The column's default, converted to a value of the field's schema. */
+  readonly default?: ConnectValue
+  readonly comment?: string | undefined
+}
+
+export interface TableDefinition<Cell = string> extends TableId {
+  /** The columns, in the order of a row's cells. */
+  readonly columns: readonly CapturedColumn<Cell>[]
+  /** The columns of the primary key, in key order. `message.key.columns` overrides them. */
+  readonly keyNames: readonly string[]
+  /** Builds the key instead of the usual rules, for a connector that has to keep an earlier format. */
+  readonly keyReader?: KeyReader<Cell>
+}
+
+export interface KeyReader<Cell = string> {
+  /** The schema of keys, or null if the table has no key. */
+  readonly schema: ConnectSchema | null
+  /** The positions of the key's cells in a row. */
+  readonly indexes: readonly number[]
+  read(row: Row<Cell>): RowValue | null
+}
+
+/** The parts of a connector that are the same for all of its tables. */
+export interface Capture {
+  readonly settings: CaptureSettings
+  readonly context: ConnectorContext
+  /** The schema of the `source` field, which differs for each database. */
+  readonly sourceSchema: ConnectSchema
+  /** Whether `TableId.schema` is a schema or a database. */
+  readonly namespace: 'schema' | 'database'
+}
+
+/** Holds a table's topic and schemas, and converts its rows to record keys and Connect structs. */
+export class CapturedTable<Cell = string> {
+  readonly definition: TableDefinition<Cell>
+  /** The table's name, as `schema.table`. */
+  readonly name: string
+  readonly topic: string
+  readonly key: KeyReader<Cell>
+  readonly #capture: Capture
+  readonly #row: StructReader<Cell>
+  readonly #reportedColumns = new Set<string>()
+  #envelope: { readonly row: ConnectSchema; readonly schema: ConnectSchema } | undefined
+
+  constructor(definition: TableDefinition<Cell>, capture: Capture) {
+    const { settings } = capture
+    const { topic, keyField } = nameTopic(settings, definition, capture.namespace)
+    this.definition = definition
+    this.name = nameOfTable(definition)
+    this.topic = topic
+    this.#capture = capture
+    this.key = definition.keyReader ?? this.#createKey(keyField)
+    const isIncluded = nameFilter(settings['column.include.list'], settings['column.exclude.list'])
+    const fields = definition.columns.flatMap((column, index) =>
+      column.type !== undefined && isIncluded(`${this.name}.${column.name}`) ? [this.#valueField(column, index)] : [],
+    )
+    this.#row = new StructReader(fields, { name: this.#schemaName('Value'), optional: true }, this.#onBadValue)
+  }
+
+  /** The envelope schema. It is valid for every row read so far. */
+  get valueSchema(): ConnectSchema {
+    const row = this.#row.schema
+    if (this.#envelope?.row !== row) {
+      this.#envelope = { row, schema: envelopeSchema(this.#schemaName('Envelope'), row, this.#capture.sourceSchema) }
+    }
+    return this.#envelope.schema
+  }
+
+  /** Converts an old row. A cell that the log omits becomes null, or the default or zero if the column is NOT NULL. */
+  rowBefore(row: Row<Cell>): RowValue {
+    return this.#row.read(row, 'unknown')
+  }
+
+  /** Converts a new row. A cell that the log omits becomes the placeholder for unchanged values. */
+  rowAfter(row: Row<Cell>): RowValue {
+    return this.#row.read(row, 'unavailable')
+  }
+
+  /** Identifies a row in an error message. */
+  describe(row: Row<Cell>): string {
+    const key = this.key.indexes.map((index) => `${this.definition.columns[index]!.name} = ${shown(row[index])}`)
+    return `${key.length === 0 ? 'a row' : `the row with ${key.join(', ')}`} of ${this.name}`
+  }
+
+  #schemaName(suffix: string): string {
+    return adjustSchemaName(`${this.topic}.${suffix}`, this.#capture.settings['schema.name.adjustment.mode'])
+  }
+
+  #createKey(added: { readonly name: string; readonly value: string } | undefined): KeyReader<Cell> {
+    const { columns } = this.definition
+    const indexes = this.#findKeyColumns().filter((index) => columns[index]?.type !== undefined)
+    const fields = indexes.map((index) => this.#field(columns[index]!, index))
+    if (added !== undefined) {
+      const { name, value } = added
+      // No row has a cell at index -1, so the field always gets its `unknown` value.
+      fields.push({ name, index: -1, schema: schemas.string(), read: () => value, unknown: value, unavailable: value })
+    }
+    if (fields.length === 0) return { schema: null, indexes, read: () => null }
+    const struct = new StructReader(fields, { name: this.#schemaName('Key') })
+    return {
+      get schema() {
+        return struct.schema
+      },
+      indexes,
+      read: (row) => struct.read(row, 'unknown'),
+    }
+  }
+
+  #findKeyColumns(): number[] {
+    const names = this.definition.columns.map(({ name }) => name)
+    const rules = parseKeyRules(this.#capture.settings['message.key.columns'])!
+    const matching = rules.flatMap(({ column }) => names.filter((name) => column.test(`${this.name}.${name}`)))
+    if (matching.length === 0 && rules.some(({ table }) => table.test(this.name)))
+      this.#capture.context.logger.warn({ table: this.name }, 'message.key.columns matches no column of the table')
+    return [...new Set(matching.length > 0 ? matching : this.definition.keyNames)].map((name) => names.indexOf(name))
+  }
+
+  #field(column: CapturedColumn<Cell>, index: number): StructField<Cell> {
+    const { settings } = this.#capture
+    const { schema, read, zero = zeroOf(schema), unavailable } = column.type!
+    const { isNullable, default: defaultValue = null, comment } = column
+    return {
+      name: adjustFieldName(column.name, settings['field.name.adjustment.mode']),
+      index,
+      schema: {
+        ...schema,
+        ...(isNullable && { optional: true }),
+        ...(settings['include.schema.comments'] && comment !== undefined && { doc: comment }),
+        ...(defaultValue !== null && { default: defaultValue }),
+      },
+      read,
+      unknown: isNullable ? null : (defaultValue ?? zero),
+      unavailable: unavailable ?? placeholderOf(schema, placeholderBytes(settings['unavailable.value.placeholder'])),
+    }
+  }
+
+  #valueField(column: CapturedColumn<Cell>, index: number): StructField<Cell> {
+    const { settings, context } = this.#capture
+    const field = this.#field(column, index)
+    const { schema } = field
+    const comment = settings['include.schema.comments'] ? column.comment : undefined
+    const rule = findColumnRule(context.properties, { ...column, table: this.name, schema, comment })
+    if (rule === undefined) return field
+    if ('masked' in rule.parameters && rule.apply === undefined) {
+      context.logger.warn(
+        { table: this.name, column: column.name },
+        'a mask has no effect on a column that is not a string',
+      )
+    }
+    const parameters = { ...schema.parameters, ...rule.parameters }
+    return { ...field, schema: { ...schema, parameters }, finish: rule.apply }
+  }
+
+  readonly #onBadValue = (field: string, error: DataError): void => {
+    const mode = this.#capture.settings['event.converting.failure.handling.mode']
+    if (mode === 'fail') throw new DataError(`column ${field}: ${error.message}`)
+    if (this.#reportedColumns.has(field)) return
+    this.#reportedColumns.add(field)
+    this.#capture.context.logger[mode === 'warn' ? 'warn' : 'debug'](
+      { table: this.name, column: field, error },
+      'a column has values that its field cannot represent; they are written as null',
+    )
+  }
+}

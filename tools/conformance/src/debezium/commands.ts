@@ -1,0 +1,73 @@
+import { writeFileSync } from 'node:fs'
+import { basename } from 'node:path'
+import { debeziumPluginPath, kafkaConnect, ToolError } from '@ottla/rig'
+import type { Command } from 'commander'
+import { readLines } from '../connect/recording.ts'
+import { type Scenario, withRecords } from './records.ts'
+import { DATABASES, replayDebezium } from './replay.ts'
+import { runScenarios } from './run-scenarios.ts'
+
+const print = (line: string) => void process.stdout.write(`${line}\n`)
+
+/** Adds the commands for Debezium's recordings. `fromHere` resolves a path argument against the user's directory. */
+export function addDebeziumCommands(program: Command, fromHere: (path: string) => string): void {
+  program
+    .command('debezium')
+    .argument('<folder>', 'a folder with recorded scenarios, such as postgres.jsonl')
+    .option('--only <scenarios>', 'only scenarios whose name contains one of these comma-separated strings')
+    .option('--database <name>', `only the scenarios of ${DATABASES.map(({ name }) => name).join(' or ')}`)
+    .description("compare the CDC connectors with Debezium's recorded records; needs the database servers")
+    .action((folder: string, options: ReplayFlags) => replay(fromHere(folder), options))
+  program
+    .command('debezium-record')
+    .argument('<file>', "scenarios to run; the file's name starts with the database's, and its records are replaced")
+    .option('--debezium <version>', 'the release of Debezium', '2.7.4.Final')
+    .option('--kafka <version>', 'the release of Kafka Connect', '3.9.1')
+    .description('record what Debezium writes for each scenario; needs Java and Maven')
+    .action((file: string, options: RecordFlags) => record(fromHere(file), options))
+}
+
+interface ReplayFlags {
+  readonly only?: string
+  readonly database?: string
+}
+
+async function replay(folder: string, { only, database }: ReplayFlags): Promise<void> {
+  const databases = DATABASES.filter(({ name }) => database === undefined || name === database)
+  const total = { equal: 0, different: 0 }
+  for (const [name, result] of await replayDebezium(folder, { only, databases })) {
+    const { equalCount, differences, notes } = result
+    print(`${name}: ${equalCount} records agree, ${differences.length} differences`)
+    for (const line of [...notes, ...differences.slice(0, only === undefined ? 1 : undefined)]) print(`  ${line}`)
+    total.equal += equalCount
+    total.different += differences.length
+  }
+  print(`${total.equal} records agree, ${total.different} differences`)
+  if (total.equal === 0 || total.different > 0) throw new ToolError("the records differ from Debezium's")
+}
+
+interface RecordFlags {
+  readonly debezium: string
+  readonly kafka: string
+}
+
+async function record(file: string, { debezium, kafka }: RecordFlags): Promise<void> {
+  const database = DATABASES.find(({ name }) => basename(file).startsWith(name))
+  if (database === undefined) throw new ToolError(`the name of ${file} does not start with the name of a database`)
+  const scenarios = readLines<Scenario>(file).map((scenario) => withRecords(scenario, []))
+  const outcomes = await runScenarios(database, scenarios, {
+    program: await kafkaConnect(kafka, [
+      '-Xmx1G',
+      '-Duser.timezone=UTC',
+      '-Dfile.encoding=UTF-8',
+      '-XX:TieredStopAtLevel=1',
+    ]),
+    settings: { 'plugin.path': await debeziumPluginPath(database.debeziumConnector, debezium) },
+  })
+  for (const { scenario, records, failure } of outcomes)
+    print(`${scenario.name}: ${failure ?? `${records.length} records`}`)
+  writeFileSync(
+    file,
+    outcomes.map(({ scenario, records }) => `${JSON.stringify(withRecords(scenario, records))}\n`).join(''),
+  )
+}

@@ -1,0 +1,35 @@
+import type { DatabaseServer } from '@ottla/connect-databases/testing'
+import type { Scenario, TextRecord } from './records.ts'
+
+/** Replaces the records that show a fault of Debezium with the right ones. */
+export type Correction = (recorded: readonly TextRecord[]) => readonly TextRecord[]
+
+/** The parts of a replay that depend on the database. */
+export interface ReplayedDatabase {
+  /** The scenarios are in the files whose names start with this name and end in `.jsonl`. */
+  readonly name: string
+  /** The last part of the name of Debezium's Maven artifact, such as `postgres`. */
+  readonly debeziumConnector: string
+  /** The number of scenarios that can run on one server at the same time. */
+  readonly parallelCount: number
+  /** The correction for each scenario that has a `doNotCopy`. */
+  readonly corrections: Readonly<Record<string, Correction>>
+  start(): Promise<DatabaseServer>
+  /** Creates a scenario's database, and runs its setup. */
+  open(scenario: Scenario, server: DatabaseServer, bootstrap: string): Promise<ScenarioDatabase>
+  /** Hides the values that change from run to run, beyond those that all connectors have. */
+  mask?(json: string): string
+}
+
+export interface ScenarioDatabase {
+  /** The connector's settings that the recording leaves out, apart from host, port, user and password. */
+  readonly settings: Readonly<Record<string, string>>
+  /** The number of rows that the marker table has before the connector starts. */
+  readonly markerCount: number
+  /** Runs each statement in its own transaction. */
+  run(statements: readonly string[]): Promise<unknown>
+  /** Whether the connector will read later changes from the log, so that they cannot become part of its snapshot. */
+  isCapturing(): Promise<boolean>
+  /** Whether the connector has stopped reading the log. */
+  isReleased(): Promise<boolean>
+}
