@@ -1,0 +1,89 @@
+import { formatDecimal } from '@ottla/java-compat/decimal'
+import { isJsonObject, type Json, JsonNumber, type JsonObject, stringifyJson } from '@ottla/java-compat/json'
+import { type Field, type SqlType, STRING } from '../../types/sql-type.ts'
+import type { Value } from '../../types/value.ts'
+import { ColumnError, mismatchError } from '../column-error.ts'
+import { checkTime, fitDecimal, parseNumber, parseScalar, truncateToBigint } from '../scalar-text.ts'
+
+/** Converts a JSON string to a type other than STRING. */
+export type StringParser = (text: string, type: SqlType) => Value
+
+/** Converts a JSON value to a SQL type with ksqlDB's coercions, or throws a `ColumnError`. */
+export function convertJson(json: Json, type: SqlType, parseString: StringParser = parseScalar): Value {
+  if (json === null) return null
+  if (type.kind === 'STRING') return convertToString(json)
+  if (typeof json === 'string') return parseString(json, type)
+  if (json instanceof JsonNumber) return convertNumber(json.text, type)
+  if (typeof json === 'boolean') {
+    if (type.kind === 'BOOLEAN') return json
+    throw mismatchError('a boolean', type)
+  }
+  if (isJsonObject(json)) {
+    if (type.kind === 'STRUCT') return convertFields(json, type.fields, parseString)
+    if (type.kind !== 'MAP') throw mismatchError('a JSON object', type)
+    const map = new Map<Value, Value>()
+    for (const [key, value] of json) {
+      try {
+        map.set(convertJson(key, type.key, parseString), convertJson(value, type.value, parseString))
+      } catch (error) {
+        throw ColumnError.within(error, { key })
+      }
+    }
+    return map
+  }
+  if (type.kind !== 'ARRAY') throw mismatchError('a JSON array', type)
+  return json.map((element, index) => {
+    try {
+      return convertJson(element, type.element, parseString)
+    } catch (error) {
+      throw ColumnError.within(error, { index })
+    }
+  })
+}
+
+/** A field takes the property with exactly its name, or else a property whose name in upper case is the field's. */
+function convertFields(object: JsonObject, fields: readonly Field[], parseString: StringParser): Value[] {
+  let byUpperCase: Map<string, Json> | undefined
+  return fields.map(({ name, type }) => {
+    let json = object.get(name)
+    if (json === undefined) {
+      byUpperCase ??= new Map([...object].map(([key, value]) => [key.toUpperCase(), value]))
+      json = byUpperCase.get(name) ?? null
+    }
+    try {
+      return convertJson(json, type, parseString)
+    } catch (error) {
+      throw ColumnError.within(error, { field: name })
+    }
+  })
+}
+
+function convertNumber(text: string, type: SqlType): Value {
+  switch (type.kind) {
+    case 'DOUBLE':
+      // ksqlDB reads JSON numbers as decimals, which have no negative zero.
+      return Number(text) + 0
+    case 'DECIMAL':
+      return fitDecimal(parseNumber(text, type), type)
+    case 'INTEGER':
+    case 'DATE':
+      return Number(BigInt.asIntN(32, BigInt(truncateToBigint(parseNumber(text, type)))))
+    case 'BIGINT':
+      return truncateToBigint(parseNumber(text, type))
+    case 'TIME':
+    case 'TIMESTAMP':
+      return checkTime(truncateToBigint(parseNumber(text, type)), type)
+    default:
+      throw mismatchError('a number', type)
+  }
+}
+
+function convertToString(json: Json): string {
+  if (typeof json === 'string') return json
+  return Array.isArray(json) ? `[${json.map(convertToString).join(', ')}]` : stringifyJson(json, formatFraction)
+}
+
+function formatFraction({ text }: JsonNumber): string {
+  const { unscaled, scale } = parseNumber(text, STRING)
+  return formatDecimal(unscaled, scale)
+}

@@ -1,0 +1,64 @@
+import { InvalidJsonError, type Json, JsonReader } from '@ottla/java-compat/json'
+import { type Field, structType } from '../../types/sql-type.ts'
+import type { Row, Value } from '../../types/value.ts'
+import { ColumnError } from '../column-error.ts'
+import type { RowCodec } from '../row-codec.ts'
+import { asBuffer } from '../scalar-text.ts'
+import { convertJson } from './convert-json.ts'
+import { JsonScanner } from './json-scanner.ts'
+import { JsonShape } from './json-shape.ts'
+import { JsonWriter } from './json-writer.ts'
+
+// All codecs share these two, so that an idle query holds no buffer. Both finish each record without yielding.
+const scanner = new JsonScanner()
+const writer = new JsonWriter()
+
+/** The codec of the format JSON. A row is an object, or the bare value of its only column if it is unwrapped. */
+export class JsonCodec implements RowCodec {
+  readonly #shape: JsonShape
+  readonly #bareColumn: Field | undefined
+
+  constructor(columns: readonly Field[], isUnwrapped: boolean) {
+    this.#bareColumn = isUnwrapped ? columns[0] : undefined
+    this.#shape = new JsonShape(this.#bareColumn?.type ?? structType(columns))
+  }
+
+  serialize(row: Row): Uint8Array | null {
+    const value = this.#bareColumn === undefined ? row : (row[0] as Value)
+    return value === null ? null : writer.write(value, this.#shape)
+  }
+
+  deserialize(bytes: Uint8Array): Value[] | null {
+    return this.read(bytes, 0)
+  }
+
+  /** Reads the JSON that begins at `start`. */
+  read(bytes: Uint8Array, start: number): Value[] | null {
+    let value = scanner.scan(bytes, start, this.#shape)
+    if (value === undefined) value = this.#parse(asBuffer(bytes).subarray(start))
+    return this.#bareColumn === undefined || value === null ? (value as Value[] | null) : [value]
+  }
+
+  #parse(bytes: Buffer): Value {
+    const json = parseRecord(bytes)
+    if (this.#bareColumn === undefined && json !== null && !(json instanceof Map)) {
+      throw new ColumnError('The record is not a JSON object. To read a bare value, set WRAP_SINGLE_VALUE=false.')
+    }
+    try {
+      return convertJson(json, this.#shape.type)
+    } catch (error) {
+      throw this.#bareColumn === undefined ? error : ColumnError.within(error, { field: this.#bareColumn.name })
+    }
+  }
+}
+
+/** Like ksqlDB, this ignores a byte order mark, and anything that follows the first value. */
+function parseRecord(bytes: Buffer): Json {
+  try {
+    return new JsonReader(bytes.toString().replace(/^\ufeff/, '')).readTree()
+  } catch (cause) {
+    if (!(cause instanceof InvalidJsonError)) throw cause
+    const hint = bytes[0] === 0 ? ' It starts like a record in the format JSON_SR, AVRO or PROTOBUF.' : ''
+    throw new Error(`The record is not valid JSON: ${cause.message}.${hint}`, { cause })
+  }
+}

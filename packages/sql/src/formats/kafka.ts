@@ -1,0 +1,71 @@
+import type { Field } from '../types/sql-type.ts'
+import { toBigintValue, type Value } from '../types/value.ts'
+import { ColumnError, mismatchError } from './column-error.ts'
+import type { RowCodec } from './row-codec.ts'
+import { asBuffer, checkTime } from './scalar-text.ts'
+
+const TWO_TO_32 = 2 ** 32
+
+/** Creates the codec of the format KAFKA, which stores one column as Kafka's standard serializers do. */
+export function createKafkaCodec({ name, type }: Field): RowCodec {
+  const sized = (bytes: Uint8Array, sizeBytes: number): Buffer => {
+    if (bytes.length === sizeBytes) return asBuffer(bytes)
+    const problem = `the format KAFKA stores ${type.kind} in ${sizeBytes} bytes, but the record has ${bytes.length}.`
+    throw ColumnError.within(new ColumnError(problem), { field: name })
+  }
+  switch (type.kind) {
+    case 'STRING':
+      return codecOf<string>(
+        (text) => text,
+        (bytes) => asBuffer(bytes).toString(),
+      )
+    case 'BYTES':
+      return codecOf<Uint8Array>(
+        (bytes) => bytes,
+        (bytes) => Buffer.from(bytes),
+      )
+    case 'INTEGER':
+      return codecOf(writeInt32, (bytes) => sized(bytes, 4).readInt32BE(0))
+    case 'BIGINT':
+      return codecOf(writeInt64, (bytes) => readInt64(sized(bytes, 8)))
+    case 'TIMESTAMP':
+      return codecOf(writeInt64, (bytes) => checkTime(readInt64(sized(bytes, 8)), type))
+    case 'DOUBLE':
+      return codecOf(writeDouble, (bytes) => sized(bytes, 8).readDoubleBE(0))
+    default:
+      throw ColumnError.within(mismatchError('the format KAFKA', type), { field: name })
+  }
+}
+
+function codecOf<T extends Value>(write: (value: T) => Uint8Array | string, read: (bytes: Uint8Array) => T): RowCodec {
+  return { serialize: (row) => (row[0] === null ? null : write(row[0] as T)), deserialize: (bytes) => [read(bytes)] }
+}
+
+function writeInt32(integer: number): Buffer {
+  const bytes = Buffer.allocUnsafe(4)
+  bytes.writeInt32BE(integer)
+  return bytes
+}
+
+function writeInt64(integer: number | bigint): Buffer {
+  const bytes = Buffer.allocUnsafe(8)
+  if (typeof integer === 'bigint') bytes.writeBigInt64BE(integer)
+  else {
+    bytes.writeInt32BE(Math.floor(integer / TWO_TO_32))
+    bytes.writeUInt32BE(integer >>> 0, 4)
+  }
+  return bytes
+}
+
+function readInt64(bytes: Buffer): number | bigint {
+  const integer = bytes.readInt32BE(0) * TWO_TO_32 + bytes.readUInt32BE(4)
+  return Number.isSafeInteger(integer) ? integer : toBigintValue(bytes.readBigInt64BE(0))
+}
+
+function writeDouble(value: number): Buffer {
+  const bytes = Buffer.allocUnsafe(8)
+  // Java has one bit pattern for NaN. Equal keys must have equal bytes.
+  if (Number.isNaN(value)) bytes.writeBigInt64BE(0x7ff8000000000000n)
+  else bytes.writeDoubleBE(value)
+  return bytes
+}

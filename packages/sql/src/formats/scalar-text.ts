@@ -1,0 +1,110 @@
+/** Parses the strings that stand for numbers, times and bytes in JSON and DELIMITED records, by Java's rules. */
+import { type DecimalParts, parseDecimal } from '@ottla/java-compat/decimal'
+import { Decimal } from '../types/decimal.ts'
+import { formatType, type SqlType } from '../types/sql-type.ts'
+import { toBigintValue, type Value } from '../types/value.ts'
+import { ColumnError, mismatchError } from './column-error.ts'
+
+export type DecimalType = Extract<SqlType, { kind: 'DECIMAL' }>
+
+export const DAY_MS = 86_400_000
+/** Longer numbers are rejected, because the time to convert them grows faster than their length. */
+export const NUMBER_LENGTH_MAX = 1000
+
+const INTEGER = /^[+-]?0*\d{1,19}$/
+const DOUBLE = /^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?[dDfF]?)$/
+const BASE64 = /^[A-Za-z0-9+/\r\n]*={0,2}[\r\n]*$/
+
+/** Converts a string to a number, a time or bytes. A time is a count of days or milliseconds, and bytes are base64. */
+export function parseScalar(text: string, type: SqlType): Value {
+  switch (type.kind) {
+    case 'INTEGER':
+    case 'DATE': {
+      const integer = parseInteger(text, type)
+      if (typeof integer === 'number' && integer === (integer | 0)) return integer
+      throw mismatchError('an integer of more than 32 bits', type)
+    }
+    case 'BIGINT':
+      return parseInteger(text, type)
+    case 'TIME':
+    case 'TIMESTAMP':
+      return checkTime(parseInteger(text, type), type)
+    case 'DOUBLE':
+      if (!DOUBLE.test(text.trim())) throw mismatchError('a string that is not a number', type)
+      return Number.parseFloat(text)
+    case 'DECIMAL':
+      return fitDecimal(parseNumber(text, type), type)
+    case 'BYTES':
+      if (!BASE64.test(text)) throw mismatchError('a string that is not base64', type)
+      return Buffer.from(text, 'base64')
+    default:
+      throw mismatchError('a string', type)
+  }
+}
+
+function parseInteger(text: string, type: SqlType): number | bigint {
+  if (!INTEGER.test(text)) {
+    const error = mismatchError('a string that is not an integer', type)
+    if (type.kind === 'INTEGER' || type.kind === 'BIGINT') throw error
+    const unit = type.kind === 'DATE' ? 'days' : 'milliseconds'
+    throw new ColumnError(
+      `${error.message} A ${type.kind} is stored as a number of ${unit}. To read text, declare a STRING and use PARSE_${type.kind}.`,
+    )
+  }
+  if (text.length < 16) return Number(text) + 0
+  const integer = BigInt(text)
+  if (BigInt.asIntN(64, integer) !== integer) throw mismatchError('an integer of more than 64 bits', type)
+  return toBigintValue(integer)
+}
+
+/** Parses a decimal number of limited length and magnitude. */
+export function parseNumber(text: string, type: SqlType): DecimalParts {
+  const parts = text.length > NUMBER_LENGTH_MAX ? undefined : parseDecimal(text)
+  if (parts !== undefined && Math.abs(parts.scale) <= NUMBER_LENGTH_MAX) return parts
+  throw mismatchError(`a value that is not a number of at most ${NUMBER_LENGTH_MAX} digits`, type)
+}
+
+/** Checks the range of a TIME or TIMESTAMP in milliseconds. */
+export function checkTime(timeMs: number | bigint, type: SqlType): number {
+  if (type.kind === 'TIME' && (timeMs < 0 || timeMs >= DAY_MS)) {
+    throw new ColumnError(`a TIME must be from 0 to ${DAY_MS - 1} milliseconds.`)
+  }
+  if (typeof timeMs === 'bigint') throw mismatchError('an integer beyond 2^53', type)
+  return timeMs
+}
+
+const powersOfTen: bigint[] = []
+
+function powerOfTen(exponent: number): bigint {
+  if (exponent > 100) return 10n ** BigInt(exponent)
+  powersOfTen[exponent] ??= 10n ** BigInt(exponent)
+  return powersOfTen[exponent]
+}
+
+/** Converts a number to the scale of a DECIMAL type. Throws if that would lose a digit. */
+export function fitDecimal({ unscaled, scale }: DecimalParts, type: DecimalType): Decimal {
+  if (Math.abs(scale - type.scale) > 2 * NUMBER_LENGTH_MAX) throw mismatchError(`a number of scale ${scale}`, type)
+  let digits = unscaled
+  if (scale < type.scale) digits *= powerOfTen(type.scale - scale)
+  else if (scale > type.scale) {
+    const divisor = powerOfTen(scale - type.scale)
+    if (digits % divisor !== 0n) {
+      throw new ColumnError(`the number has more digits after the point than ${formatType(type)} holds.`)
+    }
+    digits /= divisor
+  }
+  if ((digits < 0n ? -digits : digits) >= powerOfTen(type.precision)) {
+    throw new ColumnError(`the number has more digits before the point than ${formatType(type)} holds.`)
+  }
+  return new Decimal(digits, type.scale)
+}
+
+/** Cuts the fraction off a number, and wraps the result around to 64 bits. */
+export function truncateToBigint({ unscaled, scale }: DecimalParts): number | bigint {
+  return toBigintValue(scale > 0 ? unscaled / powerOfTen(scale) : unscaled * powerOfTen(-scale))
+}
+
+/** Returns a Buffer over the same memory. */
+export function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+}
