@@ -1661,6 +1661,9 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
+      '@ottla/connect':
+        specifier: workspace:*
+        version: link:../connect
       '@ottla/java-compat':
         specifier: workspace:*
         version: link:../java-compat

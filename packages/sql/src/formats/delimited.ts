@@ -23,7 +23,9 @@ export function createDelimitedCodec(columns: readonly Field[], delimiter = ',')
       const fields: Value[] = splitLine(asBuffer(bytes).toString(), delimiter)
       if (fields.length !== columns.length) {
         const names = columns.map(({ name }) => name).join(', ')
-        throw new ColumnError(`The line has ${fields.length} fields, but there are ${columns.length} columns: ${names}.`)
+        throw new ColumnError(
+          `The line has ${fields.length} fields, but there are ${columns.length} columns: ${names}.`,
+        )
       }
       let index = 0
       try {
@@ -61,7 +63,8 @@ function needsQuotes(text: string, delimiter: string, isFirst: boolean): boolean
 function splitLine(text: string, delimiter: string): string[] {
   if (!/["\r\n]/.test(text)) return text.split(delimiter)
   const fields: string[] = []
-  const endsField = (at: number) => at >= text.length || text[at] === delimiter || text[at] === '\r' || text[at] === '\n'
+  const endsField = (at: number) =>
+    at >= text.length || text[at] === delimiter || text[at] === '\r' || text[at] === '\n'
   let position = Math.max(0, text.search(/[^\r\n]/))
   do {
     const start = position
@@ -71,7 +74,8 @@ function splitLine(text: string, delimiter: string): string[] {
       if (position < 0) throw new ColumnError(`Field ${fields.length + 1} of the line has no closing quote.`)
       fields.push(text.slice(start + 1, position++).replaceAll('""', '"'))
       while (!endsField(position) && text.charCodeAt(position) <= 0x20) position++
-      if (!endsField(position)) throw new ColumnError(`Field ${fields.length} of the line continues after its closing quote.`)
+      if (!endsField(position))
+        throw new ColumnError(`Field ${fields.length} of the line continues after its closing quote.`)
     } else {
       while (!endsField(position)) position++
       fields.push(text.slice(start, position))

@@ -1,5 +1,5 @@
 import { SqlError, suggestName } from '../errors.ts'
-import { containsType, type Field, formatType, quoteName, type SqlType } from '../types/sql-type.ts'
+import { containsType, type Field, formatType, quoteName, type SqlType, structType } from '../types/sql-type.ts'
 import type { FormatName, RecordPart } from './record-part.ts'
 
 /** The properties of a `Format` that the WITH clause can set. */
@@ -58,7 +58,9 @@ const KAFKA_KINDS: readonly SqlType['kind'][] = ['INTEGER', 'BIGINT', 'DOUBLE', 
 const CONTAINER_KINDS: readonly SqlType['kind'][] = ['ARRAY', 'MAP', 'STRUCT']
 
 /** Throws a `SqlError` if the format cannot hold the columns. */
-export function checkRecordPart({ part, format: { name }, columns }: RecordPart): void {
+export function checkRecordPart(recordPart: RecordPart): void {
+  const { part, columns } = recordPart
+  const { name } = recordPart.format
   const otherFormat = `Choose another ${part.toUpperCase()}_FORMAT, such as JSON or AVRO.`
   const reject = (problem: string, hint = otherFormat): never => {
     throw new SqlError('format-unsupported-schema', problem, { hint })
@@ -82,13 +84,44 @@ export function checkRecordPart({ part, format: { name }, columns }: RecordPart)
     rejectColumn(({ kind }) => !KAFKA_KINDS.includes(kind), `the format KAFKA holds only ${KAFKA_KINDS.join(', ')}`)
   } else if (name === 'DELIMITED') {
     rejectColumn(({ kind }) => CONTAINER_KINDS.includes(kind), 'the format DELIMITED holds no arrays, maps or structs')
-  } else if (name !== 'PROTOBUF' && name !== 'PROTOBUF_NOSR') {
+  } else {
     rejectColumn(
       (type) => containsType(type, (inner) => inner.kind === 'MAP' && inner.key.kind !== 'STRING'),
       `the keys of a map must be strings in the format ${name}`,
       'Cast the keys to STRING.',
     )
   }
+  const isProtobuf = name === 'PROTOBUF' || name === 'PROTOBUF_NOSR'
+  if (isProtobuf) {
+    rejectColumn(
+      (type) => containsType(type, (inner) => inner.kind === 'ARRAY' && ['ARRAY', 'MAP'].includes(inner.element.kind)),
+      'an array cannot hold arrays or maps in Protobuf',
+      'Wrap the elements in a STRUCT.',
+    )
+  }
+  if (isProtobuf || name === 'AVRO') {
+    const isInvalid = (field: Field) => !/^[A-Za-z_]\w*$/.test(toSchemaFieldName(field.name))
+    containsType(isUnwrapped(recordPart) ? columns[0]!.type : structType(columns), (type) => {
+      const field = type.kind === 'STRUCT' ? type.fields.find(isInvalid) : undefined
+      const hint = 'A name must have only letters, digits and underscores, and must not start with a digit.'
+      return field !== undefined && reject(`${quoteName(field.name)} is not a valid field name in ${name}.`, hint)
+    })
+  }
+}
+
+/** Returns the name that a column or a struct's field has in an Avro or Protobuf schema. */
+export function toSchemaFieldName(name: string): string {
+  return name.replace(/[.-]/g, '_')
+}
+
+/** The namespace of the Avro records that are generated from columns. */
+export const AVRO_NAMESPACE = 'io.confluent.ksql.avro_schemas'
+
+/** Returns the default full name of an Avro key, such as `io.confluent.ksql.avro_schemas.PageViewsKey` for PAGE_VIEWS. */
+export function createAvroKeyName(sourceName: string): string {
+  const words = sourceName.toLowerCase().split(/[^a-z\d]+/)
+  const name = words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join('')
+  return `${AVRO_NAMESPACE}.${name.replace(/^\d/, '_$&')}Key`
 }
 
 function listNames(columns: readonly Field[]): string {

@@ -41,13 +41,14 @@ export const jsonSchemaConverter: ConverterPlugin = {
 
 const options = { replacesNull: true, hasNamedEntries: true, oneOf: ONE_OF }
 
-class JsonSchemaMapping implements SchemaMapping {
+/** Maps Connect's schemas and values to JSON Schemas and JSON. */
+export class JsonSchemaMapping implements SchemaMapping {
   readonly schemaType = 'JSON'
   readonly #writer: JsonWriter
   readonly #reader = new JsonValueReader(options)
   readonly #hasOptionalProperties: boolean
 
-  constructor(config: ConfigOf<typeof settings>) {
+  constructor(config: Pick<ConfigOf<typeof settings>, 'decimal.format' | 'use.optional.for.nonrequired'>) {
     this.#writer = new JsonWriter({ ...options, writesNumericDecimals: /numeric/i.test(config['decimal.format']) })
     this.#hasOptionalProperties = config['use.optional.for.nonrequired']
   }
@@ -78,6 +79,7 @@ class JsonSchemaMapping implements SchemaMapping {
     const read = this.#reader.readerOf(schema)
     const exactness = exactnessFor(schema)
     return {
+      schema,
       recordName: schema?.name,
       read: (bytes: Buffer) => ({ schema, value: read(parseJson(utf8Text(bytes), exactness)) }),
     }

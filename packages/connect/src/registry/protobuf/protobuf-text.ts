@@ -28,11 +28,23 @@ const logicalTypes: Readonly<Record<LogicalType, { readonly type: string; readon
   timestamp: { type: 'google.protobuf.Timestamp', file: 'google/protobuf/timestamp.proto' },
 }
 
+const wrappers: Partial<Record<SchemaType, string>> = {
+  int32: 'Int32Value',
+  int64: 'Int64Value',
+  float64: 'DoubleValue',
+  boolean: 'BoolValue',
+  string: 'StringValue',
+  bytes: 'BytesValue',
+}
+
 /** Matches a valid Protobuf identifier. */
 const validName = /^[A-Za-z_]\w*$/
 
-/** Generates the .proto file that Confluent's converter registers for a struct schema. */
-export function protobufText(schema: ConnectSchema | null, keepsNull: boolean, rename = keepName): string {
+/**
+ * Generates the .proto file that Confluent's converter registers for a struct schema. `keepsNull` declares optional
+ * fields as `optional`, or with Google's wrapper types if it is `'wrappers'`.
+ */
+export function protobufText(schema: ConnectSchema | null, keepsNull: boolean | 'wrappers', rename = keepName): string {
   if (schema?.type !== 'struct') {
     throw new DataError(`only structs can be written in Protobuf, and not ${schema?.type ?? 'values without a schema'}`)
   }
@@ -44,7 +56,7 @@ export function messageNameOf(schema: ConnectSchema | null): string {
 }
 
 class ProtobufText {
-  readonly #keepsNull: boolean
+  readonly #keepsNull: boolean | 'wrappers'
   readonly #rename: Rename
   readonly #imports = new Set<string>()
   /** The qualified names of the messages defined so far, such as `Order.Person`. */
@@ -53,7 +65,7 @@ class ProtobufText {
   readonly #open = new Map<readonly Field[], string>()
   #defaultCount = 1
 
-  constructor(keepsNull: boolean, rename: Rename) {
+  constructor(keepsNull: boolean | 'wrappers', rename: Rename) {
     this.#rename = rename
     this.#keepsNull = keepsNull
   }
@@ -87,8 +99,13 @@ class ProtobufText {
       const nested = fields.map(({ definition }) => definition).join('')
       return `${nested}oneof ${valid(schema.name.slice(UNION.length))} {\n${fields.map(({ line }) => line).join('')}}\n`
     }
+    const wrapper = this.#keepsNull === 'wrappers' && schema.optional && !schema.name && wrappers[schema.type]
+    if (wrapper) {
+      this.#imports.add('google/protobuf/wrappers.proto')
+      return `google.protobuf.${wrapper} ${valid(this.#rename(name))} = ${number};\n`
+    }
     const isRepeated = schema.type === 'array' || schema.type === 'map'
-    const label = isRepeated ? 'repeated ' : this.#keepsNull && schema.optional ? 'optional ' : ''
+    const label = isRepeated ? 'repeated ' : this.#keepsNull === true && schema.optional ? 'optional ' : ''
     const { definition, line } = this.#field({ name, schema }, number, scope, label)
     return definition + line
   }

@@ -180,7 +180,8 @@ export class JsonScanner {
     }
     const integerDigits = (point < 0 ? position : point) - first
     const scale = point < 0 ? 0 : position - point - 1
-    if (integerDigits === 0 || (point >= 0 && scale === 0) || (integerDigits > 1 && bytes[first] === ZERO)) throw UNUSUAL
+    if (integerDigits === 0 || (point >= 0 && scale === 0) || (integerDigits > 1 && bytes[first] === ZERO))
+      throw UNUSUAL
     if ((byte | 0x20) === 0x65) return this.#coerce(shape.type)
     const { kind } = shape
     if (isNegative) digits = 0 - digits

@@ -1,0 +1,54 @@
+import {
+  AvroInput,
+  avroReader,
+  avroText,
+  avroWriter,
+  bytesOfDecimal,
+  connectSchemaOf,
+  decimalOfBytes,
+} from '@ottla/connect/mappings/avro'
+import { type ConnectValue, type Decimal, logicalTypeOf } from '@ottla/connect/mappings/values'
+import { AvroOutput, loadAvroType } from '@ottla/serdes/formats'
+import { AVRO_NAMESPACE, createAvroKeyName } from '../formats.ts'
+import { inferConnectColumns, toConnectSchema, typeOfPart } from './connect-types.ts'
+import { createRowReader, createRowWriter } from './connect-values.ts'
+import type { SchemaLanguage } from './schema-language.ts'
+
+const output = new AvroOutput()
+
+export const avroLanguage: SchemaLanguage = {
+  schemaType: 'AVRO',
+
+  print(part, topic) {
+    const defaultName = part.part === 'key' ? createAvroKeyName(topic) : `${AVRO_NAMESPACE}.KsqlDataSourceSchema`
+    const schema = toConnectSchema(typeOfPart(part), { typeName: part.format.schemaFullName ?? defaultName })
+    return avroText({ ...schema, optional: false }, { hasMetadata: true, keepsEnums: false })
+  },
+
+  async load(text, registry) {
+    const type = await loadAvroType(text, registry)
+    const schema = connectSchemaOf(type, undefined, true)
+    // Confluent's serializers store a value whose whole schema is `bytes` without Avro's length prefix.
+    const isRaw = type.kind === 'bytes'
+    const decimalSchema = schema !== null && logicalTypeOf(schema) === 'decimal' ? schema : undefined
+    return {
+      path: new Uint8Array(0),
+      inferColumns: (part, format) => inferConnectColumns(schema, part, format),
+      createReader(part) {
+        const toRow = createRowReader(part, schema)
+        if (isRaw) return (payload) => toRow(decimalSchema ? decimalOfBytes(payload, decimalSchema) : payload)
+        const read = avroReader(type, schema)
+        return (payload) => toRow(read(new AvroInput(payload)))
+      },
+      async createWriter(part) {
+        const fromRow = createRowWriter(part, schema)
+        const write = avroWriter(type, schema)
+        const encode = (value: ConnectValue): Uint8Array => {
+          if (!isRaw) return output.collect((target) => write(value, target))
+          return decimalSchema ? bytesOfDecimal(value as Decimal, decimalSchema) : (value as Uint8Array)
+        }
+        return (row) => encode(fromRow(row))
+      },
+    }
+  },
+}

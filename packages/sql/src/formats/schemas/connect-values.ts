@@ -1,0 +1,204 @@
+/** Converts rows to and from the values of Connect's converters. Fields are matched once for each schema. */
+import {
+  Decimal as ConnectDecimal,
+  type Field as ConnectField,
+  type ConnectSchema,
+  type ConnectValue,
+  dateOf,
+  getOwn,
+  logicalTypeOf,
+  millisecondsOf,
+  setOwn,
+} from '@ottla/connect/mappings/values'
+import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
+import type { Decimal } from '../../types/decimal.ts'
+import { type Field, formatType, type SqlType } from '../../types/sql-type.ts'
+import type { MapValue, Row, Value } from '../../types/value.ts'
+import { ColumnError, mismatchError } from '../column-error.ts'
+import { isUnwrapped, toSchemaFieldName } from '../formats.ts'
+import type { RecordPart } from '../record-part.ts'
+import { checkTime, DAY_MS, fitDecimal } from '../scalar-text.ts'
+import { findWrappedSchema, toScalarType, typeOfPart } from './connect-types.ts'
+
+type Read = (value: ConnectValue) => Value
+type Write = (value: Value) => ConnectValue
+type Struct = Readonly<Record<string, ConnectValue>>
+
+const INTEGER_KINDS: readonly SqlType['kind'][] = ['INTEGER', 'DATE', 'TIME', 'BIGINT', 'TIMESTAMP']
+
+/** Creates the conversion from a value of this schema to a row. A column without a field is null. */
+export function createRowReader(
+  part: RecordPart,
+  schema: ConnectSchema | null,
+): (value: ConnectValue) => Value[] | null {
+  const read = createReader(typeOfPart(part), schema)
+  if (!isUnwrapped(part)) return read as (value: ConnectValue) => Value[] | null
+  return (value) => {
+    try {
+      return value === null ? null : [read(value)]
+    } catch (error) {
+      throw ColumnError.within(error, { field: part.columns[0]!.name })
+    }
+  }
+}
+
+/** Creates the conversion from a row to a value of this schema. A field without a column gets its default, or null. */
+export function createRowWriter(part: RecordPart, schema: ConnectSchema | null): (row: Row) => ConnectValue {
+  const write = createWriter(typeOfPart(part), schema)
+  return isUnwrapped(part) ? (row) => write(row[0] as Value) : write
+}
+
+function findField(schema: ConnectSchema, { name }: Field): ConnectField | undefined {
+  const { fields = [] } = schema
+  const valid = toSchemaFieldName(name)
+  return (
+    fields.find((field) => field.name === name) ??
+    fields.find((field) => field.name.toUpperCase() === name) ??
+    fields.find((field) => field.name === valid || field.name.toUpperCase() === valid)
+  )
+}
+
+function createReader(type: SqlType, schema: ConnectSchema | null | undefined): Read {
+  const read = schema ? (createContainerReader(type, schema) ?? createScalarReader(type, schema)) : undefined
+  return (value) => {
+    if (value === null || value === undefined) return null
+    if (read === undefined) throw mismatchError(`a value of the schema's type ${describeSchema(schema)}`, type)
+    return read(value)
+  }
+}
+
+function createContainerReader(type: SqlType, schema: ConnectSchema): Read | undefined {
+  if (type.kind === 'ARRAY' && schema.type === 'array') {
+    const read = createReader(type.element, schema.valueSchema)
+    return (value) => (value as readonly ConnectValue[]).map(read)
+  }
+  if (type.kind === 'MAP' && schema.type === 'map') {
+    const readKey = createReader(type.key, schema.keySchema)
+    const read = createReader(type.value, schema.valueSchema)
+    return (value) => {
+      const map = new Map<Value, Value>()
+      for (const [key, item] of value instanceof Map ? value : Object.entries(value as Struct)) {
+        map.set(readKey(key), read(item))
+      }
+      return map
+    }
+  }
+  if (schema.type !== 'struct') return undefined
+  if (type.kind !== 'STRUCT') {
+    const wrapped = findWrappedSchema(schema)
+    const read = wrapped && createReader(type, wrapped)
+    return read && ((value) => read((value as Struct).value))
+  }
+  const fields = type.fields.map((column) => {
+    const field = findField(schema, column)
+    return field && { name: field.name, read: createReader(column.type, field.schema) }
+  })
+  return (value) =>
+    fields.map((field, index) => {
+      try {
+        return field === undefined ? null : field.read(getOwn(value as Struct, field.name))
+      } catch (error) {
+        throw ColumnError.within(error, { field: type.fields[index]!.name })
+      }
+    })
+}
+
+/** As in ksqlDB, integers widen, times and integers convert to each other, and a STRING takes numbers and booleans. */
+function createScalarReader(type: SqlType, schema: ConnectSchema): Read | undefined {
+  const logical = logicalTypeOf(schema)
+  if (logical === 'decimal') {
+    return type.kind === 'DECIMAL' ? (value) => fitDecimal(value as ConnectDecimal, type) : undefined
+  }
+  if (schema.type.startsWith('int')) {
+    let read = (value: ConnectValue) => value as number | bigint
+    if (logical === 'date') read = (value) => Number(millisecondsOf(value as Date)) / DAY_MS
+    else if (logical !== undefined) read = (value) => checkTime(millisecondsOf(value as Date), { kind: 'TIMESTAMP' })
+    if (type.kind === 'STRING') return (value) => String(read(value))
+    if (type.kind === 'TIME' || type.kind === 'TIMESTAMP') return (value) => checkTime(read(value), type)
+    return type.kind === 'BIGINT' || (INTEGER_KINDS.includes(type.kind) && schema.type !== 'int64') ? read : undefined
+  }
+  if (schema.type.startsWith('float')) {
+    if (type.kind !== 'STRING') return type.kind === 'DOUBLE' ? Number : undefined
+    const format = schema.type === 'float32' ? formatFloat : formatDouble
+    return (value) => format(Number(value))
+  }
+  if (schema.type === 'bytes') return type.kind === 'BYTES' ? (value) => Buffer.from(value as Uint8Array) : undefined
+  if (schema.type === 'boolean' && type.kind === 'BOOLEAN') return Boolean
+  return type.kind === 'STRING' && (schema.type === 'string' || schema.type === 'boolean') ? String : undefined
+}
+
+function createWriter(type: SqlType, schema: ConnectSchema | null | undefined): Write {
+  const write = schema ? (createContainerWriter(type, schema) ?? createScalarWriter(type, schema)) : undefined
+  return (value) => {
+    if (value === null) {
+      if (schema && !schema.optional && schema.default === undefined)
+        throw new ColumnError('the schema requires a value.')
+      return null
+    }
+    if (write !== undefined) return write(value)
+    throw new ColumnError(`${formatType(type)} cannot be written as the schema's type ${describeSchema(schema)}.`)
+  }
+}
+
+function createContainerWriter(type: SqlType, schema: ConnectSchema): Write | undefined {
+  if (type.kind === 'ARRAY' && schema.type === 'array') {
+    const write = createWriter(type.element, schema.valueSchema)
+    return (value) => (value as Row).map(write)
+  }
+  if (type.kind === 'MAP' && schema.type === 'map') {
+    const writeKey = createWriter(type.key, schema.keySchema)
+    const write = createWriter(type.value, schema.valueSchema)
+    return (value) => {
+      const map = new Map<ConnectValue, ConnectValue>()
+      for (const [key, item] of value as MapValue) map.set(writeKey(key), write(item))
+      return map
+    }
+  }
+  if (schema.type !== 'struct') return undefined
+  if (type.kind !== 'STRUCT') {
+    const wrapped = findWrappedSchema(schema)
+    const write = wrapped && createWriter(type, wrapped)
+    return write && ((value) => ({ value: write(value) }))
+  }
+  const fields = type.fields.map((column) => {
+    const field = findField(schema, column)
+    return field && { name: field.name, write: createWriter(column.type, field.schema) }
+  })
+  const omitted = (schema.fields ?? []).filter(({ name }) => !fields.some((field) => field?.name === name))
+  const required = omitted.find((field) => !field.schema.optional && field.schema.default === undefined)
+  return (value) => {
+    if (required !== undefined)
+      throw new ColumnError(`The schema requires the field ${required.name}, which has no column.`)
+    const struct = {}
+    let index = 0
+    try {
+      for (; index < fields.length; index++) {
+        const field = fields[index]
+        const item = (value as Row)[index] as Value
+        if (field !== undefined) setOwn(struct, field.name, field.write(item))
+        else if (item !== null) throw new ColumnError('the schema has no field with this name.')
+      }
+    } catch (error) {
+      throw ColumnError.within(error, { field: type.fields[index]!.name })
+    }
+    return struct
+  }
+}
+
+function createScalarWriter(type: SqlType, schema: ConnectSchema): Write | undefined {
+  if (schema.type === 'array' || schema.type === 'map' || schema.type === 'struct') return undefined
+  const target = toScalarType(schema)
+  if (target.kind === 'DECIMAL' && type.kind === 'DECIMAL') {
+    return (value) => new ConnectDecimal(fitDecimal(value as Decimal, target).unscaled, target.scale)
+  }
+  if (target.kind !== type.kind && !(INTEGER_KINDS.includes(target.kind) && INTEGER_KINDS.includes(type.kind))) {
+    return undefined
+  }
+  if (target.kind === 'DATE') return (value) => dateOf(Number(value) * DAY_MS)
+  if (target.kind === 'TIME' || target.kind === 'TIMESTAMP') return (value) => dateOf(value as number)
+  return (value) => value as ConnectValue
+}
+
+function describeSchema(schema: ConnectSchema | null | undefined): string {
+  return schema ? (logicalTypeOf(schema) ?? schema.type) : 'any'
+}

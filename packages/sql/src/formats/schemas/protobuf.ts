@@ -1,0 +1,84 @@
+import { connectSchemaOfMessage, protobufText, readMessage, writeMessage } from '@ottla/connect/mappings/protobuf'
+import { protobufTypes } from '@ottla/serdes/formats'
+import { ProtobufSchema } from '@ottla/serdes/schemas'
+import { SqlError } from '../../errors.ts'
+import type { Row, Value } from '../../types/value.ts'
+import type { RecordPart } from '../record-part.ts'
+import { asBuffer } from '../scalar-text.ts'
+import { inferConnectColumns, toConnectSchema, typeOfPart } from './connect-types.ts'
+import { createRowReader, createRowWriter } from './connect-values.ts'
+import type { SchemaLanguage } from './schema-language.ts'
+
+type Message = Parameters<typeof readMessage>[0]
+
+export const protobufLanguage: SchemaLanguage = {
+  schemaType: 'PROTOBUF',
+
+  print: (part) => parseGenerated(part).text,
+
+  async load(text, registry, selector) {
+    const types = await protobufTypes()
+    const file = await types.compileProtobuf(text, registry)
+    const message =
+      typeof selector === 'object' ? types.messageAt(file, selector) : findMessage(file.messages, selector)
+    return {
+      path: types.encoderOf(message, message).path,
+      inferColumns: (part, format) => inferConnectColumns(describeMessage(message), part, format),
+      createReader: (part) => createMessageReader(message, part),
+      createWriter: async (part) => createMessageWriter(message, part),
+    }
+  },
+}
+
+/** A Protobuf message that is generated from columns, with its conversions. */
+export interface ProtobufCodec {
+  /** The .proto file. */
+  readonly schema: string
+  serialize(row: Row): Uint8Array
+  deserialize(bytes: Uint8Array): Value[] | null
+}
+
+/** Creates the codec of the format PROTOBUF_NOSR, whose records have no prefix. */
+export function createProtobufCodec(part: RecordPart): ProtobufCodec {
+  const schema = parseGenerated(part)
+  const message = findMessage(schema.descriptor().messages, undefined)
+  const read = createMessageReader(message, part)
+  return {
+    schema: schema.text,
+    serialize: createMessageWriter(message, part),
+    deserialize: (bytes) => read(asBuffer(bytes)),
+  }
+}
+
+function parseGenerated(part: RecordPart): ProtobufSchema {
+  const { schemaFullName: name, nullableRepresentation } = part.format
+  const schema = { ...toConnectSchema(typeOfPart(part), {}), ...(name !== undefined && { name }) }
+  const keepsNull = nullableRepresentation === 'WRAPPER' ? 'wrappers' : nullableRepresentation === 'OPTIONAL'
+  return ProtobufSchema.parse(protobufText(schema, keepsNull), [])
+}
+
+function findMessage(messages: readonly Message[], fullName: string | undefined): Message {
+  const message = messages.find(({ typeName }) => fullName === undefined || typeName === fullName)
+  if (message !== undefined) return message
+  throw new SqlError('schema-not-found', `The Protobuf schema has no message ${fullName ?? 'at all'}.`, {
+    hint: messages.length > 0 ? `Its messages are ${messages.map(({ typeName }) => typeName).join(', ')}.` : undefined,
+  })
+}
+
+function describeMessage(message: Message) {
+  return connectSchemaOfMessage(message, undefined, { hasFullNames: true, keepsNull: false })
+}
+
+function createMessageReader(message: Message, part: RecordPart): (payload: Buffer) => Value[] | null {
+  const schema = describeMessage(message)
+  const read = readMessage(message, schema)
+  const toRow = createRowReader(part, schema)
+  return (payload) => toRow(read(payload))
+}
+
+function createMessageWriter(message: Message, part: RecordPart): (row: Row) => Uint8Array {
+  const schema = describeMessage(message)
+  const write = writeMessage(message, schema)
+  const fromRow = createRowWriter(part, schema)
+  return (row) => write(fromRow(row))
+}
