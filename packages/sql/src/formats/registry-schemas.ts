@@ -3,8 +3,8 @@ import type { RegisteredSchema, RegistryClient, RegistryClientError, SchemaText 
 import { SqlError } from '../errors.ts'
 import { type Field, formatField, isSameType } from '../types/sql-type.ts'
 import { FORMATS, isUnwrapped } from './formats.ts'
-import type { Format, RecordPart } from './record-part.ts'
-import { type LoadedSchema, loadSchemaLanguage } from './schemas/schema-language.ts'
+import type { Format, FormatName, RecordPart } from './record-part.ts'
+import type { LoadedSchema, SchemaLanguage } from './schemas/schema-language.ts'
 
 /** The columns that a registered schema describes, and the format with which to read them. */
 export interface InferredColumns {
@@ -122,6 +122,13 @@ export async function loadSchema(
       hint: `Use the format ${schemaType === 'JSON' ? 'JSON_SR' : schemaType}.`,
     },
   )
+}
+
+/** Imports the code of a schema language, which takes too long to load for statements that do not need it. */
+async function loadSchemaLanguage(format: FormatName): Promise<SchemaLanguage> {
+  if (format === 'AVRO') return (await import('./schemas/avro.ts')).avroLanguage
+  if (format === 'JSON_SR') return (await import('./schemas/json-schema.ts')).jsonSchemaLanguage
+  return (await import('./schemas/protobuf.ts')).protobufLanguage
 }
 
 async function generateSchema(registry: RegistryClient, topic: string, part: RecordPart): Promise<SchemaText> {

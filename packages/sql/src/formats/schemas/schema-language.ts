@@ -2,7 +2,7 @@ import type { RegistryClient, SchemaText } from '@ottla/serdes'
 import type { MessagePath } from '@ottla/serdes/formats'
 import type { Field } from '../../types/sql-type.ts'
 import type { Row, Value } from '../../types/value.ts'
-import type { Format, FormatName, RecordPart } from '../record-part.ts'
+import type { Format, RecordPart } from '../record-part.ts'
 
 /** Avro, JSON Schema or Protobuf: the operations that the formats with a Schema Registry need. */
 export interface SchemaLanguage {
@@ -20,11 +20,4 @@ export interface LoadedSchema {
   inferColumns(part: 'key' | 'value', format: Format): Field[]
   createReader(part: RecordPart): (payload: Buffer) => Value[] | null
   createWriter(part: RecordPart): Promise<(row: Row) => Uint8Array>
-}
-
-/** Imports the code of a schema language, which takes too long to load for statements that do not need it. */
-export async function loadSchemaLanguage(format: FormatName): Promise<SchemaLanguage> {
-  if (format === 'AVRO') return (await import('./avro.ts')).avroLanguage
-  if (format === 'JSON_SR') return (await import('./json-schema.ts')).jsonSchemaLanguage
-  return (await import('./protobuf.ts')).protobufLanguage
 }
