@@ -1782,6 +1782,22 @@ importers:
         specifier: 'catalog:'
         version: 3.3.4
 
+  packages/tiered-storage:
+    dependencies:
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ottla/storage':
+        specifier: workspace:*
+        version: link:../storage
+    devDependencies:
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
   tools/bench:
     dependencies:
       '@ottla/broker':

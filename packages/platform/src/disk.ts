@@ -28,6 +28,11 @@ export interface Disk {
   rename(from: string, to: string): Promise<void>
   /** Removes a file, or a directory recursively. Succeeds if the path does not exist. */
   remove(path: string): Promise<void>
+  /**
+   * Removes a directory if it is empty, in one atomic step, and returns whether it did. A disk without this method keeps
+   * its empty directories.
+   */
+  removeEmptyDirectory?(path: string): Promise<boolean>
   /** Returns the status of a path, or `undefined` if the path does not exist. */
   stat(path: string): Promise<FileStatus | undefined>
   /** Makes creations, renames and removals in the directory durable. */

@@ -94,6 +94,16 @@ export class NodeDisk implements Disk {
     })
   }
 
+  removeEmptyDirectory(path: string): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      fs.rmdir(path, (error) => {
+        if (error === null) resolve(true)
+        else if (['ENOTEMPTY', 'EEXIST', 'ENOENT', 'ENOTDIR', 'EBUSY'].includes(codeOf(error) ?? '')) resolve(false)
+        else reject(diskError('remove', path, error))
+      })
+    })
+  }
+
   stat(path: string): Promise<FileStatus | undefined> {
     return new Promise((resolve, reject) => {
       fs.stat(path, (error, status) => {
