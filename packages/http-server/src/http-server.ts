@@ -5,6 +5,7 @@ import { networkError } from '@ottla/platform/node'
 import fastify, { type FastifyInstance } from 'fastify'
 import { createErrorHandler, discardBody, type ErrorFormat } from './error-response.ts'
 import { HttpError } from './http-error.ts'
+import type { Http2Connections } from './http2.ts'
 import { routeWebSockets, WebSocketAwareMessage } from './websockets.ts'
 
 export interface HttpServerOptions {
@@ -36,6 +37,11 @@ export interface HttpServerOptions {
   readonly connectionsMax?: number
   /** Routes WebSocket upgrade requests like other requests. Handlers detect them with `wantsWebSocket`. */
   readonly routesWebSockets?: boolean
+  /**
+   * Also serves HTTP/2 on the same port: by ALPN with TLS, and otherwise to clients that start with it. For such a
+   * request, `request.raw` and `reply.raw` are the compatibility objects of `node:http2`.
+   */
+  readonly servesHttp2?: boolean
 }
 
 export interface TlsRules extends Pick<TlsClientOptions, 'versionMin' | 'versionMax' | 'ciphers'> {
@@ -64,26 +70,32 @@ export class HttpServer {
   /** The listening addresses, with the bound ports. */
   readonly listeners: readonly Endpoint[]
   readonly #servers: readonly FastifyInstance[]
+  readonly #http2: readonly Http2Connections[]
   readonly #options: HttpServerOptions
 
   /** Starts the server. If any address cannot be bound, closes the others and rejects with a `NetworkError`. */
   static async start(options: HttpServerOptions): Promise<HttpServer> {
     const servers: FastifyInstance[] = []
+    const http2: Http2Connections[] = []
+    const { clock, requestWithinMs = REQUEST_WITHIN_MS } = options
+    const Http2 = options.servesHttp2 === true ? (await import('./http2.ts')).Http2Connections : undefined
     try {
       const listeners: Endpoint[] = []
       for (const endpoint of options.listeners) {
         const server = createServer(options)
         servers.push(server)
+        if (Http2 !== undefined) http2.push(new Http2(server, { clock, requestWithinMs }))
         listeners.push({ host: endpoint.host, port: await listen(server, endpoint) })
       }
-      return new HttpServer(options, servers, listeners)
+      return new HttpServer(options, { servers, http2 }, listeners)
     } catch (error) {
       await Promise.all(servers.map((server) => server.close()))
       throw error
     }
   }
 
-  private constructor(options: HttpServerOptions, servers: readonly FastifyInstance[], listeners: readonly Endpoint[]) {
+  private constructor(options: HttpServerOptions, { servers, http2 }: { servers: readonly FastifyInstance[]; http2: readonly Http2Connections[] }, listeners: readonly Endpoint[]) {
+    this.#http2 = http2
     this.#options = options
     this.#servers = servers
     this.listeners = listeners
@@ -94,7 +106,9 @@ export class HttpServer {
     const { clock, stopWithinMs = STOP_WITHIN_MS } = this.#options
     const timer = clock.setTimer(stopWithinMs, () => {
       for (const { server } of this.#servers) server.closeAllConnections()
+      for (const connections of this.#http2) connections.destroy()
     })
+    for (const connections of this.#http2) connections.close()
     await Promise.all(this.#servers.map((server) => server.close()))
     timer.cancel()
   }
@@ -104,8 +118,9 @@ function createServer(options: HttpServerOptions): FastifyInstance {
   const { routes, clock, tls, bodyBytesMax = BODY_BYTES_MAX, answerAtOnce } = options
   const sendError = createErrorHandler(options)
   const messages = options.routesWebSockets === true ? { IncomingMessage: WebSocketAwareMessage } : {}
+  const protocols = options.servesHttp2 === true ? { ALPNProtocols: ['h2', 'http/1.1'] } : {}
   const server = fastify({
-    ...(tls === undefined ? { http: messages } : { https: { ...httpsOptions(tls, options.tlsRules), ...messages } }),
+    ...(tls === undefined ? { http: messages } : { https: { ...httpsOptions(tls, options.tlsRules), ...protocols, ...messages } }),
     bodyLimit: bodyBytesMax,
     // Fastify's default limit of 100 characters is shorter than the longest topic name.
     routerOptions: { maxParamLength: PARAMETER_LENGTH_MAX },

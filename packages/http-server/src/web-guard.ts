@@ -7,6 +7,8 @@ export interface WebGuardOptions {
   readonly serverName: string
   /** The name of the flag or setting from which `origins` comes. Error messages refer the user to it. */
   readonly originsSetting: string
+  /** The name of the flag or setting from which `hosts` comes. The default is `--allow-host`. */
+  readonly hostsSetting?: string
   /** Origins of the web pages that may call, such as `https://app.example`, or `*` for all. */
   readonly origins: readonly string[]
   /** Host names of the server, besides `localhost` and IP addresses. */
@@ -58,12 +60,12 @@ export class WebGuard {
 
   /** Throws an `HttpError` with status 403 if the request is not allowed, and sets the CORS headers for an allowed origin. */
   admit({ headers }: IncomingMessage, response: ServerResponse): void {
-    const { serverName, originsSetting, takesAnyHost, rejectsLinks } = this.#options
+    const { serverName, originsSetting, hostsSetting = '--allow-host', takesAnyHost, rejectsLinks } = this.#options
     const { host = 'localhost', origin } = headers
     if (origin === undefined && takesAnyHost && !rejectsLinks) return
     const isKnown = isKnownHost(host, this.#hosts)
     if (!isKnown && !takesAnyHost) {
-      throw new HttpError(403, `${serverName} does not serve the host name ${hostNameOf(host)}; --allow-host adds one`)
+      throw new HttpError(403, `${serverName} does not serve the host name ${hostNameOf(host)}; ${hostsSetting} adds one`)
     }
     if (origin === undefined) {
       const site = headers['sec-fetch-site']
