@@ -1,5 +1,6 @@
 import type { InstanceView } from '../runtime/instance-view.ts'
 import { openStore, type StoreQueryOptions } from './local-store.ts'
+import { type DistributedQuery, queryInstances } from './query-routes.ts'
 import type { QueryableStoreType } from './queryable-store-types.ts'
 import { runQuery, type StateQueryRequest, type StateQueryResult } from './state-query.ts'
 import {
@@ -8,6 +9,7 @@ import {
   metadataForAllClients,
   metadataForKey,
   metadataForStore,
+  partitionsOf,
   type StreamsMetadata,
 } from './streams-metadata.ts'
 
@@ -37,6 +39,34 @@ export abstract class Queryable {
   /** Runs a query on the local partitions of a store. Each partition has its own result or failure. */
   query<R>(request: StateQueryRequest<R>): StateQueryResult<R> {
     return runQuery(this[instanceView](), request)
+  }
+
+  /**
+   * Runs a query on the instances that host the partitions of a store, and yields their results. It fails with a
+   * retriable `QueryError` while a partition has no instance.
+   *
+   * @example
+   * ```ts
+   * import { type HostInfo, type KafkaStreams, QueryableStoreTypes } from '@ottla/streams'
+   *
+   * declare const app: KafkaStreams
+   * declare function askInstance(host: HostInfo, partitions: readonly number[]): AsyncIterable<number>
+   * const type = QueryableStoreTypes.keyValueStore<string, number>()
+   * const countKeys = (partition: number) => app.store('counts', type, { partition }).approximateNumEntries()
+   * const sizes = app.queryInstances({
+   *   store: 'counts',
+   *   read: ({ host, partitions }) => (host === undefined ? partitions.map(countKeys) : askInstance(host, partitions)),
+   * })
+   * for await (const size of sizes) console.log(size)
+   * ```
+   */
+  queryInstances<T>(query: DistributedQuery<T>): AsyncGenerator<T> {
+    return queryInstances(this[instanceView](), query)
+  }
+
+  /** Returns the partitions of a store on all instances. */
+  partitionsOfStore(store: string): number[] {
+    return partitionsOf(this[instanceView](), store)
   }
 
   /** Returns the partition of a key and the instances that host it. */

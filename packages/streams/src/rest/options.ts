@@ -30,6 +30,13 @@ export interface QueryServerOptions {
         readonly headers: IncomingHttpHeaders
       }) => MaybePromise<boolean>)
     | undefined
+  /** The origins of the web pages that may call the server, such as `https://app.example`, or `*` for all. */
+  readonly allowedOrigins?: readonly string[] | undefined
+  /**
+   * The server's host names, besides `localhost`, IP addresses and the name in `applicationServer`. A server that
+   * listens on the loopback interface rejects other names, because a web page could point its own name at this machine.
+   */
+  readonly allowedHosts?: readonly string[] | undefined
   /** Receives unexpected errors. By default they are written to the console. */
   readonly logger?: Pick<Logger, 'error'> | undefined
 }

@@ -1,3 +1,4 @@
+import { get as httpGet } from 'node:http'
 import { bigint64, int32, topic } from '@ottla/client'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { StreamsBuilder, TimeWindows } from '../index.ts'
@@ -68,4 +69,15 @@ test('streams the changes of a key and reports why the stream ends', async () =>
   expect(await text).toBe(
     'retry: 1000\n\ndata: {"key":2,"value":null}\n\nevent: end\ndata: {"reason":"the server is closing"}\n\n',
   )
+})
+
+test('rejects web pages and host names that the application has not allowed', async () => {
+  const statusOf = (headers: Record<string, string>) =>
+    new Promise((resolve) => {
+      const options = { ...server.listener, path: '/stores', headers: { authorization: 'secret', ...headers } }
+      httpGet(options, (response) => resolve(response.resume().statusCode))
+    })
+  expect(await statusOf({})).toBe(200)
+  expect(await statusOf({ origin: 'https://other.example' })).toBe(403)
+  expect(await statusOf({ host: 'other.example' })).toBe(403)
 })

@@ -1,8 +1,8 @@
 import { pipeline } from 'node:stream'
 import { inspect } from 'node:util'
-import { type FastifyInstance, HttpError, HttpServer } from '@ottla/http-server'
+import { type FastifyInstance, HttpError, HttpServer, WebGuard } from '@ottla/http-server'
 import { type Call, HttpResponse, mountApi, openEventStream, type Route } from '@ottla/http-server/api'
-import type { Endpoint, Logger } from '@ottla/platform'
+import { type Endpoint, isLoopback, type Logger } from '@ottla/platform'
 import { NodeClock, printLine } from '@ottla/platform/node'
 import type { KafkaStreams } from '../app/kafka-streams.ts'
 import { StreamsError } from '../errors.ts'
@@ -62,7 +62,19 @@ export class QueryServer {
     const monitored = options.monitoring ? requireMonitored(app) : undefined
     const server = new QueryServer(view, options)
     const { clock, logger } = server.#parts
-    const routes = (http: FastifyInstance) => server.#addRoutes(http, monitored)
+    const guard = new WebGuard({
+      serverName: 'the query server',
+      originsSetting: 'allowedOrigins',
+      hostsSetting: 'allowedHosts',
+      origins: options.allowedOrigins ?? [],
+      hosts: [listener.host, view.host?.host ?? listener.host, ...(options.allowedHosts ?? [])],
+      takesAnyHost: options.allowedHosts === undefined && !isLoopback(listener.host),
+      preflights: 'with-origin',
+    })
+    const routes = (http: FastifyInstance) => {
+      guard.protect(http)
+      server.#addRoutes(http, monitored)
+    }
     server.#http = await HttpServer.start({
       listeners: [listener],
       routes,

@@ -1,5 +1,7 @@
 import { HttpError } from '@ottla/http-server'
-import { hostsOf, metadataForKey, partitionsOf } from '../query/streams-metadata.ts'
+import { QueryError } from '../query/query-error.ts'
+import { routeQuery } from '../query/query-routes.ts'
+import { metadataForKey, partitionsOf } from '../query/streams-metadata.ts'
 import type { HostInfo, InstanceView } from '../runtime/instance-view.ts'
 import { readLocally } from './local-reader.ts'
 import { EMPTY_PAGE, mergePages, type Page } from './page.ts'
@@ -39,20 +41,15 @@ export class Router {
    * active task or, if stale reads are allowed, one with a standby.
    */
   plan(request: StoreRequest, partitions: readonly number[], failed: readonly string[] = []): Map<string, number[]> {
-    const { name } = request.store
-    const roles = new Map(this.view.localStores(name).map(({ partition, role }) => [partition, role]))
-    const plan = new Map<string, number[]>()
-    for (const partition of partitions) {
-      const role = roles.get(partition)
-      const { activeHost, standbyHosts } = hostsOf(this.view, name, partition)
-      const origins = [role === 'active' || role === 'global' ? LOCAL : this.#originOf(activeHost)]
-      if (request.isStale) origins.push(role && LOCAL, ...standbyHosts.map((host) => this.#originOf(host)))
-      const origin = origins.find((one) => one !== undefined && !failed.includes(one))
-      if (origin === undefined)
-        throw new HttpError(503, `no instance serves partition ${partition} of the store ${name} now`)
-      plan.set(origin, [...(plan.get(origin) ?? []), partition])
+    const wanted = { store: request.store.name, partitions, staleStores: request.isStale }
+    const hosts = [undefined, ...this.view.hosts().map(({ host }) => host)]
+    const failedHosts = hosts.filter((host) => failed.includes(this.#originOf(host)))
+    try {
+      const routes = routeQuery(this.view, wanted, failedHosts)
+      return new Map(routes.map((route) => [this.#originOf(route.host), [...route.partitions]]))
+    } catch (cause) {
+      throw cause instanceof QueryError ? new HttpError(503, cause.message, { cause }) : cause
     }
-    return plan
   }
 
   /** Forwards a request to another instance, limited to the given partitions. */
@@ -91,10 +88,9 @@ export class Router {
     return (await Promise.all(reads)).reduce((a, b) => mergePages(a, b, request), EMPTY_PAGE)
   }
 
-  #originOf(info: HostInfo | undefined): string | undefined {
-    if (info === undefined) return undefined
+  #originOf(info: HostInfo | undefined): string {
+    if (info === undefined) return LOCAL
     const { host, port } = info
-    if (host === this.view.host?.host && port === this.view.host.port) return LOCAL
     return `${this.#scheme}://${isBareIpv6(host) ? `[${host}]` : host}:${port}`
   }
 }
