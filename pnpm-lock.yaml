@@ -1268,6 +1268,25 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
 
+  packages/http-logins:
+    dependencies:
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@ottla/http-server':
+        specifier: workspace:*
+        version: link:../http-server
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+    devDependencies:
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
   packages/http-server:
     dependencies:
       '@ottla/platform':
@@ -1498,6 +1517,9 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
+      '@ottla/http-logins':
+        specifier: workspace:*
+        version: link:../http-logins
       '@ottla/http-server':
         specifier: workspace:*
         version: link:../http-server
@@ -1664,6 +1686,12 @@ importers:
       '@ottla/connect':
         specifier: workspace:*
         version: link:../connect
+      '@ottla/http-logins':
+        specifier: workspace:*
+        version: link:../http-logins
+      '@ottla/http-server':
+        specifier: workspace:*
+        version: link:../http-server
       '@ottla/java-compat':
         specifier: workspace:*
         version: link:../java-compat
@@ -1679,6 +1707,9 @@ importers:
       '@ottla/streams':
         specifier: workspace:*
         version: link:../streams
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.4
     devDependencies:
       '@ottla/broker':
         specifier: workspace:*
@@ -1686,6 +1717,9 @@ importers:
       '@ottla/schema-registry':
         specifier: workspace:*
         version: link:../schema-registry
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2

@@ -1,5 +1,4 @@
 import { ClientError, type ClientPlatform, type SettingsByOwner } from '@ottla/client'
-import type { RestLimits } from '../limits.ts'
 import type { CallersOptions } from './callers.ts'
 import { passwordMechanisms } from './credentials.ts'
 
@@ -11,26 +10,45 @@ export interface KafkaAccess {
   readonly platform: ClientPlatform
 }
 
+export interface CallerLimits {
+  /** The largest request body, and so the largest record that a caller can write. */
+  readonly bodyBytes: number
+}
+
+/** The server that the callers use. */
+interface ServerNames {
+  /** The server's name in error messages, such as "the proxy". */
+  readonly serverName: string
+  /** The flag or setting from which `sharesLogin` comes. */
+  readonly sharedLoginSetting: string
+  readonly clientId: string
+}
+
 /** The Kafka clients' retry timeout. It is short because an HTTP caller is waiting for the response. */
 const RETRY_MS = 10_000
 
 /**
- * Returns the settings of each caller's Kafka client. Throws if callers would get the proxy's own permissions without
+ * Returns the settings of each caller's Kafka client. Throws if callers would get the server's own permissions without
  * the operator opting in.
  */
-export function callerSettingsOf(access: KafkaAccess, limits: RestLimits): Omit<CallersOptions, 'limits' | 'logger'> {
+export function callerSettingsOf(
+  access: KafkaAccess,
+  limits: CallerLimits,
+  { serverName, sharedLoginSetting, clientId }: ServerNames,
+): Omit<CallersOptions, 'limits' | 'logger'> {
   const { client, platform, sharesLogin = false } = access
   const protocol = String(client['security.protocol'] ?? 'PLAINTEXT').toUpperCase()
   const hasCertificate = (client['ssl.keystore.location'] ?? client['ssl.keystore.key']) !== undefined
   if (protocol === 'SSL' && hasCertificate && !sharesLogin) {
-    const problem = "all callers would get the permissions of the proxy's certificate"
-    throw new ClientError('invalid-config', `${problem}; use a listener with SASL, or ottla rest --shared-login`)
+    const problem = `all callers would get the permissions of ${serverName}'s certificate`
+    throw new ClientError('invalid-config', `${problem}; use a listener with SASL, or ${sharedLoginSetting}`)
   }
   const named = passwordMechanisms.filter((one) => one === String(client['sasl.mechanism']).toUpperCase())
   const offered = passwordMechanisms.filter((one) => access.saslMechanisms?.includes(one))
   return {
+    serverName,
     connection: {
-      'client.id': 'ottla-rest',
+      'client.id': clientId,
       'enable.metrics.push': false,
       ...client,
       retryTimeoutMs: RETRY_MS,

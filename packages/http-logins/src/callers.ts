@@ -1,5 +1,6 @@
 import {
   Client,
+  ClientError,
   type ClientOptions,
   type ClientPlatform,
   type ConsumerOptions,
@@ -9,10 +10,9 @@ import {
 import { HttpError } from '@ottla/http-server'
 import { LoginCache } from '@ottla/http-server/api'
 import type { Logger, Timer } from '@ottla/platform'
-import { isKafkaError, refusal } from '../errors.ts'
-import type { RestLimits } from '../limits.ts'
+import { type ErrorName, KafkaError } from '@ottla/protocol'
 import { Caller } from './caller.ts'
-import { loginsOf, type PasswordMechanism } from './credentials.ts'
+import { loginError, loginsOf, type PasswordMechanism } from './credentials.ts'
 
 export interface CallersOptions {
   readonly connection: ClientOptions & { readonly platform: ClientPlatform }
@@ -22,7 +22,14 @@ export interface CallersOptions {
   /** Requests without credentials act as the login in `connection`. */
   readonly sharesLogin: boolean
   readonly mechanisms: readonly PasswordMechanism[]
-  readonly limits: RestLimits
+  /** The server's name in error messages, such as "the proxy". */
+  readonly serverName: string
+  readonly limits: {
+    /** The maximum number of logins that have a Kafka client at the same time. */
+    readonly callers: number
+    /** How long a verified login is cached before it is checked with a broker again. */
+    readonly loginValidMs: number
+  }
   readonly logger: Logger
 }
 
@@ -30,7 +37,7 @@ const IDLE_MS = 300_000
 const LOGINS_AT_ONCE = 100
 
 /**
- * The Kafka clients of the HTTP callers. The proxy has no users of its own: a login is valid if a broker accepts it.
+ * The Kafka clients of the HTTP callers. The server has no users of its own: a login is valid if a broker accepts it.
  */
 export class Callers {
   readonly #options: CallersOptions
@@ -48,7 +55,8 @@ export class Callers {
       keptMax: options.limits.callers,
       limit: {
         checksMax: LOGINS_AT_ONCE,
-        error: () => new HttpError(429, `the proxy has reached its limit of ${LOGINS_AT_ONCE} logins at once`),
+        error: () =>
+          new HttpError(429, `${options.serverName} has reached its limit of ${LOGINS_AT_ONCE} logins at once`),
       },
     })
     this.#sweep = this.#sweepLater()
@@ -79,7 +87,7 @@ export class Callers {
   of(authorization: string | undefined): Caller | Promise<Caller> {
     if (!this.hasLogins || authorization === undefined) {
       if (this.#shared !== undefined) return this.#shared
-      throw refusal('authentication', 'log in as a Kafka user, with Basic or Bearer in the Authorization header')
+      throw loginError('log in as a Kafka user, with Basic or Bearer in the Authorization header')
     }
     return this.#logins.verify(authorization, (key) => this.#verify(key, authorization))
   }
@@ -100,8 +108,9 @@ export class Callers {
     let caller = this.#known.get(key)
     if (caller === undefined) {
       if (!this.#makeRoom()) {
+        const { serverName, limits } = this.#options
         this.#discard(client)
-        throw new HttpError(429, `the proxy has reached its limit of ${this.#options.limits.callers} logins in use`)
+        throw new HttpError(429, `${serverName} has reached its limit of ${limits.callers} logins in use`)
       }
       caller = new Caller(client, this.#options.producer, authorization)
       this.#known.set(key, caller)
@@ -121,7 +130,7 @@ export class Callers {
         else if (!isKafkaError(error, 'UNSUPPORTED_SASL_MECHANISM')) throw error
       }
     }
-    throw refusal('authentication', reason)
+    throw loginError(reason)
   }
 
   #makeRoom(): boolean {
@@ -152,4 +161,9 @@ export class Callers {
   #discard(client: Client): void {
     client.close().catch((error: unknown) => this.#options.logger.warn({ error }, 'could not close a Kafka client'))
   }
+}
+
+function isKafkaError(error: unknown, name: ErrorName): boolean {
+  if (error instanceof ClientError) return isKafkaError(error.cause, name)
+  return error instanceof KafkaError && error.errorName === name
 }

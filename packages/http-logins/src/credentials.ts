@@ -1,10 +1,15 @@
 import type { SaslOptions } from '@ottla/client'
+import { HttpError } from '@ottla/http-server'
 import { parseAuthorization } from '@ottla/http-server/api'
-import { refusal } from '../errors.ts'
 
 export const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 
 export type PasswordMechanism = (typeof passwordMechanisms)[number]
+
+/** Status 401, with the error code of Confluent's servers. */
+export function loginError(message: string): HttpError {
+  return new HttpError(401, message, { errorCode: 40101 })
+}
 
 /** Returns the SASL logins to try for an `Authorization` header, in order. */
 export function loginsOf(authorization: string, mechanisms: readonly PasswordMechanism[]): SaslOptions[] {
@@ -14,7 +19,7 @@ export function loginsOf(authorization: string, mechanisms: readonly PasswordMec
   const { username = '', password = '' } = credentials ?? {}
   // SASL separates its fields with NUL.
   if (![username, password].every((field) => /^[^\0]+$/.test(field))) {
-    throw refusal('authentication', 'the Authorization header is neither Basic with a name and a password, nor Bearer')
+    throw loginError('the Authorization header is neither Basic with a name and a password, nor Bearer')
   }
   return mechanisms.map((mechanism) => ({ mechanism, username, password }) as SaslOptions)
 }

@@ -94,7 +94,11 @@ export class HttpServer {
     }
   }
 
-  private constructor(options: HttpServerOptions, { servers, http2 }: { servers: readonly FastifyInstance[]; http2: readonly Http2Connections[] }, listeners: readonly Endpoint[]) {
+  private constructor(
+    options: HttpServerOptions,
+    { servers, http2 }: { servers: readonly FastifyInstance[]; http2: readonly Http2Connections[] },
+    listeners: readonly Endpoint[],
+  ) {
     this.#http2 = http2
     this.#options = options
     this.#servers = servers
@@ -120,7 +124,9 @@ function createServer(options: HttpServerOptions): FastifyInstance {
   const messages = options.routesWebSockets === true ? { IncomingMessage: WebSocketAwareMessage } : {}
   const protocols = options.servesHttp2 === true ? { ALPNProtocols: ['h2', 'http/1.1'] } : {}
   const server = fastify({
-    ...(tls === undefined ? { http: messages } : { https: { ...httpsOptions(tls, options.tlsRules), ...protocols, ...messages } }),
+    ...(tls === undefined
+      ? { http: messages }
+      : { https: { ...httpsOptions(tls, options.tlsRules), ...protocols, ...messages } }),
     bodyLimit: bodyBytesMax,
     // Fastify's default limit of 100 characters is shorter than the longest topic name.
     routerOptions: { maxParamLength: PARAMETER_LENGTH_MAX },

@@ -11,7 +11,13 @@ import { HttpServer, type HttpServerOptions } from './http-server.ts'
 import { WebGuard } from './web-guard.ts'
 
 async function start(options: Partial<HttpServerOptions> = {}): Promise<{ server: HttpServer; address: string }> {
-  const guard = new WebGuard({ serverName: 'it', originsSetting: 'origins', origins: [], hosts: [], takesAnyHost: false })
+  const guard = new WebGuard({
+    serverName: 'it',
+    originsSetting: 'origins',
+    origins: [],
+    hosts: [],
+    takesAnyHost: false,
+  })
   const server = await HttpServer.start({
     listeners: [{ host: '127.0.0.1', port: 0 }],
     clock: new NodeClock(),
@@ -27,7 +33,8 @@ async function start(options: Partial<HttpServerOptions> = {}): Promise<{ server
             method: 'GET',
             path: '/socket',
             isStreaming: true,
-            handle: ({ reply }) => acceptWebSocket(reply.raw, { messageBytesMax: 10 }, (socket) => socket.send('hello')),
+            handle: ({ reply }) =>
+              acceptWebSocket(reply.raw, { messageBytesMax: 10 }, (socket) => socket.send('hello')),
           },
         ],
       })

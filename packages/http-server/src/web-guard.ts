@@ -65,7 +65,10 @@ export class WebGuard {
     if (origin === undefined && takesAnyHost && !rejectsLinks) return
     const isKnown = isKnownHost(host, this.#hosts)
     if (!isKnown && !takesAnyHost) {
-      throw new HttpError(403, `${serverName} does not serve the host name ${hostNameOf(host)}; ${hostsSetting} adds one`)
+      throw new HttpError(
+        403,
+        `${serverName} does not serve the host name ${hostNameOf(host)}; ${hostsSetting} adds one`,
+      )
     }
     if (origin === undefined) {
       const site = headers['sec-fetch-site']

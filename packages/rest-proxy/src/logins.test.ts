@@ -3,8 +3,8 @@ import { type NewAcl, succeeded } from '@ottla/client'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
 import { RegistryClient } from '@ottla/serdes'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { EventReader } from '../testing/event-reader.ts'
-import { ofFormat, startKafka, type TestKafka, TestProxy } from '../testing/test-proxy.ts'
+import { EventReader } from './testing/event-reader.ts'
+import { ofFormat, startKafka, type TestKafka, TestProxy } from './testing/test-proxy.ts'
 
 const client = { 'security.protocol': 'SASL_PLAINTEXT' } as const
 const PATIENCE = { timeout: 60_000, interval: 20 }

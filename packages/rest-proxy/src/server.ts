@@ -1,11 +1,10 @@
 import { setMaxListeners } from 'node:events'
 import type { ClientPlatform, SettingsByOwner } from '@ottla/client'
+import { Callers, callerSettingsOf } from '@ottla/http-logins'
 import { HttpServer, WebGuard } from '@ottla/http-server'
 import type { Endpoint, Logger, TlsIdentity } from '@ottla/platform'
 import { isLoopback } from '@ottla/platform'
 import type { RegistryClient } from '@ottla/serdes'
-import { callerSettingsOf } from './access/caller-settings.ts'
-import { Callers } from './access/callers.ts'
 import { apis } from './apis.ts'
 import { defaultLimits, type RestLimits } from './limits.ts'
 import { Quota } from './quota.ts'
@@ -107,7 +106,11 @@ export class RestServer {
 function servicesOf(options: RestServerOptions, stopping: AbortSignal): Services {
   const { clock, logger } = options.platform
   const limits = { ...defaultLimits, ...options.limits }
-  const settings = callerSettingsOf(options, limits)
+  const settings = callerSettingsOf(options, limits, {
+    serverName: 'the proxy',
+    sharedLoginSetting: 'ottla rest --shared-login',
+    clientId: 'ottla-rest',
+  })
   const callers = new Callers({ ...settings, limits, logger })
   return {
     callers,

@@ -1,5 +1,5 @@
+import type { Callers } from '@ottla/http-logins'
 import type { Clock, Logger } from '@ottla/platform'
-import type { Callers } from './access/callers.ts'
 import type { RestLimits } from './limits.ts'
 import type { Quota } from './quota.ts'
 import type { Schemas } from './records/schemas.ts'

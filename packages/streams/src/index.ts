@@ -6,6 +6,7 @@ export type { RestoreEvent, StreamsListeners, StreamsState, ThreadFailureRespons
 export type { StreamsMetric } from './app/monitoring/metrics.ts'
 export type { ApplicationReport, InputReport, NodeReport, TaskReport, ThreadReport } from './app/monitoring/report.ts'
 export type { StoreLag } from './app/monitoring/store-lags.ts'
+export { settingTable as streamsSettings } from './app/setting-table.ts'
 export type { StreamsOptions } from './app/settings.ts'
 export { TopicScan, type TopicScanOptions } from './app/topic-scan.ts'
 export type { TableJoined } from './dsl/foreign-key-joins.ts'

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import type { Caller } from '@ottla/http-logins'
 import { HttpError } from '@ottla/http-server'
 import type { Clock } from '@ottla/platform'
 import { type RegisteredSchema, type RegistryClient, RegistryClientError } from '@ottla/serdes'
@@ -10,7 +11,6 @@ import {
   MessageTypeError,
   recordNames,
 } from '@ottla/serdes/schemas'
-import type { Caller } from '../access/caller.ts'
 import { refusal } from '../errors.ts'
 import { existingTopic, requirePermission } from '../topics.ts'
 

@@ -1,6 +1,6 @@
 import { PartialSendError, type ProducedRecord, type RecordToSend, type TopicMetadata } from '@ottla/client'
+import type { Caller } from '@ottla/http-logins'
 import { HttpError } from '@ottla/http-server'
-import type { Caller } from '../access/caller.ts'
 import { isKafkaError } from '../errors.ts'
 import { partitionIn, topicNotFound } from '../topics.ts'
 

@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Client } from '@ottla/client'
+import type { Caller } from '@ottla/http-logins'
 import type { HttpResponse, Operation } from '@ottla/http-server/api'
 import type { z } from 'zod'
-import type { Caller } from '../access/caller.ts'
 import type { Services } from '../services.ts'
 
 /** One request, after its caller has logged in. */

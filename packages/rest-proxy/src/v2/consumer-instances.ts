@@ -1,7 +1,7 @@
 import type { ConsumerOptions } from '@ottla/client'
+import type { Caller } from '@ottla/http-logins'
 import type { HttpError } from '@ottla/http-server'
 import { type Clock, Lane, type Logger, type Timer } from '@ottla/platform'
-import type { Caller } from '../access/caller.ts'
 import { refusal } from '../errors.ts'
 import type { RestLimits } from '../limits.ts'
 import { Quota } from '../quota.ts'
