@@ -84,7 +84,8 @@ export class HttpServer {
       for (const endpoint of options.listeners) {
         const server = createServer(options)
         servers.push(server)
-        if (Http2 !== undefined) http2.push(new Http2(server, { clock, requestWithinMs }))
+        if (Http2 !== undefined)
+          http2.push(new Http2(server, { clock, requestWithinMs, isTls: options.tls !== undefined }))
         listeners.push({ host: endpoint.host, port: await listen(server, endpoint) })
       }
       return new HttpServer(options, { servers, http2 }, listeners)

@@ -1,7 +1,7 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { constants, createServer, type Http2ServerRequest, type ServerHttp2Session } from 'node:http2'
 import type { Socket } from 'node:net'
-import { type TLSSocket, Server as TlsServer } from 'node:tls'
+import type { TLSSocket } from 'node:tls'
 import type { Clock } from '@ottla/platform'
 import type { FastifyInstance } from 'fastify'
 
@@ -17,6 +17,7 @@ const REQUESTS_PER_CONNECTION_MAX = 256
 
 interface Http2Options {
   readonly clock: Clock
+  readonly isTls: boolean
   /** The time limit for receiving a complete request, or 0 for none. */
   readonly requestWithinMs: number
 }
@@ -55,7 +56,7 @@ export class Http2Connections {
   }
 
   #intercept(server: Server): void {
-    const event = server instanceof TlsServer ? 'secureConnection' : 'connection'
+    const event = this.#options.isTls ? 'secureConnection' : 'connection'
     const listeners = server.listeners(event)
     const serve = (socket: Socket, isHttp2: boolean) => {
       if (isHttp2) {
@@ -96,15 +97,19 @@ export class Http2Connections {
 
   #track(session: ServerHttp2Session): void {
     let requestCount = 0
+    const closeWhenIdle = () => this.#options.clock.setTimer(IDLE_MS, () => session.destroy())
+    let timer = closeWhenIdle()
     this.#sessions.add(session)
-    session.on('close', () => this.#sessions.delete(session))
+    session.on('close', () => {
+      timer.cancel()
+      this.#sessions.delete(session)
+    })
     session.on('stream', (stream) => {
       requestCount++
-      stream.once('close', () => requestCount--)
-    })
-    session.setTimeout(IDLE_MS)
-    session.on('timeout', () => {
-      if (requestCount === 0) session.destroy()
+      timer.cancel()
+      stream.once('close', () => {
+        if (--requestCount === 0 && !session.destroyed) timer = closeWhenIdle()
+      })
     })
   }
 
