@@ -1701,6 +1701,9 @@ importers:
       '@ottla/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@ottla/schema-registry':
+        specifier: workspace:*
+        version: link:../schema-registry
       '@ottla/serdes':
         specifier: workspace:*
         version: link:../serdes
@@ -1714,9 +1717,6 @@ importers:
       '@ottla/broker':
         specifier: workspace:*
         version: link:../broker
-      '@ottla/schema-registry':
-        specifier: workspace:*
-        version: link:../schema-registry
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2

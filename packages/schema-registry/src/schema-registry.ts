@@ -29,6 +29,9 @@ export interface MembershipOptions {
   readonly isEligible: boolean
 }
 
+/** The part of a registry that the routes for subjects, schemas and settings use. */
+export type SchemaStore = Pick<SchemaRegistry, 'state' | 'remoteSchemas' | 'change'>
+
 /** One registry node: its schemas, its encryption keys and its membership in the group of nodes. */
 export class SchemaRegistry {
   readonly state = new RegistryState()

@@ -4,7 +4,7 @@ import type { SchemaVersion } from '../registry/records.ts'
 import { RegistryError } from '../registry/registry-error.ts'
 import { deleteContext } from '../registry/schemas.ts'
 import { checkContext, contextOf, inContextOf } from '../registry/subject.ts'
-import type { SchemaRegistry } from '../schema-registry.ts'
+import type { SchemaStore } from '../schema-registry.ts'
 import { type Call, isSet, page, type Routes } from './call.ts'
 import { formatAsRequested, requestedTags } from './format.ts'
 import { mayRead } from './guarded.ts'
@@ -13,7 +13,7 @@ import type { Responses } from './responses.ts'
 /** The default page size, as in Confluent's registry. */
 const SCHEMAS_MAX = 1000
 
-export function schemaRoutes(registry: SchemaRegistry, answers: Responses): Routes {
+export function schemaRoutes(registry: SchemaStore, answers: Responses): Routes {
   const { state } = registry
   const versionsOf = (call: Call): readonly [SchemaVersion, ...SchemaVersion[]] => {
     const { id = '' } = call.params

@@ -3,10 +3,10 @@ import { changeMode } from '../registry/mode.ts'
 import { RegistryError } from '../registry/registry-error.ts'
 import { deleteSettings, effectiveSettings, type SettingsKind } from '../registry/settings.ts'
 import { checkSubject } from '../registry/subject.ts'
-import type { SchemaRegistry } from '../schema-registry.ts'
+import type { SchemaStore } from '../schema-registry.ts'
 import { type Call, isSet, type Route, type Routes } from './call.ts'
 
-export function settingsRoutes(registry: SchemaRegistry): Routes {
+export function settingsRoutes(registry: SchemaStore): Routes {
   const { state } = registry
   const get =
     (kind: SettingsKind): Route =>

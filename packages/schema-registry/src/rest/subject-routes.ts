@@ -10,13 +10,13 @@ import {
   register,
 } from '../registry/schemas.ts'
 import { tagVersion } from '../registry/tag-version.ts'
-import type { SchemaRegistry } from '../schema-registry.ts'
+import type { SchemaStore } from '../schema-registry.ts'
 import { type Call, isSet, listOf, page, type Routes } from './call.ts'
 import { formatAsRequested, requestedTags } from './format.ts'
 import { mayRead } from './guarded.ts'
 import type { Responses } from './responses.ts'
 
-export function subjectRoutes(registry: SchemaRegistry, answers: Responses): Routes {
+export function subjectRoutes(registry: SchemaStore, answers: Responses): Routes {
   const { state } = registry
   const versionOf = ({ params: { subject = '', version = '' }, query }: Call) =>
     findVersion(state, subject, { version, deleted: isSet(query, 'deleted') })

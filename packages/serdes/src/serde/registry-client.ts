@@ -30,6 +30,8 @@ export interface RegistryClientOptions {
   /** How long a "not found" response is cached. The default is `failureTtlMs`. */
   readonly missingTtlMs?: number
   readonly clock?: Clock
+  /** Sends the requests in place of the built-in HTTP client, for example to a registry in the same process. */
+  readonly transport?: Pick<HttpForwarder, 'forward' | 'close'>
 }
 
 /** A reference to a registered schema. `name` is how the referring schema names it: a type, an import or a URI. */
@@ -127,7 +129,7 @@ export class RegistryClient {
   readonly #options: RegistryClientOptions
   readonly #nodes: readonly URL[]
   readonly #login: string | undefined
-  readonly #http: HttpForwarder
+  readonly #http: Pick<HttpForwarder, 'forward' | 'close'>
   readonly #random = new NodeRandom()
   readonly #schemas: Lookups<string, StoredSchema>
   /** The index of the node that responded last. */
@@ -146,11 +148,13 @@ export class RegistryClient {
           ? undefined
           : `${percentDecode(urlUser)}:${percentDecode(urlPassword)}`
     this.#login = login === undefined ? undefined : `Basic ${Buffer.from(login).toString('base64')}`
-    this.#http = new HttpForwarder({
-      timeoutMs,
-      ...(authorities !== undefined && { authorities }),
-      ...(tls !== undefined && { tls }),
-    })
+    this.#http =
+      options.transport ??
+      new HttpForwarder({
+        timeoutMs,
+        ...(authorities !== undefined && { authorities }),
+        ...(tls !== undefined && { tls }),
+      })
     this.clock = options.clock ?? new NodeClock()
     const { failureTtlMs = 1000, missingTtlMs = failureTtlMs } = options
     this.failureTtlMs = (error) => {
