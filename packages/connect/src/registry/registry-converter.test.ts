@@ -2,6 +2,7 @@ import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect } from '@ottla/client'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
 import { avro, jsonSchema, RegistryClient } from '@ottla/serdes'
+import { AvroParser } from '@ottla/serdes/formats'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { converters } from '../converters/index.ts'
 import type { ConverterPlugin } from '../plugin.ts'
@@ -14,6 +15,7 @@ import { type ConnectSchema, schemas } from '../values/schema.ts'
 import { float64, TypedNumber } from '../values/typed-number.ts'
 import type { ConnectValue } from '../values/value.ts'
 import { avroConverter } from './avro/avro-converter.ts'
+import { connectSchemaOf } from './avro/avro-schema.ts'
 import { jsonSchemaConverter } from './json-schema/json-schema-converter.ts'
 import { protobufConverter } from './protobuf/protobuf-converter.ts'
 
@@ -323,6 +325,74 @@ it('reads a field of type null, and rejects an int16 that is out of range', asyn
   await expect(tooLarge()).rejects.toThrow('40000 is out of range')
 })
 
+describe("other producers' schemas", () => {
+  let count = 0
+  /** Registers a schema and reads a payload that was written with it. */
+  async function read(plugin: ConverterPlugin, schema: unknown, payload: Uint8Array | string, settings = {}) {
+    const topic = `foreign-${++count}`
+    const schemaType = plugin === avroConverter ? 'AVRO' : plugin === protobufConverter ? 'PROTOBUF' : 'JSON'
+    const text = typeof schema === 'string' ? schema : JSON.stringify(schema)
+    const head = Buffer.alloc(schemaType === 'PROTOBUF' ? 6 : 5)
+    head.writeInt32BE((await registry.register(`${topic}-value`, { schemaType, schema: text })).id, 1)
+    const converter = converterWith(settings, plugin)
+    const data = await converter.toConnectData(topic, Buffer.concat([head, Buffer.from(payload)]))
+    const copy = await converter.fromConnectData(`${topic}-copy`, data.schema, data.value)
+    return { ...data, copy: (await converter.toConnectData(topic, copy)).value }
+  }
+  const record = (...fields: object[]) => ({ type: 'record', name: 'R', fields })
+  const decimal = { type: 'bytes', logicalType: 'decimal', precision: 15, scale: 4 }
+
+  it.each<[string, object, ConnectValue]>([
+    ['a decimal in Base64', { type: ['null', { ...decimal, 'connect.default': 'AA==' }] }, Decimal.parse('0.0000')],
+    [
+      'a decimal',
+      { type: [{ ...decimal, 'connect.default': 'AAAB' }, 'null'], default: '\x01' },
+      Decimal.parse('0.0001'),
+    ],
+    ['NaN', { type: 'double', default: 'NaN' }, Number.NaN],
+    ['the wrong type', { type: 'boolean', default: 'false' }, undefined],
+  ])('have an Avro default of %s', (_name, field, expected) => {
+    const type = new AvroParser().parse(JSON.stringify(record({ name: 'a', ...field })))
+    expect(connectSchemaOf(type, 1, true)!.fields![0]!.schema.default).toEqual(expected)
+  })
+
+  it('keep the value of an enum or a fixed in an Avro union', async () => {
+    const [kind, hash] = [
+      { type: 'enum', name: 'Kind', symbols: ['A', 'B'] },
+      { type: 'fixed', name: 'Hash', size: 1 },
+    ]
+    const schema = record({ name: 'a', type: ['null', 'int', kind] }, { name: 'b', type: ['bytes', hash] })
+    expect((await read(avroConverter, schema, Uint8Array.of(4, 2, 2, 7))).copy).toEqual({
+      a: { int: null, string: 'B' },
+      b: { bytes: null, Hash: Buffer.of(7) },
+    })
+  })
+
+  it('keep unset proto2 fields and unknown enum numbers', async () => {
+    const settings = { 'optional.for.nullables': 'true' }
+    const proto2 =
+      'syntax = "proto2"; message M { optional int32 a = 1 [default = 5]; optional E e = 2; enum E { A = 1; } }'
+    expect((await read(protobufConverter, proto2, Uint8Array.of(16, 1), settings)).copy).toEqual({ a: null, e: 'A' })
+    const proto3 = 'syntax = "proto3"; message M { E e = 1; enum E { A = 0; } }'
+    expect((await read(protobufConverter, proto3, Uint8Array.of(8, 77))).copy).toEqual({ e: '77' })
+  })
+
+  const id = { properties: { id: { type: 'integer' } } }
+  it.each<[string, object, object]>([
+    ['$id', { $id: 'https://example.com/a', $ref: 'b', definitions: { b: { $id: 'b', ...id } } }, { id: 1 }],
+    ['allOf', { allOf: [id, { properties: { name: { type: 'string' } } }] }, { id: 1, name: 'a' }],
+    [
+      'a map',
+      { properties: { tags: { type: 'object', additionalProperties: { type: 'string' } } } },
+      { tags: { a: 'b' } },
+    ],
+    ['an enum of numbers', { properties: { level: { type: 'integer', enum: [1, 2] } } }, { level: 2 }],
+    ['a property of any type', { properties: { any: {} } }, { any: [1, 'a'] }],
+  ])('keep the data of a JSON Schema with %s', async (_name, schema, data) => {
+    expect(await read(jsonSchemaConverter, schema, JSON.stringify(data))).toMatchObject({ value: data, copy: data })
+  })
+})
+
 describe('rejects', () => {
   const dataError = { javaClass: 'org.apache.kafka.connect.errors.DataException' }
 
@@ -353,6 +423,7 @@ describe('rejects', () => {
 
   it('unsupported settings', () => {
     expect(() => converterWith({ 'allow.optional.map.keys': 'true' })).toThrow('only false is supported')
+    expect(() => converterWith({ 'bearer.auth.client.id': 'a' })).toThrow('bearer.auth.client.id is not supported')
     expect(() => avroConverter.create({})).toThrow('schema.registry.url has to be set')
   })
 })

@@ -2,17 +2,46 @@ import { isTransientFailure } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { SerdeOptions } from '@ottla/serdes'
 import { SchemaSerde } from '@ottla/serdes/formats'
+import { type ConfigDef, type ConfigOf, parseConfig } from '../config/config-def.ts'
+import { checkOriginalSettings, type Original, rejectUnsupportedSettings } from '../config/original-settings.ts'
 import { ConnectError, DataError, RetriableError } from '../errors.ts'
-import type { Converter } from '../plugin.ts'
+import type { Converter, ConverterPlugin } from '../plugin.ts'
 import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
 import type { ConnectValue } from '../values/value.ts'
 import { ConnectFormat, type SchemaMapping } from './connect-format.ts'
+import { otherRegistrySettings, type registrySettings, serdeOptions } from './registry-settings.ts'
+
+interface RegistryConverterDefinition<Def extends ConfigDef> {
+  readonly className: string
+  readonly settings: Def
+  readonly originalName: string
+  /** The settings of the Java converter that are specific to its format, and that `settings` does not declare. */
+  readonly others: Original['settings']
+  mappingOf(config: ConfigOf<Def>): SchemaMapping
+}
+
+export function registryConverterPlugin<Def extends ConfigDef & typeof registrySettings>(
+  definition: RegistryConverterDefinition<Def>,
+): ConverterPlugin {
+  const { className, settings, originalName, others, mappingOf } = definition
+  const original = { name: originalName, settings: { ...others, ...otherRegistrySettings } }
+  return {
+    className,
+    config: settings,
+    original,
+    create: (properties, isKey = false) => {
+      rejectUnsupportedSettings(checkOriginalSettings(original, settings, properties))
+      const config = parseConfig(settings, properties)
+      return new RegistryConverter(mappingOf(config), serdeOptions(properties, isKey), isKey)
+    },
+  }
+}
 
 /**
  * A converter that stores its schemas in a Schema Registry. It returns a promise only for the first record of each
  * schema.
  */
-export class RegistryConverter implements Converter {
+class RegistryConverter implements Converter {
   readonly #serde: SchemaSerde<SchemaAndValue>
   readonly #options: SerdeOptions
   readonly #part: 'key' | 'value'

@@ -20,6 +20,8 @@ async function run(scope: TaskScope, { plugins }: TaskEnvironment): Promise<void
     const plugin = plugins.connectorOf(scope.spec.connector)
     const pipeline = new Pipeline(plugins, scope.spec)
     scope.onClose(() => pipeline.close())
+    if (Object.keys(pipeline.withoutEffect).length > 0)
+      scope.logger.warn({ settings: pipeline.withoutEffect }, 'these settings have no effect in their plug-ins')
     if (plugin.kind === 'source') await runSource(scope, plugin, pipeline)
     else await new SinkRunner(scope, pipeline).run(plugin)
   } catch (error) {

@@ -1,9 +1,10 @@
 import type { ConsumedRecord } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { type Properties, parseConfig } from '../config/config-def.ts'
+import { checkOriginalSettings } from '../config/original-settings.ts'
 import { listOf, withPrefix } from '../config/properties.ts'
 import { ConfigError } from '../errors.ts'
-import type { Converter, HeaderConverter, Predicate, Transformation } from '../plugin.ts'
+import type { Converter, HeaderConverter, Plugin, Predicate, Transformation } from '../plugin.ts'
 import type { ConnectRecord, SinkRecord } from '../record.ts'
 import { conditionSettings } from '../settings/connector-settings.ts'
 import { workerSettings } from '../settings/worker-settings.ts'
@@ -34,6 +35,7 @@ export interface EncodedRecord {
 
 type Step<Instance> = Stage & { readonly instance: Instance }
 type Link = Step<Transformation> & { readonly predicate: Predicate | undefined; readonly negate: boolean }
+type Described = Partial<Pick<Plugin<unknown>, 'className' | 'config' | 'original'>>
 type Later<T> = T | Promise<T>
 
 /**
@@ -43,6 +45,8 @@ type Later<T> = T | Promise<T>
 export class Pipeline {
   /** The stage that ran last. After an error, it is the stage that failed. */
   stage: Stage
+  /** The settings of converters and transforms that have no effect, each with the reason. */
+  readonly withoutEffect: Record<string, string> = {}
   readonly #key: Step<Converter>
   readonly #value: Step<Converter>
   readonly #headers: Step<HeaderConverter>
@@ -59,13 +63,22 @@ export class Pipeline {
       const owner: Properties = connector[setting] === undefined ? inherited : connector
       const plugin = knownPlugin(known, setting, owner[setting])
       const instance = plugin.create(withPrefix(owner, `${setting}.`), name === 'KEY_CONVERTER')
+      this.#noteSettings(plugin, owner, `${setting}.`)
       return { name, className: plugin.className, instance }
     }
     this.#key = step('KEY_CONVERTER', 'key.converter', plugins.converters)
     this.#value = step('VALUE_CONVERTER', 'value.converter', plugins.converters)
     this.#headers = step('HEADER_CONVERTER', 'header.converter', plugins.headerConverters)
     this.#chain = listOf(connector.transforms).map((alias) => linkOf(plugins, connector, alias))
+    for (const prefix of listOf(connector.transforms).map((alias) => `transforms.${alias}.`))
+      this.#noteSettings(knownPlugin(plugins.transformations, prefix, connector[`${prefix}type`]), connector, prefix)
     this.stage = this.#key
+  }
+
+  #noteSettings({ original, config = {} }: Described, properties: Properties, prefix: string): void {
+    if (original === undefined) return
+    const { withoutEffect } = checkOriginalSettings(original, config, withPrefix(properties, prefix))
+    for (const [name, reason] of Object.entries(withoutEffect)) this.withoutEffect[prefix + name] = reason
   }
 
   /** Applies the transform chain. Returns null if a transform drops the record. */

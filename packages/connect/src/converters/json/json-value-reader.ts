@@ -16,7 +16,7 @@ export type ReadValue = (node: JsonNode | undefined) => ConnectValue
  * is read as 0.
  */
 export class JsonValueReader {
-  readonly #replacesNull: boolean
+  readonly #replacesNull: boolean | 'required'
   readonly #oneOf: string | undefined
   readonly #hasNamedEntries: boolean
   readonly #readers = new WeakMap<ConnectSchema, ReadValue>()
@@ -41,8 +41,10 @@ export class JsonValueReader {
   #withNull(schema: ConnectSchema, read: ReadValue): ReadValue {
     const { default: defaultValue = null, optional = false } = schema
     const forNull = defaultValue !== null && this.#replacesNull ? defaultValue : optional ? null : undefined
+    const keepsNull = this.#replacesNull === 'required' && optional
     return (node) => {
       if (node !== null && node !== undefined) return read(node)
+      if (keepsNull && node === null) return null
       if (forNull === undefined) throw new DataError(`null is not a valid ${schema.type}: the schema is not optional`)
       return forNull
     }

@@ -16,7 +16,8 @@ type WriteJson = (value: ConnectValue) => string
 
 export interface JsonWriterOptions {
   readonly writesNumericDecimals: boolean
-  readonly replacesNull: boolean
+  /** Whether null is replaced with the schema's default. With `required`, it is replaced only if null is not allowed. */
+  readonly replacesNull: boolean | 'required'
   /**
    * The schema name of structs that represent a union. Such a struct is written as the value of its one non-null field.
    */
@@ -53,8 +54,9 @@ export class JsonWriter {
 
   #withNull(schema: ConnectSchema, write: WriteJson): WriteJson {
     const { default: defaultValue = null, optional = false } = schema
-    const forNull =
-      defaultValue !== null && this.#options.replacesNull ? write(defaultValue) : optional ? 'null' : undefined
+    const { replacesNull } = this.#options
+    const replaces = replacesNull === 'required' ? !optional : replacesNull
+    const forNull = defaultValue !== null && replaces ? write(defaultValue) : optional ? 'null' : undefined
     return (value) => {
       if (value !== null && value !== undefined) return write(value)
       if (forNull === undefined) throw new DataError(`null is not a valid ${schema.type}: the schema is not optional`)

@@ -1,14 +1,15 @@
 import type { RegistryClient, SchemaText } from '@ottla/serdes'
 import { AvroOutput, type AvroType, loadAvroType } from '@ottla/serdes/formats'
-import { type ConfigDef, parseConfig } from '../../config/config-def.ts'
+import type { ConfigDef } from '../../config/config-def.ts'
+import { originalSetting } from '../../config/original-settings.ts'
 import type { ConverterPlugin } from '../../plugin.ts'
 import { bytesOfDecimal, decimalOf, decimalOfBytes } from '../../values/logical-value.ts'
 import { type ConnectSchema, logicalTypeOf } from '../../values/schema.ts'
 import type { ConnectValue } from '../../values/value.ts'
 import { bytesOf } from '../../values/value-bytes.ts'
 import type { SchemaMapping } from '../connect-format.ts'
-import { RegistryConverter } from '../registry-converter.ts'
-import { registrySettings, scrubSetting, serdeOptions, unsupported } from '../registry-settings.ts'
+import { registryConverterPlugin } from '../registry-converter.ts'
+import { registrySettings, scrubSetting, unsupported } from '../registry-settings.ts'
 import { keepName, renamedFullName, scrubbedForAvro } from '../scrubbed-name.ts'
 import { AvroInput } from './avro-input.ts'
 import { DEFAULT_NAME } from './avro-names.ts'
@@ -37,26 +38,36 @@ const settings = {
 } as const satisfies ConfigDef
 
 /** Converts data to and from Avro, with the schemas stored in a Schema Registry. */
-export const avroConverter: ConverterPlugin = {
+export const avroConverter: ConverterPlugin = registryConverterPlugin({
   className: 'io.confluent.connect.avro.AvroConverter',
-  config: settings,
-  create: (properties, isKey = false) => {
-    const config = parseConfig(settings, properties)
-    const mapping = new AvroMapping({
+  settings,
+  originalName: "Confluent's Avro converter",
+  others: {
+    'discard.type.doc.default': originalSetting.fixed('false'),
+    'flatten.singleton.unions': originalSetting.fixed('false'),
+    'avro.remove.java.properties': originalSetting.fixed('false'),
+    'avro.use.logical.type.converters': originalSetting.noEffect('Connect has its own logical types.'),
+    'specific.avro.*': originalSetting.noEffect('There are no generated classes.'),
+  },
+  mappingOf: (config) =>
+    new AvroMapping({
       hasMetadata: config['connect.meta.data'],
       keepsEnums: config['enhanced.avro.schema.support'],
+      keepsNull: config['ignore.default.for.nullables'],
       rename: config['scrub.invalid.names'] ? scrubbedForAvro : keepName,
-    })
-    return new RegistryConverter(mapping, serdeOptions(config, isKey), isKey)
-  },
+    }),
+})
+
+interface AvroOptions extends Required<AvroTextOptions> {
+  readonly keepsNull: boolean
 }
 
 class AvroMapping implements SchemaMapping {
   readonly schemaType = 'AVRO'
-  readonly #options: Required<AvroTextOptions>
+  readonly #options: AvroOptions
   readonly #output = new AvroOutput()
 
-  constructor(options: Required<AvroTextOptions>) {
+  constructor(options: AvroOptions) {
     this.#options = options
   }
 
@@ -70,7 +81,7 @@ class AvroMapping implements SchemaMapping {
 
   async writer(text: SchemaText, schema: ConnectSchema | null, registry: RegistryClient) {
     const type = await loadAvroType(text, registry)
-    const write = avroWriter(type, schema)
+    const write = avroWriter(type, schema, this.#options.keepsNull)
     return {
       path: new Uint8Array(0),
       write: (value: ConnectValue) =>

@@ -37,6 +37,7 @@ export function avroDefault(value: ConnectValue, schema: ConnectSchema): string 
     default: {
       const number = numberCheck(schema.type)!(value)
       if (number === undefined) throw new DataError(`a default is not a valid ${schema.type}`)
+      if (!Number.isFinite(Number(number))) return `"${number}"`
       if (schema.type === 'float32') return formatFloat(Number(number))
       return schema.type === 'float64' ? formatDouble(Number(number)) : String(number)
     }

@@ -9,6 +9,9 @@ export const ANYTHING = `${NAMESPACE}.Anything`
 /** The name of a struct that represents a union. Only one of its fields is set. */
 export const UNION = `${NAMESPACE}.Union`
 export const ENUM = `${NAMESPACE}.Enum`
+/** Schema parameters with the name and size of a `fixed` that shares a union with other bytes. */
+export const FIXED = `${NAMESPACE}.Fixed`
+export const FIXED_SIZE = 'connect.fixed.size'
 export const RECORD_DOC = `${NAMESPACE}.record.doc`
 export const FIELD_DOC = `${NAMESPACE}.field.doc.`
 /** A schema parameter which marks a default as belonging to the field rather than to its type. */

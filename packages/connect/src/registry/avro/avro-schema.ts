@@ -1,24 +1,25 @@
 import { type AvroType, fullName, type Json, JsonNumber, type Properties, type RecordType } from '@ottla/serdes/formats'
 import { DataError } from '../../errors.ts'
-import { dateOfNumber, decimalOfBytes } from '../../values/logical-value.ts'
 import { sharedFields } from '../../values/recursion.ts'
 import {
   type ConnectSchema,
+  DECIMAL,
   type Field,
-  logicalTypeOf,
   type SchemaOptions,
   type SchemaType,
   schemas,
   structOf,
 } from '../../values/schema.ts'
-import { int64 } from '../../values/typed-number.ts'
 import type { ConnectValue } from '../../values/value.ts'
+import { readConnectDefault, readDefault } from './avro-default-reader.ts'
 import {
   ANYTHING,
   DEFAULT_NAME,
   ENUM,
   FIELD_DEFAULT,
   FIELD_DOC,
+  FIXED,
+  FIXED_SIZE,
   MAP_ENTRY,
   PRECISION,
   PRECISION_DEFAULT,
@@ -69,18 +70,26 @@ function schemaOf(type: AvroType, context: Context, place: Place): ConnectSchema
   if (isAnything(type)) return null
   if (type.kind === 'union') {
     const branch = onlyBranch(type)
-    return branch === undefined ? unionOf(type.branches, context) : schemaOf(branch, context, { optional: true })
+    if (branch === undefined) return unionOf(type.branches, context)
+    // As in Java, an optional field has a default only if its type has `connect.default`.
+    const hasDefault = branch.kind !== 'union' && branch.properties.has('connect.default')
+    return schemaOf(branch, context, { optional: true, fieldDefault: hasDefault ? place.fieldDefault : undefined })
   }
   const base = baseOf(type, context)
   const options = optionsOf(type, base, place, context.hasMetadata)
   const { optional: _optional, ...schema } = { ...base, ...options }
-  const defaultJson = place.fieldDefault ?? type.properties.get('connect.default')
-  const value = defaultJson === undefined ? null : defaultOf(defaultJson, type, schema)
+  const value = defaultOf(place.fieldDefault, type.properties.get('connect.default'), schema) ?? null
   return {
     ...schema,
     ...(value !== null && { default: value }),
     ...((place.optional || type.kind === 'null') && { optional: true }),
   }
+}
+
+/** Prefers the field's default, because Avro defines its encoding. */
+function defaultOf(ofField: Json | undefined, ofType: Json | undefined, schema: ConnectSchema): ConnectValue {
+  const value = ofField === undefined ? undefined : readDefault(ofField, schema)
+  return value ?? (ofType === undefined ? undefined : readConnectDefault(ofType, schema))
 }
 
 function baseOf(type: Exclude<AvroType, { kind: 'union' }>, context: Context): ConnectSchema {
@@ -128,9 +137,10 @@ function intTypeOf(properties: Properties): SchemaType {
   return type === 'int8' || type === 'int16' ? type : 'int32'
 }
 
+/** The scale of a decimal is optional. Avro ignores a logical type with invalid attributes, which leaves plain bytes. */
 function decimalSchema(properties: Properties): ConnectSchema {
   const scale = properties.get('scale') ?? new JsonNumber('0')
-  if (!(scale instanceof JsonNumber)) throw new DataError('the "scale" of a decimal in the Avro schema is not a number')
+  if (!(scale instanceof JsonNumber) || !scale.isWhole) return { type: 'bytes' }
   const precision = properties.get('precision')
   const text = precision instanceof JsonNumber ? precision.text : PRECISION_DEFAULT
   return schemas.decimal(Number(scale.text), text === PRECISION_DEFAULT ? {} : { parameters: { [PRECISION]: text } })
@@ -153,9 +163,16 @@ function recordOf(type: RecordType, context: Context): ConnectSchema {
 
 /** Converts a union to a struct with one optional field per branch. */
 function unionOf(branches: readonly AvroType[], context: Context): ConnectSchema {
+  const hasSeveralBytes = branches.filter(({ kind }) => kind === 'bytes' || kind === 'fixed').length > 1
   const fields = branches
     .filter(({ kind }) => kind !== 'null')
-    .map((branch) => ({ name: branchName(branch, branches), schema: schemaOf(branch, context, { optional: true })! }))
+    .map((branch) => {
+      const name = branchName(branch, branches)
+      const schema = schemaOf(branch, context, { optional: true })!
+      if (branch.kind !== 'fixed' || !hasSeveralBytes) return { name, schema }
+      const parameters = { ...schema.parameters, [FIXED]: fullName(branch), [FIXED_SIZE]: String(branch.size) }
+      return { name, schema: { ...schema, parameters } }
+    })
   const isOptional = fields.length < branches.length
   return structOf(fields, { name: UNION, ...(isOptional && { optional: true }) })
 }
@@ -186,6 +203,7 @@ function optionsOf(
   const given = properties.get('connect.parameters')
   const name = properties.get('connect.name') ?? ('name' in type && type.kind !== 'fixed' ? fullName(type) : undefined)
   const parameters = {
+    ...(name === DECIMAL && { scale: '0' }),
     ...base.parameters,
     ...(hasMetadata && given instanceof Map && textsOf(given)),
     ...textsOf(new Map([...properties].filter(([key]) => key.startsWith('avro')))),
@@ -204,30 +222,4 @@ function textsOf(values: ReadonlyMap<string, Json>): Record<string, string> {
   return Object.fromEntries(
     [...values].map(([key, value]) => [key, value instanceof JsonNumber ? value.text : String(value)]),
   )
-}
-
-function defaultOf(json: Json, type: AvroType, schema: ConnectSchema): ConnectValue {
-  if (json === null) return null
-  const logical = logicalTypeOf(schema)
-  if (json instanceof JsonNumber) {
-    if (schema.type === 'int64' || schema.type.startsWith('int')) {
-      const value = json.isWhole ? int64(BigInt(json.text)) : Math.trunc(Number(json.text))
-      return logical === undefined || logical === 'decimal' ? value : dateOfNumber(logical, value)
-    }
-    return schema.type === 'float32' ? Math.fround(Number(json.text)) : Number(json.text)
-  }
-  if (typeof json === 'string' && schema.type === 'bytes') {
-    const bytes = Buffer.from(json, 'latin1')
-    return logical === 'decimal' ? decimalOfBytes(bytes, schema) : bytes
-  }
-  if (typeof json !== 'object') return json
-  if (Array.isArray(json)) {
-    const items = type.kind === 'array' ? type.items : type
-    return (json as readonly Json[]).map((item) => defaultOf(item, items, schema.valueSchema!))
-  }
-  const entries = [...(json as ReadonlyMap<string, Json>)].map(([name, item]) => {
-    const field = schema.fields?.find((each) => each.name === name)?.schema ?? schema.valueSchema!
-    return [name, defaultOf(item, type, field)] as const
-  })
-  return Object.fromEntries(entries)
 }

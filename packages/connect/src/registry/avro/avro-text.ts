@@ -11,6 +11,8 @@ import {
   ENUM,
   FIELD_DEFAULT,
   FIELD_DOC,
+  FIXED,
+  FIXED_SIZE,
   MAP_ENTRY,
   NAMESPACE,
   PRECISION,
@@ -134,8 +136,20 @@ class AvroWriter {
   }
 
   #union({ fields = [], optional }: ConnectSchema): string {
-    const branches = fields.map(({ schema }: Field) => this.#required(schema))
+    // A union can have only one string and one bytes branch, so its other enums and fixed types must keep their names.
+    const hasSeveralStrings = fields.filter(({ schema }) => schema.type === 'string').length > 1
+    const branches = fields.map(({ schema }: Field) => {
+      if (hasSeveralStrings && schema.parameters?.[ENUM] !== undefined) return this.#enum(schema)
+      return schema.parameters?.[FIXED] === undefined ? this.#required(schema) : this.#fixed(schema)
+    })
     return `[${[...(optional ? ['"null"'] : []), ...branches].join(',')}]`
+  }
+
+  #fixed(schema: ConnectSchema): string {
+    const { [FIXED]: name = '', [FIXED_SIZE]: size } = schema.parameters!
+    const { namespace, short } = splitName(name)
+    const parts = ['"type":"fixed"', `"name":${quoteJsonUtf8(short)}`, `"namespace":${quoteJsonUtf8(namespace)}`]
+    return this.#once(name, this.#object(schema, ...parts, `"size":${Number(size)}`, ...decimalParts(schema)))
   }
 
   #enum(schema: ConnectSchema): string {

@@ -15,18 +15,21 @@ import { branchName, isAnything, isMapEntry } from './avro-schema.ts'
 
 export type WriteAvro = (value: ConnectValue, output: AvroOutput) => void
 
-const structs = new StructCompiler<WriteAvro>()
+const replacingStructs = new StructCompiler<WriteAvro>()
+const keepingStructs = new StructCompiler<WriteAvro>()
 
 /**
  * Compiles a function that encodes values of a Connect schema with an Avro schema, which may be an older or newer
- * version.
+ * version. With `keepsNull`, a null in an optional field is not replaced with the field's default.
  */
-export function avroWriter(type: AvroType, schema: ConnectSchema | null): WriteAvro {
+export function avroWriter(type: AvroType, schema: ConnectSchema | null, keepsNull = false): WriteAvro {
   if (schema === null || isAnything(type)) return writeAnything
   if (type.kind === 'null') return writeNull
   if (type.kind === 'union')
-    return schema.name === UNION ? unionWriter(type.branches, schema) : optionalWriter(type.branches, schema)
-  const write = requiredWriter(type, schema)
+    return schema.name === UNION
+      ? unionWriter(type.branches, schema, keepsNull)
+      : optionalWriter(type.branches, schema, keepsNull)
+  const write = requiredWriter(type, schema, keepsNull)
   return (value, output) => {
     const given = value ?? schema.default ?? null
     if (given === null) throw new DataError(`null is not a valid ${schema.type}: the schema is not optional`)
@@ -38,16 +41,16 @@ function writeNull(value: ConnectValue): void {
   if ((value ?? null) !== null) throw new DataError(`${described(value)} cannot be written as the Avro type null`)
 }
 
-function optionalWriter(branches: readonly AvroType[], schema: ConnectSchema): WriteAvro {
+function optionalWriter(branches: readonly AvroType[], schema: ConnectSchema, keepsNull: boolean): WriteAvro {
   const nullAt = branches.findIndex(({ kind }) => kind === 'null')
   const valueAt = branches.findIndex(
     (branch) => branch.kind !== 'null' && (branches.length === 2 || fits(branch, schema)),
   )
   if (valueAt < 0) throw new DataError(`the Avro schema has no branch for data of the type ${schema.type}`)
-  const write = requiredWriter(branches[valueAt]!, schema)
+  const write = requiredWriter(branches[valueAt]!, schema, keepsNull)
+  const fallback = keepsNull && schema.optional && nullAt >= 0 ? null : (schema.default ?? null)
   return (value, output) => {
-    // As in Java, null is replaced with the schema's default, if there is one.
-    const given = value ?? schema.default ?? null
+    const given = value ?? fallback
     if (given === null && nullAt < 0) throw new DataError(`null is not a valid ${schema.type}`)
     output.long(given === null ? nullAt : valueAt)
     if (given !== null) write(given, output)
@@ -55,22 +58,26 @@ function optionalWriter(branches: readonly AvroType[], schema: ConnectSchema): W
 }
 
 /** Writes a union, which Connect represents as a struct in which one branch's field is set. */
-function unionWriter(branches: readonly AvroType[], schema: ConnectSchema): WriteAvro {
-  const writers = branches.map((branch) => {
-    const name = branch.kind === 'null' ? '' : branchName(branch, branches)
-    const field = fieldOf(schema, name)
-    return { name, write: field === undefined ? undefined : requiredWriter(branch, field.schema) }
+function unionWriter(branches: readonly AvroType[], schema: ConnectSchema, keepsNull: boolean): WriteAvro {
+  const names = branches.map((branch) => (branch.kind === 'null' ? undefined : branchName(branch, branches)))
+  const writers = (schema.fields ?? []).map(({ name, schema: field }) => {
+    // An enum or a fixed may have become the union's string or bytes branch, which has another name.
+    const isFree = (branch: AvroType, at: number) => fits(branch, field) && fieldOf(schema, names[at]!) === undefined
+    const index = names.includes(name) ? names.indexOf(name) : branches.findIndex(isFree)
+    return { name, index, write: index < 0 ? undefined : requiredWriter(branches[index]!, field, keepsNull) }
   })
-  const nullAt = branches.findIndex(({ kind }) => kind === 'null')
+  const nullAt = names.indexOf(undefined)
   return (value, output) => {
-    const struct = value ?? null
-    if (struct !== null && !isPlainObject(struct)) return refuse(value, schema)
-    const index = writers.findIndex(
-      ({ name, write }) => write && struct !== null && (getOwn(struct, name) ?? null) !== null,
-    )
-    if (index < 0 && nullAt < 0) throw new DataError('no field of a union is set, and it does not allow null')
-    output.long(index < 0 ? nullAt : index)
-    if (index >= 0) writers[index]!.write!(getOwn(struct!, writers[index]!.name), output)
+    const struct = value ?? {}
+    if (!isPlainObject(struct)) return refuse(value, schema)
+    const set = writers.find(({ name }) => (getOwn(struct, name) ?? null) !== null)
+    if (set === undefined) {
+      if (nullAt < 0) throw new DataError('no field of a union is set, and it does not allow null')
+      return output.long(nullAt)
+    }
+    if (set.write === undefined) throw new DataError(`the union in the Avro schema has no branch for ${set.name}`)
+    output.long(set.index)
+    set.write(getOwn(struct, set.name), output)
   }
 }
 
@@ -94,7 +101,7 @@ const kinds: Partial<Record<string, readonly string[]>> = {
   struct: ['record'],
 }
 
-function requiredWriter(type: AvroType, schema: ConnectSchema): WriteAvro {
+function requiredWriter(type: AvroType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
   if (!kinds[schema.type]?.includes(type.kind)) {
     throw new DataError(`data of the type ${schema.type} cannot be written as ${type.kind}, which the Avro schema has`)
   }
@@ -131,11 +138,15 @@ function requiredWriter(type: AvroType, schema: ConnectSchema): WriteAvro {
     case 'fixed':
       return (value, output) => writeBytes(type, bytesOf(value) ?? refuse(value, schema), output)
     case 'array':
-      return schema.type === 'map' ? entriesWriter(type.items as RecordType, schema) : arrayWriter(type.items, schema)
+      return schema.type === 'map'
+        ? entriesWriter(type.items as RecordType, schema, keepsNull)
+        : arrayWriter(type.items, schema, keepsNull)
     case 'map':
-      return mapWriter(type.values, schema)
+      return mapWriter(type.values, schema, keepsNull)
     case 'record':
-      return structs.compile(type, schema, () => structWriter(type, schema))
+      return (keepsNull ? keepingStructs : replacingStructs).compile(type, schema, () =>
+        structWriter(type, schema, keepsNull),
+      )
     default:
       return (value) => refuse(value, schema)
   }
@@ -153,8 +164,8 @@ function signExtended(bytes: Buffer, type: AvroType): Buffer {
   return Buffer.concat([Buffer.alloc(type.size - bytes.length, bytes[0]! < 0x80 ? 0 : 0xff), bytes])
 }
 
-function arrayWriter(items: AvroType, schema: ConnectSchema): WriteAvro {
-  const write = avroWriter(items, schema.valueSchema ?? null)
+function arrayWriter(items: AvroType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
+  const write = avroWriter(items, schema.valueSchema ?? null, keepsNull)
   return (value, output) => {
     if (!Array.isArray(value)) return refuse(value, schema)
     if (value.length > 0) output.long(value.length)
@@ -163,8 +174,8 @@ function arrayWriter(items: AvroType, schema: ConnectSchema): WriteAvro {
   }
 }
 
-function mapWriter(values: AvroType, schema: ConnectSchema): WriteAvro {
-  const write = avroWriter(values, schema.valueSchema ?? null)
+function mapWriter(values: AvroType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
+  const write = avroWriter(values, schema.valueSchema ?? null, keepsNull)
   return (value, output) => {
     const entries = entriesOf(value, schema)
     if (entries.length > 0) output.long(entries.length)
@@ -177,13 +188,13 @@ function mapWriter(values: AvroType, schema: ConnectSchema): WriteAvro {
 }
 
 /** Writes a map as an array of entry records, because Avro maps allow only string keys. */
-function entriesWriter(entry: RecordType, schema: ConnectSchema): WriteAvro {
+function entriesWriter(entry: RecordType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
   const [key, item] = entry.fields
   if (!isMapEntry(entry) || key === undefined || item === undefined) {
     throw new DataError('the Avro schema has an array where the data are a map')
   }
-  const writeKey = avroWriter(key.type, schema.keySchema ?? null)
-  const writeItem = avroWriter(item.type, schema.valueSchema ?? null)
+  const writeKey = avroWriter(key.type, schema.keySchema ?? null, keepsNull)
+  const writeItem = avroWriter(item.type, schema.valueSchema ?? null, keepsNull)
   return (value, output) => {
     const entries = entriesOf(value, schema)
     if (entries.length > 0) output.long(entries.length)
@@ -200,7 +211,7 @@ function entriesOf(value: ConnectValue, schema: ConnectSchema): readonly (readon
   return isPlainObject(value) ? Object.entries(value) : refuse(value, schema)
 }
 
-function structWriter(type: RecordType, schema: ConnectSchema): WriteAvro {
+function structWriter(type: RecordType, schema: ConnectSchema, keepsNull: boolean): WriteAvro {
   const fields = type.fields.map((avroField) => {
     const { name, type: fieldType } = avroField
     const field = fieldOf(schema, name) ?? schema.fields?.find((own) => scrubbedForAvro(own.name) === name)
@@ -208,7 +219,7 @@ function structWriter(type: RecordType, schema: ConnectSchema): WriteAvro {
       return {
         name: field.name,
         isInherited: field.name in Object.prototype,
-        write: avroWriter(fieldType, field.schema),
+        write: avroWriter(fieldType, field.schema, keepsNull),
       }
     }
     const nullAt = fieldType.kind === 'union' ? fieldType.branches.findIndex(({ kind }) => kind === 'null') : -1

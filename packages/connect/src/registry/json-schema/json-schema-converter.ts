@@ -1,6 +1,7 @@
 import type { RegistryClient, SchemaText } from '@ottla/serdes'
 import { referencesOf } from '@ottla/serdes/formats'
-import { type ConfigDef, type ConfigOf, parseConfig } from '../../config/config-def.ts'
+import type { ConfigDef, ConfigOf } from '../../config/config-def.ts'
+import { originalSetting } from '../../config/original-settings.ts'
 import { jsonSettings } from '../../converters/json/json-settings.ts'
 import { exactnessFor, JsonValueReader } from '../../converters/json/json-value-reader.ts'
 import { JsonWriter } from '../../converters/json/json-writer.ts'
@@ -10,8 +11,8 @@ import type { ConverterPlugin } from '../../plugin.ts'
 import type { ConnectSchema } from '../../values/schema.ts'
 import type { ConnectValue } from '../../values/value.ts'
 import type { SchemaMapping } from '../connect-format.ts'
-import { RegistryConverter } from '../registry-converter.ts'
-import { registrySettings, serdeOptions, unsupported } from '../registry-settings.ts'
+import { registryConverterPlugin } from '../registry-converter.ts'
+import { registrySettings, unsupported } from '../registry-settings.ts'
 import { ONE_OF } from './json-schema-names.ts'
 import { connectSchemaOfJson } from './json-schema-reader.ts'
 import { jsonSchemaText } from './json-schema-text.ts'
@@ -29,27 +30,46 @@ const settings = {
   'generalized.sum.type.support': unsupported(false),
 } as const satisfies ConfigDef
 
+const { fixed, noEffect } = originalSetting
+
 /** Converts data to and from JSON, with the JSON Schemas stored in a Schema Registry. */
-export const jsonSchemaConverter: ConverterPlugin = {
+export const jsonSchemaConverter: ConverterPlugin = registryConverterPlugin({
   className: 'io.confluent.connect.json.JsonSchemaConverter',
-  config: settings,
-  create: (properties, isKey = false) => {
-    const config = parseConfig(settings, properties)
-    return new RegistryConverter(new JsonSchemaMapping(config), serdeOptions(config, isKey), isKey)
+  settings,
+  originalName: "Confluent's JSON Schema converter",
+  others: {
+    'object.additional.properties': fixed('true'),
+    'flatten.singleton.unions': fixed('true'),
+    'json.indent.output': fixed('false'),
+    'json.schema.spec.version': fixed('draft_7'),
+    'json.oneof.for.nullables': fixed('true'),
+    'json.fail.unknown.properties': noEffect('Properties that the schema does not list are left out of a struct.'),
+    'json.write.dates.iso8601': noEffect("Connect's dates are written as numbers."),
   },
-}
+  mappingOf: (config) => new JsonSchemaMapping(config),
+})
 
 const options = { replacesNull: true, hasNamedEntries: true, oneOf: ONE_OF }
+
+interface MappingConfig extends Pick<ConfigOf<typeof settings>, 'decimal.format' | 'use.optional.for.nonrequired'> {
+  readonly 'ignore.default.for.nullables'?: boolean
+}
 
 /** Maps Connect's schemas and values to JSON Schemas and JSON. */
 export class JsonSchemaMapping implements SchemaMapping {
   readonly schemaType = 'JSON'
   readonly #writer: JsonWriter
-  readonly #reader = new JsonValueReader(options)
+  readonly #reader: JsonValueReader
   readonly #hasOptionalProperties: boolean
 
-  constructor(config: Pick<ConfigOf<typeof settings>, 'decimal.format' | 'use.optional.for.nonrequired'>) {
-    this.#writer = new JsonWriter({ ...options, writesNumericDecimals: /numeric/i.test(config['decimal.format']) })
+  constructor(config: MappingConfig) {
+    const replacesNull = config['ignore.default.for.nullables'] ? 'required' : true
+    this.#reader = new JsonValueReader({ ...options, replacesNull })
+    this.#writer = new JsonWriter({
+      ...options,
+      replacesNull,
+      writesNumericDecimals: /numeric/i.test(config['decimal.format']),
+    })
     this.#hasOptionalProperties = config['use.optional.for.nonrequired']
   }
 

@@ -3,6 +3,7 @@ import { isObject, type JsonNode } from '../../json/json-node.ts'
 import { sharedFields } from '../../values/recursion.ts'
 import {
   type ConnectSchema,
+  DECIMAL,
   type Field,
   type SchemaOptions,
   type SchemaType,
@@ -12,6 +13,7 @@ import {
 } from '../../values/schema.ts'
 import type { ConnectValue } from '../../values/value.ts'
 import { ENUM, ONE_OF } from './json-schema-names.ts'
+import { ignoresSiblings, JsonSchemaReferences } from './json-schema-references.ts'
 
 type JsonObject = { readonly [name: string]: JsonNode }
 
@@ -24,8 +26,6 @@ export interface JsonSchemaOptions {
 }
 
 interface Place {
-  /** The document against which a fragment-only `$ref` is resolved. */
-  readonly document: JsonNode
   readonly optional?: boolean
   readonly version?: number | undefined
   /**
@@ -34,27 +34,47 @@ interface Place {
   readonly around: readonly JsonNode[]
 }
 
-/** Converts a JSON Schema to a Connect schema. Returns null if the JSON Schema allows any type. */
+/** Thrown for a part of a JSON Schema that needs a type in Connect, such as a property, but allows several. */
+class NoConnectType extends Error {}
+
+/**
+ * Converts a JSON Schema to a Connect schema. Returns null, which makes the data schemaless, if Connect's types cannot
+ * describe it.
+ */
 export function connectSchemaOfJson(
   document: JsonNode,
   version: number | undefined,
   options: JsonSchemaOptions,
 ): ConnectSchema | null {
-  return new JsonSchemaReader(options).read(document, { document, version, around: [] })
+  try {
+    return new JsonSchemaReader(document, options).read(document, { version, around: [] })
+  } catch (error) {
+    if (error instanceof NoConnectType) return null
+    throw error
+  }
 }
 
 class JsonSchemaReader {
   readonly #options: JsonSchemaOptions
+  readonly #references: JsonSchemaReferences
+  readonly #hasLoneRefs: boolean
   /** The fields of converted structs, keyed by the `properties` node of the JSON Schema object. */
   readonly #structs = new Map<unknown, Field[]>()
 
-  constructor(options: JsonSchemaOptions) {
+  constructor(document: JsonNode, options: JsonSchemaOptions) {
     this.#options = options
+    this.#references = new JsonSchemaReferences(document, options.references)
+    this.#hasLoneRefs = ignoresSiblings(document)
   }
 
   read(node: JsonNode, place: Place): ConnectSchema | null {
     if (!isObject(node)) return null
-    if (typeof node.$ref === 'string') return this.#referred(node.$ref, place)
+    if (typeof node.$ref === 'string') {
+      const referred = this.#referred(node.$ref, node, place)
+      // Since draft 2019-09, `properties` next to `$ref` apply too.
+      if (this.#hasLoneRefs || node.properties === undefined) return referred
+      return merged([referred, this.read({ ...node, $ref: null }, place)])
+    }
     const combined = node.oneOf ?? node.anyOf
     if (Array.isArray(combined)) return this.#oneOf(combined, place)
     if (Array.isArray(node.allOf)) return this.#allOf(node, node.allOf, place)
@@ -75,10 +95,12 @@ class JsonSchemaReader {
   }
 
   #base(node: JsonObject, place: Place): ConnectSchema | null {
-    const inner: Place = { document: place.document, around: place.around }
-    if (Array.isArray(node.enum)) {
-      const symbols = node.enum.map((symbol) => [`${ENUM}.${symbol}`, String(symbol)] as const)
-      return schemas.string({ parameters: Object.fromEntries([[ENUM, ''], ...symbols]) })
+    const inner: Place = { around: place.around }
+    const listed = Array.isArray(node.enum) ? node.enum.filter((symbol) => symbol !== null) : undefined
+    if (listed?.every((symbol) => typeof symbol === 'string')) {
+      const symbols = listed.map((symbol) => [`${ENUM}.${symbol}`, String(symbol)] as const)
+      const parameters = Object.fromEntries([[ENUM, ''], ...symbols])
+      return schemas.string({ parameters, ...((node.enum as JsonNode[]).includes(null) && { optional: true }) })
     }
     const type = schemaTypes.find((each) => each === node['connect.type'])
     switch (node.type) {
@@ -92,11 +114,14 @@ class JsonSchemaReader {
       case 'array':
         return this.#array(node, type, inner)
       case 'object':
-        return type === 'map'
+        // A struct without fields would drop all the data.
+        return type === 'map' || node.properties === undefined
           ? schemas.map(schemas.string(), this.read(node.additionalProperties ?? null, inner))
-          : this.#struct(node, inner)
+          : this.#struct(node)
+      case 'null':
+        return schemas.string({ optional: true })
       case undefined:
-        return node.properties === undefined ? null : this.#struct(node, inner)
+        return node.properties === undefined ? null : this.#struct(node)
       default:
         throw new DataError(
           `the JSON Schema has the type ${JSON.stringify(node.type)}, which has no meaning in Connect`,
@@ -111,8 +136,8 @@ class JsonSchemaReader {
     return schemas.map(this.read(key, place), this.read(value, place))
   }
 
-  #struct(node: JsonObject, { document }: Place): ConnectSchema {
-    return structOf(sharedFields(this.#structs, node.properties, () => this.#fields(node, { document, around: [] })))
+  #struct(node: JsonObject): ConnectSchema {
+    return structOf(sharedFields(this.#structs, node.properties, () => this.#fields(node, { around: [] })))
   }
 
   #fields(node: JsonObject, place: Place): Field[] {
@@ -128,7 +153,7 @@ class JsonSchemaReader {
       .map(({ name, property }) => {
         const optional = this.#options.hasOptionalProperties && !required.has(name)
         const schema = this.read(property, { ...place, optional })
-        if (schema === null) throw new DataError(`the property ${JSON.stringify(name)} has no type in the JSON Schema`)
+        if (schema === null) throw new NoConnectType()
         return { name, schema }
       })
   }
@@ -142,35 +167,42 @@ class JsonSchemaReader {
     if (others.length === 1)
       return this.read(others[0]!, { ...place, optional: others.length < types.length || place.optional === true })
     const fields = others.map((type, index) => {
-      const schema = this.read(type, { document: place.document, around: place.around, optional: true })
-      if (schema === null) throw new DataError('a member of a union in the JSON Schema has no type')
+      const schema = this.read(type, { around: place.around, optional: true })
+      if (schema === null) throw new NoConnectType()
       return { name: `${ONE_OF}.field.${index}`, schema }
     })
     const isOptional = others.length < types.length || place.optional === true
     return structOf(fields, { name: ONE_OF, ...(isOptional && { optional: true }) })
   }
 
-  /** Converts an `allOf` using its one member that has a type. The other members only add constraints. */
+  /** Converts an `allOf` using its members that have a type. The other members only add constraints. */
   #allOf(node: JsonObject, parts: readonly JsonNode[], place: Place): ConnectSchema | null {
-    const typed = parts.filter((part) => isObject(part) && ('type' in part || 'enum' in part || '$ref' in part))
-    if (typed.length === 1) return this.read(typed[0]!, place)
-    if (typed.length === 0) return this.read({ ...node, allOf: null }, place)
-    throw new DataError('an "allOf" of several types has no meaning in Connect')
+    const own = { ...node, allOf: null }
+    const isTyped = (part: JsonNode) =>
+      isObject(part) && ['type', 'enum', '$ref', 'properties'].some((key) => key in part)
+    const typed = parts.filter(isTyped)
+    const all = typed.length === 0 || node.properties !== undefined ? [...typed, own] : typed
+    return merged(all.map((part) => this.read(part, place)))
   }
 
-  #referred(reference: string, place: Place): ConnectSchema | null {
-    const [address = '', pointer = ''] = reference.split('#')
-    const document = address === '' ? place.document : this.#options.references.get(address)
-    let found: JsonNode | undefined = document
-    for (const step of pointer.split('/').slice(1)) {
-      const name = decodeURIComponent(step).replaceAll('~1', '/').replaceAll('~0', '~')
-      found = isObject(found) && Object.hasOwn(found, name) ? found[name] : undefined
-    }
-    if (found === undefined) throw new DataError(`the JSON Schema refers to ${reference}, which is not there`)
+  #referred(reference: string, node: JsonObject, place: Place): ConnectSchema | null {
+    const found = this.#references.find(reference, node)
     if (place.around.includes(found))
       throw new DataError(`the JSON Schema has ${reference} within itself, with no object with properties in between`)
-    return this.read(found, { ...place, document: document!, around: [...place.around, found] })
+    return this.read(found, { ...place, around: [...place.around, found] })
   }
+}
+
+/** Combines schemas that all apply to one value. Structs contribute their fields, and the first of a name counts. */
+function merged(given: readonly (ConnectSchema | null)[]): ConnectSchema | null {
+  const parts = given.filter((part) => part !== null)
+  const structs = parts.filter(({ type }) => type === 'struct')
+  if (structs.length < 2) return structs[0] ?? parts[0] ?? null
+  // A struct that is still being converted has no fields yet, and the members of a union cannot be combined.
+  if (structs.some(({ name, fields }) => name === ONE_OF || fields!.length === 0)) throw new NoConnectType()
+  const fields = structs.flatMap((struct) => struct.fields!)
+  const distinct = fields.filter(({ name }, index) => fields.findIndex((other) => other.name === name) === index)
+  return { ...structs.at(-1)!, fields: distinct }
 }
 
 function isNull(type: JsonNode): boolean {
@@ -179,7 +211,11 @@ function isNull(type: JsonNode): boolean {
 
 function optionsOf(node: JsonObject, base: ConnectSchema, version: number | undefined): SchemaOptions {
   const { title, description, 'connect.version': ownVersion = version, 'connect.parameters': given } = node
-  const parameters = { ...base.parameters, ...(isObject(given) && (given as Record<string, string>)) }
+  const parameters = {
+    ...(title === DECIMAL && { scale: '0' }),
+    ...base.parameters,
+    ...(isObject(given) && (given as Record<string, string>)),
+  }
   return {
     ...(typeof title === 'string' && { name: title }),
     ...(typeof ownVersion === 'number' && { version: ownVersion }),

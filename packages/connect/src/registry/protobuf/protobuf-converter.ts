@@ -1,12 +1,14 @@
+import type { DescMessage } from '@bufbuild/protobuf'
 import type { RegistryClient, SchemaText } from '@ottla/serdes'
 import { type MessagePath, protobufTypes } from '@ottla/serdes/formats'
-import { type ConfigDef, type ConfigOf, parseConfig } from '../../config/config-def.ts'
+import type { ConfigDef, ConfigOf } from '../../config/config-def.ts'
+import { originalSetting } from '../../config/original-settings.ts'
 import { DataError } from '../../errors.ts'
 import type { ConverterPlugin } from '../../plugin.ts'
 import type { ConnectSchema } from '../../values/schema.ts'
 import type { SchemaMapping } from '../connect-format.ts'
-import { RegistryConverter } from '../registry-converter.ts'
-import { registrySettings, scrubSetting, serdeOptions, unsupported } from '../registry-settings.ts'
+import { registryConverterPlugin } from '../registry-converter.ts'
+import { registrySettings, scrubSetting, unsupported } from '../registry-settings.ts'
 import { keepName, type Rename, renamedFullName, scrubbedForProtobuf } from '../scrubbed-name.ts'
 import { messageNameOf, protobufText } from './protobuf-text.ts'
 
@@ -24,35 +26,64 @@ const settings = {
     importance: 'MEDIUM',
     doc: 'Whether nullable fields are declared "optional", which distinguishes null from 0 and from an empty string.',
   },
+  'logical.names.enabled': {
+    type: 'BOOLEAN',
+    default: false,
+    importance: 'LOW',
+    doc: "Whether registered schemas record the names of logical types, such as Debezium's, in field options. Confluent's converter does not have this setting.",
+  },
+  'optional.for.proto2': {
+    type: 'BOOLEAN',
+    default: true,
+    importance: 'LOW',
+    doc: 'Whether an optional proto2 field that is not set is read as null, instead of as its default.',
+  },
   'wrapper.for.nullables': unsupported(false),
   'scrub.invalid.names': scrubSetting,
   'generalized.sum.type.support': unsupported(false),
 } as const satisfies ConfigDef
 
+const { fixed, noEffect } = originalSetting
+
 /** Converts structs to and from Protobuf, with the schemas stored in a Schema Registry. */
-export const protobufConverter: ConverterPlugin = {
+export const protobufConverter: ConverterPlugin = registryConverterPlugin({
   className: 'io.confluent.connect.protobuf.ProtobufConverter',
-  config: settings,
-  create: (properties, isKey = false) => {
-    const config = parseConfig(settings, properties)
-    return new RegistryConverter(new ProtobufMapping(config), serdeOptions(config, isKey), isKey)
+  settings,
+  originalName: "Confluent's Protobuf converter",
+  others: {
+    'connect.meta.data': fixed('true'),
+    'int.for.enums': fixed('false', 'Enums are read as strings.'),
+    'flatten.unions': fixed('false', 'Use the Flatten transform.'),
+    'generate.index.for.unions': fixed('true'),
+    'generate.struct.for.nulls': fixed('false'),
+    'wrapper.for.raw.primitives': fixed('false', 'Wrapper types such as StringValue are read as structs.'),
+    'skip.known.types': fixed('true'),
+    'reference.subject.name.strategy': noEffect('The generated schemas import only well-known types.'),
+    'reference.lookup.only': noEffect('The generated schemas import only well-known types.'),
   },
-}
+  mappingOf: (config) => new ProtobufMapping(config),
+})
 
 class ProtobufMapping implements SchemaMapping {
   readonly schemaType = 'PROTOBUF'
   readonly #hasFullNames: boolean
   readonly #keepsNull: boolean
+  readonly #keepsNames: boolean
+  readonly #ignoresDefaults: boolean
+  readonly #hasProto2Nulls: boolean
   readonly #rename: Rename
 
   constructor(config: ConfigOf<typeof settings>) {
     this.#hasFullNames = config['enhanced.protobuf.schema.support']
     this.#keepsNull = config['optional.for.nullables']
+    this.#keepsNames = config['logical.names.enabled']
+    this.#ignoresDefaults = config['ignore.default.for.nullables']
+    this.#hasProto2Nulls = config['optional.for.proto2']
     this.#rename = config['scrub.invalid.names'] ? scrubbedForProtobuf : keepName
   }
 
   textOf(schema: ConnectSchema | null): string {
-    return protobufText(schema, this.#keepsNull, this.#rename)
+    return protobufText(schema, this.#keepsNull, this.#rename, this.#keepsNames)
   }
 
   recordNameOf(schema: ConnectSchema | null): string {
@@ -64,9 +95,12 @@ class ProtobufMapping implements SchemaMapping {
     // Protobuf-ES is loaded lazily, for the first record.
     const [types, { writeMessage }] = await Promise.all([protobufTypes(), import('./protobuf-value.ts')])
     const file = await types.compileProtobuf(text, registry)
+    const messages = withNested(file.messages)
     const message =
-      file.messages.find(({ typeName }) => typeName === schema.name) ?? types.messageNamed(file, undefined)
-    return { path: types.encoderOf(message, message).path, write: writeMessage(message, schema) }
+      messages.find(({ typeName }) => typeName === schema.name) ??
+      messages.find(({ name }) => name === schema.name) ??
+      types.messageNamed(file, undefined)
+    return { path: types.encoderOf(message, message).path, write: writeMessage(message, schema, this.#ignoresDefaults) }
   }
 
   async reader(text: SchemaText & { readonly version?: number }, path: MessagePath, registry: RegistryClient) {
@@ -76,9 +110,19 @@ class ProtobufMapping implements SchemaMapping {
       import('./protobuf-schema.ts'),
     ])
     const message = types.messageAt(await types.compileProtobuf(text, registry), path)
-    const options = { hasFullNames: this.#hasFullNames, keepsNull: this.#keepsNull }
+    const options = {
+      hasFullNames: this.#hasFullNames,
+      keepsNull: this.#keepsNull,
+      hasProto2Nulls: this.#hasProto2Nulls,
+    }
     const schema = connectSchemaOfMessage(message, text.version, options)
-    const read = readMessage(message, schema)
+    const read = readMessage(message, schema, this.#hasProto2Nulls)
     return { recordName: message.typeName, read: (bytes: Buffer) => ({ schema, value: read(bytes) }) }
   }
+}
+
+/** Lists messages level by level, so that an outer message is found before a nested one with the same name. */
+function withNested(messages: readonly DescMessage[]): readonly DescMessage[] {
+  if (messages.length === 0) return messages
+  return [...messages, ...withNested(messages.flatMap(({ nestedMessages }) => nestedMessages))]
 }

@@ -11,3 +11,6 @@ export const MAP_ENTRY = 'Entry'
 export function shortName(name: string): string {
   return name.slice(name.lastIndexOf('.') + 1)
 }
+
+/** The parameter in a field's `confluent.field_meta` option that holds the name of its Connect schema. */
+export const LOGICAL_NAME = 'connect.name'

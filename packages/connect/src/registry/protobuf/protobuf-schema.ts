@@ -7,15 +7,18 @@ import {
   type Message,
   ScalarType,
 } from '@bufbuild/protobuf'
+import { Edition, FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt'
 import { sharedFields } from '../../values/recursion.ts'
 import { type ConnectSchema, type Field, schemas, structOf } from '../../values/schema.ts'
-import { ENUM, MAP_ENTRY, PRECISION, TAG, UNION } from './protobuf-names.ts'
+import { ENUM, LOGICAL_NAME, MAP_ENTRY, PRECISION, TAG, UNION } from './protobuf-names.ts'
 
 export interface ProtobufSchemaOptions {
   /** Whether struct names include the Protobuf package. */
   readonly hasFullNames: boolean
   /** Whether only scalar fields declared `optional` are nullable. */
   readonly keepsNull: boolean
+  /** Whether an optional proto2 field that is not set is null. Defaults to true. */
+  readonly hasProto2Nulls?: boolean
 }
 
 /** Converts a Protobuf message type to a Connect schema. */
@@ -26,6 +29,13 @@ export function connectSchemaOfMessage(
 ): ConnectSchema {
   const schema = new MessageReader(options).message(message)
   return version === undefined ? schema : { ...schema, version }
+}
+
+/** Whether the encoding distinguishes a field that is not set from one that has its default value. */
+export function mayBeUnset(field: DescField, hasProto2Nulls = true): boolean {
+  if (field.fieldKind === 'message' || field.proto.proto3Optional) return true
+  const isProto2 = field.parent.file.edition === Edition.EDITION_PROTO2
+  return field.presence === FeatureSet_FieldPresence.EXPLICIT && (hasProto2Nulls || !isProto2)
 }
 
 export function unionName({ name, parent }: DescOneof): string {
@@ -63,7 +73,7 @@ class MessageReader {
 
   #field(field: DescField): ConnectSchema {
     const base = this.#type(field)
-    const isOptional = !this.#options.keepsNull || base.optional || field.proto.proto3Optional
+    const isOptional = !this.#options.keepsNull || base.optional || mayBeUnset(field, this.#options.hasProto2Nulls)
     const { optional: _optional, ...schema } = base
     const parameters = { ...schema.parameters, [TAG]: String(field.number) }
     return { ...schema, parameters, ...(isOptional && { optional: true }) }
@@ -90,10 +100,12 @@ class MessageReader {
       const parameters = Object.fromEntries([[ENUM, field.enum.name] as const, ...symbols])
       return schemas.string({ name: field.enum.name, parameters, optional: true })
     }
-    if (field.message !== undefined) return this.#messageField(field, field.message)
+    const name = parametersOf(field)[LOGICAL_NAME]
+    const named = name === undefined ? {} : { name }
+    if (field.message !== undefined) return { ...this.#messageField(field, field.message), ...named }
     const type = typeOfScalar(scalar!)
     const given = type === 'int32' ? parametersOf(field)['connect.type'] : undefined
-    return { type: given === 'int8' || given === 'int16' ? given : type }
+    return { type: given === 'int8' || given === 'int16' ? given : type, ...named }
   }
 
   #messageField(field: DescField, message: DescMessage): ConnectSchema {

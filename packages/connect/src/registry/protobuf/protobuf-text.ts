@@ -7,7 +7,7 @@ import {
   type SchemaType,
 } from '../../values/schema.ts'
 import { keepName, type Rename, renamedFullName } from '../scrubbed-name.ts'
-import { ENUM, MAP_ENTRY, PRECISION, shortName, TAG, UNION } from './protobuf-names.ts'
+import { ENUM, LOGICAL_NAME, MAP_ENTRY, PRECISION, shortName, TAG, UNION } from './protobuf-names.ts'
 
 const scalars: Partial<Record<SchemaType, string>> = {
   int8: 'int32',
@@ -42,13 +42,19 @@ const validName = /^[A-Za-z_]\w*$/
 
 /**
  * Generates the .proto file that Confluent's converter registers for a struct schema. `keepsNull` declares optional
- * fields as `optional`, or with Google's wrapper types if it is `'wrappers'`.
+ * fields as `optional`, or with Google's wrapper types if it is `'wrappers'`. `keepsNames` records the names of
+ * logical types in field options.
  */
-export function protobufText(schema: ConnectSchema | null, keepsNull: boolean | 'wrappers', rename = keepName): string {
+export function protobufText(
+  schema: ConnectSchema | null,
+  keepsNull: boolean | 'wrappers',
+  rename = keepName,
+  keepsNames = false,
+): string {
   if (schema?.type !== 'struct') {
     throw new DataError(`only structs can be written in Protobuf, and not ${schema?.type ?? 'values without a schema'}`)
   }
-  return new ProtobufText(keepsNull, rename).file(schema)
+  return new ProtobufText(keepsNull, rename, keepsNames).file(schema)
 }
 
 export function messageNameOf(schema: ConnectSchema | null): string {
@@ -57,15 +63,19 @@ export function messageNameOf(schema: ConnectSchema | null): string {
 
 class ProtobufText {
   readonly #keepsNull: boolean | 'wrappers'
+  readonly #keepsNames: boolean
   readonly #rename: Rename
   readonly #imports = new Set<string>()
   /** The qualified names of the messages defined so far, such as `Order.Person`. */
   readonly #messages = new Set<string>()
-  /** The names of the messages currently being written, keyed by their fields, to detect recursion. */
+  /** The qualified names of the messages currently being written, keyed by their fields, to detect recursion. */
   readonly #open = new Map<readonly Field[], string>()
   #defaultCount = 1
+  /** The package with a leading dot, or an empty string. */
+  #package = ''
 
-  constructor(keepsNull: boolean | 'wrappers', rename: Rename) {
+  constructor(keepsNull: boolean | 'wrappers', rename: Rename, keepsNames: boolean) {
+    this.#keepsNames = keepsNames
     this.#rename = rename
     this.#keepsNull = keepsNull
   }
@@ -73,6 +83,7 @@ class ProtobufText {
   file(schema: ConnectSchema): string {
     const name = renamedFullName(messageNameOf(schema), this.#rename)
     const space = name.slice(0, Math.max(name.lastIndexOf('.'), 0))
+    this.#package = space === '' ? '' : `.${space}`
     const message = this.#message(shortName(name), schema.fields ?? [], '')
     const imports = [...this.#imports].map((file) => `import "${file}";\n`).join('')
     return `syntax = "proto3";\n${space === '' ? '' : `package ${space};\n`}${imports}${message}`
@@ -81,7 +92,7 @@ class ProtobufText {
   #message(name: string, fields: readonly Field[], scope: string): string {
     const inside = scope === '' ? valid(name) : `${scope}.${valid(name)}`
     this.#messages.add(inside)
-    this.#open.set(fields, name)
+    this.#open.set(fields, inside)
     let number = 1
     const lines = fields.map((field) => {
       const tag = field.schema.parameters?.[TAG]
@@ -132,8 +143,7 @@ class ProtobufText {
     }
     const enumName = schema.parameters?.[ENUM]
     if (schema.type === 'string' && enumName !== undefined) {
-      const symbols = Object.entries(schema.parameters!).filter(([key]) => key.startsWith(`${ENUM}.`))
-      const lines = symbols.map(([key, number]) => `${valid(key.slice(ENUM.length + 1))} = ${Number(number)};\n`)
+      const lines = enumLines(enumName, schema.parameters!)
       return {
         type: enumName,
         definition: this.#once(enumName, scope, () => `enum ${valid(enumName)} {\n${lines.join('')}}\n`),
@@ -141,7 +151,8 @@ class ProtobufText {
     }
     if (schema.type !== 'struct' && schema.type !== 'map') return { type: scalars[schema.type]!, definition: '' }
     const around = schema.fields && this.#open.get(schema.fields)
-    if (around !== undefined) return { type: around, definition: '' }
+    // A nested message can have the same short name, so the reference is fully qualified.
+    if (around !== undefined) return { type: `${this.#package}.${around}`, definition: '' }
     const name = this.#rename(shortName(schema.name || `ConnectDefault${++this.#defaultCount}`))
     if (schema.type === 'map') {
       const fields = [
@@ -171,12 +182,27 @@ class ProtobufText {
     if (logicalTypeOf(schema) === 'decimal') {
       parameters.push(['precision', schema.parameters?.[PRECISION]], ['scale', schema.parameters?.scale])
     }
+    const hasOwnName = logicalTypeOf(schema) === undefined && schema.parameters?.[ENUM] === undefined
+    if (this.#keepsNames && hasOwnName && schema.type !== 'map') parameters.push([LOGICAL_NAME, schema.name])
     const given = parameters.filter(([, value]) => value !== undefined)
     if (given.length === 0) return ''
     this.#imports.add('confluent/meta.proto')
-    const texts = given.map(([key, value]) => `{key: "${key}", value: "${value}"}`)
+    const texts = given.map(([key, value]) => `{key: "${key}", value: ${JSON.stringify(value)}}`)
     return ` [(confluent.field_meta) = {params: [${texts.join(', ')}]}]`
   }
+}
+
+/** Lists the constants of an enum. In proto3, unlike proto2, the first one must be 0. */
+function enumLines(enumName: string, parameters: Readonly<Record<string, string>>): string[] {
+  const symbols = Object.entries(parameters)
+    .filter(([key]) => key.startsWith(`${ENUM}.`))
+    .map(([key, number]) => ({ name: valid(key.slice(ENUM.length + 1)), number: Number(number) }))
+  const zero = symbols.find(({ number }) => number === 0) ?? { name: `${valid(enumName)}_UNSPECIFIED`, number: 0 }
+  const lines = [zero, ...symbols.filter((symbol) => symbol !== zero)].map(
+    ({ name, number }) => `${name} = ${number};\n`,
+  )
+  const hasAliases = new Set(symbols.map(({ number }) => number)).size < symbols.length
+  return hasAliases ? ['option allow_alias = true;\n', ...lines] : lines
 }
 
 function camelCase(name: string): string {

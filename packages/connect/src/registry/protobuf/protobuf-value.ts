@@ -14,7 +14,7 @@ import { createMessage, isPlainStruct, isUnwrapped, literalReader, structToObjec
 import { DataError } from '../../errors.ts'
 import { Decimal } from '../../values/decimal.ts'
 import { dateOf } from '../../values/far-date.ts'
-import { decimalOf, numberOfDate } from '../../values/logical-value.ts'
+import { decimalOf, numberOfDate, scaleOf } from '../../values/logical-value.ts'
 import { numberCheck } from '../../values/number-check.ts'
 import { StructCompiler } from '../../values/recursion.ts'
 import { type ConnectSchema, fieldOf, logicalTypeOf } from '../../values/schema.ts'
@@ -25,43 +25,57 @@ import { bytesOf } from '../../values/value-bytes.ts'
 import { described } from '../../values/value-kind.ts'
 import { scrubbedForProtobuf } from '../scrubbed-name.ts'
 import { UNION } from './protobuf-names.ts'
-import { isMapEntry, unionName } from './protobuf-schema.ts'
+import { isMapEntry, mayBeUnset, unionName } from './protobuf-schema.ts'
 
 /** A value in the representation that Protobuf-ES uses. */
 type Content = unknown
 type Fields = Readonly<Record<string, Content>>
 
-const structWriters = new StructCompiler<Write>()
+/** The number of digits by which a decimal is rescaled at most. A huge scale would otherwise exhaust memory. */
+const RESCALING_MAX = 1000
+
+const replacingWriters = new StructCompiler<Write>()
+const keepingWriters = new StructCompiler<Write>()
 const structReaders = new StructCompiler<Read>()
 
-export function writeMessage(message: DescMessage, schema: ConnectSchema): (value: ConnectValue) => Uint8Array {
-  const write = messageWriter(message, schema)
+/** With `keepsNull`, a null in an optional field is not replaced with the field's default. */
+export function writeMessage(
+  message: DescMessage,
+  schema: ConnectSchema,
+  keepsNull = false,
+): (value: ConnectValue) => Uint8Array {
+  const write = messageWriter(message, schema, keepsNull)
   return (value) => toBinary(message, createMessage(message, write(value) as Fields))
 }
 
-export function readMessage(message: DescMessage, schema: ConnectSchema): (bytes: Uint8Array) => ConnectValue {
-  const read = messageReader(message, schema)
+export function readMessage(
+  message: DescMessage,
+  schema: ConnectSchema,
+  hasProto2Nulls = true,
+): (bytes: Uint8Array) => ConnectValue {
+  const read = messageReader(message, schema, hasProto2Nulls)
   return (bytes) => read(literalReader.read(message, bytes))
 }
 
 type Write = (value: ConnectValue) => Content
 
-function messageWriter(message: DescMessage, schema: ConnectSchema): Write {
+function messageWriter(message: DescMessage, schema: ConnectSchema, keepsNull: boolean): Write {
   const fields = (schema.fields ?? []).map(({ name, schema: field }) => {
+    const fallback = keepsNull && field.optional ? null : (field.default ?? null)
     if (field.type === 'struct' && field.name?.startsWith(UNION)) {
       const oneof = message.oneofs.find((each) => UNION + each.name === field.name)
       if (oneof === undefined) throw new DataError(`the message ${message.typeName} has no oneof for the field ${name}`)
-      return { name, localName: oneof.localName, write: unionWriter(message, field) }
+      return { name, fallback, localName: oneof.localName, write: unionWriter(message, field, keepsNull) }
     }
     const found = fieldNamed(message, name)
     if (found === undefined) throw new DataError(`the message ${message.typeName} has no field ${name}`)
-    return { name, localName: found.localName, write: fieldWriter(found, field) }
+    return { name, fallback, localName: found.localName, write: fieldWriter(found, field, keepsNull) }
   })
   return (value) => {
     if (!isPlainObject(value)) throw new DataError(`${described(value)} is not a valid struct`)
     const content: Record<string, Content> = {}
-    for (const { name, localName, write } of fields) {
-      const item = getOwn(value, name) ?? fieldOf(schema, name)!.schema.default ?? null
+    for (const { name, fallback, localName, write } of fields) {
+      const item = getOwn(value, name) ?? fallback
       // As in Java, null leaves the field out, whether or not its schema allows null.
       if (item !== null) content[localName] = write(item)
     }
@@ -73,11 +87,11 @@ function fieldNamed({ fields }: DescMessage, name: string): DescField | undefine
   return fields.find((each) => each.name === name) ?? fields.find((each) => each.name === scrubbedForProtobuf(name))
 }
 
-function unionWriter(message: DescMessage, schema: ConnectSchema): Write {
+function unionWriter(message: DescMessage, schema: ConnectSchema, keepsNull: boolean): Write {
   const writers = schema.fields!.map(({ name, schema: field }) => {
     const found = fieldNamed(message, name)
     if (found === undefined) throw new DataError(`the message ${message.typeName} has no field ${name}`)
-    return { name, localName: found.localName, write: fieldWriter(found, field) }
+    return { name, localName: found.localName, write: fieldWriter(found, field, keepsNull) }
   })
   return (value) => {
     const struct = isPlainObject(value) ? value : {}
@@ -87,43 +101,55 @@ function unionWriter(message: DescMessage, schema: ConnectSchema): Write {
   }
 }
 
-function fieldWriter(field: DescField, schema: ConnectSchema): Write {
+function fieldWriter(field: DescField, schema: ConnectSchema, keepsNull: boolean): Write {
   const refuse = (value: ConnectValue): never => {
     throw new DataError(`the field ${field.name} is ${described(value)}, which is not a valid ${schema.type}`)
   }
   if (schema.type === 'array') {
-    const write = singleWriter(field, schema.valueSchema!, refuse)
+    const write = singleWriter(field, schema.valueSchema!, refuse, keepsNull)
     return (value) => (Array.isArray(value) ? value.map((item) => write(item ?? refuse(item))) : refuse(value))
   }
-  if (schema.type !== 'map') return singleWriter(field, schema, refuse)
+  if (schema.type !== 'map') return singleWriter(field, schema, refuse, keepsNull)
   const entriesOf = (value: ConnectValue) =>
     value instanceof Map ? [...value] : isPlainObject(value) ? Object.entries(value) : refuse(value)
   if (field.fieldKind === 'map') {
-    const write = singleWriter(field, schema.valueSchema!, refuse)
+    const write = singleWriter(field, schema.valueSchema!, refuse, keepsNull)
     const keyText = (key: unknown) => String(isUnsigned64(field.mapKey) ? BigInt.asUintN(64, BigInt(String(key))) : key)
     return (value) =>
       Object.fromEntries(entriesOf(value).map(([key, item]) => [keyText(key), write(item ?? refuse(item))]))
   }
-  const write = messageWriter(field.message!, {
-    type: 'struct',
-    fields: [
-      { name: 'key', schema: schema.keySchema! },
-      { name: 'value', schema: schema.valueSchema! },
-    ],
-  })
+  const write = messageWriter(
+    field.message!,
+    {
+      type: 'struct',
+      fields: [
+        { name: 'key', schema: schema.keySchema! },
+        { name: 'value', schema: schema.valueSchema! },
+      ],
+    },
+    keepsNull,
+  )
   return (value) => entriesOf(value).map(([key, item]) => write({ key, value: item }))
 }
 
-function singleWriter(field: DescField, schema: ConnectSchema, refuse: (value: ConnectValue) => never): Write {
+function singleWriter(
+  field: DescField,
+  schema: ConnectSchema,
+  refuse: (value: ConnectValue) => never,
+  keepsNull: boolean,
+): Write {
   const logical = logicalTypeOf(schema)
   if (logical === 'decimal') return (value) => decimalContent(decimalOf(value))
   if (logical !== undefined) return (value) => dateContent(logical, numberOfDate(logical, value))
   switch (schema.type) {
     case 'struct':
-      return structWriter(field, field.message!, schema)
+      return structWriter(field, field.message!, schema, keepsNull)
     case 'string':
       if (field.enum === undefined) return (value) => (typeof value === 'string' ? value : refuse(value))
-      return (value) => field.enum!.values.find(({ name }) => name === value)?.number ?? refuse(value)
+      // A number that the enum does not list is read as its digits.
+      return (value) =>
+        field.enum!.values.find(({ name }) => name === value)?.number ??
+        (typeof value === 'string' && value === String(Number(value) | 0) ? Number(value) : refuse(value))
     case 'boolean':
       return (value) => (typeof value === 'boolean' ? value : refuse(value))
     case 'bytes':
@@ -147,8 +173,10 @@ function singleWriter(field: DescField, schema: ConnectSchema, refuse: (value: C
 }
 
 /** Protobuf-ES has special representations for wrapper types and `google.protobuf.Struct`. */
-function structWriter(field: DescField, message: DescMessage, schema: ConnectSchema): Write {
-  const write = structWriters.compile(message, schema, () => messageWriter(message, schema))
+function structWriter(field: DescField, message: DescMessage, schema: ConnectSchema, keepsNull: boolean): Write {
+  const write = (keepsNull ? keepingWriters : replacingWriters).compile(message, schema, () =>
+    messageWriter(message, schema, keepsNull),
+  )
   if (isUnwrapped(field)) return (value) => (create(message, write(value) as Fields) as unknown as Fields).value
   return isPlainStruct(field) ? (value) => structToObject(create(StructSchema, write(value) as never)) : write
 }
@@ -176,18 +204,26 @@ function dateContent(type: 'date' | 'time' | 'timestamp', value: number | bigint
 
 type Read = (content: Content) => ConnectValue
 
-function messageReader(message: DescMessage, schema: ConnectSchema): (content: Message) => ConnectValue {
+function messageReader(
+  message: DescMessage,
+  schema: ConnectSchema,
+  hasProto2Nulls: boolean,
+): (content: Message) => ConnectValue {
   const unions = message.oneofs.map((oneof) => {
     const union = fieldOf(schema, unionName(oneof))!.schema
     const readers = oneof.fields.map((field) => ({
       field,
-      read: fieldReader(field, fieldOf(union, field.name)!.schema),
+      read: fieldReader(field, fieldOf(union, field.name)!.schema, hasProto2Nulls),
     }))
     return { name: unionName(oneof), localName: oneof.localName, readers }
   })
   const fields = message.fields
     .filter(({ oneof }) => oneof === undefined)
-    .map((field) => ({ field, read: fieldReader(field, fieldOf(schema, field.name)!.schema) }))
+    .map((field) => ({
+      field,
+      mayLack: mayBeUnset(field, hasProto2Nulls),
+      read: fieldReader(field, fieldOf(schema, field.name)!.schema, hasProto2Nulls),
+    }))
   return (content) => {
     const struct = {}
     for (const { name, localName, readers } of unions) {
@@ -198,8 +234,7 @@ function messageReader(message: DescMessage, schema: ConnectSchema): (content: M
       for (const { field, read } of readers) setOwn(union, field.name, field.localName === set ? read(value) : null)
       setOwn(struct, name, set === undefined ? null : union)
     }
-    for (const { field, read } of fields) {
-      const mayLack = field.fieldKind === 'message' || field.proto.proto3Optional
+    for (const { field, mayLack, read } of fields) {
       const isMissing = mayLack && !isFieldSet(content, field)
       setOwn(struct, field.name, isMissing ? null : read((content as unknown as Fields)[field.localName]))
     }
@@ -207,9 +242,9 @@ function messageReader(message: DescMessage, schema: ConnectSchema): (content: M
   }
 }
 
-function fieldReader(field: DescField, schema: ConnectSchema): Read {
+function fieldReader(field: DescField, schema: ConnectSchema, hasProto2Nulls: boolean): Read {
   if (field.fieldKind === 'map') {
-    const read = singleReader(field, schema.valueSchema!)
+    const read = singleReader(field, schema.valueSchema!, hasProto2Nulls)
     const isText = schema.keySchema!.type === 'string'
     return (content) => {
       const entries = Object.entries(content as Fields)
@@ -219,15 +254,19 @@ function fieldReader(field: DescField, schema: ConnectSchema): Read {
       return object
     }
   }
-  if (field.fieldKind !== 'list') return singleReader(field, schema)
+  if (field.fieldKind !== 'list') return singleReader(field, schema, hasProto2Nulls)
   if (field.message !== undefined && isMapEntry(field.message)) {
-    const read = messageReader(field.message, {
-      type: 'struct',
-      fields: [
-        { name: 'key', schema: schema.keySchema! },
-        { name: 'value', schema: schema.valueSchema! },
-      ],
-    })
+    const read = messageReader(
+      field.message,
+      {
+        type: 'struct',
+        fields: [
+          { name: 'key', schema: schema.keySchema! },
+          { name: 'value', schema: schema.valueSchema! },
+        ],
+      },
+      hasProto2Nulls,
+    )
     const isText = schema.keySchema!.type === 'string'
     return (content) => {
       const entries = (content as readonly Message[]).map(
@@ -239,7 +278,7 @@ function fieldReader(field: DescField, schema: ConnectSchema): Read {
       return object
     }
   }
-  const read = singleReader(field, schema.valueSchema!)
+  const read = singleReader(field, schema.valueSchema!, hasProto2Nulls)
   return (content) => (content as readonly Content[]).map(read)
 }
 
@@ -248,21 +287,29 @@ function keyOf(text: string, { type }: ConnectSchema): ConnectValue {
   return type === 'boolean' ? text === 'true' : int64(BigInt.asIntN(64, BigInt(text)))
 }
 
-function singleReader(field: DescField, schema: ConnectSchema): Read {
+function singleReader(field: DescField, schema: ConnectSchema, hasProto2Nulls: boolean): Read {
   const logical = logicalTypeOf(schema)
+  if (logical === 'decimal') {
+    // Each value has its own scale, which may differ from the scale in the field's options.
+    const scale = scaleOf(schema)
+    return (content) => {
+      const { value, scale: own } = content as { value: Uint8Array; scale: number }
+      const decimal = new Decimal(value.length === 0 ? 0n : bigintFromBytes(value), own)
+      return (Math.abs(own - scale) <= RESCALING_MAX ? decimal.withScale(scale) : undefined) ?? decimal
+    }
+  }
   if (logical !== undefined) return (content) => logicalValue(logical, content as Record<string, never>)
   if (field.enum !== undefined) return (content) => field.enum!.value[content as number]?.name ?? String(content)
   const { message } = field
-  if (message !== undefined) return structReaders.compile(message, schema, () => messageReader(message, schema) as Read)
+  if (message !== undefined)
+    return structReaders.compile(message, schema, () => messageReader(message, schema, hasProto2Nulls) as Read)
   if (schema.type === 'int64') return (content) => int64(BigInt.asIntN(64, BigInt(content as bigint)))
   if (schema.type === 'bytes') return (content) => bytesOf(content as Uint8Array)
   return (content) => content as ConnectValue
 }
 
-function logicalValue(type: 'decimal' | 'date' | 'time' | 'timestamp', content: Record<string, never>): ConnectValue {
+function logicalValue(type: 'date' | 'time' | 'timestamp', content: Record<string, never>): ConnectValue {
   switch (type) {
-    case 'decimal':
-      return new Decimal(bigintFromBytes(content.value!), content.scale!)
     case 'date':
       return dateOf(toEpochDay({ year: content.year!, month: content.month!, day: content.day! }) * DAY_MS)
     case 'time':
