@@ -10,9 +10,9 @@ import {
   type SourcePlugin,
   type SourceTask,
 } from '@ottla/connect'
-import { BUILT_IN_VERSION, pause } from '@ottla/connect/parts'
+import { BUILT_IN_VERSION, pause, withOriginal } from '@ottla/connect/parts'
 import { clientSettings, Flow, type Side } from './flow.ts'
-import { type FlowConfig, JAVA_PACKAGE } from './settings.ts'
+import { type FlowConfig, JAVA_PACKAGE, otherSettings } from './settings.ts'
 
 /** A job that a connector runs periodically in the background. It is disabled if the interval is undefined. */
 export interface PeriodicJob {
@@ -49,7 +49,7 @@ export function mirrorConnector<Def extends ConfigDef>(
   // The connectors whose latest `plan` call asked for a retry, identified by their context objects. The worker passes
   // the same context object to `watch` and to all later calls of `taskConfigs`.
   const incompletePlans = new WeakSet<object>()
-  return {
+  const plugin: SourcePlugin = {
     kind: 'source',
     className: `${JAVA_PACKAGE}.Mirror${definition.name}Connector`,
     taskClassName: `${JAVA_PACKAGE}.Mirror${definition.name}Task`,
@@ -100,6 +100,10 @@ export function mirrorConnector<Def extends ConfigDef>(
       }
     },
   }
+  return withOriginal(plugin, {
+    name: `MirrorMaker's ${definition.name.toLowerCase()} connector`,
+    settings: otherSettings,
+  })
 }
 
 /** Runs a periodic job until the flow stops. A failed run is logged, and the next run happens on schedule. */

@@ -1,4 +1,4 @@
-import type { ConfigOf } from '@ottla/connect'
+import { type ConfigOf, type Original, originalSetting } from '@ottla/connect'
 import {
   atLeast,
   JavaPattern,
@@ -160,6 +160,31 @@ export const heartbeatSettings = {
 export const sourceConfig = { ...flowSettings, ...topicSettings, ...sourceSettings }
 export const checkpointConfig = { ...flowSettings, ...topicSettings, ...checkpointSettings }
 export const heartbeatConfig = { ...flowSettings, ...heartbeatSettings }
+
+const { noEffect, supported } = originalSetting
+const unprefixed = noEffect('Clients read it only with the prefix source.cluster. or target.cluster.')
+const metrics = noEffect('Metrics are served at GET /metrics.')
+const ofAnotherConnector = supported('A setting of the other MirrorMaker connectors, which often share one config.')
+
+/** The settings of Kafka's MirrorMaker connectors that a connector here does not declare. */
+export const otherSettings: Original['settings'] = {
+  'source.*': supported('A setting for the clients of the source cluster.'),
+  'target.*': supported('A setting for the clients of the target cluster.'),
+  ...Object.fromEntries(
+    ['admin', 'consumer', 'producer'].map((role) => [`${role}.*`, supported(`A setting for every ${role} client.`)]),
+  ),
+  'security.protocol': unprefixed,
+  'ssl.*': unprefixed,
+  'sasl.*': unprefixed,
+  'metric.reporters': metrics,
+  'metric.names.formats': metrics,
+  'add.source.alias.to.metrics': metrics,
+  'use.incremental.alter.configs': noEffect('Configs are always altered incrementally.'),
+  'config.providers': noEffect("The worker's config providers apply."),
+  ...Object.fromEntries(
+    Object.keys({ ...sourceConfig, ...checkpointConfig, ...heartbeatConfig }).map((name) => [name, ofAnotherConnector]),
+  ),
+}
 
 export type FlowConfig = ConfigOf<typeof flowSettings>
 export type TopicConfig = FlowConfig & ConfigOf<typeof topicSettings>

@@ -93,6 +93,25 @@ async function ownConfigs({ admin }: Client, name: string) {
   )
 }
 
+test('copies a record of 3 MB that both topics allow, and says what to change if the target does not', () =>
+  twoClusters(async ({ a, b, start, eventually }) => {
+    await a.admin.createTopic({ name: 'videos', configs: { 'max.message.bytes': '4000000' } })
+    const producer = a.producer({ 'max.request.size': 4_000_000 })
+    const value = new Uint8Array(3_000_000)
+    await producer.send('videos', [{ value }])
+    await start('one', { 'sync.topic.configs.enabled': 'false' })
+    await eventually(async () => expect(await read(b, 'a.videos')).toHaveLength(1))
+    const changes = [{ name: 'max.message.bytes', operation: 'set', value: '1000000' }] as const
+    succeeded(await b.admin.configs.alter([{ resource: { type: 'topic', name: 'a.videos' }, changes }]))
+    await producer.send('videos', [{ value }])
+    await eventually(async () => {
+      const statuses = (await read(b, 'mm2-status.a.internal')).map((record) => Buffer.from(record.value ?? []))
+      expect(String(statuses)).toMatch(
+        /videos.*offset.*Set max.message.bytes of the topic a.videos to at least 3000\d{3}/,
+      )
+    })
+  }))
+
 test('replicates records unchanged, and picks up new topics, partitions and configs', () =>
   twoClusters(async ({ world, a, b, start, eventually }) => {
     const configs = { 'retention.ms': '-1', 'segment.ms': '7000000', 'min.insync.replicas': '1' }

@@ -27,9 +27,16 @@ const connector = mirrorConnector(sourceConfig, {
   start: (flow, context) => ReplicationTask.start(flow, context),
 })
 
+/**
+ * The default size limit of a copied record, which is the producer's default `buffer.memory`. With the producer's own
+ * limit of 1 MiB, a record that both topics allow would stop all topics of its task.
+ */
+const RECORD_BYTES_MAX = 32 * 1024 * 1024
+
 /** Copies topics with their records, partitions, configs and ACLs. */
 export const mirrorSourceConnector: SourcePlugin = {
   ...connector,
+  producerDefaults: { 'max.request.size': String(RECORD_BYTES_MAX) },
   // Exactly-once needs read_committed, or records of aborted transactions would be copied.
   supportsExactlyOnce: (properties) =>
     clientSettings(properties, 'source', 'consumer').consumer['isolation.level'] === 'read_committed',

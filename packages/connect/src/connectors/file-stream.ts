@@ -18,6 +18,7 @@ export const fileStreamSource = defineSource({
   name: 'org.apache.kafka.connect.file.FileStreamSourceConnector',
   taskClassName: 'org.apache.kafka.connect.file.FileStreamSourceTask',
   version: '4.3.1',
+  original: { name: "Kafka's file source", settings: {} },
   settings: {
     file: z
       .string()
@@ -58,6 +59,7 @@ export const fileStreamSink = defineSink({
   name: 'org.apache.kafka.connect.file.FileStreamSinkConnector',
   taskClassName: 'org.apache.kafka.connect.file.FileStreamSinkTask',
   version: '4.3.1',
+  original: { name: "Kafka's file sink", settings: {} },
   settings: {
     file: z
       .string()

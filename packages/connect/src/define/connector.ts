@@ -66,6 +66,8 @@ export interface SourcePlugin extends ConnectorPlugin {
   readonly kind: 'source'
   /** Starts one task with a config that `taskConfigs` returned. An error fails the task. */
   startTask(properties: Properties, context: SourceContext): Promise<SourceTask>
+  /** Settings for the producer of each task. The worker's and the connector's producer settings override them. */
+  readonly producerDefaults?: Properties
   /** Whether tasks can resume using only their stored offsets, as `exactly.once.support=required` demands. */
   supportsExactlyOnce?(properties: Properties): boolean
   /** Whether tasks use `context.transaction`, as `transaction.boundary=connector` demands. */

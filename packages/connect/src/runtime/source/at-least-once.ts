@@ -1,4 +1,5 @@
 import { endsWithin } from '@ottla/platform'
+import type { Properties } from '../../config/config-def.ts'
 import type { PlaceOffset, SourceTask } from '../../define/connector.ts'
 import type { SourceRecord } from '../../record.ts'
 import type { TaskScope } from '../task-scope.ts'
@@ -18,9 +19,9 @@ export class AtLeastOnce implements Delivery {
   #task!: SourceTask
   #flushing: Promise<void> | undefined
 
-  constructor(scope: TaskScope, tolerance: Tolerance<SourceRecord>) {
+  constructor(scope: TaskScope, producerDefaults: Properties, tolerance: Tolerance<SourceRecord>) {
     this.#scope = scope
-    this.#sender = new BatchSender(scope, scope.producer({}), tolerance)
+    this.#sender = new BatchSender(scope, scope.producer(producerDefaults), producerDefaults, tolerance)
   }
 
   begin(task: SourceTask): void {

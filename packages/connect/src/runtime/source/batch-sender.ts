@@ -1,4 +1,5 @@
 import { PartialSendError, type Producer, type RecordOutcome, recoveryOf } from '@ottla/client'
+import type { Properties } from '../../config/config-def.ts'
 import type { RecordMetadata } from '../../define/connector.ts'
 import { ConnectError } from '../../errors.ts'
 import type { SourceRecord } from '../../record.ts'
@@ -7,7 +8,7 @@ import type { EncodedRecord, Stage } from '../pipeline.ts'
 import { messageOf } from '../redaction.ts'
 import type { TaskScope } from '../task-scope.ts'
 import type { Tolerance } from '../tolerance.ts'
-import type { SourceBatch, WrittenBatch } from './delivery.ts'
+import { placeOf, type SourceBatch, type WrittenBatch } from './delivery.ts'
 import { topicCreation } from './topic-creation.ts'
 
 /** Records of one topic that are passed to the producer in one call. */
@@ -43,13 +44,13 @@ export class BatchSender {
   #reported: Promise<void> = Promise.resolve()
 
   /** With `tolerance`, records that the producer or the broker rejects can be skipped. */
-  constructor(scope: TaskScope, producer: Producer, tolerance?: Tolerance<SourceRecord>) {
+  constructor(scope: TaskScope, producer: Producer, producerDefaults: Properties, tolerance?: Tolerance<SourceRecord>) {
     const { connector } = scope.spec
     this.#scope = scope
     this.#producer = producer
     this.#tolerance = tolerance
     this.#newTopic = scope.config['topic.creation.enable'] ? topicCreation(connector) : undefined
-    const settings = scope.clients.settings('producer', connector).producer
+    const settings = scope.clients.settings('producer', connector, producerDefaults).producer
     this.#requestBytesMax = Number(settings['max.request.size'] ?? REQUEST_BYTES_DEFAULT)
   }
 
@@ -123,7 +124,9 @@ export class BatchSender {
       const outcome = outcomes[position]!
       const index = indexes[position]!
       if ('error' in outcome) {
-        this.#toleranceFor(topic, outcome.error).failed({ item: sources[index]!, stage: PRODUCE, error: outcome.error })
+        const item = sources[index]!
+        const advice = () => this.#sizeAdvice(item, records[position]!, outcome.error)
+        this.#toleranceFor(topic, outcome.error, advice).failed({ item, stage: PRODUCE, error: outcome.error })
         continue
       }
       places[index] = { topic, partition: outcome.partition, offset: outcome.offset }
@@ -137,8 +140,8 @@ export class BatchSender {
       return await this.#producer.send(topic, records, { isSkippable: this.#tolerance?.isTolerant })
     } catch (error) {
       if (error instanceof PartialSendError) return error.outcomes
-      this.#toleranceFor(topic, error)
       if (records.length === 1) return [{ partition: -1, error }]
+      this.#toleranceFor(topic, error)
       // The producer's error does not say which record was rejected, so send each record again separately. That may
       // duplicate some records, but only the bad ones are skipped.
       const outcomes: RecordOutcome[] = []
@@ -151,9 +154,24 @@ export class BatchSender {
    * Throws unless the error can be tolerated. An outage or a closed producer is never tolerated, because the record is
    * not at fault.
    */
-  #toleranceFor(topic: string, error: unknown): Tolerance<SourceRecord> {
+  #toleranceFor(topic: string, error: unknown, advice = () => ''): Tolerance<SourceRecord> {
     if (this.#tolerance?.isTolerant && recoveryOf(error) === 'abortable') return this.#tolerance
-    throw new ConnectError(`a record could not be written to ${topic}: ${messageOf(error)}`, { cause: error })
+    throw new ConnectError(`a record could not be written to ${topic}: ${messageOf(error)}${advice()}`, {
+      cause: error,
+    })
+  }
+
+  /** Says which limit a record exceeds and what to change. Returns an empty string if the error has another cause. */
+  #sizeAdvice(source: SourceRecord, record: EncodedRecord, error: unknown): string {
+    const sizeBytes = sizeOf(record)
+    const { errorName = '' } = error as { errorName?: string }
+    const isOverProducerLimit = /max\.request\.size|buffer\.memory/.test(messageOf(error))
+    if (!isOverProducerLimit && !/^(MESSAGE|RECORD_LIST)_TOO_LARGE$/.test(errorName)) return ''
+    const remedy = isOverProducerLimit
+      ? `Set producer.override.max.request.size and producer.override.buffer.memory to at least ${sizeBytes}`
+      : `Set max.message.bytes of the topic ${record.topic} to at least ${sizeBytes}, or set producer.override.compression.type`
+    const skip = this.#tolerance === undefined ? '' : ' To skip such records instead, set errors.tolerance=all.'
+    return `. The record is from ${placeOf(source)}. ${remedy}, and restart the task.${skip}`
   }
 }
 

@@ -1,3 +1,4 @@
+import { stringifyExactJson } from '@ottla/java-compat/json'
 import type { PlaceOffset, RecordMetadata, SourceTask, TransactionContext } from '../../define/connector.ts'
 import type { SourcePosition, SourceRecord, SourceRecordInput } from '../../record.ts'
 import { partitionId } from '../../storage/offset-table.ts'
@@ -65,4 +66,8 @@ export async function commitRecords(
       scope.logger.error({ step: 'commitRecord', error }, 'a step of the task failed')
     }
   }
+}
+
+export function placeOf({ sourcePartition, sourceOffset }: SourceRecord): string {
+  return `source partition ${stringifyExactJson(sourcePartition)}, offset ${stringifyExactJson(sourceOffset)}`
 }

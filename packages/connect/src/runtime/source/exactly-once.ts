@@ -1,5 +1,6 @@
 import type { Producer } from '@ottla/client'
 import { Lane } from '@ottla/platform'
+import type { Properties } from '../../config/config-def.ts'
 import { parseConfig } from '../../config/config-def.ts'
 import type { PlaceOffset, SourceTask, TransactionContext } from '../../define/connector.ts'
 import type { SourceRecordInput } from '../../record.ts'
@@ -38,8 +39,8 @@ export class ExactlyOnce implements Delivery {
    * Creates an `ExactlyOnce` and begins its first transaction, which fences the previous instance of the task. Until it
    * is fenced, that instance can still change the stored offsets.
    */
-  static async open(scope: TaskScope): Promise<ExactlyOnce> {
-    const delivery = new ExactlyOnce(scope)
+  static async open(scope: TaskScope, producerDefaults: Properties): Promise<ExactlyOnce> {
+    const delivery = new ExactlyOnce(scope, producerDefaults)
     await delivery.#producer.begin()
     // Check that this task has not been replaced by newer tasks. If it stalled before `begin`, it had no producer yet
     // and so could not be fenced. It would now write at the same time as the tasks that replaced it.
@@ -47,17 +48,20 @@ export class ExactlyOnce implements Delivery {
     return delivery
   }
 
-  private constructor(scope: TaskScope) {
+  private constructor(scope: TaskScope, producerDefaults: Properties) {
     const config = parseConfig(sourceSettings, scope.spec.connector)
     this.#scope = scope
     this.#boundary = config['transaction.boundary'].toLowerCase()
     this.#intervalMs = config['transaction.boundary.interval.ms'] ?? scope.config['offset.flush.interval.ms']
     const openMs = this.#boundary === 'interval' ? this.#intervalMs : 0
     this.#producer = scope.producer(
-      { 'transaction.timeout.ms': String(Math.min(openMs + TRANSACTION_TIMEOUT_MS, TRANSACTION_TIMEOUT_MAX_MS)) },
+      {
+        ...producerDefaults,
+        'transaction.timeout.ms': String(Math.min(openMs + TRANSACTION_TIMEOUT_MS, TRANSACTION_TIMEOUT_MAX_MS)),
+      },
       { 'transactional.id': scope.spec.transactionalId, 'enable.idempotence': 'true' },
     )
-    this.#sender = new BatchSender(scope, this.#producer)
+    this.#sender = new BatchSender(scope, this.#producer, producerDefaults)
     const request = (outcome: Outcome) => (record?: SourceRecordInput) => {
       if (record === undefined) this.#afterBatch = outcome
       else this.#afterRecord.set(record, outcome)

@@ -1,4 +1,3 @@
-import { stringifyExactJson } from '@ottla/java-compat/json'
 import { backoffAfter, nextTurn } from '@ottla/platform'
 import type { SourceContext, SourcePlugin, SourceTask } from '../../define/connector.ts'
 import { RetriableError } from '../../errors.ts'
@@ -8,7 +7,7 @@ import type { TaskScope } from '../task-scope.ts'
 import { Tolerance } from '../tolerance.ts'
 import { pause } from '../waiting.ts'
 import { AtLeastOnce } from './at-least-once.ts'
-import type { Delivery } from './delivery.ts'
+import { type Delivery, placeOf } from './delivery.ts'
 import { ExactlyOnce } from './exactly-once.ts'
 
 /** The bounds of the exponential backoff between empty polls. */
@@ -19,8 +18,11 @@ const IDLE_MAX_MS = 250
 export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline: Pipeline): Promise<void> {
   const { spec, host } = scope
   const tolerance = new Tolerance(scope, { pipeline, placeOf })
+  const { producerDefaults = {} } = plugin
   const delivery: Delivery =
-    spec.transactionalId === undefined ? new AtLeastOnce(scope, tolerance) : await ExactlyOnce.open(scope)
+    spec.transactionalId === undefined
+      ? new AtLeastOnce(scope, producerDefaults, tolerance)
+      : await ExactlyOnce.open(scope, producerDefaults)
   const context: SourceContext = {
     ...scope.context,
     offsetOf: (partition) => host.readOffset(partition),
@@ -86,8 +88,4 @@ async function poll(scope: TaskScope, task: SourceTask): Promise<readonly Source
     scope.logger.warn({ error }, 'a poll failed; retrying')
     return []
   }
-}
-
-function placeOf({ sourcePartition, sourceOffset }: SourceRecord): string {
-  return `source partition ${stringifyExactJson(sourcePartition)}, offset ${stringifyExactJson(sourceOffset)}`
 }
