@@ -1,12 +1,12 @@
 import { checkedSource } from '../settings/checked.ts'
 import { messageOf } from '../settings/setting.ts'
-import { datagenSettings } from './settings.ts'
+import { datagenOriginal, datagenSettings } from './settings.ts'
 
 /** A source connector that generates random records from an Avro schema. */
 export const datagenSource = checkedSource({
   name: 'io.confluent.kafka.connect.datagen.DatagenConnector',
   settings: datagenSettings,
-  prefixes: [],
+  original: datagenOriginal,
   supportsExactlyOnce: () => true,
   alterOffsets: () => true,
   tasks: (_settings, tasksMax) => Array.from({ length: tasksMax }, () => ({})),

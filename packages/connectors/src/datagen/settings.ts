@@ -1,4 +1,4 @@
-import type { SettingsOf } from '@ottla/connect'
+import { type Original, originalSetting, type SettingsOf } from '@ottla/connect'
 import { z } from 'zod'
 import { choice, duration, integer, required, text } from '../settings/setting.ts'
 import { type Quickstart, quickstarts } from './quickstarts.ts'
@@ -16,7 +16,11 @@ export const datagenSettings = {
     .regex(/^-?\d*$/, 'it has to be an integer')
     .default('')
     .describe('The random seed. The same seed generates the same records.'),
-  'generate.timeout': integer(0, 0, 'Has no effect: the size of a record is limited instead.'),
+}
+
+export const datagenOriginal: Original = {
+  name: "Confluent's Datagen source",
+  settings: { 'generate.timeout': originalSetting.noEffect('The size of a record is limited instead.') },
 }
 
 export type DatagenSettings = SettingsOf<typeof datagenSettings>

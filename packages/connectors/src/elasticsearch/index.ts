@@ -2,24 +2,12 @@ import type { SinkContext } from '@ottla/connect'
 import { checkedSink } from '../settings/checked.ts'
 import {
   type ElasticsearchSettings,
+  elasticsearchOriginal,
   elasticsearchProblems,
   elasticsearchSettings,
+  openSearchOriginal,
   openSearchSettings,
 } from './settings.ts'
-
-const prefixes = [
-  'connection.',
-  'elastic.',
-  'data.stream',
-  'proxy.',
-  'kerberos.',
-  'aws.',
-  'topic.',
-  'external.',
-  'index.',
-  'use.',
-  'behavior.',
-]
 
 async function start(settings: ElasticsearchSettings, context: SinkContext) {
   return (await import('./elasticsearch-task.ts')).startElasticsearchSink(settings, context)
@@ -29,7 +17,7 @@ async function start(settings: ElasticsearchSettings, context: SinkContext) {
 export const elasticsearchSink = checkedSink({
   name: 'io.confluent.connect.elasticsearch.ElasticsearchSinkConnector',
   settings: elasticsearchSettings,
-  prefixes,
+  original: elasticsearchOriginal,
   validate: elasticsearchProblems,
   start,
 })
@@ -39,7 +27,7 @@ export const openSearchSink = checkedSink({
   name: 'io.aiven.kafka.connect.opensearch.OpensearchSinkConnector',
   aliases: ['io.aiven.kafka.connect.opensearch.OpenSearchSinkConnector'],
   settings: openSearchSettings,
-  prefixes,
+  original: openSearchOriginal,
   validate: (settings) => elasticsearchProblems(settings),
   start: (settings, context) =>
     start(settings['index.write.method'] === 'UPSERT' ? { ...settings, 'write.method': 'UPSERT' } : settings, context),

@@ -1,9 +1,7 @@
 import { ConnectError, DataError, type TaskContext } from '@ottla/connect'
 import { basicAuthorization, type HttpRequest, type HttpResponse, isSuccess, responseText } from './http-client.ts'
-import { RetryingClient, type RetryingClientOptions } from './retrying-client.ts'
+import { PrerequisiteError, RetryingClient, type RetryingClientOptions } from './retrying-client.ts'
 import { type ApiSettings, statusRanges } from './settings.ts'
-
-const RETRY_AFTER_MAX_MS = 60_000
 
 /** An HTTP API client with authentication and retries. */
 export class ApiClient {
@@ -19,10 +17,7 @@ export class ApiClient {
       tlsPrefix: 'https.',
       retriesMax: settings['max.retries'],
       isRetried: (status) => retried.some(([from, to]) => status >= from && status <= to),
-      pauseMs(_attempt, response) {
-        const askedMs = Math.min(1000 * Number(response?.headers['retry-after']) || 0, RETRY_AFTER_MAX_MS)
-        return Math.max(settings['retry.backoff.ms'], askedMs)
-      },
+      pauseMs: () => settings['retry.backoff.ms'],
     }
     return new ApiClient(await RetryingClient.open(options, context), settings)
   }
@@ -78,20 +73,27 @@ export class ApiClient {
       ...(scope && { scope }),
       ...(!isInHeader && { client_id: id, client_secret: secret }),
     }
-    const response = await this.#client.http.send({
-      method: 'POST',
-      url: new URL(settings['oauth2.token.url']),
-      headers: {
-        'content-type': 'application/x-www-form-urlencoded',
-        ...(isInHeader && { authorization: basicAuthorization(id, secret) }),
-      },
-      body: new URLSearchParams(form).toString(),
-    })
-    if (!isSuccess(response)) throw new Error(`oauth2.token.url answered ${responseText(response)}`)
+    const send = (authorization?: string) =>
+      this.#client.http.send({
+        method: 'POST',
+        url: new URL(settings['oauth2.token.url']),
+        headers: { 'content-type': 'application/x-www-form-urlencoded', ...(authorization && { authorization }) },
+        body: new URLSearchParams(form).toString(),
+      })
+    // RFC 6749 requires form encoding inside the header. Some servers do not decode it, so they get a second attempt.
+    const [encoded, plain] = [basicAuthorization(formEncode(id), formEncode(secret)), basicAuthorization(id, secret)]
+    let response = await send(isInHeader ? encoded : undefined)
+    if (isInHeader && encoded !== plain && [400, 401].includes(response.status)) response = await send(plain)
+    if (!isSuccess(response))
+      throw new PrerequisiteError(`oauth2.token.url answered ${responseText(response)}`, response)
     const token = tokenIn(response.body.toString(), settings['oauth2.token.property'])
     if (typeof token === 'string') return token
     throw new ConnectError(`the response of oauth2.token.url is not JSON with ${settings['oauth2.token.property']}`)
   }
+}
+
+function formEncode(text: string): string {
+  return new URLSearchParams({ '': text }).toString().slice(1)
 }
 
 function tokenIn(json: string, property: string): unknown {

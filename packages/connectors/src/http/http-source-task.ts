@@ -10,6 +10,7 @@ import { described, getOwn, isPlainObject } from '@ottla/connect/formats'
 import { messageOf } from '../settings/setting.ts'
 import { ApiClient, urlPart } from './api-client.ts'
 import { type HttpRequest, type HttpResponse, requestText } from './http-client.ts'
+import { retryAfterMs } from './retry-after.ts'
 import { fillTemplate, type HttpSourceSettings, parseHeaders } from './settings.ts'
 
 /** A source offset. `skip` counts the records of the cursor's current page that were already written. */
@@ -45,8 +46,16 @@ export async function startHttpSource(settings: HttpSourceSettings, context: Sou
       const before = entity.position.offset
       try {
         const records = recordsOf(settings, entity, await parsed(response))
-        const hasNextPage = settings['http.offset.mode'] === 'CURSOR_PAGINATION' && entity.position.offset !== before
-        entity.dueAtMs = clock.monotonicMs() + (hasNextPage ? 0 : settings['request.interval.ms'])
+        // Some APIs return a new cursor with every empty page, so only a page with records is followed at once.
+        const hasNextPage =
+          settings['http.offset.mode'] === 'CURSOR_PAGINATION' &&
+          entity.position.offset !== before &&
+          records.length > 0
+        const waitMs = Math.max(
+          hasNextPage ? 0 : settings['request.interval.ms'],
+          retryAfterMs(response.headers, clock.now()),
+        )
+        entity.dueAtMs = clock.monotonicMs() + waitMs
         return records
       } catch (cause) {
         throw new DataError(`the response to ${requestText(request)} is not valid: ${messageOf(cause)}`, { cause })

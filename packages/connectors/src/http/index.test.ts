@@ -17,6 +17,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { httpEndpoint } from '../testing/http-endpoint.ts'
 import { sinkRecord } from '../testing/sink-record.ts'
 import { httpSink, httpSource } from './index.ts'
+import { retryAfterMs } from './retry-after.ts'
 
 /** Builds the placeholder `${name}`, which the linter would flag in a plain string. */
 const slot = (name: string) => `\${${name}}`
@@ -125,6 +126,27 @@ describe('the sink', () => {
     await (await start(url, { 'auth.type': 'OAUTH2', 'max.retries': '0', ...oauth })).put(texts('t1', 't1', 't2'))
     const token = 'POST /token grant_type=client_credentials&scope=any'
     expect(seen()).toEqual([token, 'POST / t1', 'POST / t1', 'POST / t2', token, 'POST / t2'])
+  })
+
+  test('form-encodes OAuth credentials, and sends them unencoded to a server that rejects that', async () => {
+    const { url, requests } = await api((request) =>
+      request.url === '/token' && requests.length === 1 ? { status: 401 } : { body: '{"access_token": "t"}' },
+    )
+    const oauth = { 'oauth2.token.url': `${url}/token`, 'oauth2.client.id': 'a:b', 'oauth2.client.secret': 'c+ %é' }
+    await (await start(url, { 'auth.type': 'OAUTH2', 'max.retries': '0', ...oauth })).put(texts('a'))
+    const credentials = requests
+      .slice(0, 2)
+      .map(({ headers }) => Buffer.from(headers.authorization!.slice(6), 'base64'))
+    expect(credentials.map(String)).toEqual(['a%3Ab:c%2B+%25%C3%A9', 'a:b:c+ %é'])
+  })
+
+  test('rejects a trusted certificate for another host', async () => {
+    const authority = new TestAuthority('authority')
+    const { certificate: cert, key } = authority.issue({ name: 'api', hosts: ['localhost'] })
+    const { url } = await api(() => ({}), { cert, key })
+    const settings = { 'https.ssl.truststore.certificates': authority.certificate, 'max.retries': '0' }
+    await expect((await start(url, settings)).put(texts('a'))).rejects.toThrow('altnames')
+    await (await start(url, { ...settings, 'https.ssl.endpoint.identification.algorithm': '' })).put(texts('a'))
   })
 
   test('trusts a server only through the trust store', async () => {
@@ -239,8 +261,41 @@ describe('the source', () => {
     expect((await read(settings, 1, records[3]!.sourceOffset))[0]!.value).toBe(5)
   })
 
+  test.each([
+    ['an empty page with a new cursor', [], {}],
+    ['Retry-After', [1], { 'retry-after': '3600' }],
+  ])('waits after %s', async (_name, items, headers) => {
+    const { url, requests } = await api(() => ({ ...json({ items, next: `page-${requests.length}` }), headers }))
+    const properties = {
+      url,
+      'topic.name.pattern': 'in',
+      'request.interval.ms': '3600000',
+      'http.offset.mode': 'CURSOR_PAGINATION',
+      'http.response.data.json.pointer': '/items',
+      'http.next.page.json.pointer': '/next',
+    }
+    const task = await httpSource.startTask(properties, sourceContext({ properties }))
+    onTestFinished(() => task.stop?.())
+    await task.poll()
+    await task.poll()
+    expect(requests).toHaveLength(1)
+  })
+
   test('fails on a response that is not JSON', async () => {
     const { url } = await api(() => ({ body: '<html>' }))
     await expect(read({ url }, 1)).rejects.toThrow(`the response to GET ${url}/ is not valid`)
   })
+})
+
+test.each([
+  [{ 'retry-after': '120' }, 120_000],
+  [{ 'retry-after': 'Sun, 03 Nov 2024 08:49:37 GMT' }, 37_000],
+  [{ 'retry-after': 'Sunday, 03-Nov-24 08:49:37 GMT' }, 37_000],
+  [{ 'retry-after': 'Sun Nov  3 08:49:37 2024' }, 37_000],
+  [{ 'retry-after': 'Sun, 03 Nov 2024 06:00:09 GMT', date: 'Sun, 03 Nov 2024 06:00:00 GMT' }, 9000],
+  [{ 'retry-after': 'Sun, 03 Nov 2024 08:00:00 GMT' }, 0],
+  [{ 'retry-after': '999999999' }, 3_600_000],
+  [{ 'retry-after': '-5' }, 0],
+])('reads the wait from %j', (headers, waitMs) => {
+  expect(retryAfterMs(headers, Date.parse('2024-11-03T08:49:00Z'))).toBe(waitMs)
 })

@@ -1,14 +1,18 @@
 import { checkedSink, checkedSource } from '../settings/checked.ts'
-import { httpSinkProblems, httpSinkSettings, httpSourceProblems, httpSourceSettings } from './settings.ts'
-
-const prefixes = ['http.', 'https.', 'auth.', 'oauth2.', 'connection.', 'request.', 'retry.', 'batch.', 'behavior.']
+import {
+  httpSinkOriginal,
+  httpSinkProblems,
+  httpSinkSettings,
+  httpSourceOriginal,
+  httpSourceProblems,
+  httpSourceSettings,
+} from './settings.ts'
 
 /** A sink connector that sends records to an HTTP API in order. */
 export const httpSink = checkedSink({
   name: 'io.confluent.connect.http.HttpSinkConnector',
   settings: httpSinkSettings,
-  prefixes: [...prefixes, 'report', 'sensitive.'],
-  passedOn: /^reporter\.(producer|admin)\./,
+  original: httpSinkOriginal,
   validate: httpSinkProblems,
   start: async (settings, context) => (await import('./http-sink-task.ts')).HttpSinkTask.start(settings, context),
 })
@@ -17,7 +21,7 @@ export const httpSink = checkedSink({
 export const httpSource = checkedSource({
   name: 'io.confluent.connect.http.HttpSourceConnector',
   settings: httpSourceSettings,
-  prefixes,
+  original: httpSourceOriginal,
   validate: httpSourceProblems,
   alterOffsets: () => true,
   tasks: ({ 'entity.names': names }, tasksMax) => {

@@ -2,6 +2,7 @@ import { ConnectError, RetriableError, type TaskContext } from '@ottla/connect'
 import { pause, withPrefix } from '@ottla/connect/formats'
 import { messageOf } from '../settings/setting.ts'
 import { HttpClient, type HttpRequest, type HttpResponse, isSuccess, requestText, responseText } from './http-client.ts'
+import { retryAfterMs } from './retry-after.ts'
 import { tlsOptions } from './tls-options.ts'
 
 /** Thrown when a request has failed and will not be retried. */
@@ -15,6 +16,16 @@ export class RequestError extends ConnectError {
   }
 }
 
+/** A retriable failure of another request that an attempt needs, such as the request for a token. */
+export class PrerequisiteError extends Error {
+  readonly response: HttpResponse
+
+  constructor(message: string, response: HttpResponse) {
+    super(message)
+    this.response = response
+  }
+}
+
 export interface RetryingClientOptions {
   readonly connectTimeoutMs: number
   readonly requestTimeoutMs: number
@@ -22,7 +33,8 @@ export interface RetryingClientOptions {
   readonly tlsPrefix: string
   readonly retriesMax: number
   readonly isRetried: (status: number) => boolean
-  readonly pauseMs: (attempt: number, response: HttpResponse | undefined) => number
+  /** Returns the backoff before a retry. A Retry-After header can extend it. */
+  readonly pauseMs: (attempt: number) => number
   /** Builds the error message when the retries are exhausted. Defaults to the reason of the last failure. */
   readonly exhaustedText?: (reason: string) => string
 }
@@ -69,17 +81,19 @@ export class RetryingClient {
       const isRetriable =
         response === undefined ? !(outcome instanceof ConnectError) : this.#options.isRetried(response.status)
       if (!isRetriable && !this.#context.signal.aborted) throw new RequestError(reason, response)
-      await this.backOff(attempt, reason, response)
+      const { headers } = (outcome instanceof PrerequisiteError ? outcome.response : response) ?? {}
+      await this.backOff(attempt, reason, response, retryAfterMs(headers, this.#context.platform.clock.now()))
     }
   }
 
   /** Waits before a retry, or throws if no retries are left. */
-  async backOff(attempt: number, reason: string, response?: HttpResponse): Promise<void> {
+  async backOff(attempt: number, reason: string, response?: HttpResponse, askedMs = 0): Promise<void> {
     const { platform, signal, logger } = this.#context
     const { retriesMax, pauseMs, exhaustedText = (text) => text } = this.#options
     if (signal.aborted) throw new RetriableError(reason)
     if (attempt >= retriesMax) throw new RequestError(exhaustedText(reason), response)
-    logger.warn({ reason }, 'a request failed; retrying')
-    await pause(platform.clock, pauseMs(attempt, response), signal)
+    const waitMs = Math.max(pauseMs(attempt), askedMs)
+    logger.warn({ reason, waitMs }, 'a request failed; retrying')
+    await pause(platform.clock, waitMs, signal)
   }
 }

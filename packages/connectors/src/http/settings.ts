@@ -1,4 +1,4 @@
-import { ConfigError, type SettingProblems, type SettingsOf } from '@ottla/connect'
+import { ConfigError, type Original, originalSetting, type SettingProblems, type SettingsOf } from '@ottla/connect'
 import { JavaPattern } from '@ottla/connect/formats'
 import { z } from 'zod'
 import {
@@ -10,11 +10,12 @@ import {
   only,
   parsable,
   problemOf,
+  rejectedPrefixes,
   required,
   secret,
   text,
 } from '../settings/setting.ts'
-import { tlsSettings } from '../settings/tls.ts'
+import { otherTlsSettings, tlsSettings } from '../settings/tls.ts'
 import { httpUrl } from '../settings/url.ts'
 
 const separator = (doc: string) => z.string().min(1).default('|').describe(doc)
@@ -35,7 +36,6 @@ const apiSettings = {
   'retry.on.status.codes': parsable('400-', statusRanges, 'The statuses to retry, such as 408,429,500-.'),
   'http.connect.timeout.ms': duration(30_000, 1, 'The longest wait for a connection.'),
   'http.request.timeout.ms': duration(30_000, 1, 'The longest wait for a whole response.'),
-  'ssl.enabled': flag(false, 'Has no effect: the scheme of the URL decides.'),
   ...tlsSettings('https.'),
 }
 
@@ -120,8 +120,49 @@ export const httpSourceSettings = {
   'request.interval.ms': duration(
     15_000,
     1,
-    'The delay between two requests. The next page of a cursor is requested without delay.',
+    'The delay between two requests. After a page with records, the next page of a cursor is requested without delay.',
   ),
+}
+
+const { fixed, noEffect, supported, unsupported } = originalSetting
+
+const otherApiSettings: Original['settings'] = {
+  'ssl.enabled': noEffect('The scheme of the URL decides.'),
+  ...otherTlsSettings('https.'),
+  'https.host.verifier.enabled': fixed('true', 'Set https.ssl.endpoint.identification.algorithm to an empty value.'),
+  'retry.backoff.policy': fixed('CONSTANT_VALUE'),
+  'oauth2.jwt.enabled': fixed('false'),
+  'oauth2.client.header.separator': noEffect('It applies only to oauth2.client.headers, which is rejected.'),
+  'http.proxy.host': unsupported('The connector connects to the API directly.'),
+  'http.proxy.port': fixed('0'),
+  ...rejectedPrefixes(
+    'http.',
+    'https.',
+    'auth.',
+    'oauth2.',
+    'connection.',
+    'request.',
+    'retry.',
+    'batch.',
+    'behavior.',
+  ),
+}
+
+export const httpSinkOriginal: Original = {
+  name: "Confluent's HTTP sink",
+  settings: {
+    'reporter.producer.*': supported('A setting for the producer of the reports.'),
+    'reporter.admin.*': supported('A setting for the client that creates the report topics.'),
+    'report.only.status.code.to.success.topic': fixed('false'),
+    'sensitive.headers': unsupported('Put them in headers, whose value is hidden.'),
+    ...otherApiSettings,
+    ...rejectedPrefixes('report', 'sensitive.', 'regex.'),
+  },
+}
+
+export const httpSourceOriginal: Original = {
+  name: "Confluent's HTTP source",
+  settings: { 'output.data.format': unsupported('Set value.converter.'), ...otherApiSettings },
 }
 
 export type ApiSettings = SettingsOf<typeof apiSettings>

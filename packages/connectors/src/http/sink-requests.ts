@@ -19,7 +19,7 @@ export interface Entry {
 /** Builds the HTTP sink's requests from records. */
 export class SinkRequests {
   readonly #settings: HttpSinkSettings
-  readonly #json = new JsonWriter({ writesNumericDecimals: true, replacesNull: true })
+  readonly #json = new JsonWriter({ writesNumericDecimals: true, replacesNull: 'required' })
   readonly #headers: Readonly<Record<string, string>>
   readonly #replacements: ReturnType<typeof replacementsOf>
   readonly #isJson: boolean

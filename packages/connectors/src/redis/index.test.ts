@@ -1,10 +1,11 @@
 import { execFile, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { type Properties, RetriableError, sinkContext } from '@ottla/connect'
+import { TestAuthority } from '@ottla/platform/testing'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { httpEndpoint } from '../testing/http-endpoint.ts'
 import { sinkRecord } from '../testing/sink-record.ts'
@@ -23,17 +24,27 @@ async function unusedPort(): Promise<string> {
  * Starts Redis on a free port. Redis cannot pick one itself, so the start is retried if another process takes the port
  * first.
  */
-async function redisServer(isCluster = false) {
+async function redisServer(isCluster = false, certificateHost?: string) {
   const folder = mkdtempSync(join(tmpdir(), 'redis-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
+  const authority = new TestAuthority()
+  const { certificate, key } = authority.issue({ name: 'redis', hosts: [certificateHost ?? 'localhost'] })
+  for (const [name, text] of Object.entries({ certificate, key, authority: authority.certificate }))
+    writeFileSync(join(folder, name), text)
   for (let attempt = 0; attempt < 10; attempt += 1) {
     const port = await unusedPort()
     const cluster = isCluster
       ? ['--cluster-enabled', 'yes', '--cluster-port', await unusedPort(), '--cluster-announce-ip', '127.0.0.1']
       : []
+    const tlsPort = await unusedPort()
+    const tls = certificateHost
+      ? `--tls-port ${tlsPort} --tls-cert-file certificate --tls-key-file key --tls-ca-cert-file authority --tls-auth-clients no --tls-cluster yes`.split(
+          ' ',
+        )
+      : []
     const child = spawn(
       'redis-server',
-      ['--bind', '127.0.0.1', '--port', port, '--save', '', '--requirepass', 'open', ...cluster],
+      ['--bind', '127.0.0.1', '--port', port, '--save', '', '--requirepass', 'open', ...cluster, ...tls],
       { cwd: folder },
     )
     const exited = once(child, 'exit')
@@ -70,7 +81,12 @@ async function redisServer(isCluster = false) {
       onTestFinished(() => task.stop?.())
       return task
     }
-    return { cli, start }
+    const overTls = (host: string) => ({
+      'redis.hosts': `${host}:${tlsPort}`,
+      'redis.ssl.enabled': 'true',
+      'redis.ssl.truststore.path': join(folder, 'authority'),
+    })
+    return { cli, start, overTls }
   }
   throw new Error('redis-server does not start')
 }
@@ -113,6 +129,19 @@ describe.skipIf(!hasRedis)('the Redis sink', () => {
       name: 'ConnectError',
       message: expect.stringContaining(message),
     })
+  })
+
+  test.each(['Standalone', 'Cluster'])('verifies the configured host name in the mode %s', async (mode) => {
+    const { cli, start, overTls } = await redisServer(mode === 'Cluster', 'localhost')
+    if (mode === 'Cluster') {
+      await cli('cluster', 'addslotsrange', '0', '16383')
+      const isUp = async () => expect(await cli('cluster', 'info')).toContain('cluster_state:ok')
+      await vi.waitFor(isUp, { timeout: 200_000, interval: 250 })
+    }
+    const settings = { 'redis.client.mode': mode, 'redis.database': '0' }
+    await expect((await start({ ...settings, ...overTls('127.0.0.1') })).put(history)).rejects.toThrow(RetriableError)
+    await (await start({ ...settings, ...overTls('localhost') })).put(history)
+    expect(await cli('get', 'a')).toBe('2')
   })
 
   test('writes keys of several slots to a cluster', async () => {

@@ -1,11 +1,11 @@
 import { checkedSink } from '../settings/checked.ts'
-import { redisSettings } from './settings.ts'
+import { redisOriginal, redisSettings } from './settings.ts'
 
 /** A sink connector that sets each Redis key to its latest value. A tombstone deletes the key. */
 export const redisSink = checkedSink({
   name: 'com.github.jcustenborder.kafka.connect.redis.RedisSinkConnector',
   settings: redisSettings,
-  prefixes: ['redis.'],
+  original: redisOriginal,
   validate: (settings) => ({
     ...(settings['redis.client.mode'] === 'Standalone' &&
       settings['redis.hosts'].length > 1 && { 'redis.hosts': 'several redis.hosts need redis.client.mode=Cluster' }),

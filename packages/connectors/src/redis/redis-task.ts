@@ -1,3 +1,5 @@
+import { isIP } from 'node:net'
+import { type ConnectionOptions, checkServerIdentity } from 'node:tls'
 import {
   ConnectError,
   type ConnectValue,
@@ -82,23 +84,26 @@ async function connect(settings: RedisSettings, context: SinkContext): Promise<R
     const { hostname, port } = new URL(`redis://${address}`)
     return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 6379) }
   })
+  const isCluster = settings['redis.client.mode'] === 'Cluster'
+  const hosts = nodes.map(({ host }) => host)
   const options = {
     ...(settings['redis.username'] && { username: settings['redis.username'] }),
     ...(settings['redis.password'] && { password: settings['redis.password'] }),
-    ...(settings['redis.ssl.enabled'] && { tls: await tlsOf(settings, context) }),
+    ...(settings['redis.ssl.enabled'] && {
+      tls: { ...(await tlsOf(settings, context)), ...identityOptions(hosts, isCluster) },
+    }),
     connectTimeout: settings['redis.socket.connect.timeout.ms'],
     commandTimeout: settings['redis.operation.timeout.ms'],
     noDelay: settings['redis.socket.tcp.no.delay.enabled'],
   }
-  const client =
-    settings['redis.client.mode'] === 'Cluster'
-      ? new Cluster(nodes, {
-          redisOptions: options,
-          slotsRefreshTimeout: options.commandTimeout,
-          lazyConnect: true,
-          clusterRetryStrategy: () => null,
-        })
-      : new Redis({ ...nodes[0], ...options, lazyConnect: true, retryStrategy: () => null })
+  const client = isCluster
+    ? new Cluster(nodes, {
+        redisOptions: options,
+        slotsRefreshTimeout: options.commandTimeout,
+        lazyConnect: true,
+        clusterRetryStrategy: () => null,
+      })
+    : new Redis({ ...nodes[0], ...options, lazyConnect: true, retryStrategy: () => null })
   // A failed `connect` reports only that the connection closed. The error event has the cause.
   let reason: unknown
   client.on('error', (error: Error & { lastNodeError?: Error }) => {
@@ -111,6 +116,20 @@ async function connect(settings: RedisSettings, context: SinkContext): Promise<R
   } catch (error) {
     client.disconnect()
     throw reason ?? error
+  }
+}
+
+/**
+ * A cluster announces its nodes by IP address, while their certificates usually have only a name. A node's certificate
+ * must therefore be valid for its announced address, or for one of the configured hosts.
+ */
+function identityOptions(hosts: readonly string[], isCluster: boolean): ConnectionOptions {
+  if (!isCluster) return isIP(hosts[0]!) ? {} : { servername: hosts[0]! }
+  return {
+    checkServerIdentity: (address, certificate) => {
+      const isConfigured = hosts.some((host) => checkServerIdentity(host, certificate) === undefined)
+      return isConfigured ? undefined : checkServerIdentity(address, certificate)
+    },
   }
 }
 

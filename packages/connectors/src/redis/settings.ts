@@ -1,6 +1,6 @@
-import type { SettingsOf } from '@ottla/connect'
+import { type Original, originalSetting, type SettingsOf } from '@ottla/connect'
 import { z } from 'zod'
-import { choice, duration, flag, integer, only, secret, text } from '../settings/setting.ts'
+import { choice, duration, flag, integer, only, rejectedPrefixes, secret, text } from '../settings/setting.ts'
 
 export const redisSettings = {
   'redis.hosts': z
@@ -15,18 +15,27 @@ export const redisSettings = {
   'redis.operation.timeout.ms': duration(10_000, 100, 'The longest wait for a response before the batch is retried.'),
   'redis.socket.connect.timeout.ms': duration(10_000, 1, 'The longest wait for a connection.'),
   'redis.socket.tcp.no.delay.enabled': flag(true, 'Whether TCP sends small packets at once.'),
-  'redis.socket.keep.alive.enabled': flag(false, 'Has no effect: TCP keep-alive is always on.'),
   'redis.connection.retry.delay.ms': duration(2000, 0, 'The wait before a batch is retried.'),
-  'redis.connection.attempts': integer(3, 1, 'Has no effect: the task tries to connect until it is stopped.'),
-  'redis.request.queue.size': integer(2 ** 31 - 1, 1, 'Has no effect: only one batch is in flight at a time.'),
   'redis.auto.reconnect.enabled': only('true'),
   'redis.charset': only('UTF-8'),
   'redis.ssl.enabled': flag(false, 'Whether connections use TLS.'),
-  'redis.ssl.provider': text('JDK', "Has no effect: Node's TLS implementation is always used."),
   'redis.ssl.keystore.path': text('', 'A JKS, PKCS #12 or PEM file with the client certificate and its key.'),
   'redis.ssl.keystore.password': secret('The password of the key store.'),
   'redis.ssl.truststore.path': text('', 'A JKS, PKCS #12 or PEM file with the authorities to trust.'),
   'redis.ssl.truststore.password': secret('The password of the trust store.'),
+}
+
+const { noEffect } = originalSetting
+
+export const redisOriginal: Original = {
+  name: 'The Redis sink of kafka-connect-redis',
+  settings: {
+    'redis.socket.keep.alive.enabled': noEffect('TCP keep-alive is always on.'),
+    'redis.connection.attempts': noEffect('A task tries to connect until it is stopped.'),
+    'redis.request.queue.size': noEffect('Only one batch is in flight at a time.'),
+    'redis.ssl.provider': noEffect("Connections use Node's TLS implementation."),
+    ...rejectedPrefixes('redis.'),
+  },
 }
 
 export type RedisSettings = SettingsOf<typeof redisSettings>

@@ -29,7 +29,7 @@ export function avroFormat(settings: S3Settings): ObjectFormat<Uint8Array> {
     const text = avroText(schema, options)
     // Derive the sync marker from the schema, so that the same records always produce the same object.
     const marker = createHash('sha256').update(text).digest().subarray(0, 16)
-    return { text, marker, write: avroWriter(parse(text), schema) }
+    return { text, marker, write: avroWriter(parse(text), schema, true) }
   })
   return {
     extension: '.avro',

@@ -4,6 +4,7 @@ import {
   CompleteMultipartUploadCommand,
   CreateMultipartUploadCommand,
   HeadBucketCommand,
+  HeadObjectCommand,
   PutObjectCommand,
   PutObjectTaggingCommand,
   S3Client,
@@ -19,6 +20,9 @@ const CONNECT_TIMEOUT_MS = 10_000
 const IDLE_TIMEOUT_MS = 60_000
 const BACKOFF_MAX_MS = 20_000
 const ABORT_TIMEOUT_MS = 3000
+
+/** Thrown if the store no longer has a multipart upload, which was either completed or aborted. */
+export class UploadGoneError extends ConnectError {}
 
 /**
  * Sends requests to one S3 bucket. A transient failure throws a RetriableError.
@@ -97,6 +101,18 @@ export class S3Bucket {
     await this.#retried(key, () => this.#client.send(new CompleteMultipartUploadCommand(input), this.#options))
   }
 
+  /** Whether the key holds the result of a multipart upload of this size. Returns false if the store does not say. */
+  async hasObject(key: string, { sizeBytes, partCount }: Record<'sizeBytes' | 'partCount', number>): Promise<boolean> {
+    const command = new HeadObjectCommand({ ...this.#object(key), ...this.#customerKey() })
+    try {
+      const { ContentLength, ETag = '' } = await this.#client.send(command, this.#options)
+      return ContentLength === sizeBytes && ETag.replaceAll('"', '').endsWith(`-${partCount}`)
+    } catch (error) {
+      this.#context.logger.warn({ error, key }, 'could not check whether an upload was completed')
+      return false
+    }
+  }
+
   async tag(key: string, tags: Readonly<Record<string, number>>): Promise<void> {
     const TagSet = Object.entries(tags).map(([Key, value]) => ({ Key, Value: String(value) }))
     const input = { ...this.#object(key), Tagging: { TagSet } }
@@ -107,6 +123,7 @@ export class S3Bucket {
   async abort(key: string, UploadId: string): Promise<void> {
     const command = new AbortMultipartUploadCommand({ ...this.#object(key), UploadId })
     await this.#client.send(command, { abortSignal: AbortSignal.timeout(ABORT_TIMEOUT_MS) }).catch((error: unknown) => {
+      if ((error as Error).name === 'NoSuchUpload') return
       this.#context.logger.warn({ error, key }, 'could not abort an upload; its parts stay in the bucket')
     })
   }
@@ -141,6 +158,7 @@ export class S3Bucket {
         return await request()
       } catch (cause) {
         const message = `could not write s3://${bucket}/${key}: ${String(cause)}`
+        if ((cause as Error).name === 'NoSuchUpload') throw new UploadGoneError(message, { cause })
         if (!signal.aborted && !isRetriable(cause)) throw new ConnectError(message, { cause })
         if (signal.aborted || attempt >= retries) throw new RetriableError(message, { cause })
         await pause(platform.clock, backoffAfter(attempt + 1, { backoffMs, backoffMaxMs: BACKOFF_MAX_MS }), signal)
@@ -151,6 +169,10 @@ export class S3Bucket {
 
 function checkedBody(Body: Buffer) {
   return { Body, ContentMD5: createHash('md5').update(Body).digest('base64') }
+}
+
+function isClockCorrected(error: unknown): boolean {
+  return (error as { $metadata?: { clockSkewCorrected?: boolean } }).$metadata?.clockSkewCorrected === true
 }
 
 function statusOf(error: unknown): number | undefined {
@@ -164,8 +186,12 @@ function statusOf(error: unknown): number | undefined {
 function isRetriable(error: unknown): boolean {
   const { name, code } = error as NodeJS.ErrnoException
   const status = statusOf(error)
-  if (/Timeout|SlowDown|InternalError|BadDigest|ExpiredToken/.test(name)) return true
+  if (/Timeout|SlowDown|InternalError|BadDigest|IncompleteBody|OperationAborted/.test(name)) return true
+  // The SDK asks its credential providers again for the next request.
+  if (/ProviderError|ExpiredToken|TokenRefreshRequired/.test(name)) return true
+  // The SDK has adjusted its clock to the response's Date header, and signs the next request with the store's time.
+  if (/RequestTimeTooSkewed|RequestExpired/.test(name) || isClockCorrected(error)) return true
   return status === undefined
     ? /^E[A-Z_]+$/.test(code ?? '') && !code?.startsWith('ERR_')
-    : status >= 500 || status === 429
+    : status >= 500 || status === 429 || status === 408
 }

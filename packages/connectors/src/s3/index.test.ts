@@ -131,6 +131,21 @@ test.each(['null', 'deflate'])('writes Avro with the codec %s that avsc reads', 
   ])
 })
 
+test('keeps a null that has a default, in every format', async () => {
+  const valueSchema = schemas.struct({ note: schemas.string({ optional: true, default: 'new' }) })
+  const bucket = await newBucket({ 'flush.size': '1' })
+  for (const format of [AVRO, JSON_LINES, PARQUET])
+    await (await bucket.start({ 'format.class': format })).put([sinkRecord(0, { valueSchema, value: { note: null } })])
+  const [avro, json, parquet] = await Promise.all((await bucket.keys()).map(bucket.bytes))
+  expect([
+    await Readable.from([Buffer.from(avro!)])
+      .pipe(new avsc.streams.BlockDecoder())
+      .toArray(),
+    [JSON.parse(Buffer.from(json!).toString())],
+    await parquetReadObjects({ file: parquet! }),
+  ]).toEqual(Array(3).fill([{ note: null }]))
+})
+
 test('writes Parquet with logical and nested types', async () => {
   const bucket = await newBucket({ 'format.class': PARQUET })
   await (await bucket.start()).put(typedRecords)

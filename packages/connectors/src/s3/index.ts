@@ -1,26 +1,11 @@
 import { checkedSink } from '../settings/checked.ts'
-import { s3Problems, s3Settings } from './settings.ts'
+import { s3Original, s3Problems, s3Settings } from './settings.ts'
 
 /** A sink connector that writes each partition's records to objects in S3 or a compatible store. */
 export const s3Sink = checkedSink({
   name: 'io.confluent.connect.s3.S3SinkConnector',
   settings: s3Settings,
-  prefixes: [
-    's3.',
-    'aws.',
-    'store.',
-    'format.',
-    'avro.',
-    'parquet.',
-    'json.',
-    'rotate.',
-    'partition',
-    'tombstone.',
-    'behavior.',
-    'report.',
-    'max.write.',
-    'enable.',
-  ],
+  original: s3Original,
   validate: s3Problems,
   start: async (settings, context) => (await import('./s3-task.ts')).S3Task.start(settings, context),
 })

@@ -9,7 +9,7 @@ const BLOCK_BYTES = 256 * 1024
 export function jsonLinesFormat(settings: S3Settings): ObjectFormat<Uint8Array> {
   const json = new JsonWriter({
     writesNumericDecimals: settings['json.decimal.format'] === 'NUMERIC',
-    replacesNull: true,
+    replacesNull: 'required',
   })
   return {
     ...container('.json', settings),

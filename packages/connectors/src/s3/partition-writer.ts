@@ -1,4 +1,4 @@
-import { type ConnectSchema, DataError, type SinkRecord } from '@ottla/connect'
+import { type ConnectSchema, DataError, type SinkRecord, type TopicPartition } from '@ottla/connect'
 import { DAY_MS } from '@ottla/java-compat/dates'
 import type { Clock } from '@ottla/platform'
 import type { S3Bucket } from './bucket.ts'
@@ -27,6 +27,7 @@ interface Folder {
 interface Span {
   readonly folders: Map<string, Folder>
   readonly schemas: readonly (ConnectSchema | null)[]
+  readonly firstOffset: number
   readonly firstTimeMs: number
   readonly dueAtMs: number
   count: number
@@ -44,6 +45,7 @@ const UPLOADS_AT_ONCE = 8
  * completed before a crash.
  */
 export class PartitionWriter {
+  readonly source: TopicPartition
   readonly #parts: WriterParts
   readonly #ended: Span[] = []
   #span: Span | undefined
@@ -53,12 +55,18 @@ export class PartitionWriter {
   /** All records before this offset are in the bucket. */
   storedOffset: number | undefined
 
-  constructor(parts: WriterParts) {
+  constructor(parts: WriterParts, source: TopicPartition) {
+    this.source = source
     this.#parts = parts
   }
 
   get isEmpty(): boolean {
     return this.#span === undefined && this.#ended.length === 0
+  }
+
+  /** The offset of the first record that is not in the bucket yet. */
+  get firstOpenOffset(): number {
+    return (this.#ended[0] ?? this.#span)?.firstOffset ?? this.nextOffset
   }
 
   get hasUploads(): boolean {
@@ -141,6 +149,7 @@ export class PartitionWriter {
     return {
       folders: new Map(),
       schemas: parts.map((part) => part.schemaOf(record)),
+      firstOffset: record.originalOffset,
       firstTimeMs: timeMs,
       dueAtMs: Math.min(intervalMs > 0 ? timeMs + intervalMs : Infinity, this.#nextScheduledMs()),
       count: 0,

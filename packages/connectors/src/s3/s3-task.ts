@@ -7,7 +7,7 @@ import {
   type TopicPartition,
 } from '@ottla/connect'
 import { reportBadRecord } from '../records/bad-record.ts'
-import { S3Bucket } from './bucket.ts'
+import { S3Bucket, UploadGoneError } from './bucket.ts'
 import { allSettled, PartitionWriter, type WriterParts } from './partition-writer.ts'
 import { partitionerOf } from './partitioner.ts'
 import { recordParts } from './record-parts.ts'
@@ -17,6 +17,8 @@ export class S3Task implements SinkTask {
   readonly #parts: WriterParts
   readonly #context: SinkContext
   readonly #writers = new Map<string, PartitionWriter>()
+  /** The partitions that the current `put` has rewound. The worker delivers their records again. */
+  readonly #rewound = new Set<string>()
 
   static async start(settings: S3Settings, context: SinkContext): Promise<S3Task> {
     const { clock } = context.platform
@@ -36,10 +38,12 @@ export class S3Task implements SinkTask {
 
   /** Pending uploads are finished before new records are accepted, which bounds memory use. */
   async put(records: readonly SinkRecord[]): Promise<void> {
+    this.#rewound.clear()
     for (const writer of this.#writers.values()) writer.rotateIfDue()
     await this.#upload()
     for (const record of records) {
       const writer = this.#writerOf(record)
+      if (writer === undefined) continue
       if (record.originalOffset < writer.nextOffset) continue
       try {
         writer.add(record)
@@ -77,17 +81,31 @@ export class S3Task implements SinkTask {
     this.#parts.bucket.close()
   }
 
-  #writerOf({ originalTopic: topic, originalPartition: partition }: SinkRecord): PartitionWriter {
+  #writerOf({ originalTopic: topic, originalPartition: partition }: SinkRecord): PartitionWriter | undefined {
     const id = idOf({ topic, partition })
-    if (!this.#writers.has(id)) this.#writers.set(id, new PartitionWriter(this.#parts))
-    return this.#writers.get(id)!
+    if (!this.#writers.has(id) && !this.#rewound.has(id))
+      this.#writers.set(id, new PartitionWriter(this.#parts, { topic, partition }))
+    return this.#writers.get(id)
+  }
+
+  /**
+   * Reads a partition's open records again after the store has lost one of their uploads, whose sent parts are no longer
+   * in memory. The new objects overwrite any that were completed.
+   */
+  async #rewind(writer: PartitionWriter, error: unknown): Promise<void> {
+    if (!(error instanceof UploadGoneError)) throw error
+    const position = { ...writer.source, offset: writer.firstOpenOffset }
+    this.#context.logger.warn({ error, ...position }, 'an upload no longer exists; writing its records again')
+    this.#rewound.add(idOf(position))
+    this.#context.seek([position])
+    await this.close([position])
   }
 
   async #upload(): Promise<void> {
     const waiting = [...this.#writers.values()].filter(({ hasUploads }) => hasUploads)
     if (waiting.length === 0) return
     try {
-      await allSettled(waiting.map((writer) => writer.upload()))
+      await allSettled(waiting.map((writer) => writer.upload().catch((error: unknown) => this.#rewind(writer, error))))
     } catch (error) {
       if (error instanceof RetriableError) this.#context.timeout(this.#parts.settings['retry.backoff.ms'])
       throw error

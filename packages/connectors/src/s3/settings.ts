@@ -1,8 +1,20 @@
-import type { SettingProblems, SettingsOf } from '@ottla/connect'
+import { type Original, originalSetting, type SettingProblems, type SettingsOf } from '@ottla/connect'
 import { JodaDateFormat } from '@ottla/java-compat/dates'
 import { TimeZone } from '@ottla/java-compat/time-zone'
 import { z } from 'zod'
-import { choice, duration, flag, integer, list, only, parsable, required, secret, text } from '../settings/setting.ts'
+import {
+  choice,
+  duration,
+  flag,
+  integer,
+  list,
+  only,
+  parsable,
+  rejectedPrefixes,
+  required,
+  secret,
+  text,
+} from '../settings/setting.ts'
 import { httpUrl } from '../settings/url.ts'
 
 export const AVRO = 'io.confluent.connect.s3.format.avro.AvroFormat'
@@ -57,8 +69,6 @@ export const s3Settings = {
   ),
   's3.object.tagging': flag(false, 'Whether objects get the tags startOffset, endOffset and recordCount.'),
   's3.http.send.expect.continue': flag(true, 'Whether large uploads wait for 100 Continue.'),
-  's3.elastic.buffer.enable': flag(false, 'Has no effect: buffers always grow as needed.'),
-  's3.elastic.buffer.init.capacity': integer(131_072, 0, 'Has no effect: buffers always grow as needed.'),
   'storage.class': only('io.confluent.connect.s3.storage.S3Storage'),
 
   'format.class': z.enum(formats).describe('The format of the objects.'),
@@ -77,7 +87,6 @@ export const s3Settings = {
   ),
   'connect.meta.data': flag(true, "Whether Avro schemas keep Connect's names and parameters."),
   'enhanced.avro.schema.support': flag(true, 'Whether enums stay enums in Avro.'),
-  'schemas.cache.config': integer(1000, 0, 'Has no effect: a compiled schema is cached for as long as it is in use.'),
   'allow.optional.map.keys': only('false'),
   'schema.compatibility': choice(['NONE', 'BACKWARD', 'FORWARD', 'FULL'], 'Which schema changes start a new object.'),
   'store.kafka.keys': flag(false, 'Whether keys are written to a separate object next to the values.'),
@@ -127,7 +136,33 @@ export const s3Settings = {
     .max(100)
     .default(10)
     .describe('The number of digits to which the offset in an object name is padded.'),
-  'schema.generator.class': text('', 'Has no effect, as in current versions of the Java connector.'),
+}
+
+const { fixed, noEffect, unsupported } = originalSetting
+const cache = noEffect('A compiled schema is cached for as long as it is in use.')
+
+export const s3Original: Original = {
+  name: "Confluent's S3 sink",
+  settings: {
+    's3.elastic.buffer.*': noEffect('Buffers always grow as needed.'),
+    's3.send.digest': noEffect('Every upload has an MD5 digest.'),
+    'schemas.cache.config': cache,
+    'schema.cache.size': cache,
+    'schema.generator.class': noEffect('Current versions of the Java connector ignore it too.'),
+    'shutdown.timeout.ms': noEffect('A stopping task aborts its open uploads.'),
+    'max.write.duration.ms': noEffect('A task uploads after each batch.'),
+    's3.object.behavior.on.tagging.error': fixed('fail'),
+    's3.schema.partition.affix.type': fixed('NONE'),
+    'rotate.file.on.partition.change': fixed('true'),
+    'enable.conditional.writes': fixed('false', 'A restarted task overwrites its objects.'),
+    'max.files.scan.limit': noEffect('It applies only to conditional writes.'),
+    'tombstone.encoded.partition': noEffect('It applies only to behavior.on.null.values=write, which is rejected.'),
+    'report.null.values.to.dlq': fixed('false', 'With behavior.on.null.values=fail, tombstones are reported.'),
+    's3.proxy.*': unsupported('The connector connects to the store directly.'),
+    's3.credentials.provider.*': unsupported("To assume a role, configure the worker's AWS profile."),
+    ...rejectedPrefixes('s3.', 'aws.', 'store.', 'format.', 'avro.', 'parquet.', 'json.', 'rotate.', 'partition'),
+    ...rejectedPrefixes('tombstone.', 'behavior.', 'report.', 'max.write.', 'enable.'),
+  },
 }
 
 export type S3Settings = SettingsOf<typeof s3Settings>

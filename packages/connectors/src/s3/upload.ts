@@ -1,4 +1,4 @@
-import type { S3Bucket } from './bucket.ts'
+import { type S3Bucket, UploadGoneError } from './bucket.ts'
 
 /** Uploads one object, which is not visible before `complete`. Each step can be retried after an error. */
 export class Upload {
@@ -8,6 +8,7 @@ export class Upload {
   readonly #etags: string[] = []
   #chunks: Uint8Array[] = []
   #size = 0
+  #sentBytes = 0
   #id: string | undefined
   #isComplete = false
 
@@ -35,7 +36,7 @@ export class Upload {
     await this.sendFullParts()
     if (this.#id !== undefined && this.#size > 0) await this.#sendPart()
     if (this.#id === undefined) await this.#bucket.put(this.key, Buffer.concat(this.#chunks))
-    else await this.#bucket.complete(this.key, this.#id, this.#etags)
+    else await this.#completeParts(this.#id)
     this.#isComplete = true
     this.#chunks = []
   }
@@ -55,5 +56,16 @@ export class Upload {
     this.#etags.push(await this.#bucket.putPart(this.key, this.#id, this.#etags.length + 1, part))
     this.#chunks = [Buffer.from(bytes.subarray(part.length))]
     this.#size -= part.length
+    this.#sentBytes += part.length
+  }
+
+  /** If the response to a completion is lost, the retry finds no upload although the object exists. */
+  async #completeParts(id: string): Promise<void> {
+    try {
+      await this.#bucket.complete(this.key, id, this.#etags)
+    } catch (error) {
+      const expected = { sizeBytes: this.#sentBytes, partCount: this.#etags.length }
+      if (!(error instanceof UploadGoneError && (await this.#bucket.hasObject(this.key, expected)))) throw error
+    }
   }
 }

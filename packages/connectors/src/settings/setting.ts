@@ -1,4 +1,5 @@
 /** Setting types that the connectors share. */
+import { type Original, originalSetting } from '@ottla/connect'
 import { z } from 'zod'
 
 export function required(doc: string) {
@@ -71,4 +72,9 @@ export function problemOf(check: () => unknown): string | undefined {
 
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error)
+}
+
+/** Rejects all other settings with these prefixes, so that one from a newer release of the original is not ignored. */
+export function rejectedPrefixes(...prefixes: readonly string[]): Original['settings'] {
+  return Object.fromEntries(prefixes.map((prefix) => [`${prefix}*`, originalSetting.unsupported()]))
 }

@@ -7,22 +7,18 @@ import { checkedSource } from '../settings/checked.ts'
 import { messageOf } from '../settings/setting.ts'
 import type { FileFormat } from './file-format.ts'
 import { parseSchemaSetting } from './schema-setting.ts'
-import { csvSettings, type FolderSettings, folderSettings, type SchemaSettings, schemaSettings } from './settings.ts'
+import {
+  csvSettings,
+  type FolderSettings,
+  folderSettings,
+  type SchemaSettings,
+  schemaSettings,
+  spoolDirOriginal,
+} from './settings.ts'
 
 const javaPackage = 'com.github.jcustenborder.kafka.connect.spooldir'
 
 const folderSource = {
-  prefixes: [
-    'csv.',
-    'input.',
-    'file.',
-    'files.',
-    'cleanup.',
-    'parser.',
-    'schema.generation.',
-    'timestamp.',
-    'metadata.',
-  ],
   supportsExactlyOnce: () => true,
   alterOffsets: (_settings: unknown, offsets: readonly PlaceOffset[]) => {
     for (const { partition, offset } of offsets) {
@@ -39,6 +35,7 @@ const folderSource = {
 export const csvFolderSource = checkedSource({
   ...folderSource,
   name: `${javaPackage}.SpoolDirCsvSourceConnector`,
+  original: spoolDirOriginal('CSV'),
   settings: csvSettings,
   validate: (settings) => schemaProblems(settings),
   start: async (settings, context) => {
@@ -51,6 +48,7 @@ export const csvFolderSource = checkedSource({
 export const jsonFolderSource = checkedSource({
   ...folderSource,
   name: `${javaPackage}.SpoolDirJsonSourceConnector`,
+  original: spoolDirOriginal('JSON'),
   settings: schemaSettings,
   validate: schemaProblems,
   start: async (settings, context) => {
@@ -63,6 +61,7 @@ export const jsonFolderSource = checkedSource({
 export const schemalessJsonFolderSource = checkedSource({
   ...folderSource,
   name: `${javaPackage}.SpoolDirSchemaLessJsonSourceConnector`,
+  original: spoolDirOriginal('schemaless JSON'),
   settings: folderSettings,
   validate: schemalessProblems,
   start: async (settings, context) => startTask(settings, context, (await import('./json-format.ts')).schemalessJson),
@@ -72,6 +71,7 @@ export const schemalessJsonFolderSource = checkedSource({
 export const lineFolderSource = checkedSource({
   ...folderSource,
   name: `${javaPackage}.SpoolDirLineDelimitedSourceConnector`,
+  original: spoolDirOriginal('lines'),
   settings: folderSettings,
   validate: schemalessProblems,
   start: async (settings, context) => startTask(settings, context, (await import('./line-format.ts')).lineFormat),

@@ -1,4 +1,4 @@
-import type { SettingsOf } from '@ottla/connect'
+import { type Original, originalSetting, type SettingsOf } from '@ottla/connect'
 import { JavaPattern } from '@ottla/connect/formats'
 import { TimeZone } from '@ottla/java-compat/time-zone'
 import { z } from 'zod'
@@ -11,6 +11,7 @@ import {
   only,
   parsable,
   problemOf,
+  rejectedPrefixes,
   required,
   text,
 } from '../settings/setting.ts'
@@ -110,10 +111,20 @@ export const csvSettings = {
     'Which empty strings are null.',
   ),
   'csv.file.charset': charset,
-  'csv.verify.reader': flag(true, 'Has no effect: read errors are always reported.'),
   'csv.strict.quotes': only('false'),
   'csv.ignore.quotations': only('false'),
   'csv.keep.carriage.return': only('false'),
+}
+
+export function spoolDirOriginal(format: string): Original {
+  return {
+    name: `The SpoolDir source for ${format}`,
+    settings: {
+      'csv.verify.reader': originalSetting.noEffect('Read errors are always reported.'),
+      ...rejectedPrefixes('csv.', 'input.', 'file.', 'files.', 'cleanup.', 'parser.', 'schema.generation.'),
+      ...rejectedPrefixes('timestamp.', 'metadata.'),
+    },
+  }
 }
 
 export type FolderSettings = SettingsOf<typeof folderSettings>
