@@ -1041,6 +1041,18 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@ottla/broker':
+        specifier: workspace:*
+        version: link:../broker
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/schema-registry':
+        specifier: workspace:*
+        version: link:../schema-registry
       '@types/pg':
         specifier: 'catalog:'
         version: 8.23.1

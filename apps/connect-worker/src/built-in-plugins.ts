@@ -1,5 +1,5 @@
 import { fileStreamSink, fileStreamSource } from '@ottla/connect/worker'
-import { extractNewRecordState, jdbcSink, jdbcSource, postgresCdc } from '@ottla/connect-databases'
+import { debeziumSink, extractNewRecordState, jdbcSink, jdbcSource, postgresCdc } from '@ottla/connect-databases'
 import { mirrorConnectors } from '@ottla/connect-mirror'
 import * as connectors from '@ottla/connectors'
 
@@ -8,6 +8,8 @@ export const builtInPlugins = [
   // Databases
   jdbcSource,
   jdbcSink,
+  // Both sinks have the short name JdbcSinkConnector, which selects the one that is listed first.
+  debeziumSink,
   postgresCdc,
   extractNewRecordState,
   // Text files

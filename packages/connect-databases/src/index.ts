@@ -1,4 +1,5 @@
 export { postgresCdc } from './cdc/postgres/postgres-cdc.ts'
 export { extractNewRecordState } from './cdc/transforms/extract-new-record-state.ts'
+export { debeziumSink } from './jdbc/debezium-sink/debezium-sink.ts'
 export { jdbcSink } from './jdbc/sink/jdbc-sink.ts'
 export { jdbcSource } from './jdbc/source/jdbc-source.ts'

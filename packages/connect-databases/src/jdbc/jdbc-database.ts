@@ -1,4 +1,10 @@
-import { ConfigError, type ConnectorContext, type SettingProblems, type SettingsOf } from '@ottla/connect'
+import {
+  ConfigError,
+  type ConnectorContext,
+  originalSetting,
+  type SettingProblems,
+  type SettingsOf,
+} from '@ottla/connect'
 import { TimeZone } from '@ottla/java-compat/time-zone'
 import { z } from 'zod'
 import type { Connection, ConnectionOptions, Dialect } from '../sql/database.ts'
@@ -28,6 +34,38 @@ export const connectionSettings = {
   'quote.sql.identifiers': choice(['always', 'never'], 'always').describe(
     'Whether table and column names are treated as quoted. With never, PostgreSQL folds them to lower case.',
   ),
+}
+
+const { fixed, supported, unsupported } = originalSetting
+
+/** The settings of both of Confluent's JDBC connectors that `connectionSettings` does not declare. */
+export const otherConnectionSettings = {
+  'connection.*': supported('A driver parameter, as in the URL. A task logs the parameters that it does not use.'),
+  'date.calendar.system': fixed('PROLEPTIC_GREGORIAN', 'Dates before 1582 do not use the Julian calendar.'),
+  'jdbc.credentials.provider.class': fixed(
+    'io.confluent.connect.jdbc.util.DefaultJdbcCredentialsProvider',
+    'Use a config provider for connection.password.',
+  ),
+  'jdbc.credentials.provider.*': unsupported('Use a config provider for connection.password.'),
+}
+
+const TLS_PARAMETERS = 'sslmode sslrootcert serversslcert sslcert sslkey sslpassword'
+
+/** The driver parameters that each dialect reads, in lower case. */
+const usedParameters: Readonly<Record<Dialect['name'], string>> = {
+  PostgreSQL: `user password ${TLS_PARAMETERS} ssl currentschema options applicationname connecttimeout sockettimeout preparethreshold`,
+  MySQL: `user password ${TLS_PARAMETERS} usessl requiressl verifyservercertificate connecttimeout zerodatetimebehavior`,
+  SQLite: 'busy_timeout',
+}
+
+/** Logs the names of the driver parameters that have no effect. Most of them only tune a Java driver. */
+export function reportUnusedParameters(settings: ConnectionSettings, context: ConnectorContext): void {
+  const { dialect, options } = new JdbcDatabase(settings, context)
+  const used = usedParameters[dialect.name].split(' ')
+  const parameters = [...options.parameters.keys()].filter(
+    (name) => !used.includes(name) && !Object.hasOwn(connectionSettings, `connection.${name}`),
+  )
+  if (parameters.length > 0) context.logger.warn({ parameters }, 'these driver parameters have no effect')
 }
 
 export type ConnectionSettings = SettingsOf<typeof connectionSettings>

@@ -21,7 +21,9 @@ const types: Readonly<Record<number, readonly ColumnType[]>> = {
   11: [{ kind: 'time' }],
   12: [{ kind: 'timestamp' }],
   13: [{ kind: 'int16' }],
-  245: [{ kind: 'string' }],
+  242: [{ kind: 'bytes', typeName: 'vector' }],
+  245: [{ kind: 'string', typeName: 'json' }],
+  255: [{ kind: 'bytes', typeName: 'geometry' }],
 }
 
 const BIT = 16
@@ -49,7 +51,7 @@ function typeOf(field: FieldPacket, isUnsigned: boolean): ColumnType {
     // The column length includes the sign and the decimal point.
     return { kind: 'decimal', precision: columnLength - (isUnsigned ? 0 : 1) - (decimals > 0 ? 1 : 0), scale: decimals }
   }
-  if (columnType === BIT) return { kind: columnLength === 1 ? 'int8' : 'bytes' }
+  if (columnType === BIT) return { kind: columnLength === 1 ? 'int8' : 'bytes', typeName: 'bit' }
   return types[columnType]?.at(isUnsigned ? -1 : 0) ?? { kind: characterSet === BINARY_CHARSET ? 'bytes' : 'string' }
 }
 

@@ -1,4 +1,4 @@
-import type { Connection as Driver, FieldPacket, SslOptions } from 'mysql2'
+import type { Connection as Driver, FieldPacket } from 'mysql2'
 import type {
   Column,
   Connection,
@@ -10,9 +10,10 @@ import type {
   TableName,
 } from '../sql/database.ts'
 import { type FailureKind, messageOf, SqlError } from '../sql/sql-error.ts'
-import { type TlsMode, tlsModeOf, tlsOptions } from '../sql/tls-options.ts'
+import { type TlsMode, tlsModeOf } from '../sql/tls-options.ts'
 import { cellReader, columnOf } from './mysql-columns.ts'
 import { backQuoted } from './mysql-text.ts'
+import { mysqlTransport } from './mysql-tls.ts'
 
 type RawRow = readonly (Buffer | null)[]
 
@@ -49,17 +50,13 @@ export class MysqlConnection implements Connection {
   static async #connect(options: ConnectionOptions, mode: TlsMode): Promise<Connection> {
     const { host, port, database, user = '', password = '', parameters, isolation } = options
     const { default: mysql } = await import('mysql2')
-    const ssl = mode !== 'disable' && { ...tlsOptions(mode, parameters), verifyIdentity: mode === 'verify-full' }
     const driver = mysql.createConnection({
-      host,
-      port,
+      ...mysqlTransport(options, mode),
       database,
       user,
       password,
-      ...(ssl && { ssl: ssl as SslOptions }),
       charset: 'utf8mb4',
       connectTimeout: Number(parameters.get('connecttimeout') ?? 30_000),
-      keepAliveInitialDelay: 30_000,
       rowsAsArray: true,
       typeCast: false,
       flags: ['-LOCAL_FILES'],

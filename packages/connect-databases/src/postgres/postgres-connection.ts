@@ -7,18 +7,24 @@ import type {
   ConnectionOptions,
   Cursor,
   ListedTable,
+  SqlRow,
   Statement,
   TableName,
 } from '../sql/database.ts'
+import { SqlError } from '../sql/sql-error.ts'
 import { doubleQuoted } from '../sql/standard-sql.ts'
 import { type CatalogColumn, numericLimits, PostgresCatalog, type PostgresType } from './postgres-catalog.ts'
 import { PostgresClient } from './postgres-client.ts'
+import { formatBytes } from './postgres-text.ts'
 
 const TABLES = `SELECT n.nspname, c.relname, current_database(), CASE c.relkind WHEN 'r' THEN 'TABLE' WHEN 'v' THEN 'VIEW'
     WHEN 'p' THEN 'PARTITIONED TABLE' WHEN 'm' THEN 'MATERIALIZED VIEW' ELSE 'FOREIGN TABLE' END
   FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
   WHERE c.relkind IN ('r', 'v', 'p', 'm', 'f') AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema'
   ORDER BY 1, 2`
+
+const DECLARED_TYPES = `SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute
+  WHERE attrelid = to_regclass($1) AND attnum > 0`
 
 /**
  * The maximum number of prepared statements per connection. Each one holds memory in the server until the connection
@@ -60,9 +66,8 @@ export class PostgresConnection implements Connection {
     }))
   }
 
-  async describe({ schema, name }: TableName): Promise<Column[] | undefined> {
-    const quoted = (schema === undefined ? [name] : [schema, name]).map(doubleQuoted).join('.')
-    const oid = (await this.#client.rows('SELECT to_regclass($1)::oid', [quoted]))[0]![0]
+  async describe(table: TableName): Promise<Column[] | undefined> {
+    const oid = (await this.#client.rows('SELECT to_regclass($1)::oid', [quoteName(table)]))[0]![0]
     if (oid === null) return undefined
     const columns: Column[] = []
     for (const { name, typeOid, modifier, isNullable, isAutoIncrement } of await this.#catalog.columns(Number(oid))) {
@@ -81,6 +86,23 @@ export class PostgresConnection implements Connection {
       await this.#client.query('ROLLBACK').catch(() => this.close())
       throw error
     }
+  }
+
+  async findRejectedValue(table: TableName, columns: readonly Column[], values: SqlRow): Promise<number | undefined> {
+    const types = new Map((await this.#client.rows(DECLARED_TYPES, [quoteName(table)])) as [string, string][])
+    for (const [index, { name }] of columns.entries()) {
+      const value = values[index] ?? null
+      const text = value instanceof Uint8Array ? formatBytes(value) : value === null ? null : String(value)
+      // Unlike a cast, json_to_record rejects a value that is too long for its type, as an INSERT does.
+      const probe = `SELECT 1 FROM json_to_record($1) AS probe(value ${types.get(name) ?? 'text'})`
+      try {
+        await this.#client.query(probe, [JSON.stringify({ value: text })])
+      } catch (error) {
+        if (error instanceof SqlError && error.kind === 'row') return index
+        throw error
+      }
+    }
+    return undefined
   }
 
   async openCursor(sql: string): Promise<Cursor> {
@@ -158,7 +180,11 @@ const kinds: ReadonlyMap<string, ColumnKind> = new Map([
 function columnType({ name, modifier, item }: PostgresType): ColumnType {
   if (item !== undefined) return { kind: 'array', item: columnType(item) }
   if (name === 'numeric') return { kind: 'decimal', isNumeric: true, ...numericLimits(modifier) }
-  if (name === 'bit' && modifier === 1) return { kind: 'boolean' }
+  if (name === 'bit') return { kind: modifier === 1 ? 'boolean' : 'string', typeName: name, bitCount: modifier }
   if ((name === 'varchar' || name === 'bpchar') && modifier >= 4) return { kind: 'string', precision: modifier - 4 }
-  return { kind: kinds.get(name) ?? 'string' }
+  return { kind: kinds.get(name) ?? 'string', typeName: name }
+}
+
+function quoteName({ schema, name }: TableName): string {
+  return (schema === undefined ? [name] : [schema, name]).map(doubleQuoted).join('.')
 }

@@ -26,6 +26,10 @@ export type ColumnKind =
 
 export interface ColumnType {
   readonly kind: ColumnKind
+  /** The database's own name for the type, if `kind` is not enough to write it: `interval`, `json`, `geometry`. */
+  readonly typeName?: string
+  /** The length of a PostgreSQL `bit` column. */
+  readonly bitCount?: number
   /** The maximum number of digits of a decimal or characters of a string, if the type has a limit. */
   readonly precision?: number
   readonly scale?: number
@@ -77,6 +81,11 @@ export interface Connection {
   describe(table: TableName): Promise<Column[] | undefined>
   /** Runs the statements atomically. */
   write(statements: readonly Statement[]): Promise<void>
+  /**
+   * Returns the index of the first value that the type of its column rejects. Only a database whose errors do not name
+   * the column implements this.
+   */
+  findRejectedValue?(table: TableName, columns: readonly Column[], values: SqlRow): Promise<number | undefined>
   openCursor(sql: string): Promise<Cursor>
   /** Returns the current time according to the database's clock. */
   nowMs(): Promise<number>

@@ -1,41 +1,16 @@
 /** Converts Connect field values to SQL column values. */
 
-import { type ConnectSchema, type ConnectValue, DataError, Decimal, FarDate } from '@ottla/connect'
+import { isUtf8 } from 'node:buffer'
+import { type ConnectSchema, type ConnectValue, DataError, Decimal } from '@ottla/connect'
+import { JsonWriter } from '@ottla/connect/formats'
 import { bigintFromBytes } from '@ottla/java-compat/decimal'
-import { TimeZone } from '@ottla/java-compat/time-zone'
 import { formatArray } from '../../postgres/postgres-text.ts'
 import type { ColumnType, Dialect, SqlValue } from '../../sql/database.ts'
 import { kindOfField } from '../../sql/field-kind.ts'
-import {
-  DAY_MS,
-  formatDate,
-  formatTime,
-  type Instant,
-  instantOfUnits,
-  parseTimestamp,
-  shown,
-} from '../../sql/sql-time.ts'
-
-/** Converts a non-null value. Throws a DataError if the column would not store the value unchanged. */
-export type ColumnWriter = (value: ConnectValue) => SqlValue
-
-export interface WriterTarget {
-  readonly dialect: Dialect
-  readonly zone: TimeZone
-  readonly column: ColumnType
-}
-
-type TimeKind = 'date' | 'time' | 'timestamp'
-
-/** Debezium's numeric time types, each with its column kind and its number of units per millisecond. */
-const countedTimes: ReadonlyMap<string | undefined, readonly [TimeKind, bigint]> = new Map([
-  ['io.debezium.time.Time', ['time', 1n]],
-  ['io.debezium.time.MicroTime', ['time', 1000n]],
-  ['io.debezium.time.NanoTime', ['time', 1_000_000n]],
-  ['io.debezium.time.Timestamp', ['timestamp', 1n]],
-  ['io.debezium.time.MicroTimestamp', ['timestamp', 1000n]],
-  ['io.debezium.time.NanoTimestamp', ['timestamp', 1_000_000n]],
-] as const)
+import { shown } from '../../sql/sql-time.ts'
+import { debeziumDataWriter, formatHstore } from './debezium-data-writer.ts'
+import { dateWriter, debeziumTimeWriter } from './time-writer.ts'
+import { bytesOf, type ColumnWriter, integerOf, type WriterTarget } from './writer-target.ts'
 
 /**
  * The largest scale that any supported database stores. Without a limit, a large exponent could expand to gigabytes of
@@ -44,31 +19,43 @@ const countedTimes: ReadonlyMap<string | undefined, readonly [TimeKind, bigint]>
 const SCALE_MAX = 131_072
 /** SQLite stores a decimal that is not a 64-bit integer as a double. */
 const SQLITE_DIGITS_MAX = 15
-const DATE_MS_MAX = 8.64e15 - 2 * DAY_MS
-const DAYS_MAX = DATE_MS_MAX / DAY_MS
+const UUID_BYTES = 16
+
+/** The strings that Debezium produces for infinite numbers with `decimal.handling.mode=string`. */
+const infinities: ReadonlyMap<ConnectValue, string> = new Map([
+  ['POSITIVE_INFINITY', 'Infinity'],
+  ['NEGATIVE_INFINITY', '-Infinity'],
+])
+
+const json = new JsonWriter({ writesNumericDecimals: true, replacesNull: 'required' })
 
 export function columnWriter(schema: ConnectSchema, target: WriterTarget): ColumnWriter {
+  const logical = debeziumTimeWriter(schema, target) ?? debeziumDataWriter(schema, target)
+  if (logical !== undefined) return logical
   const kind = kindOfField(schema)
   const { dialect, column } = target
   switch (kind) {
     case 'boolean':
-      return column.kind === 'string' ? String : Number
+      return column.kind === 'string' && !column.typeName?.endsWith('bit') ? String : Number
     case 'int8':
     case 'int16':
     case 'int32':
     case 'int64':
-      return countedTimeWriter(schema, target) ?? integerOf
+      if (dialect.name !== 'PostgreSQL' || !storesTime(column)) return integerOf
+      // PostgreSQL would read the number as seconds, or as the digits of a date.
+      throw new DataError(
+        'the field is a number without a time unit. Use TimestampConverter, or with Protobuf set logical.names.enabled=true in the source',
+      )
     case 'float32':
     case 'float64':
-      return dialect.name === 'PostgreSQL' ? Number : finite
+      // The PostgreSQL driver would drop the sign of a negative zero.
+      return dialect.name === 'PostgreSQL' ? (value) => (Object.is(Number(value), -0) ? '-0' : Number(value)) : finite
     case 'decimal':
       return (value) => decimalValue(decimalOf(value), target)
     case 'string':
-      return schema.name === 'io.debezium.time.ZonedTimestamp' && column.kind === 'timestamp'
-        ? textTimestampWriter(target)
-        : String
+      return column.kind === 'decimal' ? (value) => infinities.get(value) ?? String(value) : String
     case 'bytes':
-      return bytesOf
+      return bytesWriter(target)
     case 'date':
     case 'time':
     case 'timestamp':
@@ -76,87 +63,76 @@ export function columnWriter(schema: ConnectSchema, target: WriterTarget): Colum
     case 'array':
       return arrayWriter(schema, target)
     case undefined:
+      if (schema.type === 'map' && column.typeName === 'hstore') return formatHstore
+      if (holdsJson(column)) return json.writerOf(schema)
       throw unsupported(schema, dialect)
   }
+}
+
+/**
+ * Returns the SQL to append to a field's value in a statement. PostgreSQL parses `money` with the separators of the
+ * server's locale, so a number must arrive as a `numeric`.
+ */
+export function castFor(schema: ConnectSchema, column: ColumnType): string {
+  const { type } = schema.valueSchema ?? schema
+  const isText = type === 'string' && !schema.name
+  if ((column.item ?? column).typeName !== 'money' || isText) return ''
+  return column.item === undefined ? '::numeric::money' : '::numeric[]::money[]'
 }
 
 export function unsupported({ type, name }: ConnectSchema, dialect: Dialect): DataError {
   const isRow = type === 'struct' && name?.endsWith('.Value')
   const advice = isRow
     ? "Unwrap Debezium's events with ExtractNewRecordState"
-    : 'Use the Flatten transform or fields.whitelist'
+    : 'Create a JSON column for it, or use the Flatten transform or fields.whitelist'
   return new DataError(`${dialect.name} has no column type for this ${type}. ${advice}`)
 }
 
-/**
- * Creates a writer for a field in `timestamp.fields.list`, whose value is a string or a count of units since the Unix
- * epoch.
- */
-export function listedTimestampWriter(schema: ConnectSchema, perMs: bigint, target: WriterTarget): ColumnWriter {
-  if (schema.type === 'string') return textTimestampWriter(target)
-  const write = timeWriter('timestamp', target)
-  return (value) => write(instantOfUnits(integerOf(value), perMs))
+function storesTime({ kind, typeName }: ColumnType): boolean {
+  return kind === 'date' || kind === 'time' || kind === 'timestamp' || typeName === 'interval'
 }
 
-function textTimestampWriter(target: WriterTarget): ColumnWriter {
-  const write = timeWriter('timestamp', target)
-  return (value) => {
-    const text = String(value)
-    if (/^-?infinity$/.test(text)) return write({ ms: text === 'infinity' ? Infinity : -Infinity, nanos: 0 })
-    return write(parseTimestamp(text, target.zone))
-  }
+/** Whether the column is a JSON or text column. MariaDB and SQLite store JSON as text. */
+function holdsJson({ kind, typeName = 'text' }: ColumnType): boolean {
+  return kind === 'string' && /^(jsonb?|text|varchar)$/.test(typeName)
 }
 
 /**
- * Writes Debezium's numeric time types to a matching date or time column. Returns undefined for other columns, which
- * receive the plain number.
+ * With `include.unknown.datatypes`, Debezium sends the text of a PostgreSQL value as bytes. The driver would pass bytes
+ * in the type's binary format, so they are decoded first.
  */
-function countedTimeWriter({ name }: ConnectSchema, target: WriterTarget): ColumnWriter | undefined {
-  if (name === 'io.debezium.time.Date' && target.column.kind === 'date') {
-    const write = timeWriter('date', target)
-    return (days) =>
-      write({ ms: Math.abs(Number(days)) > DAYS_MAX ? Number(days) * Infinity : Number(days) * DAY_MS, nanos: 0 })
-  }
-  const [kind, perMs] = countedTimes.get(name) ?? []
-  if (kind !== target.column.kind) return undefined
-  // These types encode a wall-clock time as if it were UTC.
-  const write = timeWriter(kind, { ...target, zone: TimeZone.utc })
+function bytesWriter({ dialect, column }: WriterTarget): ColumnWriter {
+  if (dialect.name !== 'PostgreSQL' || (column.kind !== 'string' && column.kind !== 'array')) return bytesOf
   return (value) => {
-    const isInfinite = Math.abs(Number(value)) >= 9.223372036e18
-    return write(isInfinite ? { ms: Number(value) * Infinity, nanos: 0 } : instantOfUnits(integerOf(value), perMs!))
-  }
-}
-
-function dateWriter(kind: TimeKind, target: WriterTarget): ColumnWriter {
-  const write = timeWriter(kind, target)
-  return (value) => {
-    if (!(value instanceof Date)) throw new DataError(`${shown(value)} is not a valid ${kind}`)
-    return write({ ms: value instanceof FarDate ? Number(value.milliseconds) : value.getTime(), nanos: 0 })
-  }
-}
-
-function timeWriter(kind: TimeKind, { dialect, zone, column }: WriterTarget): (instant: Instant) => SqlValue {
-  const isNumber = dialect.name === 'SQLite' && column.kind !== 'string'
-  const ownZone = column.isUtc ? TimeZone.utc : zone
-  return (instant) => {
-    const { ms } = instant
-    if (!(Math.abs(ms) <= DATE_MS_MAX)) {
-      // Source connectors use these extreme values to represent PostgreSQL's infinities.
-      if (dialect.name === 'PostgreSQL' && Math.abs(ms) > 1e17) return ms > 0 ? 'infinity' : '-infinity'
-      throw new DataError(`the ${kind} is outside the range of ${dialect.name}`)
-    }
-    if (isNumber) return ms
-    if (kind === 'timestamp') return dialect.timestamp(instant, ownZone)
-    return kind === 'date' ? formatDate(ms) : formatTime(instant)
+    const bytes = bytesOf(value)
+    if (column.typeName === 'uuid' && bytes.length === UUID_BYTES) return bytes.toString('hex')
+    if (isUtf8(bytes)) return bytes.toString()
+    throw new DataError('the bytes are not valid UTF-8, and the column is not of type bytea')
   }
 }
 
 function arrayWriter(schema: ConnectSchema, target: WriterTarget): ColumnWriter {
   const { dialect, column } = target
-  if (dialect.typeFor(schema, false) === undefined) throw unsupported(schema, dialect)
+  if (column.typeName === 'vector' || column.typeName === 'halfvec') return vectorWriter(dialect)
+  const isNative = dialect.name === 'PostgreSQL' && !column.typeName?.startsWith('json')
+  if (!isNative || schema.valueSchema?.type === 'array') {
+    if (holdsJson(column)) return json.writerOf(schema)
+    throw unsupported(schema, dialect)
+  }
   const write = columnWriter(schema.valueSchema!, { ...target, column: column.item ?? column })
   return (items) =>
     formatArray((items as ConnectValue[]).map((item) => (item === null || item === undefined ? null : write(item))))
+}
+
+/** Writes pgvector's text format, or MySQL's storage format of little-endian floats. */
+function vectorWriter(dialect: Dialect): ColumnWriter {
+  return (value) => {
+    const numbers = (value as ConnectValue[]).map(finite)
+    if (dialect.name === 'PostgreSQL') return `[${numbers}]`
+    const bytes = Buffer.alloc(4 * numbers.length)
+    for (const [index, number] of numbers.entries()) bytes.writeFloatLE(number, 4 * index)
+    return bytes
+  }
 }
 
 function decimalOf(value: ConnectValue): Decimal {
@@ -194,18 +170,7 @@ function trimmed(decimal: Decimal): string {
   return text.slice(0, text[end - 1] === '.' ? end - 1 : end)
 }
 
-function integerOf(value: ConnectValue): number | bigint {
-  if (typeof value === 'bigint' && value === BigInt.asIntN(64, value)) return value
-  if (Number.isSafeInteger(Number(value))) return Number(value)
-  throw new DataError(`${shown(value)} is not a valid integer of 64 bits`)
-}
-
 function finite(value: ConnectValue): number {
   if (Number.isFinite(Number(value))) return Number(value)
   throw new DataError(`the database cannot store ${Number(value)}`)
-}
-
-function bytesOf(value: ConnectValue): Buffer {
-  if (ArrayBuffer.isView(value)) return Buffer.from(value.buffer, value.byteOffset, value.byteLength)
-  throw new DataError(`${shown(value)} is not a valid value of type bytes`)
 }

@@ -12,6 +12,7 @@ import {
 } from '@ottla/connect'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { type DatabaseKind, isMissing, openTestDatabase, type TestDatabase } from '../../testing/test-database.ts'
+import { debeziumSink } from '../debezium-sink/debezium-sink.ts'
 import { jdbcSink } from './jdbc-sink.ts'
 
 const optional = { optional: true }
@@ -301,6 +302,109 @@ function sinkTests(kind: DatabaseKind): void {
       ])
     })
 
+  it('writes structs, maps and arrays to JSON columns', async () => {
+    const type = { PostgreSQL: 'jsonb', MariaDB: 'json', SQLite: 'text' }[kind]
+    await database.sql(`CREATE TABLE nested (id int, total ${type}, counts ${type}, lines_ ${type})`)
+    const schema = schemas.struct({
+      id: schemas.int64(),
+      total: schemas.struct({ sum: schemas.decimal(2), note: schemas.string({ ...optional, default: 'none' }) }),
+      counts: schemas.map(schemas.string(), schemas.int64()),
+      lines_: schemas.array(item),
+    })
+    const total = { sum: Decimal.parse('1.50'), note: null }
+    const value = { id: 1, total, counts: { "'a'": 2n ** 63n - 1n }, lines_: [{ id: 2, name: 'x' }] }
+    await (await start()).put(recordsOf('nested', schema, [value]))
+    const [row] = await database.sql('SELECT total, counts, lines_ FROM nested')
+    expect(row!.replaceAll(' ', '')).toBe(`{"sum":1.50,"note":null}|{"'a'":9223372036854775807}|[{"id":2,"name":"x"}]`)
+  })
+
+  it("keeps a stored value when Debezium's placeholder says that it has not changed", async () => {
+    const json = kind === 'PostgreSQL' ? 'jsonb' : 'text'
+    await database.sql(`CREATE TABLE toasted (id int PRIMARY KEY, n int, body ${json} NOT NULL, name text)`)
+    const schema = schemas.struct({
+      id: schemas.int64(),
+      n: schemas.int32(),
+      body: schemas.string(),
+      name: schemas.string(),
+    })
+    const unchanged = '__debezium_unavailable_value'
+    const first = [
+      { id: 1, n: 1, body: '[1]', name: 'a' },
+      { id: 1, n: 2, body: unchanged, name: 'b' },
+    ]
+    await (await start({ ...keyed, 'insert.mode': 'upsert' })).put(recordsOf('toasted', schema, first))
+    const second = [{ id: 1, n: 3, body: unchanged, name: unchanged }]
+    await (await start({ ...keyed, 'insert.mode': 'update' })).put(recordsOf('toasted', schema, second))
+    expect(await database.sql('SELECT * FROM toasted')).toEqual(['1|3|[1]|b'])
+  })
+
+  it("applies Debezium's events under Debezium's class name and settings", async () => {
+    const row = schemas.struct(
+      {
+        id: schemas.int64(),
+        day: schemas.int32({ name: 'io.debezium.time.Date', default: 0 }),
+        secret: schemas.string(),
+      },
+      { name: 'shop.Value', optional: true },
+    )
+    const source = schemas.struct({ table: schemas.string() })
+    const envelope = schemas.struct({ after: row, source, op: schemas.string() }, { name: 'shop.Envelope' })
+    const event = (op: string, id: number) => {
+      const after = 'cu'.includes(op) ? { id, day: op === 'u' ? -1 : 1, secret: 's' } : null
+      return { id, op, after, source: { table: 'Sales.Days' } }
+    }
+    const properties = {
+      ...database.settings,
+      'connection.username': database.settings['connection.user'],
+      'collection.name.format': `copy_\${source.table}`,
+      'primary.key.mode': 'record_key',
+      'primary.key.fields': 'id',
+      'insert.mode': 'upsert',
+      'schema.evolution': 'basic',
+      'delete.enabled': 'true',
+      'truncate.enabled': 'true',
+      'field.exclude.list': 'shop.days:secret,other:day',
+    }
+    tasks.push(await debeziumSink.startTask(properties, sinkContext({ properties })))
+    const events = [
+      event('t', 0),
+      event('c', 1),
+      event('t', 0),
+      event('c', 2),
+      event('c', 3),
+      event('u', 2),
+      event('d', 3),
+      3,
+    ]
+    await tasks[0]!.put(recordsOf('shop.days', envelope, events))
+    expect(await database.sql('SELECT * FROM copy_Sales_Days')).toEqual([
+      kind === 'SQLite' ? '2|-86400000' : '2|1969-12-31',
+    ])
+  })
+
+  if (kind === 'PostgreSQL')
+    it('names the column when PostgreSQL does not, and rejects a number that it would misread', async () => {
+      await database.sql(`CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+        CREATE TABLE strict (id int, n positive, flags bit(3), codes varchar(2)[], pause interval)`)
+      const fields = { id: schemas.int64(), n: schemas.int32(optional), flags: schemas.string(optional) }
+      const schema = schemas.struct({ ...fields, codes: schemas.array(schemas.string(), optional) })
+      const pause = schemas.struct({
+        id: schemas.int64(),
+        pause: schemas.int64({ name: 'io.debezium.time.Timestamp' }),
+      })
+      const reported: string[] = []
+      const task = await start({}, reportingTo(reported))
+      await task.put([
+        ...recordsOf('strict', pause, [{ id: 0, pause: 1 }]),
+        ...recordsOf('strict', schema, [
+          { id: 1, n: 0 },
+          { id: 2, flags: '1' },
+          { id: 3, codes: ['abc'] },
+        ]),
+      ])
+      expect(reported.map((message) => /column (\w+):/.exec(message)?.[1])).toEqual(['pause', 'n', 'flags', 'codes'])
+    })
+
   if (kind === 'SQLite')
     it("waits for another connection's lock without blocking the thread", async () => {
       await database.sql('CREATE TABLE locked (id integer, name text); BEGIN IMMEDIATE')
@@ -327,5 +431,16 @@ it('rejects contradictory settings without revealing the URL', async () => {
   expect(jdbcSink.config['insert.mode']).toMatchObject({
     default: 'insert',
     recommended: ['insert', 'upsert', 'update'],
+  })
+})
+
+it.each([
+  [jdbcSink, 'date.calendar.system', 'LEGACY'],
+  [jdbcSink, 'jdbc.credentials.provider.class', 'com.example.Vault'],
+  [debeziumSink, 'column.naming.strategy', 'com.example.SnakeCase'],
+  [debeziumSink, 'collection.name.format', `\${schema}`],
+])('rejects a setting that would be ignored: %#', async (sink, name, value) => {
+  expect(await sink.validate!({ 'connection.url': 'jdbc:postgresql:shop', [name]: value })).toEqual({
+    [name]: expect.any(String),
   })
 })

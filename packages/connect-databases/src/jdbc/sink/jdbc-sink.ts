@@ -1,7 +1,7 @@
 import { defineSink } from '@ottla/connect'
 import { throwIfProblems } from '../../sql/settings.ts'
-import { JDBC_VERSION } from '../jdbc-database.ts'
-import { sinkProblems, sinkSettings } from './sink-settings.ts'
+import { JDBC_VERSION, reportUnusedParameters } from '../jdbc-database.ts'
+import { sinkOriginal, sinkProblems, sinkSettings } from './sink-settings.ts'
 import { JdbcSinkTask } from './sink-task.ts'
 
 /** A sink connector that writes records to PostgreSQL, MySQL, MariaDB or SQLite tables. */
@@ -10,11 +10,13 @@ export const jdbcSink = defineSink({
   taskClassName: 'io.confluent.connect.jdbc.sink.JdbcSinkTask',
   version: JDBC_VERSION,
   settings: sinkSettings,
+  original: sinkOriginal,
   validate: sinkProblems,
   tasks: (_settings, tasksMax) => Array.from({ length: tasksMax }, () => ({})),
   alterOffsets: () => true,
   start: (settings, context) => {
     throwIfProblems(sinkProblems(settings))
+    reportUnusedParameters(settings, context)
     return new JdbcSinkTask(settings, context)
   },
 })

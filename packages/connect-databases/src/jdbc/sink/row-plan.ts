@@ -1,6 +1,7 @@
-import { type ConnectValue, DataError, type SinkRecord, schemas } from '@ottla/connect'
+import { type ConnectSchema, type ConnectValue, DataError, type SinkRecord, schemas } from '@ottla/connect'
 import {
   type Column,
+  type ColumnType,
   type Connection,
   findColumn,
   qualifiedName,
@@ -12,17 +13,27 @@ import {
 import { kindOfField } from '../../sql/field-kind.ts'
 import { isTransient, SqlError } from '../../sql/sql-error.ts'
 import type { JdbcDatabase } from '../jdbc-database.ts'
-import { type ColumnWriter, columnWriter, listedTimestampWriter, unsupported } from './column-writer.ts'
+import { castFor, columnWriter, unsupported } from './column-writer.ts'
 import { fieldsOf, type RecordField } from './record-fields.ts'
 import type { SinkSettings } from './sink-settings.ts'
+import { type SinkVariant, TRUNCATION } from './sink-variant.ts'
+import { listedTimestampWriter } from './time-writer.ts'
+import { placeholderTest } from './unavailable-value.ts'
+import type { ColumnWriter } from './writer-target.ts'
 
 /** Describes how records with one key schema and value schema are written to one table. */
 export interface RowPlan {
   readonly table: TableName
-  readonly operation: SinkSettings['insert.mode'] | 'delete'
+  readonly operation: SinkSettings['insert.mode'] | 'delete' | 'truncate'
   /** The target columns, key columns first. */
   readonly columns: readonly Column[]
   readonly keyCount: number
+  /** The SQL to append to the value of each column. Most are empty. */
+  readonly casts: readonly string[]
+  /** The indexes of the columns that an existing row keeps. */
+  readonly kept?: readonly number[]
+  /** Returns the plan for one record. It differs from this plan if the record has placeholders for unchanged values. */
+  planFor(record: SinkRecord): RowPlan
   /** Converts a record to a row. Throws a DataError that names the column at fault. */
   rowOf(record: SinkRecord): SqlRow
 }
@@ -34,8 +45,10 @@ export interface RowPlan {
 export class RowPlanner {
   readonly #settings: SinkSettings
   readonly #database: JdbcDatabase
+  readonly #variant: SinkVariant
 
-  constructor(settings: SinkSettings, database: JdbcDatabase) {
+  constructor(settings: SinkSettings, database: JdbcDatabase, variant: SinkVariant) {
+    this.#variant = variant
     this.#settings = settings
     this.#database = database
   }
@@ -45,20 +58,24 @@ export class RowPlanner {
    * have only key columns.
    */
   async plan(table: TableName, record: SinkRecord): Promise<RowPlan | undefined> {
-    const fields = fieldsOf(record, this.#settings)
+    const isTruncation = record.valueSchema === TRUNCATION
+    const fields = isTruncation ? [] : fieldsOf(record, this.#settings)
     const connection = await this.#database.connection()
     const isTombstone = record.value === null || record.value === undefined
-    if (isTombstone && this.#settings['auto.create'] && (await connection.describe(table)) === undefined)
-      return undefined
+    const isRemoval = isTombstone || isTruncation
+    if (isRemoval && this.#settings['auto.create'] && (await connection.describe(table)) === undefined) return undefined
     const columns = await this.#ensureColumns(connection, table, fields)
     const cells = fields.map((field, index) => this.#cellReader(field, columns[index]!))
-    return {
+    const plan: RowPlan = {
       table,
-      operation: isTombstone ? 'delete' : this.#settings['insert.mode'],
+      operation: isTruncation ? 'truncate' : isTombstone ? 'delete' : this.#settings['insert.mode'],
       columns,
       keyCount: fields.filter(({ isKey }) => isKey).length,
+      casts: fields.map(({ schema }, index) => castFor(schema, columns[index]!)),
+      planFor: () => plan,
       rowOf: (one) => cells.map((cell) => cell(one)),
     }
+    return plan.operation === 'upsert' || plan.operation === 'update' ? keepingUnchanged(plan, fields) : plan
   }
 
   #cellReader(field: RecordField, column: Column): (record: SinkRecord) => SqlValue {
@@ -77,7 +94,7 @@ export class RowPlanner {
     }
   }
 
-  #writer(field: RecordField, column: Pick<Column, 'kind'>): ColumnWriter {
+  #writer(field: RecordField, column: ColumnType): ColumnWriter {
     const { dialect, zone } = this.#database
     if (!this.#isListedTimestamp(field)) return columnWriter(field.schema, { dialect, zone, column })
     const perMs = this.#settings['timestamp.precision.mode'] === 'microseconds' ? 1000n : 1_000_000n
@@ -151,23 +168,60 @@ export class RowPlanner {
     const { dialect } = this.#database
     const schema = this.#isListedTimestamp(field) ? schemas.timestamp() : field.schema
     return inColumn(field.name, () => {
-      const type = dialect.typeFor(schema, field.isKey)
-      if (type === undefined) throw unsupported(schema, dialect)
+      const { type, column } = this.#variant.columnFor?.(schema, field.isKey, dialect) ?? this.#columnFor(schema, field)
       const definition = `${this.#quoted(field.name)} ${type}${isRequired ? ' NOT NULL' : ''}`
       const fallback = field.schema.default ?? null
       if (fallback === null) return definition
-      const value = this.#writer(field, { kind: kindOfField(schema)! })(fallback)
-      if (!type.startsWith('LONG')) return `${definition} DEFAULT ${dialect.literal(value)}`
-      // MySQL accepts a default for a LONG column only as an expression, which it parses again in each session's SQL
+      const value = this.#writer(field, column)(fallback)
+      if (dialect.name !== 'MySQL' || !/^(LONG|JSON)/.test(type))
+        return `${definition} DEFAULT ${dialect.literal(value)}`
+      // MySQL accepts a default for a LONG or JSON column only as an expression, which it parses again in each session's SQL
       // mode. A string that needs escaping is therefore written as bytes.
       const needsEscapes = typeof value === 'string' && /[^ -~]|['\\]/.test(value)
-      return `${definition} DEFAULT (${dialect.literal(needsEscapes ? Buffer.from(value) : value)})`
+      const text = dialect.literal(needsEscapes ? Buffer.from(value) : value)
+      return `${definition} DEFAULT (${needsEscapes && type === 'JSON' ? `CONVERT(${text} USING utf8mb4)` : text})`
     })
+  }
+
+  #columnFor(schema: ConnectSchema, { isKey }: RecordField): { type: string; column: ColumnType } {
+    const { dialect } = this.#database
+    const type = dialect.typeFor(schema, isKey)
+    if (type === undefined) throw unsupported(schema, dialect)
+    return { type, column: { kind: kindOfField(schema)! } }
   }
 
   #quoted(name: string): string {
     return this.#database.dialect.quote(this.#database.storedName(name))
   }
+}
+
+/** The number of plans that are cached for different sets of unchanged columns. */
+const VARIANTS_MAX = 64
+
+/** Extends a plan, so that Debezium's placeholder for an unchanged value does not overwrite that value. */
+function keepingUnchanged(plan: RowPlan, fields: readonly RecordField[]): RowPlan {
+  const tests = fields.flatMap(({ schema, isKey, read }, index) => {
+    const test = isKey ? undefined : placeholderTest(schema)
+    return test === undefined ? [] : [{ index, read, test }]
+  })
+  const variants = new Map<string, RowPlan>()
+  const planFor = (record: SinkRecord): RowPlan => {
+    let kept: number[] | undefined
+    for (const { index, read, test } of tests) if (test(read(record))) kept = [...(kept ?? []), index]
+    if (kept === undefined) return plan
+    const variant = variants.get(String(kept)) ?? variantOf(plan, kept)
+    if (variants.size < VARIANTS_MAX) variants.set(String(kept), variant)
+    return variant
+  }
+  return { ...plan, planFor }
+}
+
+function variantOf(plan: RowPlan, kept: readonly number[]): RowPlan {
+  // An upsert still sends the placeholder, in case the row is new. A JSON column accepts it only as a JSON string.
+  const isJson = (index: number) => kept.includes(index) && plan.columns[index]!.typeName?.startsWith('json')
+  const rowOf = (record: SinkRecord) =>
+    plan.rowOf(record).map((value, index) => (isJson(index) ? JSON.stringify(value) : value))
+  return { ...plan, kept, rowOf }
 }
 
 function inColumn<T>(name: string, work: () => T): T {

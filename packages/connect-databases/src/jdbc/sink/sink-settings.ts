@@ -1,7 +1,7 @@
-import type { SettingProblems, SettingsOf } from '@ottla/connect'
+import { type Original, originalSetting, type SettingProblems, type SettingsOf } from '@ottla/connect'
 import { z } from 'zod'
 import { choice, list } from '../../sql/settings.ts'
-import { connectionSettings, urlProblems } from '../jdbc-database.ts'
+import { connectionSettings, otherConnectionSettings, urlProblems } from '../jdbc-database.ts'
 
 export const sinkSettings = {
   ...connectionSettings,
@@ -18,9 +18,6 @@ export const sinkSettings = {
     .describe(
       'The target table, with or without a schema. The placeholder in the default value is replaced with the topic name.',
     ),
-  'table.types': list(['TABLE']).describe(
-    'Accepted for compatibility. The sink writes to any table or view that allows it.',
-  ),
   'pk.mode': choice(['none', 'kafka', 'record_key', 'record_value'], 'none').describe(
     'Where the primary key comes from.',
   ),
@@ -38,8 +35,23 @@ export const sinkSettings = {
   'timestamp.precision.mode': choice(['microseconds', 'nanoseconds'], 'microseconds').describe(
     'The unit of the int64 fields in timestamp.fields.list.',
   ),
+  'date.timezone': choice(['', 'UTC', 'DB_TIMEZONE'], '').describe(
+    'The time zone for dates. They are never shifted, so DB_TIMEZONE is accepted only if db.timezone is UTC.',
+  ),
   'max.retries': z.int32().min(0).default(10).describe('The number of times to retry a write before the task fails.'),
   'retry.backoff.ms': z.int32().min(0).default(3000).describe('The delay before a write is retried.'),
+}
+
+const { fixed, noEffect } = originalSetting
+
+export const sinkOriginal: Original = {
+  name: "Confluent's JDBC sink",
+  settings: {
+    'table.types': noEffect('The sink writes to any table or view that allows it.'),
+    'mssql.use.merge.holdlock': noEffect('SQL Server is not supported.'),
+    'trim.sensitive.log': fixed('false', 'Error messages quote the value that the database rejected.'),
+    ...otherConnectionSettings,
+  },
 }
 
 export type SinkSettings = SettingsOf<typeof sinkSettings>
@@ -48,6 +60,8 @@ export function sinkProblems(settings: SinkSettings): SettingProblems {
   const { 'pk.mode': keyMode, 'pk.fields': keyFields, 'insert.mode': mode } = settings
   return {
     ...urlProblems(settings),
+    ...(settings['date.timezone'] === 'DB_TIMEZONE' &&
+      settings['db.timezone'] !== 'UTC' && { 'date.timezone': 'date.timezone=DB_TIMEZONE needs db.timezone=UTC' }),
     ...(settings['delete.enabled'] &&
       keyMode !== 'record_key' && { 'delete.enabled': 'delete.enabled needs pk.mode=record_key' }),
     ...(mode !== 'insert' &&

@@ -13,6 +13,7 @@ import { SqlError } from '../../sql/sql-error.ts'
 import { JdbcDatabase } from '../jdbc-database.ts'
 import { type RowPlan, RowPlanner } from './row-plan.ts'
 import type { SinkSettings } from './sink-settings.ts'
+import type { SinkVariant } from './sink-variant.ts'
 import { columnOfValue, type PlannedRow, statementsOf } from './statements.ts'
 import { tableOfTopic } from './table-name.ts'
 
@@ -34,6 +35,7 @@ export class JdbcSinkTask implements SinkTask {
   readonly #context: SinkContext
   readonly #database: JdbcDatabase
   readonly #planner: RowPlanner
+  readonly #variant: SinkVariant
   readonly #plans = new Map<string, KnownPlan[]>()
   /**
    * Records of an unfinished `put` that are already committed or reported. They are skipped when the worker retries the
@@ -44,11 +46,12 @@ export class JdbcSinkTask implements SinkTask {
   /** Whether the connection and the cached `RowPlan`s were created during this `put`, and therefore cannot be stale. */
   #isFresh = true
 
-  constructor(settings: SinkSettings, context: SinkContext) {
+  constructor(settings: SinkSettings, context: SinkContext, variant: SinkVariant = {}) {
+    this.#variant = variant
     this.#settings = settings
     this.#context = context
     this.#database = new JdbcDatabase(settings, context, { mayCreate: settings['auto.create'] })
-    this.#planner = new RowPlanner(settings, this.#database)
+    this.#planner = new RowPlanner(settings, this.#database, variant)
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -99,9 +102,11 @@ export class JdbcSinkTask implements SinkTask {
       if (this.#settled.has(record)) continue
       let plan: RowPlan | undefined
       try {
-        plan = this.#knownPlan(record) ?? (await this.#newPlan(record))
+        const change = this.#variant.unwrap === undefined ? record : this.#variant.unwrap(record)
+        if (change === undefined) continue
+        plan = (this.#knownPlan(change) ?? (await this.#newPlan(change)))?.planFor(change)
         if (plan === undefined) continue
-        const values = plan.rowOf(record)
+        const values = plan.rowOf(change)
         if (last?.plan !== plan) {
           last = { plan, rows: tables.get(qualifiedName(plan.table)) ?? [] }
           tables.set(qualifiedName(plan.table), last.rows)
@@ -156,11 +161,22 @@ export class JdbcSinkTask implements SinkTask {
       if (isPart) for (const { record } of rows) this.#settled.add(record)
     } catch (error) {
       if (!(error instanceof SqlError) || !this.#isFaultOfRow(error)) throw error
-      if (rows.length === 1) return this.#report(rows[0]!.record, rows[0]!.plan, withColumn(error, rows[0]!))
+      if (rows.length === 1) return this.#report(rows[0]!.record, rows[0]!.plan, await this.#explain(error, rows[0]!))
       const half = rows.length >> 1
       await this.#write(rows.slice(0, half), true)
       await this.#write(rows.slice(half), true)
     }
+  }
+
+  /** Adds the column name to an error message. PostgreSQL omits it when a value does not fit its type or domain. */
+  async #explain({ message, code = '', valueIndex }: SqlError, { plan, values }: PlannedRow): Promise<string> {
+    let column = valueIndex === undefined ? undefined : columnOfValue(plan, valueIndex)
+    if (code === '22001' || code === '22003') column ??= plan.columns.find((one, index) => exceeds(values[index]!, one))
+    if (column === undefined && /^(22|23514|23502)/.test(code) && !message.includes('column "')) {
+      const connection = await this.#database.connection()
+      column = plan.columns[(await connection.findRejectedValue?.(plan.table, plan.columns, values)) ?? -1]
+    }
+    return column === undefined ? message : `column ${column.name}: ${message}`
   }
 
   #isFaultOfRow({ kind }: SqlError): boolean {
@@ -179,19 +195,6 @@ export class JdbcSinkTask implements SinkTask {
     await this.#context.reportError(record, error)
     this.#settled.add(record)
   }
-}
-
-/**
- * Adds the column name to an error message. PostgreSQL omits it when a value cannot be parsed or is too long for its
- * type.
- */
-function withColumn({ message, code, valueIndex }: SqlError, { plan, values }: PlannedRow): string {
-  const isTooLong = code === '22001' || code === '22003'
-  const column =
-    valueIndex === undefined
-      ? plan.columns.find((one, index) => isTooLong && exceeds(values[index]!, one))
-      : columnOfValue(plan, valueIndex)
-  return column === undefined ? message : `column ${column.name}: ${message}`
 }
 
 function exceeds(value: SqlValue, { kind, precision, scale = 0 }: Column): boolean {

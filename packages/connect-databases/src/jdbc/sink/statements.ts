@@ -31,9 +31,8 @@ export function statementsOf(rows: readonly PlannedRow[], dialect: Dialect, batc
     const { plan } = rows[start]!
     const end = runEnd(rows, start, dialect, batchSize)
     const run = rows.slice(start, end).map(({ values }) => values)
-    // Skip the UPDATE if all columns are key columns, because it would change nothing.
-    if (plan.operation !== 'update' || plan.columns.length > plan.keyCount)
-      statements.push(statementOf(plan, run, dialect))
+    // Skip an UPDATE that has no column to set.
+    if (plan.operation !== 'update' || changedColumns(plan).length > 0) statements.push(statementOf(plan, run, dialect))
     start = end
   }
   return statements
@@ -70,34 +69,43 @@ function keyOf(values: SqlRow, keyCount: number): unknown {
   return keyCount === 1 ? part(values[0]!) : values.slice(0, keyCount).map(part).join('\0')
 }
 
-/** Returns the column for a bind parameter of a single-row statement. An UPDATE binds its keys last. */
-export function columnOfValue({ operation, columns, keyCount }: RowPlan, valueIndex: number): Column | undefined {
-  return columns[operation === 'update' ? (valueIndex + keyCount) % columns.length : valueIndex]
+/** Returns the indexes of the columns that an update or an upsert changes in an existing row. */
+function changedColumns({ columns, keyCount, kept }: RowPlan): number[] {
+  return [...columns.keys()].filter((index) => index >= keyCount && !kept?.includes(index))
 }
 
-function statementOf(
-  { table, operation, columns, keyCount }: RowPlan,
-  rows: readonly SqlRow[],
-  dialect: Dialect,
-): Statement {
-  const values: SqlValue[] = []
-  const bind = (value: SqlValue) => dialect.bind(value, values)
+/** Returns the column for a bind parameter of a single-row statement. An UPDATE binds its keys last. */
+export function columnOfValue(plan: RowPlan, valueIndex: number): Column | undefined {
+  if (plan.operation !== 'update') return plan.columns[valueIndex]
+  const changed = changedColumns(plan)
+  return plan.columns[changed[valueIndex] ?? valueIndex - changed.length]
+}
+
+function statementOf(plan: RowPlan, rows: readonly SqlRow[], dialect: Dialect): Statement {
+  const { table, operation, columns, keyCount, casts } = plan
   const target = quoteTable(dialect, table)
+  // MySQL's TRUNCATE would commit the transaction, and SQLite has no such statement.
+  if (operation === 'truncate')
+    return { sql: `${dialect.name === 'PostgreSQL' ? 'TRUNCATE' : 'DELETE FROM'} ${target}` }
+  const values: SqlValue[] = []
+  const bind = (value: SqlValue, index: number) => dialect.bind(value, values) + casts[index]
   const names = columns.map(({ name }) => dialect.quote(name))
-  const assignments = (row: SqlRow, from: number, to?: number) =>
-    names.slice(from, to).map((name, index) => `${name}=${bind(row[from + index]!)}`)
+  const keys = [...columns.keys()].slice(0, keyCount)
+  const assignments = (row: SqlRow, indexes: readonly number[]) =>
+    indexes.map((index) => `${names[index]}=${bind(row[index]!, index)}`)
   if (operation === 'delete') {
     const where =
       keyCount === 1
-        ? `${names[0]} IN (${rows.map(([key]) => bind(key!))})`
-        : rows.map((row) => `(${assignments(row, 0).join(' AND ')})`).join(' OR ')
+        ? `${names[0]} IN (${rows.map(([key]) => bind(key!, 0))})`
+        : rows.map((row) => `(${assignments(row, keys).join(' AND ')})`).join(' OR ')
     return { sql: `DELETE FROM ${target} WHERE ${where}`, values }
   }
   if (operation === 'update') {
-    const changes = assignments(rows[0]!, keyCount)
-    return { sql: `UPDATE ${target} SET ${changes} WHERE ${assignments(rows[0]!, 0, keyCount).join(' AND ')}`, values }
+    const changes = assignments(rows[0]!, changedColumns(plan))
+    return { sql: `UPDATE ${target} SET ${changes} WHERE ${assignments(rows[0]!, keys).join(' AND ')}`, values }
   }
   const insert = `INSERT INTO ${target} (${names}) VALUES ${rows.map((row) => `(${row.map(bind)})`)}`
   if (operation === 'insert') return { sql: insert, values }
-  return { sql: `${insert} ${dialect.onConflict(names.slice(0, keyCount), names.slice(keyCount))}`, values }
+  const changed = changedColumns(plan).map((index) => names[index]!)
+  return { sql: `${insert} ${dialect.onConflict(names.slice(0, keyCount), changed)}`, values }
 }

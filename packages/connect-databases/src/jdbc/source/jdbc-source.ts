@@ -1,7 +1,7 @@
 import { ConfigError, ConnectError, defineSource } from '@ottla/connect'
 import { throwIfProblems } from '../../sql/settings.ts'
-import { JDBC_VERSION, JdbcDatabase } from '../jdbc-database.ts'
-import { sourceProblems, sourceSettings } from './source-settings.ts'
+import { JDBC_VERSION, JdbcDatabase, reportUnusedParameters } from '../jdbc-database.ts'
+import { sourceOriginal, sourceProblems, sourceSettings } from './source-settings.ts'
 import { JdbcSourceTask } from './source-task.ts'
 import { findTables, formatTables } from './table-list.ts'
 import { parseOffset } from './watermark.ts'
@@ -12,6 +12,7 @@ export const jdbcSource = defineSource({
   taskClassName: 'io.confluent.connect.jdbc.source.JdbcSourceTask',
   version: JDBC_VERSION,
   settings: sourceSettings,
+  original: sourceOriginal,
   validate: sourceProblems,
   supportsExactlyOnce: ({ mode }) => mode.includes('incrementing'),
   tasks: async (settings, tasksMax, context) => {
@@ -42,6 +43,7 @@ export const jdbcSource = defineSource({
   },
   start: (settings, context) => {
     throwIfProblems(sourceProblems(settings))
+    reportUnusedParameters(settings, context)
     return JdbcSourceTask.start(settings, context)
   },
 })

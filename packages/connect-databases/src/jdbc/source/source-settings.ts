@@ -1,7 +1,7 @@
-import type { SettingProblems, SettingsOf } from '@ottla/connect'
+import { type Original, originalSetting, type SettingProblems, type SettingsOf } from '@ottla/connect'
 import { z } from 'zod'
 import { choice, compiled, list, patterns } from '../../sql/settings.ts'
-import { connectionSettings, urlProblems } from '../jdbc-database.ts'
+import { connectionSettings, otherConnectionSettings, urlProblems } from '../jdbc-database.ts'
 
 function mappings() {
   const isValid = (entry: string) =>
@@ -109,6 +109,18 @@ export const sourceSettings = {
     .string()
     .default('')
     .meta({ description: 'The tables of one task. The connector sets it.', importance: 'LOW' }),
+}
+
+const { noEffect, unsupported } = originalSetting
+
+export const sourceOriginal: Original = {
+  name: "Confluent's JDBC source",
+  settings: {
+    'query.masked': unsupported('Set query, and use a config provider to hide it.'),
+    'table.monitoring.startup.polling.limit.ms': noEffect('The connector lists the tables before it starts tasks.'),
+    'tables.fetched': noEffect('Only Java workers use this task setting.'),
+    ...otherConnectionSettings,
+  },
 }
 
 export type SourceSettings = SettingsOf<typeof sourceSettings>

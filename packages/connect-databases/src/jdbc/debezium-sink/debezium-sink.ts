@@ -1,0 +1,31 @@
+import { defineSink } from '@ottla/connect'
+import { throwIfProblems } from '../../sql/settings.ts'
+import { reportUnusedParameters } from '../jdbc-database.ts'
+import { JdbcSinkTask } from '../sink/sink-task.ts'
+import { debeziumColumn } from './column-types.ts'
+import { eventUnwrapper } from './event-unwrapper.ts'
+import { debeziumSinkOriginal, debeziumSinkProblems, debeziumSinkSettings, toSinkSettings } from './settings.ts'
+
+/** A sink connector that applies Debezium's change events, or plain rows, to PostgreSQL, MySQL, MariaDB or SQLite tables. */
+export const debeziumSink = defineSink({
+  name: 'io.debezium.connector.jdbc.JdbcSinkConnector',
+  taskClassName: 'io.debezium.connector.jdbc.JdbcSinkConnectorTask',
+  version: '3.3.1.Final',
+  settings: debeziumSinkSettings,
+  original: debeziumSinkOriginal,
+  validate: debeziumSinkProblems,
+  tasks: (_settings, tasksMax) => Array.from({ length: tasksMax }, () => ({})),
+  alterOffsets: () => true,
+  start: (settings, given) => {
+    throwIfProblems(debeziumSinkProblems(settings))
+    // Unlike Confluent's sink, Debezium's does not pass settings with the prefix `connection.` to the driver.
+    const context: typeof given = Object.create(given, { properties: { value: {} } })
+    const sinkSettings = toSinkSettings(settings)
+    reportUnusedParameters(sinkSettings, context)
+    return new JdbcSinkTask(sinkSettings, context, {
+      unwrap: eventUnwrapper(settings),
+      columnFor: (schema, isKey, dialect) =>
+        debeziumColumn(schema, { isKey, dialect, postgisSchema: settings['dialect.postgres.postgis.schema'] }),
+    })
+  },
+})

@@ -1,0 +1,87 @@
+import { type ConnectSchema, type ConnectValue, DataError, type SinkRecord, schemas } from '@ottla/connect'
+import { getOwn } from '@ottla/connect/formats'
+import { TRUNCATION } from '../sink/sink-variant.ts'
+import { type DebeziumSinkSettings, tableFormatOf } from './settings.ts'
+
+type Struct = Readonly<Record<string, ConnectValue>>
+
+/** Matches the schemas of Debezium's records that describe no row: schema changes, heartbeats, transactions and messages. */
+const NOT_A_ROW = /^io\.debezium\..*\.(SchemaChangeValue|Heartbeat|TransactionMetadataValue|MessageValue)$/
+
+/** Creates the function that turns a change event or a plain row into the record that the sink task writes. */
+export function eventUnwrapper(settings: DebeziumSinkSettings): (record: SinkRecord) => SinkRecord | undefined {
+  const tableOf = tableNamer(tableFormatOf(settings))
+  const selectFields = fieldSelector(settings)
+  return (record) => {
+    const { valueSchema: schema } = record
+    const value = (record.value ?? null) as Struct | null
+    if (schema?.name !== undefined && NOT_A_ROW.test(schema.name)) return undefined
+    if (schema?.name?.endsWith('CloudEvents.Envelope')) throw new DataError('CloudEvents are not supported')
+    const after = schema?.name?.endsWith('Envelope') ? schema.fields?.find(({ name }) => name === 'after') : undefined
+    const event = after === undefined ? null : value
+    const isDelete = value === null || event?.op === 'd'
+    if ((isDelete && !settings['delete.enabled']) || (event?.op === 't' && !settings['truncate.enabled']))
+      return undefined
+    const table = tableOf(record, (value?.source ?? null) as Struct | null)
+    if (table === undefined) return undefined
+    const change = { ...record, ...keyOf(record, settings), topic: table }
+    if (isDelete) return { ...change, valueSchema: null, value: null }
+    if (event?.op === 't') return { ...change, valueSchema: TRUNCATION, value: {} }
+    const row = event === null ? value : event.after
+    if (row === null || row === undefined) throw new DataError(`the event with op ${String(event?.op)} has no after`)
+    const rowSchema = after?.schema ?? schema
+    return { ...change, valueSchema: rowSchema && selectFields(record.topic, rowSchema), value: row }
+  }
+}
+
+/**
+ * Creates a function that returns the name of a record's table. If the name depends on `source`, the function returns
+ * undefined for a tombstone, which has no `source`. The delete event before the tombstone has already deleted the row.
+ */
+function tableNamer(format: string): (record: SinkRecord, source: Struct | null) => string | undefined {
+  const usesSource = format.includes('{source.')
+  const fill = (topic: string, source: Struct | null) =>
+    format.replace(/\$\{(?:topic|source\.(\w+))\}/g, (placeholder, field?: string) => {
+      const part = field === undefined ? topic : source && getOwn(source, field)
+      if (part === null || part === undefined) throw new DataError(`the record has no value for ${placeholder}`)
+      // A dot or a quote in the data must not select another schema.
+      return String(part).replace(/[."`]/g, '_')
+    })
+  let last = { topic: '', table: '' }
+  return ({ topic, value }, source) => {
+    if (usesSource) return value === null || value === undefined ? undefined : fill(topic, source)
+    if (topic !== last.topic) last = { topic, table: fill(topic, null) }
+    return last.table
+  }
+}
+
+/** Creates a function that removes the fields that the settings exclude from a row's schema. Key fields stay. */
+function fieldSelector(settings: DebeziumSinkSettings): (topic: string, schema: ConnectSchema) => ConnectSchema {
+  const { 'field.include.list': included, 'field.exclude.list': excluded, 'primary.key.fields': keys } = settings
+  if (included.length + excluded.length === 0) return (_topic, schema) => schema
+  const selected = new WeakMap<ConnectSchema, Map<string, ConnectSchema>>()
+  const select = (topic: string, schema: ConnectSchema): ConnectSchema => {
+    const namesIn = (entries: readonly string[]) =>
+      entries.flatMap((entry) =>
+        !entry.includes(':') ? [entry] : entry.startsWith(`${topic}:`) ? [entry.slice(topic.length + 1)] : [],
+      )
+    const [wanted, unwanted] = [namesIn(included), namesIn(excluded)]
+    const isWritten = (name: string) => (wanted.length > 0 ? wanted.includes(name) : !unwanted.includes(name))
+    return { ...schema, fields: (schema.fields ?? []).filter(({ name }) => keys.includes(name) || isWritten(name)) }
+  }
+  return (topic, schema) => {
+    const byTopic = selected.get(schema) ?? new Map<string, ConnectSchema>()
+    if (!byTopic.has(topic)) selected.set(schema, byTopic.set(topic, select(topic, schema)))
+    return byTopic.get(topic)!
+  }
+}
+
+function keyOf({ headers }: SinkRecord, settings: DebeziumSinkSettings): Partial<SinkRecord> | undefined {
+  if (settings['primary.key.mode'] !== 'record_header') return undefined
+  if (headers.length === 0) throw new DataError('the record has no headers, but primary.key.mode is record_header')
+  const fields = headers.map(({ key, schema }) => [key, schema ?? schemas.string()] as const)
+  return {
+    keySchema: schemas.struct(Object.fromEntries(fields)),
+    key: Object.fromEntries(headers.map(({ key, value }) => [key, value])),
+  }
+}
