@@ -107,7 +107,7 @@ describe('applyIncremental', () => {
     ],
     [
       [['set', 'remote.storage.enable', 'true']],
-      'INVALID_CONFIG: remote.storage.enable is true and this cluster has no remote storage',
+      'INVALID_CONFIG: remote.storage.enable is true and this cluster has no remote storage; set remote.log.storage.url on every node',
     ],
   ])('rejects %j for a topic', (operations, problem) => {
     expect(alter('topic', {}, ...operations)).toBe(problem)

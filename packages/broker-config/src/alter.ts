@@ -12,9 +12,11 @@ import {
 import { nearestOf } from './known-names.ts'
 import { parseConnectionOverrides, splitList } from './listeners.ts'
 import { openListeners, openListenersProblem } from './open-listeners.ts'
+import { withDynamicConfigs } from './parse-broker-config.ts'
 import { hasReference } from './references.ts'
-import { groupRuleProblem, tieringChangeProblem, topicRuleProblem } from './resource-rules.ts'
+import { groupRuleProblem, topicRuleProblem } from './resource-rules.ts'
 import { cordonProblems } from './rules.ts'
+import { localRetentionProblem, tieringChangeProblem } from './tiering-rules.ts'
 
 /** The kind of resource whose settings change. `all-brokers` is the broker resource with the empty name. */
 export type ConfigScope = 'topic' | 'broker' | 'all-brokers' | 'group' | 'client-metrics'
@@ -153,7 +155,11 @@ function resourceProblem(
       return clientMetricsProblem(after)
     case 'broker':
     case 'all-brokers':
-      return brokerProblem(scope, broker, after, touched) ?? threadProblem(broker, after, touched)
+      return (
+        brokerProblem(scope, broker, after, touched) ??
+        threadProblem(broker, after, touched) ??
+        retentionProblem(scope, broker, after, touched)
+      )
   }
 }
 
@@ -261,6 +267,22 @@ function threadProblem(broker: BrokerConfig, after: SettingTexts, touched: reado
   return undefined
 }
 
+function retentionProblem(
+  scope: 'broker' | 'all-brokers',
+  broker: BrokerConfig,
+  after: SettingTexts,
+  touched: readonly string[],
+): ConfigError | undefined {
+  if (!touched.some((name) => /^log\.(local\.)?retention\.(ms|bytes)$/.test(name))) return undefined
+  const { dynamicDefault, dynamicBroker } = broker.layers
+  const { config } = withDynamicConfigs(broker, {
+    allBrokers: scope === 'broker' ? dynamicDefault : after,
+    thisBroker: scope === 'broker' ? after : dynamicBroker,
+  })
+  const problem = localRetentionProblem(config)
+  return problem === undefined ? undefined : invalidRequest(problem)
+}
+
 function threadCounts(broker: BrokerConfig): Readonly<Record<string, number>> {
   return {
     'background.threads': broker.backgroundThreads,
@@ -269,6 +291,10 @@ function threadCounts(broker: BrokerConfig): Readonly<Record<string, number>> {
     'num.network.threads': broker.numNetworkThreads,
     'num.recovery.threads.per.data.dir': broker.numRecoveryThreadsPerDataDir,
     'num.replica.fetchers': broker.numReplicaFetchers,
+    'remote.log.manager.copier.thread.pool.size': broker.remoteLogManagerCopierThreadPoolSize,
+    'remote.log.manager.expiration.thread.pool.size': broker.remoteLogManagerExpirationThreadPoolSize,
+    'remote.log.manager.follower.thread.pool.size': broker.remoteLogManagerFollowerThreadPoolSize,
+    'remote.log.reader.threads': broker.remoteLogReaderThreads,
   }
 }
 

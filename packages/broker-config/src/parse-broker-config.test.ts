@@ -186,7 +186,7 @@ describe('parseBrokerConfig', () => {
     ],
     [
       { 'remote.log.storage.system.enable': 'true' },
-      'remote.log.storage.system.enable=true cannot be honoured: there is no remote storage yet',
+      'remote.log.storage.url is missing: expected the store for tiered storage, such as s3://BUCKET/PREFIX',
     ],
     [
       { 'zookeeper.connect': 'localhost:2181' },

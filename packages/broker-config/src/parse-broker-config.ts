@@ -43,6 +43,9 @@ export function parseBrokerConfig(properties: SettingTexts, options: ParseOption
 
 function parseTexts(texts: Map<string, string>, options: ParseOptions): ParsedBrokerConfig {
   const nodeIdNames = shareNodeId(texts)
+  if (texts.has('remote.log.storage.url') && !texts.has('remote.log.storage.system.enable')) {
+    texts.set('remote.log.storage.system.enable', 'true')
+  }
   const { config: settings, problems } = brokerDefinition.parse(texts)
   const badValues = problemsAsWritten(problems, nodeIdNames)
   const { warnings, problems: badPrefixed } = findKnownNames(texts)

@@ -13,6 +13,7 @@ import {
   type SecurityProtocol,
   type ServerAddress,
 } from './listeners.ts'
+import { checkTiering } from './tiering-rules.ts'
 
 /** The value of `cordoned.log.dirs` that means all log directories. */
 const ALL = '*'
@@ -192,6 +193,7 @@ export function checkRules(settings: BrokerSettings, resolved: ResolvedSettings,
     ...checkListeners(settings, resolved),
     ...checkLogs(resolved, texts),
     ...checkLimits(settings),
+    ...checkTiering(settings, texts),
   ]
 }
 

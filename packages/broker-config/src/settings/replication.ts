@@ -158,6 +158,5 @@ export const replicationSettings = {
     boolean().default('false'),
     'cluster-wide',
     "Whether an empty follower starts replicating after the leader's last tiered offset.",
-    { support: 'not-yet' },
   ),
 }

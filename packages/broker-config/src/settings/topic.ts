@@ -177,31 +177,28 @@ export const topicSettings = {
     boolean().default('false'),
     'cluster-wide',
     'Whether old segments of this topic are kept in remote storage.',
-    { support: 'not-yet' },
   ),
   'local.retention.ms': setting(
     int64().min(-2).default('-2'),
     'cluster-wide',
     'The age at which local copies of tiered segments are deleted; -2 uses retention.ms.',
-    { support: 'not-yet', synonym: 'log.local.retention.ms' },
+    { synonym: 'log.local.retention.ms' },
   ),
   'local.retention.bytes': setting(
     int64().min(-2).default('-2'),
     'cluster-wide',
     'The size of the local log above which local copies of tiered segments are deleted; -2 uses retention.bytes.',
-    { support: 'not-yet', synonym: 'log.local.retention.bytes' },
+    { synonym: 'log.local.retention.bytes' },
   ),
   'remote.log.copy.disable': setting(
     boolean().default('false'),
     'cluster-wide',
     'Whether copying further segments to remote storage is stopped.',
-    { support: 'not-yet' },
   ),
   'remote.log.delete.on.disable': setting(
     boolean().default('false'),
     'cluster-wide',
     'Whether the remote segments are deleted when remote.storage.enable is turned off.',
-    { support: 'not-yet' },
   ),
   'errors.deadletterqueue.group.enable': setting(
     boolean().default('false'),
