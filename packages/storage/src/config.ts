@@ -52,8 +52,19 @@ export interface LogConfig {
   readonly isPreallocated: boolean
   /** `file.delete.delay.ms` */
   readonly fileDeleteDelayMs: number
-  /** `remote.storage.enable`: Apache Kafka may have moved the records below the first segment to remote storage. */
+  /** `remote.storage.enable`: the records below the first segment may be in remote storage. */
   readonly isTiered?: boolean
+  /** Set if the topic is tiered and this broker has remote storage, so that it serves the remote records. */
+  readonly tiering?: TieringConfig | undefined
+}
+
+export interface TieringConfig {
+  /** False with `remote.log.copy.disable`. The local log then follows `retention.ms` and `retention.bytes`. */
+  readonly isCopying: boolean
+  /** `local.retention.ms` */
+  readonly localRetentionMs: number
+  /** `local.retention.bytes` */
+  readonly localRetentionBytes: number
 }
 
 /** The same defaults as in Kafka. */

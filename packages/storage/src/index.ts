@@ -1,6 +1,7 @@
 export type { AppendOptions, AppendOrigin, AppendResult, RecordError } from './batches/append.ts'
 export { type Codecs, synchronousCodecs, threadedCodecs } from './batches/batch-validator.ts'
 export { withinLimit } from './batches/large-batches.ts'
+export { withoutLinkedBlocks } from './batches/lz4-linked-blocks.ts'
 export { compactionTasks } from './cleaner/chunk-tasks.ts'
 export type { CleanableLog, CleanableSegment, CleanedSegment, CompactionConfig } from './cleaner/cleanable-log.ts'
 export { CleanerCheckpoint } from './cleaner/cleaner-checkpoint.ts'
@@ -9,7 +10,7 @@ export { cleanerMetrics } from './cleaner/metrics.ts'
 export { DEFAULT_LOG_CLEANER_CONFIG, type LogCleanerConfig } from './cleaner-config.ts'
 export { inParallel, Slots } from './concurrency/slots.ts'
 export { Throttle } from './concurrency/throttle.ts'
-export type { LogConfig, StorageConfig } from './config.ts'
+export type { LogConfig, StorageConfig, TieringConfig } from './config.ts'
 export { DEFAULT_LOG_CONFIG, DEFAULT_STORAGE_CONFIG } from './config.ts'
 export type { StorageErrorKind } from './errors.ts'
 export { StorageError, storageErrorNames, storageErrorOf } from './errors.ts'
@@ -28,10 +29,12 @@ export {
   type SnapshotId,
   writeSnapshot,
 } from './files/snapshot-files.ts'
+export { type AbortedTransaction, TransactionIndex } from './indexes/transaction-index.ts'
 export type { LogDirectory, LogDirectoryDescription } from './manager/directory-description.ts'
 export { flushMetrics } from './manager/flush-metrics.ts'
 export type { CreateLogOptions } from './manager/log-creator.ts'
 export { LogManager, type LogManagerOptions } from './manager/log-manager.ts'
+export type { ClosedSegment, SegmentContents } from './partition/closed-segments.ts'
 export type { FileRange } from './partition/file-range.ts'
 export { PartitionLog } from './partition/partition-log.ts'
 export {
@@ -41,5 +44,7 @@ export {
   ReadResult,
   type TimestampedOffset,
 } from './partition/read.ts'
+export type { RemoteBase } from './partition/truncation.ts'
 export { partitionKey } from './partition-key.ts'
+export { decodeProducerSnapshot } from './producers/producer-snapshot.ts'
 export { IN_OPEN_TRANSACTION, NO_GUARD, type VerifiedProducer } from './producers/verification-guards.ts'

@@ -211,7 +211,11 @@ export class LogCopy {
     const future = this.#openFuture
     const { logStartOffset, cutCount } = this.#log
     this.#cutCount = cutCount
-    if (future.logStartOffset !== logStartOffset || future.logEndOffset !== logStartOffset) {
+    // A transaction can begin in remote storage and be aborted in a local segment. The copy needs the producer state at
+    // its start to write the right transaction index.
+    const base = await this.#log.readRemoteBase()
+    if (base !== undefined) await future.restartAfterRemote(base)
+    else if (future.logStartOffset !== logStartOffset || future.logEndOffset !== logStartOffset) {
       await future.truncateFullyAndStartAt(logStartOffset)
     }
   }

@@ -1,4 +1,5 @@
 import { assert } from '@ottla/platform'
+import type { LogConfig } from '../config.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
 import { findBreach, type RetainedSegment } from './retention.ts'
@@ -10,6 +11,8 @@ export interface RetentionActions {
   readonly roll: () => Promise<void>
   /** Syncs all inactive segments. */
   readonly flushFinished: () => Promise<void>
+  /** Returns the offset below which all local records are also in remote storage. */
+  readonly copiedEndOffset: () => number
 }
 
 /** Deletes the segments that breach the retention settings, and returns how many it deleted. */
@@ -18,13 +21,25 @@ export async function deleteOldSegments(state: LogState, actions: RetentionActio
   const list = [...state.segments].filter((segment) => segment.isCreated)
   const segments = list.map((segment, index) => retained(state, segment, list[index + 1]))
   const nowMs = environment.clock.now()
-  const breach = await findBreach(segments, { config, logStartOffset, highWatermark, nowMs })
+  const limits = { config: localLimits(config), logStartOffset, highWatermark, nowMs }
+  let breach = await findBreach(segments, limits)
+  if (breach !== undefined && config.tiering?.isCopying) {
+    // An active segment that is past local retention is rolled, so that it gets copied. Only copied segments go.
+    if (segments[breach.count - 1]?.isActive) await actions.roll()
+    const endOffset = deletableEnd(state, actions)
+    const count = segments.slice(0, breach.count).filter((each) => each.endOffset <= endOffset).length
+    breach = count === 0 ? undefined : { count, reason: 'local retention' }
+  }
   if (breach === undefined) return 0
   const last = segments[breach.count - 1]
   assert(last !== undefined, 'a retention breach covers at least one segment of the log')
-  if (last.isActive) await actions.roll()
+  if (last.isActive && !config.tiering?.isCopying) await actions.roll()
   await actions.flushFinished()
-  const removed = await state.fileWork.runExclusive(() => remove(state, list.slice(0, breach.count)))
+  const found = list.slice(0, breach.count)
+  const removed = await state.fileWork.runExclusive(async () =>
+    // The settings decide whether the segments must have been copied, so a change of them needs a new check.
+    state.config.tiering?.isCopying === config.tiering?.isCopying ? remove(state, found, actions) : 0,
+  )
   if (removed > 0) {
     const { path } = state
     environment.logger.info(
@@ -35,22 +50,43 @@ export async function deleteOldSegments(state: LogState, actions: RetentionActio
   return removed
 }
 
+/** Returns the settings with the limits that apply to the local segments. */
+function localLimits(config: LogConfig): LogConfig {
+  const { tiering } = config
+  if (!tiering?.isCopying) return config
+  return {
+    ...config,
+    isDeleted: true,
+    retentionMs: tiering.localRetentionMs,
+    retentionBytes: tiering.localRetentionBytes,
+  }
+}
+
+/** Returns the offset that a segment must not extend beyond if it is to be deleted. */
+function deletableEnd(state: LogState, actions: RetentionActions): number {
+  if (!state.config.tiering?.isCopying) return state.highWatermark
+  return Math.min(state.highWatermark, Math.max(state.logStartOffset, actions.copiedEndOffset()))
+}
+
 /**
  * Checkpoints the new log start offset and then deletes the segments. Segments that changed since they were selected
  * wait for the next check.
  */
-async function remove(state: LogState, found: readonly Segment[]): Promise<number> {
+async function remove(state: LogState, found: readonly Segment[], actions: RetentionActions): Promise<number> {
   const { segments } = state
   // The log may have moved to another log directory meanwhile.
   if (state.failure !== undefined) return 0
+  const endOffset = deletableEnd(state, actions)
   let count = 0
   while (count < found.length && segments.at(count) === found[count]) {
     const next = segments.at(count + 1)
-    if (next?.isCreated !== true || next.baseOffset > state.highWatermark) break
+    if (next?.isCreated !== true || next.baseOffset > endOffset) break
     count += 1
   }
   if (count === 0) return 0
-  state.moveStart(segments.get(count).baseOffset)
+  const { baseOffset } = segments.get(count)
+  if (state.config.tiering?.isCopying) state.moveLocalStart(baseOffset)
+  else state.moveStart(baseOffset)
   await state.environment.onLogStartMoved(state.directory)
   let removed = 0
   while (removed < count && isRemovable(state)) {
@@ -68,7 +104,10 @@ function retained(state: LogState, segment: Segment, next: Segment | undefined):
     isActive: next === undefined,
     largestTimestampMs: async () => {
       const { high, low } = await segment.maxTimestamp()
-      if (high >= 0) return high * 2 ** 32 + (low >>> 0)
+      const timestampMs = high * 2 ** 32 + (low >>> 0)
+      // A timestamp in the future must not keep a copied segment on the disk, so the file's time is used for it.
+      const isTrusted = !state.config.tiering?.isCopying || timestampMs <= state.environment.clock.now()
+      if (high >= 0 && isTrusted) return timestampMs
       const status = await state.environment.disk.stat(segment.log.path)
       return status?.modifiedMs ?? segment.createdMs
     },

@@ -35,11 +35,12 @@ export class LogState {
    */
   readonly fileWork = new Lane()
   config: LogConfig
+  /** The first offset that can be read from the local segments. Kafka calls it the local log start offset. */
   logStartOffset: number
   /**
-   * The first offset that exists only in Kafka's remote storage, below `logStartOffset`, or undefined if there is none.
-   * Ottla cannot read those records. Kafka deletes remote segments that the leader epochs or the log start offset do
-   * not cover, so the leader epoch checkpoint and the log start offset checkpoint both extend back to this offset.
+   * The first offset that exists only in remote storage, below `logStartOffset`, or undefined if there is none. A
+   * leader deletes remote segments that the leader epochs or the log start offset do not cover, so the leader epoch
+   * checkpoint and the log start offset checkpoint both extend back to this offset.
    */
   remoteStartOffset: number | undefined
   highWatermark: number
@@ -115,7 +116,7 @@ export class LogState {
     const { firstUnstableOffset } = this.producers
     // An open transaction may have started before the log start offset.
     return firstUnstableOffset < this.highWatermark
-      ? Math.max(firstUnstableOffset, this.logStartOffset)
+      ? Math.max(firstUnstableOffset, this.servedStartOffset)
       : this.highWatermark
   }
 
@@ -133,6 +134,11 @@ export class LogState {
   /** The first offset that has not been deleted, locally or in remote storage. */
   get retainedStartOffset(): number {
     return this.remoteStartOffset ?? this.logStartOffset
+  }
+
+  /** The first offset that this broker can serve, locally or from remote storage. */
+  get servedStartOffset(): number {
+    return this.config.tiering === undefined ? this.logStartOffset : this.retainedStartOffset
   }
 
   /** The log start offset to checkpoint, or undefined if the first segment's base offset implies it. */
@@ -160,6 +166,13 @@ export class LogState {
     this.remoteStartOffset = offset < this.logStartOffset ? offset : undefined
     this.logStartOffset = Math.max(this.logStartOffset, offset)
     this.epochs.truncateFromStart(offset)
+  }
+
+  /** Advances only the local start, because the records below `offset` are in remote storage. */
+  moveLocalStart(offset: number): void {
+    if (offset <= this.logStartOffset) return
+    this.remoteStartOffset = this.retainedStartOffset
+    this.logStartOffset = offset
   }
 
   /** Writes a snapshot of the producer state for the records below `offset`. */

@@ -110,7 +110,7 @@ export class LogWriter {
     view.bytes = bytes
     view.position = 0
     if (bytes.length === 0) {
-      resolve(success({ baseOffset: -1, lastOffset: -1, logAppendTimeMs, logStartOffset: state.logStartOffset }))
+      resolve(success({ baseOffset: -1, lastOffset: -1, logAppendTimeMs, logStartOffset: state.servedStartOffset }))
       return
     }
     const verdict = this.#verdictOn(view, options)
@@ -119,12 +119,12 @@ export class LogWriter {
       return
     }
     if (verdict?.kind === 'refused') {
-      resolve(failedAppend(verdict.errorName, verdict.detail, state.logStartOffset))
+      resolve(failedAppend(verdict.errorName, verdict.detail, state.servedStartOffset))
       return
     }
     const baseOffset = state.nextOffset
     const maxTimestamp = this.#assignOffsets(view, options.leaderEpoch)
-    const { logStartOffset } = state
+    const logStartOffset = state.servedStartOffset
     const lastOffset = state.nextOffset - 1
     const result = success({ baseOffset, lastOffset, logAppendTimeMs, logStartOffset })
     this.#place(bytes, maxTimestamp, { memory: options.memory, result, resolve })
@@ -172,7 +172,7 @@ export class LogWriter {
       maxTimestamp = Math.max(maxTimestamp, view.maxTimestamp)
     }
     view.position = 0
-    const { logStartOffset } = state
+    const logStartOffset = state.servedStartOffset
     const baseOffset = bytes.length === 0 ? -1 : view.baseOffset
     const result = success({ baseOffset, lastOffset: endOffset - 1, logAppendTimeMs: -1, logStartOffset })
     if (bytes.length === 0) {
@@ -281,7 +281,7 @@ export class LogWriter {
 
   /** Completes a duplicate append. If the original is still queued, the duplicate waits for it. */
   #answerDuplicate(batch: ProducerBatch, resolve: Resolve): void {
-    const { logStartOffset, logEndOffset, recoveryPoint, segments } = this.#state
+    const { servedStartOffset: logStartOffset, logEndOffset, recoveryPoint, segments } = this.#state
     const { lastOffset } = batch
     const baseOffset = lastOffset - batch.offsetDelta
     const result = {

@@ -15,6 +15,13 @@ import { loadLog } from '../recovery/log-loader.ts'
 import { abortedIn } from './aborted-transactions.ts'
 import { AppendQueue } from './append-queue.ts'
 import { CleanablePartition } from './cleanable-partition.ts'
+import {
+  type ClosedSegment,
+  closedSegmentsFrom,
+  readContents,
+  readProducerSnapshot,
+  type SegmentContents,
+} from './closed-segments.ts'
 import { LogFlusher } from './log-flusher.ts'
 import { layoutBelow, type SegmentExtent } from './log-layout.ts'
 import { LogReader } from './log-reader.ts'
@@ -24,7 +31,7 @@ import { LogWriter } from './log-writer.ts'
 import type { ReadOptions, ReadResult, TimestampedOffset } from './read.ts'
 import { removeSegmentsBelowStart } from './segment-removal.ts'
 import { findMaxTimestamp, findTimestamp } from './time-lookup.ts'
-import { lowerRecoveryPoint, restartAt, truncateTo } from './truncation.ts'
+import { lowerRecoveryPoint, type RemoteBase, restartAfterRemote, restartAt, truncateTo } from './truncation.ts'
 
 export interface OpenLogOptions {
   readonly topic: string
@@ -73,6 +80,11 @@ export class PartitionLog {
   #cleanable: CleanableLog | undefined
   /** The number of truncations. If it changes, records that were read earlier may no longer be in the log. */
   cutCount = 0
+  /**
+   * Returns the offset below which all local records are also in remote storage. Tiered storage sets it, and until then
+   * retention deletes no segment of a log that is being copied.
+   */
+  copiedEndOffset: (() => number) | undefined
   readonly #changes = new Lane()
 
   static async open(environment: LogEnvironment, options: OpenLogOptions): Promise<PartitionLog> {
@@ -120,17 +132,22 @@ export class PartitionLog {
     return segments.containing(offset).log.path
   }
 
-  /** The first readable offset. */
+  /** The first offset that can be read from the local segments. */
   get logStartOffset(): number {
     return this.#state.logStartOffset
   }
 
   /**
-   * The log start offset to report to other replicas. It is below `logStartOffset` if Kafka has moved records to remote
+   * The log start offset to report to other replicas. It is below `logStartOffset` if records are only in remote
    * storage.
    */
   get retainedStartOffset(): number {
     return this.#state.retainedStartOffset
+  }
+
+  /** The log start offset to report to clients. It includes the remote records only if this broker can read them. */
+  get servedStartOffset(): number {
+    return this.#state.servedStartOffset
   }
 
   /** The offset after the last record whose write has completed. */
@@ -216,7 +233,10 @@ export class PartitionLog {
 
   /** Applies new topic settings to subsequent appends. */
   setConfig(config: LogConfig): void {
+    const wasTiered = this.#state.config.isTiered === true
     this.#state.config = config
+    // Turning tiering off gives up the remote records.
+    if (wasTiered && config.isTiered !== true) this.incrementLogStartOffset(this.logStartOffset)
     // Flush to remove the unsynced-rolls marker file, which makes recovery treat offset gaps as lost data. The marker
     // must be gone before the cleaner creates such gaps.
     if (config.isCompacted && this.#state.unsyncedRolls.isSet) this.#flushInBackground()
@@ -331,6 +351,43 @@ export class PartitionLog {
     return true
   }
 
+  /** Resolves when the log start offset is in the checkpoint file, or writing that file has failed. */
+  checkpointLogStart(): Promise<void> {
+    return this.#environment.onLogStartMoved(this.#state.directory)
+  }
+
+  /** Lists the closed segments that have records at or after `offset`. */
+  closedSegmentsFrom(offset: number): ClosedSegment[] {
+    return closedSegmentsFrom(this.#state, offset)
+  }
+
+  /**
+   * Syncs and verifies a closed segment, and collects it for remote storage. The sync ensures that a power loss cannot
+   * leave the log shorter than its remote part. Rejects with a `StorageError`.
+   */
+  async readSegmentContents(segment: ClosedSegment): Promise<SegmentContents> {
+    try {
+      await this.#flusher.flushFinished()
+      return await readContents(this.#state, segment)
+    } catch (error) {
+      throw this.#lookUpFailure(error)
+    }
+  }
+
+  /** Returns the state at the end of the remote part, or undefined if no record is only in remote storage. */
+  readRemoteBase(): Promise<RemoteBase | undefined> {
+    return this.#lookUp(async () => {
+      const { retainedStartOffset: startOffset, logStartOffset: endOffset, epochs } = this
+      if (startOffset === endOffset) return undefined
+      return { startOffset, endOffset, epochs, producerSnapshot: await readProducerSnapshot(this.#state, endOffset) }
+    })
+  }
+
+  /** Removes all local records, and continues the log after records that are in remote storage. */
+  restartAfterRemote(base: RemoteBase): Promise<void> {
+    return this.#cut(base.startOffset, (state) => restartAfterRemote(state, base))
+  }
+
   /** Deletes the segments that are entirely below the log start offset. */
   async removeHead(): Promise<void> {
     try {
@@ -396,6 +453,7 @@ export class PartitionLog {
         // guarantees.
         roll: () => this.roll(),
         flushFinished: () => this.#flusher.flushFinished(),
+        copiedEndOffset: () => this.copiedEndOffset?.() ?? 0,
       })
     } catch (error) {
       throw this.#removalFailure(state, error)
@@ -606,7 +664,7 @@ export class PartitionLog {
     } else if (validated.isValid) {
       this.#writer.append(validated, options, resolve)
     } else {
-      const logStartOffset = validated.includesLogStart ? this.#state.logStartOffset : -1
+      const logStartOffset = validated.includesLogStart ? this.#state.servedStartOffset : -1
       resolve(failedAppend(validated.errorName, validated.message, logStartOffset, validated.recordErrors))
     }
   }

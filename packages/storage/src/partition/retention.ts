@@ -11,7 +11,7 @@ export interface RetainedSegment {
   largestTimestampMs(): Promise<number>
 }
 
-export type RetentionReason = 'log start offset' | 'retention.bytes' | 'retention.ms'
+export type RetentionReason = 'log start offset' | 'retention.bytes' | 'retention.ms' | 'local retention'
 
 export interface Breach {
   readonly count: number

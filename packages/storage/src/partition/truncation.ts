@@ -1,5 +1,9 @@
-import { joinPath, parseSegmentFileName, segmentFileName } from '../files/disk-layout.ts'
+import { replaceContent } from '@ottla/platform'
+import { type EpochEntry, formatEpochCheckpoint } from '../files/checkpoint.ts'
+import { joinPath, LEADER_EPOCH_CHECKPOINT, parseSegmentFileName, segmentFileName } from '../files/disk-layout.ts'
 import { preallocatedBytes } from '../files/preallocation.ts'
+import { LeaderEpochs } from '../indexes/leader-epochs.ts'
+import { decodeProducerSnapshot, syncProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { abortedInSegment, loadProducers } from '../recovery/producer-recovery.ts'
 import { randomJitterMs, Segment } from '../segment/segment.ts'
 import { sizeBelow } from './log-layout.ts'
@@ -90,6 +94,58 @@ export async function restartAt(state: LogState, offset: number): Promise<void> 
   state.areNamesDirty = true
   if (isStartLowered) await startIsLowered(state)
   else state.releaseStart()
+}
+
+/** The state of a log at the end of its remote part. */
+export interface RemoteBase {
+  /** The log start offset. It equals `endOffset` if no record is remote. */
+  readonly startOffset: number
+  /** The offset at which the local log begins. */
+  readonly endOffset: number
+  readonly epochs: readonly EpochEntry[]
+  /** A valid producer snapshot at `endOffset`. */
+  readonly producerSnapshot?: Uint8Array | undefined
+}
+
+/**
+ * Removes all local records, and restarts the log after records that are in remote storage.
+ *
+ * The new segment is created last, after the old ones are gone and the leader epochs and the producer snapshot are
+ * durable. After a crash before that, the log is a prefix of the old one, or is empty at the log start offset. It never
+ * starts at `endOffset` without its remote part, which it would delete if it became the leader.
+ */
+export async function restartAfterRemote(state: LogState, base: RemoteBase): Promise<void> {
+  const { segments, producers, environment, epochs, path } = state
+  const { startOffset, endOffset, producerSnapshot } = base
+  const old = [...segments]
+  const replacement = newSegment(state, endOffset, 0)
+  await replacement.openForAppend()
+  await state.syncFolder()
+  segments.reset(replacement)
+  state.logStartOffset = endOffset
+  state.remoteStartOffset = startOffset < endOffset ? startOffset : undefined
+  state.highWatermark = endOffset
+  state.indexedOffset = endOffset
+  setEnd(state, endOffset)
+  epochs.takeOver(new LeaderEpochs(base.epochs))
+  epochs.truncateFromEnd(endOffset)
+  epochs.truncateFromStart(startOffset)
+  if (startOffset === endOffset) epochs.truncateFromEnd(0)
+  producers.clear()
+  producers.load((producerSnapshot && decodeProducerSnapshot(producerSnapshot)) ?? [])
+  producers.advanceHighWatermark(endOffset)
+  for (const segment of old.reverse()) await removeSegment(state, segment)
+  await removeSnapshotsAbove(state, -1)
+  await environment.onLogStartMoved(state.directory)
+  if (producerSnapshot !== undefined) {
+    await state.writeSnapshot(endOffset, producerSnapshot)
+    await syncProducerSnapshot(environment.disk, path, endOffset)
+  }
+  const checkpoint = new TextEncoder().encode(formatEpochCheckpoint(epochs.entries))
+  await replaceContent(environment.disk, joinPath(path, LEADER_EPOCH_CHECKPOINT), checkpoint)
+  await environment.disk.syncDirectory(path)
+  await replacement.create(preallocatedBytes(state.config))
+  state.areNamesDirty = true
 }
 
 async function startIsLowered(state: LogState): Promise<void> {

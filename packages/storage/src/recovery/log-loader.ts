@@ -259,7 +259,12 @@ class LogLoader {
     const { config, path } = this.#options
     const remoteStartOffset = Math.max(checkpointedStart, this.#epochs.entries[0]?.startOffset ?? logStartOffset)
     if (config.isTiered !== true || remoteStartOffset >= logStartOffset) return undefined
-    this.#logger.warn({ path, remoteStartOffset, logStartOffset }, 'records in remote storage are kept but not served')
+    if (config.tiering === undefined) {
+      this.#logger.warn(
+        { path, remoteStartOffset, logStartOffset },
+        'records in remote storage are kept but not served',
+      )
+    }
     return remoteStartOffset
   }
 

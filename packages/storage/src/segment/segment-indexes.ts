@@ -143,11 +143,14 @@ export class SegmentIndexes {
 
   /** Adds the final time index entry and atomically replaces both index files. */
   replaceFiles(): Promise<void>[] {
+    const { offsetIndex, timeIndex } = this.encode()
+    return [this.#files.replace('index', offsetIndex), this.#files.replace('timeindex', timeIndex)]
+  }
+
+  /** Adds the final time index entry and returns the contents of both index files. */
+  encode(): { offsetIndex: Uint8Array; timeIndex: Uint8Array } {
     this.#addTimeEntry()
-    return [
-      this.#files.replace('index', this.#loadedOffsetIndex.encode()),
-      this.#files.replace('timeindex', this.#loadedTimeIndex.encode()),
-    ]
+    return { offsetIndex: this.#loadedOffsetIndex.encode(), timeIndex: this.#loadedTimeIndex.encode() }
   }
 
   #addTimeEntry(): void {
