@@ -898,6 +898,9 @@ importers:
       '@ottla/storage':
         specifier: workspace:*
         version: link:../storage
+      '@ottla/tiered-storage':
+        specifier: workspace:*
+        version: link:../tiered-storage
     devDependencies:
       esbuild:
         specifier: 'catalog:'

@@ -15,6 +15,7 @@ import { nodeMetrics, nodeStateMetric, processMetrics } from '../src/monitoring/
 import { partitionMetrics, replicaTotalMetrics } from '../src/monitoring/partition-metrics.ts'
 import { topicMetrics, waitMetrics } from '../src/replica/topic-meter.ts'
 import { telemetryMetrics } from '../src/telemetry/client-telemetry.ts'
+import { tieringCounters, tieringGauges, tieringMetrics } from '../src/tiered/tiering-metrics.ts'
 import { GENERATED, table } from './table.ts'
 
 const SUBJECTS: Readonly<Record<keyof typeof brokerMetrics, string>> = {
@@ -33,6 +34,7 @@ type Table = Readonly<Record<string, MetricDefinition>>
 const SECTIONS: Readonly<Record<string, readonly Table[]>> = {
   Topics: [topicMetrics],
   Partitions: [partitionMetrics, replicaTotalMetrics, waitMetrics],
+  'Tiered storage (only if it is turned on)': [tieringCounters, tieringGauges, tieringMetrics],
   'Consumer group lag': [lagMetrics],
   'Share groups': [shareMetrics],
   'Quotas and client telemetry': [quotaMetrics, telemetryMetrics],

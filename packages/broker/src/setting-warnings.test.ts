@@ -25,27 +25,26 @@ it('warns about dynamic settings as it does about static ones, and again at the 
     expect(errorNameOf(responses[0]!.errorCode)).toBe('NONE')
     return told(from)
   }
-  const notYet = 'settings are not acted on yet'
+  const noEffect = 'settings have no effect here'
   const unknown = 'unknown settings are ignored'
-  await served.createTopic('t', 1, { 'remote.log.copy.disable': 'false' })
-  expect(told()).toEqual([[notYet, ['remote.log.copy.disable'], ['topic t']]])
+  await served.createTopic('t', 1, { 'compression.lz4.level': '5' })
+  expect(told()).toEqual([[noEffect, ['compression.lz4.level'], ['topic t']]])
   expect(await alter(TOPIC, 't', { 'retention.ms': '1000000' })).toEqual([])
   expect(await alter(BROKER, '', { 'num.io.threads': '9', 'log.retention.ms': '5000000' })).toEqual([
-    ['settings have no effect here', ['num.io.threads'], ['broker (all)']],
+    [noEffect, ['num.io.threads'], ['broker (all)']],
   ])
   expect(await alter(BROKER, '1', { 'num.partition': '3' })).toEqual([
     [unknown, ['num.partition (nearest known: num.partitions)'], ['broker 1']],
   ])
   // Unchanged settings are not reported again.
-  expect(await alter(TOPIC, 't', { 'remote.log.copy.disable': 'false', 'retention.ms': '2000000' })).toEqual([])
+  expect(await alter(TOPIC, 't', { 'compression.lz4.level': '5', 'retention.ms': '2000000' })).toEqual([])
   const from = log.lines().length
   await served.world.run(async () => {
     await served.simulated.stop()
     await served.simulated.start()
   })
   expect(told(from).map(([message, , resources]) => [message, resources])).toEqual([
-    ['settings have no effect here', ['broker (all)']],
-    [notYet, ['topic t']],
+    [noEffect, ['broker (all)', 'topic t']],
     [unknown, ['broker 1']],
   ])
 })
@@ -54,7 +53,7 @@ it('logs one line for many topics', () => {
   const lines: object[] = []
   const logger = { warn: (fields: object) => lines.push(fields) } as never
   const names = Array.from({ length: 12 }, (_, index) => `2:t${index}`)
-  const configs = new Map(names.map((name) => [name, new Map([['remote.log.copy.disable', 'false']])]))
+  const configs = new Map(names.map((name) => [name, new Map([['compression.lz4.level', '5']])]))
   warnOfSettings(logger, { ...EMPTY_IMAGE, configs }, EMPTY_IMAGE, configs.keys())
-  expect(lines).toMatchObject([{ settings: ['remote.log.copy.disable'], more: 2 }])
+  expect(lines).toMatchObject([{ settings: ['compression.lz4.level'], more: 2 }])
 })

@@ -13,23 +13,25 @@ interface AppendParts {
 const REQUEST = { acks: -1, timeoutMs: 10_000 } as const
 
 /**
- * Appends a batch that this broker created, with acks=all, on whichever broker leads the partition. Rejects with a
- * `KafkaError`.
+ * Appends a batch that this broker created, with acks=all, on whichever broker leads the partition, and returns
+ * its base offset. Rejects with a `KafkaError`.
  */
 export async function appendToLeader(
   { brokerId, replicas, others }: AppendParts,
   { id: topicId, name, partitions }: TopicImage,
   partition: number,
   records: Uint8Array,
-): Promise<void> {
+): Promise<number> {
   const { leader } = partitions[partition]!
   if (leader === brokerId) {
     const [result] = await replicas.produce({ ...REQUEST, partitions: [{ topicId, partition, records }] })
     if (result!.errorName !== 'NONE') throw new KafkaError(result!.errorName)
-    return
+    return result!.baseOffset
   }
   const topicData = [{ name, topicId, partitionData: [{ index: partition, records }] }]
   const { responses } = await others.ask(leader, produceApi, { ...REQUEST, transactionalId: null, topicData })
-  const error = KafkaError.fromCode(responses[0]?.partitionResponses[0]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR)
+  const response = responses[0]?.partitionResponses[0]
+  const error = KafkaError.fromCode(response?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR)
   if (error !== undefined) throw error
+  return response!.baseOffset
 }

@@ -123,7 +123,7 @@ export class FollowerSession {
           currentLeaderEpoch: leaderEpoch,
           fetchOffset: log.logEndOffset,
           lastFetchedEpoch: log.leaderEpoch,
-          logStartOffset: log.logStartOffset,
+          logStartOffset: log.servedStartOffset,
           partitionMaxBytes: this.#partitionMaxBytes,
         }
       }),

@@ -5,6 +5,7 @@ import { type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
 import { type FetchResponse, fetchApi, listOffsetsApi } from '@ottla/protocol/messages'
 import { BatchView, CorruptBatchError } from '@ottla/protocol/record'
 import { StorageError } from '@ottla/storage'
+import type { RemoteRecords } from '../replica/remote-records.ts'
 import type { ReplicationCounters } from '../replica/replication-metrics.ts'
 import type { ReplicationQuota } from '../replica/replication-quota.ts'
 import { acceptableBatches, truncationOffset } from './followed-log.ts'
@@ -25,6 +26,7 @@ export interface ReplicaFetcherOptions {
   /** The follower replication quota, shared by all fetchers of this broker. */
   readonly quota: ReplicationQuota
   readonly counters?: Pick<ReplicationCounters, 'bytesIn' | 'reassignmentBytesIn'>
+  readonly remote?: (() => RemoteRecords | undefined) | undefined
 }
 
 /**
@@ -190,6 +192,12 @@ export class ReplicaFetcher {
   #apply(followed: FollowedPartition, data: PartitionData): Promise<void> | undefined {
     const errorName = errorNameOf(data.errorCode)
     if (errorName === 'OFFSET_OUT_OF_RANGE') return this.#finishWork(followed, this.#handleOutOfRange(followed))
+    if (errorName === 'OFFSET_MOVED_TO_TIERED_STORAGE') {
+      // Do not await this: remote storage can be slow, and the other partitions must keep replicating meanwhile.
+      this.#session.remove(followed)
+      void this.#retryOnFailure(followed, this.#restartAfterRemote(followed))
+      return undefined
+    }
     if (errorName !== 'NONE') {
       this.#retryLater(followed, errorName)
       return undefined
@@ -200,10 +208,10 @@ export class ReplicaFetcher {
       return this.#finishWork(followed, this.#truncate(followed, truncationOffset(followed.log, data.divergingEpoch)))
     }
     if (data.records === null || data.records.length === 0) {
-      const { logStartOffset } = followed.log
+      const { servedStartOffset } = followed.log
       followed.partition.follow(data)
       // Report the new log start offset, because a DeleteRecords request on the leader may be waiting for it.
-      if (followed.log.logStartOffset !== logStartOffset) this.#session.moved(followed)
+      if (followed.log.servedStartOffset !== servedStartOffset) this.#session.moved(followed)
       return undefined
     }
     return this.#finishWork(followed, this.#append(followed, data, data.records))
@@ -294,7 +302,33 @@ export class ReplicaFetcher {
     const facts = { topic, partition: index, leaderId, leaderEpoch, offset, logEndOffset, highWatermark }
     if (offset < highWatermark) this.#options.logger.warn(facts, 'truncating committed records: the leader lacks them')
     else if (offset < logEndOffset) this.#options.logger.info(facts, 'truncating records that the leader does not have')
-    await this.#change(followed, () => log.truncateTo(offset))
+    // The producer state at an offset in remote storage cannot be rebuilt locally. Such a follower starts again from
+    // nothing, and its leader then directs it to a remote segment that has the state.
+    const isRemote = offset < log.logStartOffset && log.servedStartOffset < log.logStartOffset
+    const lower = Math.min(offset, log.servedStartOffset)
+    await this.#change(followed, () =>
+      isRemote ? log.restartAfterRemote({ startOffset: lower, endOffset: lower, epochs: [] }) : log.truncateTo(offset),
+    )
+  }
+
+  /** Handles OFFSET_MOVED_TO_TIERED_STORAGE: the follower skips the records that its leader has only remotely. */
+  async #restartAfterRemote(followed: FollowedPartition): Promise<void> {
+    const { log, partition } = followed
+    const remote = this.#options.remote?.()
+    try {
+      if (remote === undefined || log.config.tiering === undefined) {
+        throw new KafkaError('OFFSET_MOVED_TO_TIERED_STORAGE', 'tiered storage is not turned on for this replica')
+      }
+      const base = await remote.findFollowerBase(partition)
+      if (followed.isOver) return
+      const facts = { topic: partition.topic, partition: partition.partition, offset: base.endOffset }
+      this.#options.logger.info(facts, 'restarting a log after its records in remote storage')
+      await this.#change(followed, () => log.restartAfterRemote(base))
+      this.#begin(followed)
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+      this.#retryLater(followed, error.errorName, error.message)
+    }
   }
 
   /** Handles OFFSET_OUT_OF_RANGE: the leader's log either ends before this log's end, or starts after it. */

@@ -5,6 +5,7 @@ import type { Clock, Logger, Network } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import type { Followers } from '../replica/followers.ts'
 import type { Partition } from '../replica/partition.ts'
+import type { RemoteRecords } from '../replica/remote-records.ts'
 import type { ReplicationCounters } from '../replica/replication-metrics.ts'
 import { ReplicationQuota } from '../replica/replication-quota.ts'
 import { FollowedPartition } from './followed-partition.ts'
@@ -20,6 +21,7 @@ export interface ReplicaFetchersOptions {
   readonly image: () => MetadataImage
   readonly brokerEpoch: () => number
   readonly counters: Pick<ReplicationCounters, 'bytesIn' | 'reassignmentBytesIn'>
+  readonly remote?: () => RemoteRecords | undefined
 }
 
 /** Assigns this broker's follower replicas to fetchers, with `num.replica.fetchers` connections per leader. */
@@ -118,14 +120,14 @@ export class ReplicaFetchers implements Followers {
   }
 
   #fetcherFor(leaderId: number, number: number): ReplicaFetcher {
-    const { clock, logger, config, brokerEpoch, counters } = this.#options
+    const { clock, logger, config, brokerEpoch, counters, remote } = this.#options
     const index = number % this.#fetchersPerLeader
     const key = `${leaderId}/${index}`
     const known = this.#fetchers.get(key)
     if (known !== undefined) return known
     const connect = () => this.#connect(leaderId, index)
     const quota = this.#quota
-    const shared = { clock, logger, config: config(), brokerEpoch, quota, counters }
+    const shared = { clock, logger, config: config(), brokerEpoch, quota, counters, remote }
     const fetcher = new ReplicaFetcher({ leaderId, connect, ...shared })
     this.#fetchers.set(key, fetcher)
     return fetcher

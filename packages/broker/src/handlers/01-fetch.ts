@@ -246,6 +246,11 @@ function partitionDataOf(
   context: RequestContext,
 ): PartitionData {
   const partitionIndex = session.target.partition
+  if (result !== undefined && errorName === 'OFFSET_MOVED_TO_TIERED_STORAGE') {
+    const { highWatermark, logStartOffset } = result
+    const errorCode = errorCodes[errorName]
+    return { partitionIndex, errorCode, highWatermark, logStartOffset, abortedTransactions: null, records: NO_RECORDS }
+  }
   if (result === undefined || errorName !== 'NONE') {
     // `currentLeader` exists in earlier versions too, but clients read it only from version 16 (KIP-951).
     const currentLeader = context.apiVersion >= 16 ? hints.of(errorName, topic, partitionIndex) : undefined

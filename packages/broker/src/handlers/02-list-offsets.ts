@@ -18,6 +18,7 @@ export const handler = defineHandler<ListOffsetsRequest, ListOffsetsResponse>({
 
   async handle(request, context) {
     const isolation = isolationOf(request)
+    const { timeoutMs } = request
     const mayUseFollower = request.replicaId === DEBUGGING_REPLICA_ID
     const topics = partitionsByTopic(request).map(({ name, partitions }) => {
       const topic = context.access.topics.named('DESCRIBE', name)
@@ -29,7 +30,7 @@ export const handler = defineHandler<ListOffsetsRequest, ListOffsetsResponse>({
           if (typeof topic === 'string' || refusal !== undefined) {
             return { partitionIndex, maxNumOffsets, refusal, toReplica: undefined }
           }
-          const wanted = { currentLeaderEpoch, timestampMs: timestamp, isolation, mayUseFollower }
+          const wanted = { currentLeaderEpoch, timestampMs: timestamp, isolation, mayUseFollower, timeoutMs }
           const toReplica = { topicId: topic.id, partition: partitionIndex, ...wanted }
           return { partitionIndex, maxNumOffsets, refusal, toReplica }
         }),

@@ -10,6 +10,7 @@ const of = (type: string, ...names: string[]) => names.map((name) => `${type}/${
 
 /** The broker metrics of Apache Kafka 4.3.1 that Ottla does not have. `pnpm conformance metrics` checks that the list is complete. */
 export const absentMetrics: readonly AbsentMetrics[] = [
+  { names: ['DelayedRemoteListOffsetsMetrics/*'], reason: 'It exists only while tiered storage is turned on.' },
   {
     names: [
       ...of('ShareGroupMetrics', 'RequestTopicPartitionsFetchRatio', 'TopicPartitionsAcquireTimeMs'),
@@ -26,7 +27,6 @@ export const absentMetrics: readonly AbsentMetrics[] = [
     names: ['SharePartitionMetrics/AcquisitionLockTimeoutPerSec'],
     reason: 'Reported as one total for the broker, without the tags `group`, `topic` and `partition`.',
   },
-  { names: ['DelayedRemoteListOffsetsMetrics/*'], reason: 'There is no tiered storage yet.' },
   {
     names: [
       ...of('socket-server-metrics', 'io-*', 'select-*', 'network-io-*'),

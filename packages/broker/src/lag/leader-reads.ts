@@ -60,7 +60,7 @@ export class LeaderReads {
     at: 'LATEST' | 'EARLIEST',
   ): Promise<(number | undefined)[]> {
     if (leader === this.#options.brokerId) {
-      const field = at === 'LATEST' ? 'highWatermark' : 'logStartOffset'
+      const field = at === 'LATEST' ? 'highWatermark' : 'servedStartOffset'
       return partitions.map((partition) => this.#ledHere(partition)?.log[field])
     }
     const topics = new Map<string, { name: string; partitions: { partitionIndex: number; timestamp: number }[] }>()

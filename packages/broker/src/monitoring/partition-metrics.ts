@@ -28,7 +28,7 @@ export const partitionMetrics: ReadMetrics<ObservedBroker> = {
   },
   startOffset: {
     ...gauge('kafka_log_start_offset', LABELS, 'Log start offset.', `${LOG}LogStartOffset`),
-    read: each(({ log }) => log.logStartOffset),
+    read: each(({ log }) => log.servedStartOffset),
   },
   endOffset: {
     ...gauge('kafka_log_end_offset', LABELS, 'Log end offset.', `${LOG}LogEndOffset`),

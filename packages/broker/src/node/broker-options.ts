@@ -1,6 +1,7 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 import type { Clock, MemoryPool, Platform, Workers } from '@ottla/platform'
 import type { Codecs } from '@ottla/storage'
+import type { ObjectStore } from '@ottla/tiered-storage'
 import type { AuthenticationHooks } from '../authentication/authentication-hooks.ts'
 import type { TransactionAdmission } from '../coordinator/transaction-coordinator.ts'
 import type { SchemaIds } from '../schemas/schema-ids.ts'
@@ -21,6 +22,8 @@ export interface BrokerOptions {
   readonly clusterId?: string
   /** Compression codecs. The simulator passes synchronous ones. */
   readonly codecs?: Codecs
+  /** A store for tiered storage that replaces the one in the settings. Simulations pass one that fails at times. */
+  readonly objects?: ObjectStore | undefined
   /** Worker threads that can run `compactionTasks`. Without them, compaction shares the event loop. */
   readonly workers?: Workers
   /** The buffer pool for large requests and responses. Tests pass one that overwrites released buffers. */

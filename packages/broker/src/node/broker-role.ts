@@ -12,7 +12,7 @@ import {
 } from '@ottla/metadata'
 import { once, type Part } from '@ottla/platform'
 import { newUuid, type Uuid } from '@ottla/protocol'
-import type { LogManager } from '@ottla/storage'
+import { type LogManager, threadedCodecs } from '@ottla/storage'
 import type { BrokerServices } from '../access/broker-services.ts'
 import { Coordinators } from '../coordinator/coordinators.ts'
 import { ProducerIds } from '../coordinator/producer-ids.ts'
@@ -35,6 +35,7 @@ import { ResponseMemory } from '../server/response-memory.ts'
 import { ServedApis } from '../server/served-apis.ts'
 import { listenersOf } from '../server/served-listeners.ts'
 import { warnOfSettings } from '../setting-warnings.ts'
+import type { TieredStorage } from '../tiered/tiered-storage.ts'
 import type { Cluster } from './cluster.ts'
 import { DynamicListeners } from './dynamic-listeners.ts'
 import { suspendWithoutStorage } from './metadata-storage-guards.ts'
@@ -60,6 +61,7 @@ export class BrokerRole {
   #dynamicListeners!: DynamicListeners
   #registration: BrokerLifecycle | undefined
   #directoryReporter: DirectoryReporter | undefined
+  #tiered: TieredStorage | undefined
   #unsubscribe = () => {}
 
   constructor(parts: NodeParts, cluster: Cluster) {
@@ -96,6 +98,7 @@ export class BrokerRole {
       image,
       brokerEpoch,
       counters,
+      remote: () => this.#tiered,
     })
     this.#isrChanges = new IsrChanges({
       controller: { alterPartition: (request, context) => cluster.controller.alterPartition(request, context) },
@@ -150,6 +153,11 @@ export class BrokerRole {
   get lifecycle(): readonly Part[] {
     return [
       {
+        name: 'remote storage',
+        start: () => this.#openTieredStorage(),
+        stop: async () => this.#tiered?.close(),
+      },
+      {
         name: 'listeners',
         start: () => this.#listen(),
         stop: async () => this.#listeners?.stop(),
@@ -181,6 +189,11 @@ export class BrokerRole {
         name: 'leadership',
         start: () => this.#unfence(),
         stop: async () => this.#registration?.shutdown(),
+      },
+      {
+        name: 'tiering',
+        start: async () => this.#tiered?.start(),
+        stop: async () => this.#tiered?.stop(),
       },
       this.#suspension(),
       ...(this.#parts.audit?.topicParts(() => ({
@@ -242,13 +255,32 @@ export class BrokerRole {
     return { name: 'suspension', start, stop: async () => endWatch() }
   }
 
+  async #openTieredStorage(): Promise<void> {
+    if (!this.#config.remoteLogStorageSystemEnable) return
+    const { platform, codecs = threadedCodecs, objects } = this.#parts.options
+    const { TieredStorage } = await loadTieredStorage()
+    this.#tiered = await TieredStorage.open({
+      platform: loggingAs('kafka.log.remote', platform),
+      protection: this.#parts.security.toBrokers,
+      config: () => this.#config,
+      image: () => this.#cluster.metadata.image,
+      controller: this.#cluster.controller,
+      brokerEpoch: () => this.brokerEpoch,
+      replicas: this.#replicas,
+      memory: this.#responses,
+      codecs,
+      objects,
+    })
+    this.#replicas.remote = this.#tiered
+  }
+
   async #openReplicas(): Promise<void> {
     const { clock, logger } = this.#parts.options.platform
     const { metadata } = this.#cluster
     const { image } = metadata
     await this.#applyDynamicConfig(image)
     await this.#logs.openLogs(
-      (topic) => logConfigOf(topicConfigIn(image, this.#config, topic)),
+      (topic) => logConfigOf(topicConfigIn(image, this.#config, topic), topic, this.#config),
       (folder) => topicIdOfReplica(image, { ...folder, brokerId: this.#config.nodeId, ownIds: this.#directoryIds() }),
     )
     const replicaMetadata = new ReplicaMetadata({
@@ -304,6 +336,7 @@ export class BrokerRole {
     }
     await replicaMetadata.applyDelta(next, changes)
     this.#fetchers.closeUnused()
+    this.#tiered?.apply(next, changes)
     // Report the log directories of new replicas only if this broker has several directories: with one, the controller
     // can assign it without a report. A report is also needed when directory ids are first enabled.
     const isNew = hasDirectories(next.features) && !hasDirectories(changes.base.features)
@@ -526,6 +559,9 @@ export class BrokerRole {
 
 const CONTROLLED_SHUTDOWN_MS = 10_000
 const DIRECTORY_REPORT_RETRY_MS = 1_000
+
+/** Loads the code for tiered storage, if it is turned on. */
+export const loadTieredStorage = once(() => import('../tiered/tiered-storage.ts'))
 
 /** Loads the code for config change times, when a client first asks for them. */
 export const loadSettingTimes = once(() => import('../setting-times.ts'))

@@ -1,11 +1,12 @@
 import { type Clock, type MemoryPool, SharedMemory } from '@ottla/platform'
-import type { ErrorName, Uuid } from '@ottla/protocol'
-import { type LogManager, NO_GUARD, type VerifiedProducer } from '@ottla/storage'
+import { type ErrorName, KafkaError, type Uuid } from '@ottla/protocol'
+import { type LogManager, NO_GUARD, type TimestampedOffset, type VerifiedProducer } from '@ottla/storage'
 import { failedProduce } from './failed-produce.ts'
 import { FetchWait, type WaitedPartition } from './fetch-wait.ts'
 import type { Partition } from './partition.ts'
 import { FetchedRecords, PartitionReads, type ReadMemory } from './partition-reads.ts'
 import { endOffsetFor, readLimitOf } from './reader.ts'
+import type { RemoteRecords } from './remote-records.ts'
 import type {
   AlterLogDir,
   DeleteRecords,
@@ -29,6 +30,8 @@ import type { TopicMeter } from './topic-meter.ts'
 
 /** The partitions of this broker, all in the current thread. */
 export class LocalReplicas implements Replicas {
+  /** Tiered storage. It is set before any log is opened, and only if the broker has it turned on. */
+  remote: RemoteRecords | undefined
   readonly #clock: Clock
   readonly #logs: LogManager
   readonly #pool: MemoryPool
@@ -158,8 +161,10 @@ export class LocalReplicas implements Replicas {
     for (let isLast = false; ; ) {
       const read = this.#reads.read(request)
       const { results, sizeBytes, hasEarlyResult, hasMore } = read instanceof Promise ? await read : read
+      const remote = hasEarlyResult && request.reader.kind === 'consumer' ? this.remote : undefined
+      const isUrgent = remote === undefined ? hasEarlyResult : await remote.completeFetch(request, results)
       // If a size limit truncated the response, waiting cannot make it larger.
-      const isEnough = hasEarlyResult || sizeBytes >= request.minBytes || (sizeBytes > 0 && hasMore)
+      const isEnough = isUrgent || sizeBytes >= request.minBytes || (sizeBytes > 0 && hasMore)
       if (isLast || isEnough || leftMs <= 0 || results.length === 0) return this.#counted(request, results)
       const needsRecheck = await this.#wait({ ...request, maxWaitMs: leftMs }, results, sizeBytes)
       this.giveBack(results)
@@ -295,7 +300,8 @@ export class LocalReplicas implements Replicas {
       // Do not wait if a partition's end offset has changed: a partition that was read first may have received records
       // while the others were read from disk.
       const endOffset = endOffsetFor(found.log, limit)
-      const isChanged = endOffset !== results[partitions.length - 1]!.endOffset
+      const readEndOffset = results[partitions.length - 1]!.endOffset
+      const isChanged = endOffset !== readEndOffset && readEndOffset !== -1
       if (isChanged && fetchOffset <= endOffset) return Promise.resolve(false)
     }
     return new Promise((resolve) => {
@@ -341,22 +347,35 @@ export class LocalReplicas implements Replicas {
         return { errorName: 'NONE', offset: endOffset, timestampMs: -1, leaderEpoch: partition.leaderEpoch }
       case ListOffsetsTimestamp.EARLIEST:
       case ListOffsetsTimestamp.EARLIEST_LOCAL: {
-        const offset = log.logStartOffset
+        const offset =
+          request.timestampMs === ListOffsetsTimestamp.EARLIEST ? log.servedStartOffset : log.logStartOffset
         return { errorName: 'NONE', offset, timestampMs: -1, leaderEpoch: log.epochAt(offset) }
       }
-      case ListOffsetsTimestamp.LATEST_TIERED:
-      case ListOffsetsTimestamp.EARLIEST_PENDING_UPLOAD:
-        // No part of this log is in remote storage.
-        return noOffset('NONE')
       default: {
-        const isMax = request.timestampMs === ListOffsetsTimestamp.MAX_TIMESTAMP
-        const found = await (isMax ? log.offsetForMaxTimestamp() : log.offsetForTimestamp(request.timestampMs))
+        const found = await this.#findOffset(partition, request)
+        if (typeof found === 'string') return noOffset(found)
         if (found === undefined || found.offset >= endOffset) {
           return noOffset(isEndUnknown ? 'OFFSET_NOT_AVAILABLE' : 'NONE')
         }
         return { errorName: 'NONE', ...found }
       }
     }
+  }
+
+  async #findOffset(partition: Partition, request: ListOffset): Promise<TimestampedOffset | ErrorName | undefined> {
+    const { log } = partition
+    const { timestampMs } = request
+    if (this.remote !== undefined && log.config.tiering !== undefined) {
+      try {
+        return await this.remote.findOffset(partition, request)
+      } catch (error) {
+        if (error instanceof KafkaError) return error.errorName
+        throw error
+      }
+    }
+    if (timestampMs === ListOffsetsTimestamp.MAX_TIMESTAMP) return log.offsetForMaxTimestamp()
+    // The other special timestamps ask about remote storage, which holds no part of this log.
+    return timestampMs < 0 ? 'NONE' : log.offsetForTimestamp(timestampMs)
   }
 }
 

@@ -1,7 +1,10 @@
-import { type BrokerConfig, resolveTopicConfig, type TopicConfig } from '@ottla/broker-config'
-import { ConfigResourceType, configKey, type MetadataImage } from '@ottla/metadata'
-import type { LogCleanerConfig, LogConfig, StorageConfig } from '@ottla/storage'
+import { type BrokerConfig, resolveTopicConfig, SAME_AS_TOTAL, type TopicConfig } from '@ottla/broker-config'
+import { ConfigResourceType, configKey, isInternalTopic, type MetadataImage } from '@ottla/metadata'
+import type { LogCleanerConfig, LogConfig, StorageConfig, TieringConfig } from '@ottla/storage'
 import { DEFAULT_STORAGE_CONFIG } from '@ottla/storage'
+
+/** The topic that lists the segments in remote storage. As in Kafka, it is not marked as internal. */
+export const REMOTE_LOG_METADATA = '__remote_log_metadata'
 
 /** Resolves a topic's config from its overrides in the metadata image and the broker's defaults. */
 export function topicConfigIn(image: MetadataImage, broker: BrokerConfig, topic: string): TopicConfig {
@@ -10,8 +13,10 @@ export function topicConfigIn(image: MetadataImage, broker: BrokerConfig, topic:
 }
 
 /** Converts a topic config to the storage layer's log config. */
-export function logConfigOf(topic: TopicConfig): LogConfig {
+export function logConfigOf(topic: TopicConfig, name: string, broker: BrokerConfig): LogConfig {
   const isCompacted = topic.cleanupPolicy.includes('compact')
+  // The broker needs its own topics before it can read remote storage, so they are never tiered.
+  const isTiered = topic.remoteStorageEnable && !isInternalTopic(name) && name !== REMOTE_LOG_METADATA
   return Object.freeze({
     segmentSizeBytes: topic.segmentBytes,
     // The active segment is never compacted, so it must roll within `max.compaction.lag.ms`.
@@ -35,14 +40,31 @@ export function logConfigOf(topic: TopicConfig): LogConfig {
     maxCompactionLagMs: topic.maxCompactionLagMs,
     deleteRetentionMs: topic.deleteRetentionMs,
     isDeleted: topic.cleanupPolicy.includes('delete'),
-    retentionMs: topic.retentionMs < 0 ? Number.POSITIVE_INFINITY : topic.retentionMs,
-    retentionBytes: topic.retentionBytes < 0 ? Number.POSITIVE_INFINITY : topic.retentionBytes,
+    retentionMs: limitOf(topic.retentionMs),
+    retentionBytes: limitOf(topic.retentionBytes),
     flushMessages: topic.flushMessages,
     flushMs: topic.flushMs,
     fileDeleteDelayMs: topic.fileDeleteDelayMs,
     isPreallocated: topic.preallocate,
-    isTiered: topic.remoteStorageEnable,
+    isTiered,
+    tiering: isTiered && broker.remoteLogStorageSystemEnable && !isCompacted ? tieringConfigOf(topic) : undefined,
   })
+}
+
+function tieringConfigOf(topic: TopicConfig): TieringConfig {
+  const localLimit = (local: number, total: number) => {
+    if (local === SAME_AS_TOTAL) return topic.cleanupPolicy.includes('delete') ? limitOf(total) : limitOf(-1)
+    return limitOf(local)
+  }
+  return Object.freeze({
+    isCopying: !topic.remoteLogCopyDisable,
+    localRetentionMs: localLimit(topic.localRetentionMs, topic.retentionMs),
+    localRetentionBytes: localLimit(topic.localRetentionBytes, topic.retentionBytes),
+  })
+}
+
+function limitOf(value: number): number {
+  return value < 0 ? Number.POSITIVE_INFINITY : value
 }
 
 /**

@@ -133,7 +133,7 @@ export class PartitionReads {
   }
 
   #addRead(
-    { maxBytes, reader }: FetchFromReplicas,
+    { maxBytes, reader, partitions }: FetchFromReplicas,
     round: ReadRound,
     { index, partition, ...found }: PlacedRead,
   ): void {
@@ -144,7 +144,9 @@ export class PartitionReads {
     round.hasMore ||= found.read.hasMore
     if (read.errorName !== 'NONE') {
       round.hasEarlyResult = true
-      round.results[index] = failedFetch(read.errorName)
+      // Decide after the read, because local retention may have deleted the segment during the read.
+      const isRemote = read.errorName === 'OFFSET_OUT_OF_RANGE' && partition.isRemote(partitions[index]!.fetchOffset)
+      round.results[index] = isRemote ? movedToRemote(partition, reader) : failedFetch(read.errorName)
       return
     }
     if (reader.kind === 'follower') {
@@ -154,8 +156,7 @@ export class PartitionReads {
     // Send a follower the start offset of all retained records, including those in remote storage. A follower deletes
     // everything below the log start offset that it receives, and for a tiered log it would otherwise lose the leader
     // epochs of the remote part.
-    const startOffset =
-      reader.kind === 'follower' ? Math.min(read.logStartOffset, partition.log.retainedStartOffset) : undefined
+    const startOffset = Math.min(read.logStartOffset, startOffsetFor(partition, reader))
     round.results[index] = new FetchedRecords(read, partition.leaderEpoch, readLimitOf(reader), startOffset)
   }
 }
@@ -189,8 +190,21 @@ export class FetchedRecords implements FetchResult {
     return this.#read.range
   }
 
+  /** Whether the read stopped before the last record that the reader may see. */
+  get hasMore(): boolean {
+    return this.#read.hasMore
+  }
+
   letGo(): void {
     this.#read.letGo()
+  }
+
+  /** Releases the records, and returns the same result without them. */
+  withoutRecords(): FetchResult {
+    const { highWatermark, lastStableOffset, logStartOffset, leaderEpoch, abortedTransactions } = this
+    this.letGo()
+    const offsets = { highWatermark, lastStableOffset, logStartOffset, leaderEpoch }
+    return { ...failedFetch('NONE'), ...offsets, abortedTransactions: abortedTransactions && [] }
   }
 }
 
@@ -245,9 +259,18 @@ function divergenceOf(partition: Partition, asked: AskedPartition, reader: Reade
   return { ...withoutRecordsOf(partition, reader), divergingEpoch: end }
 }
 
-function withoutRecordsOf({ log, leaderEpoch }: Partition, reader: Reader): FetchResult {
+function startOffsetFor({ log }: Partition, reader: Reader): number {
+  return reader.kind === 'follower' ? log.retainedStartOffset : log.servedStartOffset
+}
+
+function movedToRemote(partition: Partition, reader: Reader): FetchResult {
+  return { ...withoutRecordsOf(partition, reader), errorName: 'OFFSET_MOVED_TO_TIERED_STORAGE' }
+}
+
+export function withoutRecordsOf(partition: Partition, reader: Reader): FetchResult {
+  const { log, leaderEpoch } = partition
   const { highWatermark, lastStableOffset } = log
-  const logStartOffset = reader.kind === 'follower' ? log.retainedStartOffset : log.logStartOffset
+  const logStartOffset = startOffsetFor(partition, reader)
   return {
     errorName: 'NONE',
     highWatermark,
@@ -260,7 +283,7 @@ function withoutRecordsOf({ log, leaderEpoch }: Partition, reader: Reader): Fetc
   }
 }
 
-function failedFetch(errorName: ErrorName): FetchResult {
+export function failedFetch(errorName: ErrorName): FetchResult {
   return {
     errorName,
     highWatermark: -1,

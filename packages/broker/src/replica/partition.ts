@@ -216,16 +216,16 @@ export class Partition {
       return { errorName: refusal ?? 'NOT_LEADER_OR_FOLLOWER', lowWatermark: -1 }
     }
     const { log } = this
-    const before = log.logStartOffset
+    const before = log.servedStartOffset
     if (offset < 0 || !Number.isSafeInteger(offset) || !log.incrementLogStartOffset(offset)) {
       return { errorName: 'OFFSET_OUT_OF_RANGE', lowWatermark: -1 }
     }
-    const lowWatermark = leading.lowWatermark(log.logStartOffset)
+    const lowWatermark = leading.lowWatermark(log.servedStartOffset)
     if (lowWatermark >= offset) return { errorName: 'NONE', lowWatermark }
     const done = this.#deleteWaits.add(offset, lowWatermark, timeoutMs)
     // Wake the followers' fetches. They get the new log start offset in the response, and confirm it in their next
     // fetch.
-    if (log.logStartOffset > before) for (const follower of [...this.#followers]) follower.onChanged(this)
+    if (log.servedStartOffset > before) for (const follower of [...this.#followers]) follower.onChanged(this)
     return done
   }
 
@@ -234,6 +234,11 @@ export class Partition {
    */
   readFromMemory(options: ReadOptions): ReadResult | undefined {
     return this.log.readFromMemory(options)
+  }
+
+  /** Whether an offset can be read only from remote storage. */
+  isRemote(offset: number): boolean {
+    return offset >= this.log.servedStartOffset && offset < this.log.logStartOffset
   }
 
   read(options: ReadOptions): Promise<ReadResult> {
@@ -425,7 +430,7 @@ export class Partition {
   }
 
   #settleDeletions(leading: LeaderState): void {
-    if (!this.#deleteWaits.isEmpty) this.#deleteWaits.settle(leading.lowWatermark(this.log.logStartOffset))
+    if (!this.#deleteWaits.isEmpty) this.#deleteWaits.settle(leading.lowWatermark(this.log.servedStartOffset))
   }
 
   #notifyNewBytes(watchers: ReadonlySet<PartitionWatcher>, sizeBytes: number): void {

@@ -110,7 +110,7 @@ export class ReplicaMetadata {
       if (!areDefaultsChanged && !delta.changedConfigs.has(configKey(ConfigResourceType.TOPIC, partition.topic)))
         continue
       const config = this.#topicConfig(image, partition.topic)
-      partition.log.setConfig(logConfigOf(config))
+      partition.log.setConfig(logConfigOf(config, partition.topic, this.#options.config()))
       partition.setSettings(config)
     }
   }
@@ -143,7 +143,7 @@ export class ReplicaMetadata {
         topic: topic.name,
         topicId: topic.id,
         partition: number,
-        config: logConfigOf(config),
+        config: logConfigOf(config, topic.name, this.#options.config()),
         ...(hasDirectory ? { directoryId } : {}),
         isKnown: this.#known.has(partitionKey(topic.id, number)),
       })

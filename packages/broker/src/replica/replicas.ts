@@ -105,7 +105,7 @@ export interface FetchResult {
   readonly highWatermark: number
   readonly lastStableOffset: number
   readonly logStartOffset: number
-  /** The exclusive end offset that this reader may see. */
+  /** The exclusive end offset that this reader may see, or -1 if the log was not read. */
   readonly endOffset: number
   readonly leaderEpoch: number
   readonly divergingEpoch?: { readonly epoch: number; readonly endOffset: number }
@@ -126,6 +126,8 @@ export interface ListOffset extends PartitionId {
   readonly isolation: 'read-uncommitted' | 'read-committed' | 'log-end'
   /** Whether a follower may respond too. */
   readonly mayUseFollower?: boolean
+  /** How long a lookup may wait for remote storage. Without a positive value, the broker's setting applies. */
+  readonly timeoutMs?: number
 }
 
 export interface ListOffsetResult {

@@ -6,7 +6,7 @@ import type { Partition } from '../replica/partition.ts'
 import type { FetchResult } from '../replica/replicas.ts'
 import { Backlog } from './backlog.ts'
 import type { Acquired, AcquireOptions, Deliveries, Span } from './deliveries.ts'
-import type { LogSpan, PartitionReader } from './partition-reader.ts'
+import { type LogSpan, type PartitionReader, RemoteReadPending } from './partition-reader.ts'
 import { Prefetcher } from './prefetcher.ts'
 import { RecordRules } from './record-rules.ts'
 import type { ShareContext } from './share-context.ts'
@@ -67,7 +67,7 @@ export class Dispenser {
   /** Whether `dispense` could make progress. */
   get hasWork(): boolean {
     const { deliveries, partition, config } = this.#options
-    if (partition.log.logStartOffset > deliveries.startOffset) return true
+    if (partition.log.servedStartOffset > deliveries.startOffset) return true
     const backlog = this.#backlog
     if (backlog === undefined) return looksAhead(config()) || this.#canTakeFrom(deliveries.available)
     return !backlog.rules.follows(config()) || this.#canSort(backlog) || this.#canTakeFrom(backlog.firstLane)
@@ -80,16 +80,20 @@ export class Dispenser {
   async dispense(limits: DispenseOptions): Promise<Portion> {
     const { deliveries, partition } = this.#options
     const portion = new Portion()
-    deliveries.skipTo(partition.log.logStartOffset)
+    deliveries.skipTo(partition.log.servedStartOffset)
     const backlog = this.#backlogAsConfigured()
     if (backlog !== undefined && this.#canSort(backlog)) {
-      const isCutOff = await this.#sort(backlog)
+      const isCutOff = await this.#sort(backlog).catch((error: unknown) => {
+        if (error instanceof RemoteReadPending) return true
+        throw error
+      })
       if (isCutOff && backlog.mayBeOvertaken && this.#canSort(backlog)) return portion
     }
     const source = backlog === undefined ? deliveries.available : backlog.firstLane
     try {
       if (source !== undefined) await this.#fill(portion, source, limits)
     } catch (error) {
+      if (error instanceof RemoteReadPending) return portion
       // Deliver the records that are already locked. The next fetch will hit the error again.
       if (portion.count === 0 || !(error instanceof KafkaError)) throw error
     }
@@ -206,7 +210,7 @@ export class Dispenser {
       if (!this.#isClosed) context.logger.warn(fields, 'delayed records cannot be read ahead; they may come late')
     }
     const { clock, decode } = context.parts
-    const logStartOffset = () => partition.log.logStartOffset
+    const logStartOffset = () => partition.log.servedStartOffset
     return new Prefetcher({ clock, decode, reader, logStartOffset, pool: context.pages, onError })
   }
 

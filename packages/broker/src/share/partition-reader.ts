@@ -26,6 +26,13 @@ export interface LogRead {
 const NO_OWNER = -1
 const FIRST_RECORD_BYTES = 256
 
+/** Remote storage has not delivered the records in time. They still exist, and a later read will return them. */
+export class RemoteReadPending extends KafkaError {
+  constructor() {
+    super('REQUEST_TIMED_OUT', 'remote storage has not delivered the records yet')
+  }
+}
+
 /** Reads the log for one share partition, sizing each read to the number of records wanted. */
 export class PartitionReader {
   readonly #replicas: Pick<Replicas, 'fetch' | 'giveBack'>
@@ -68,12 +75,14 @@ export class PartitionReader {
       partitions: [{ ...asked, fetchOffset: offset }],
     })
     const result = results[0]!
-    if (offset < this.#partition.log.logStartOffset) return { spans: [], result }
+    if (offset < this.#partition.log.servedStartOffset) return { spans: [], result }
+    if (result.errorName === 'REPLICA_NOT_AVAILABLE') throw new RemoteReadPending()
     if (result.errorName !== 'NONE') throw new KafkaError(result.errorName)
     const spans = spansOf(result, offset)
     const last = spans.at(-1)
-    if (last === undefined) this.#emptyTail = { offset, endOffset }
-    else this.#recordBytes = last.bytes!.length / (last.last - last.first + 1)
+    if (last !== undefined) this.#recordBytes = last.bytes!.length / (last.last - last.first + 1)
+    else if (result.endOffset < 0) throw new RemoteReadPending()
+    else this.#emptyTail = { offset, endOffset }
     return { spans, result }
   }
 

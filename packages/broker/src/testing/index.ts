@@ -11,6 +11,7 @@ export {
 export type { TransactionAdmission } from '../coordinator/transaction-coordinator.ts'
 export type { DiskBroker, DiskBrokerOptions } from './disk-broker.ts'
 export { startDiskBroker } from './disk-broker.ts'
+export { type BucketFault, type BucketRequest, FaultyBucket } from './faulty-bucket.ts'
 export { listenerSettings, plainSettings, tlsSettings } from './secure-settings.ts'
 export type { SimulatedBrokerOptions } from './simulated-broker.ts'
 export { SimulatedBroker } from './simulated-broker.ts'

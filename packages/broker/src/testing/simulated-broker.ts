@@ -11,7 +11,7 @@ import { chooseFeatures, formatCluster } from '../format/index.ts'
 import { handlers, quorumHandlers } from '../handlers/index.ts'
 import { loadLagModules, loadShareLag } from '../lag/lag-watch.ts'
 import type { BrokerOptions } from '../node/broker-options.ts'
-import { loadSettingTimes } from '../node/broker-role.ts'
+import { loadSettingTimes, loadTieredStorage } from '../node/broker-role.ts'
 import { loadHandler } from '../server/served-apis.ts'
 import { testConfig } from './test-settings.ts'
 
@@ -31,6 +31,8 @@ export interface SimulatedBrokerOptions {
   readonly telemetry?: BrokerOptions['telemetry']
   /** A fake schema registry. */
   readonly schemaIds?: BrokerOptions['schemaIds']
+  /** Returns the store for tiered storage, for each process on the machine. */
+  readonly objects?: ((platform: Platform) => BrokerOptions['objects']) | undefined
 }
 
 /**
@@ -60,6 +62,7 @@ export class SimulatedBroker {
   readonly #authorizer: BrokerOptions['authorizer']
   readonly #telemetry: BrokerOptions['telemetry']
   readonly #schemaIds: BrokerOptions['schemaIds']
+  readonly #objects: SimulatedBrokerOptions['objects']
   #broker: Broker | undefined
   #lastWords: string | undefined
   /** Rejects when the process exits because of a fatal error. */
@@ -73,6 +76,7 @@ export class SimulatedBroker {
       loadLagModules(),
       loadShareLag(),
       loadSettingTimes(),
+      options.objects && loadTieredStorage(),
       ...[...handlers, ...quorumHandlers].map(loadHandler),
     ])
     return new SimulatedBroker(world, options)
@@ -88,6 +92,7 @@ export class SimulatedBroker {
     this.#authorizer = options.authorizer
     this.#telemetry = options.telemetry
     this.#schemaIds = options.schemaIds
+    this.#objects = options.objects
     this.#config = testConfig({
       host: name,
       port: this.port,
@@ -137,6 +142,7 @@ export class SimulatedBroker {
       ...(this.#authorizer === undefined ? {} : { authorizer: this.#authorizer }),
       telemetry: this.#telemetry,
       ...(this.#schemaIds && { schemaIds: this.#schemaIds }),
+      objects: this.#objects?.(platform),
       lagHistoryByDefault: false,
       onFatal: (error) => {
         this.#lastWords = error.message

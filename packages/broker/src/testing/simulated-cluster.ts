@@ -1,8 +1,8 @@
 import type { Connection } from '@ottla/client/connection'
 import type { World } from '@ottla/platform/simulated'
-import { SimulatedBroker } from './simulated-broker.ts'
+import { SimulatedBroker, type SimulatedBrokerOptions } from './simulated-broker.ts'
 
-export interface SimulatedClusterOptions {
+export interface SimulatedClusterOptions extends Pick<SimulatedBrokerOptions, 'objects'> {
   readonly controllerIds: readonly number[]
   readonly brokerIds?: readonly number[]
   /** Settings for all nodes, by Kafka property name. */
@@ -37,6 +37,7 @@ export class SimulatedCluster {
         name,
         port: brokerIds.includes(id) ? BROKER_PORT : CONTROLLER_PORT,
         features: options.features ?? new Map(),
+        objects: options.objects,
         settings: {
           'process.roles': roles.map(({ role }) => role).join(),
           'node.id': String(id),

@@ -1,0 +1,23 @@
+import type { RemoteBase, TimestampedOffset } from '@ottla/storage'
+import type { Partition } from './partition.ts'
+import type { FetchFromReplicas, FetchResult, ListOffset } from './replicas.ts'
+
+/** The access of replicas to tiered storage. The implementation is loaded only if tiered storage is on. */
+export interface RemoteRecords {
+  /**
+   * Completes a consumer's fetch: replaces each result with OFFSET_MOVED_TO_TIERED_STORAGE by a read from remote
+   * storage, and keeps the total within the fetch's size limit. Returns false if the quota has held the remote
+   * reads back, so that the fetch should wait for local records as usual.
+   */
+  completeFetch(request: FetchFromReplicas, results: FetchResult[]): Promise<boolean>
+  /**
+   * Looks up a timestamp, the maximum timestamp, the last copied offset or the first offset that is not copied. Rejects
+   * with a `KafkaError`.
+   */
+  findOffset(partition: Partition, request: ListOffset): Promise<TimestampedOffset | undefined>
+  /**
+   * Finds the state from which a follower continues, after its leader has responded with
+   * OFFSET_MOVED_TO_TIERED_STORAGE. Rejects with a `KafkaError`.
+   */
+  findFollowerBase(partition: Partition): Promise<RemoteBase>
+}

@@ -1,0 +1,89 @@
+import type { TopicImage } from '@ottla/metadata'
+import { type ErrorName, errorNameOf, joinBytes, KafkaError } from '@ottla/protocol'
+import { fetchApi, listOffsetsApi } from '@ottla/protocol/messages'
+import type { OtherBrokers } from '../coordinator/other-brokers.ts'
+import type { Replicas } from '../replica/replicas.ts'
+
+export interface LeaderAccess {
+  readonly brokerId: number
+  readonly replicas: Pick<Replicas, 'fetch' | 'giveBack' | 'listOffsets' | 'produce'>
+  readonly others: Pick<OtherBrokers, 'ask'>
+}
+
+const READ_BYTES = 256 * 1024
+const AS_CONSUMER = -1
+/** These reads never wait, so no connection has to cancel them. */
+const NO_OWNER = -1
+
+/**
+ * Looks up a special timestamp in partitions that have the same leader, which may be this broker. Returns an offset or
+ * an error for each partition, and rejects with a `KafkaError` if the leader does not respond.
+ */
+export async function listAtLeader(
+  { brokerId, replicas, others }: LeaderAccess,
+  topic: TopicImage,
+  numbers: readonly number[],
+  timestampMs: number,
+): Promise<(number | ErrorName)[]> {
+  const { leader } = topic.partitions[numbers[0]!]!
+  const asked = numbers.map((partition) => ({
+    partition,
+    currentLeaderEpoch: topic.partitions[partition]!.leaderEpoch,
+  }))
+  if (leader === brokerId) {
+    const requests = asked.map((one) => ({
+      ...one,
+      topicId: topic.id,
+      timestampMs,
+      isolation: 'read-uncommitted' as const,
+    }))
+    return (await replicas.listOffsets(requests)).map(({ errorName, offset }) =>
+      errorName === 'NONE' ? offset : errorName,
+    )
+  }
+  const partitions = asked.map(({ partition, currentLeaderEpoch }) => ({
+    partitionIndex: partition,
+    currentLeaderEpoch,
+    timestamp: timestampMs,
+  }))
+  const response = await others.ask(leader, listOffsetsApi, {
+    replicaId: AS_CONSUMER,
+    topics: [{ name: topic.name, partitions }],
+  })
+  return numbers.map((number) => {
+    const found = response.topics[0]?.partitions.find(({ partitionIndex }) => partitionIndex === number)
+    if (found === undefined) return 'UNKNOWN_SERVER_ERROR'
+    return found.errorCode === 0 ? found.offset : errorNameOf(found.errorCode)
+  })
+}
+
+/** Reads committed batches from a partition's leader, which may be this broker. Rejects with a `KafkaError`. */
+export async function readAtLeader(
+  { brokerId, replicas, others }: LeaderAccess,
+  { id: topicId, name, partitions }: TopicImage,
+  partition: number,
+  fetchOffset: number,
+): Promise<Uint8Array> {
+  const { leader, leaderEpoch: currentLeaderEpoch } = partitions[partition]!
+  const asked = { partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch: -1 }
+  const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: READ_BYTES }
+  if (leader === brokerId) {
+    const results = await replicas.fetch({
+      ...limits,
+      ownerId: NO_OWNER,
+      reader: { kind: 'consumer', isolation: 'read-uncommitted' },
+      partitions: [{ ...asked, topicId, maxBytes: READ_BYTES }],
+    })
+    const { errorName, records } = results[0]!
+    if (errorName !== 'NONE') throw new KafkaError(errorName)
+    const bytes = new Uint8Array(joinBytes(records))
+    replicas.giveBack(results)
+    return bytes
+  }
+  const topics = [{ topic: name, topicId, partitions: [{ ...asked, partitionMaxBytes: READ_BYTES }] }]
+  const response = await others.ask(leader, fetchApi, { ...limits, topics })
+  const found = response.responses[0]?.partitions[0]
+  const error = KafkaError.fromCode(found?.errorCode ?? response.errorCode)
+  if (error !== undefined) throw error
+  return found?.records ?? new Uint8Array(0)
+}

@@ -1,0 +1,116 @@
+import type { Uuid } from '@ottla/protocol'
+import type { ClosedSegment, PartitionLog } from '@ottla/storage'
+import {
+  epochRangeIn,
+  type RemotePartition,
+  type RemoteSegment,
+  type SegmentFilter,
+  type TopicIdPartition,
+} from '@ottla/tiered-storage'
+import type { Partition } from '../replica/partition.ts'
+import type { MetadataTopic } from './metadata-topic.ts'
+
+/** A remote segment, with the offset up to which it has the same records as this replica. */
+export interface MatchingSegment {
+  readonly segment: RemoteSegment
+  /** Exclusive. It is below the segment's end if an unclean election has replaced the segment's last records. */
+  readonly endOffset: number
+}
+
+/**
+ * One replica's view of its partition's remote segments. Replicas roll their segments at different offsets, and an
+ * unclean election puts other records at the same offsets, so the store can hold segments that overlap or contradict
+ * each other. The replica's leader epochs decide which of them count.
+ */
+export class RemoteLog {
+  readonly partition: Partition
+  readonly id: TopicIdPartition
+  /**
+   * False for a while on a follower after tiering was turned off and on. Its metadata may still list segments that the
+   * leader has deleted in between, and it must not delete local segments because of those.
+   */
+  isTrusted = true
+  readonly #metadata: MetadataTopic
+  readonly #condemned: ReadonlySet<Uuid>
+  #lastCopiedOffset = -1
+
+  /** `condemned` has the ids of the segments that this broker has decided to delete. */
+  constructor(partition: Partition, metadata: MetadataTopic, condemned: ReadonlySet<Uuid>) {
+    this.partition = partition
+    this.id = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition }
+    this.#metadata = metadata
+    this.#condemned = condemned
+    partition.log.copiedEndOffset = () => (this.isTrusted || partition.isLeader ? this.copiedEndOffset : 0)
+  }
+
+  get log(): PartitionLog {
+    return this.partition.log
+  }
+
+  get isLeader(): boolean {
+    return this.partition.refusalOf(-1) === undefined
+  }
+
+  get segments(): RemotePartition | undefined {
+    return this.#metadata.segmentsOf(this.id)
+  }
+
+  /**
+   * The offset below which every local record is also in a remote segment that wholly belongs to this log. It is
+   * computed from the segments that exist now, without gaps, so a copy that was deleted never counts.
+   */
+  get copiedEndOffset(): number {
+    let offset = this.log.logStartOffset
+    for (const { segment, endOffset } of this.matching({ fromOffset: offset })) {
+      if (segment.startOffset > offset) break
+      if (endOffset > segment.endOffset && !this.#condemned.has(segment.id)) offset = Math.max(offset, endOffset)
+    }
+    return offset
+  }
+
+  /** The closed local segments that are not copied yet. */
+  get uncopied(): ClosedSegment[] {
+    return this.log.closedSegmentsFrom(this.copiedEndOffset)
+  }
+
+  /** The last offset that was copied, or -1. As in Kafka, it stays the same when retention deletes that copy. */
+  findLastCopiedOffset(): number {
+    if (this.log.config.tiering === undefined) this.#lastCopiedOffset = -1
+    else this.#lastCopiedOffset = this.segments?.copiedUpTo(this.log)?.offset ?? this.#lastCopiedOffset
+    return this.#lastCopiedOffset
+  }
+
+  /** Returns the segment from which an offset is read. */
+  find(offset: number): MatchingSegment | undefined {
+    const { epochs } = this.log
+    // A log that begins with a compaction gap has no leader epoch before its first batch.
+    const first = Math.max(offset, epochs[0]?.startOffset ?? 0)
+    const segment = this.segments?.find(this.log.epochAt(first), first)
+    return segment && { segment, endOffset: this.matchingEndOf(segment) }
+  }
+
+  /** Yields the finished segments that have records of this log, by start offset. */
+  *matching(filter: SegmentFilter): Generator<MatchingSegment> {
+    for (const segment of this.segments?.segments({ ...filter, state: 'copy-finished' }) ?? []) {
+      const endOffset = this.matchingEndOf(segment)
+      if (endOffset > (filter.fromOffset ?? 0)) yield { segment, endOffset }
+    }
+  }
+
+  /**
+   * Returns the offset up to which a segment has this log's records, or -1 if it has none of them. Two logs that have
+   * an offset in the same leader epoch are equal up to that offset, so only the last such offset matters.
+   */
+  matchingEndOf(segment: RemoteSegment): number {
+    const { epochs, logEndOffset } = this.log
+    for (let at = segment.epochs.length - 1; at >= 0; at -= 1) {
+      const { epoch } = segment.epochs[at]!
+      const index = epochs.findIndex((entry) => entry.epoch === epoch)
+      if (index < 0) continue
+      const { first, last } = epochRangeIn(segment, epoch)!
+      const endOffset = Math.min(last + 1, epochs[index + 1]?.startOffset ?? logEndOffset)
+      if (endOffset > Math.max(first, epochs[index]!.startOffset)) return endOffset
+    }
+    return -1
+  }
+}

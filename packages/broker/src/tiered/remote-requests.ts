@@ -1,0 +1,277 @@
+import { windowsOf } from '@ottla/metadata/quota'
+import { type Counter, endsWithin, type Histogram } from '@ottla/platform'
+import { type ErrorName, KafkaError } from '@ottla/protocol'
+import { type Codecs, type ReadOptions, ReadResult, type TimestampedOffset } from '@ottla/storage'
+import { RemoteStorageError } from '@ottla/tiered-storage'
+import { ListOffsetsTimestamp } from '../replica/local-replicas.ts'
+import { FetchedRecords, failedFetch, type ReadMemory, withoutRecordsOf } from '../replica/partition-reads.ts'
+import { readLimitOf } from '../replica/reader.ts'
+import type { FetchFromReplicas, FetchResult, ListOffset, PartitionId } from '../replica/replicas.ts'
+import { fetchedBytesOf } from '../replica/topic-meter.ts'
+import type { RemoteLog } from './remote-log.ts'
+import { findEarliestPending, findLatestTiered, findMaxTimestamp, findTimestamp } from './remote-lookups.ts'
+import { MissingSegment, type ReadParts, readRemote } from './remote-reads.ts'
+import { findFirstStoredOffset } from './remote-retention.ts'
+import { TaskPool } from './task-pool.ts'
+import { logFailure, type TieringContext } from './tiering-context.ts'
+import { tieringMetrics } from './tiering-metrics.ts'
+import { TransferQuota } from './transfer-quota.ts'
+
+export interface RemoteRequestsOptions {
+  readonly codecs: Codecs
+  readonly memory: ReadMemory
+  readonly find: (partition: PartitionId) => RemoteLog | undefined
+}
+
+/** The same limit as for a local read. A single larger batch is still returned in full. */
+const READ_BYTES_MAX = 8 * 1024 * 1024
+/** A fetch that only has errors or is throttled takes at least this long, because clients retry at once. */
+const RETRY_DELAY_MS = 100
+
+/** Serves the fetches and offset lookups of consumers from remote storage, within limits of time, rate and concurrency. */
+export class RemoteRequests {
+  readonly #context: TieringContext
+  readonly #options: RemoteRequestsOptions
+  readonly #parts: ReadParts
+  readonly #pool: TaskPool
+  readonly #quota: TransferQuota
+  /** The reads in flight. A consumer that retries after a timeout joins its earlier read instead of starting another. */
+  readonly #reads = new Map<string, Promise<ReadResult | ErrorName>>()
+  readonly #waiting = { RemoteFetch: 0, RemoteListOffsets: 0 }
+  readonly #expiredFetches: Counter
+  readonly #expiredLookups: Counter
+  readonly #readTimeMs: Histogram
+  readonly #throttleMs: Histogram
+
+  constructor(context: TieringContext, options: RemoteRequestsOptions) {
+    const { clock, config, metrics, storage } = context
+    const { remoteLogManagerFetchQuotaWindowNum: count, remoteLogManagerFetchQuotaWindowSizeSeconds: seconds } =
+      config()
+    this.#context = context
+    this.#options = options
+    this.#parts = { storage, codecs: options.codecs }
+    this.#pool = new TaskPool(() => config().remoteLogReaderThreads)
+    this.#quota = new TransferQuota(
+      clock,
+      windowsOf(count, seconds),
+      () => config().remoteLogManagerFetchMaxBytesPerSecond,
+    )
+    this.#expiredFetches = metrics.counter(tieringMetrics.expiredFetches)
+    this.#expiredLookups = metrics.counter(tieringMetrics.expiredLookups)
+    this.#readTimeMs = metrics.histogram(tieringMetrics.readTimeMs)
+    this.#throttleMs = metrics.histogram(tieringMetrics.fetchThrottleMs)
+    metrics.observe(tieringMetrics.readersIdle, () => this.#pool.idleRatio)
+    metrics.observe(tieringMetrics.queuedReads, () => this.#pool.waitingCount)
+    metrics.observe(tieringMetrics.fetchRate, () => this.#quota.bytesPerSecond)
+    for (const kind of ['RemoteFetch', 'RemoteListOffsets'] as const) {
+      metrics.observe(tieringMetrics.waitingRequests, () => this.#waiting[kind], { delayed_operation: kind })
+    }
+  }
+
+  /** See `RemoteRecords`. A partition whose read is throttled or too slow gets an empty result without an error. */
+  async completeFetch(request: FetchFromReplicas, results: FetchResult[]): Promise<boolean> {
+    const { clock, config } = this.#context
+    const remotes = new Map<number, RemoteLog>()
+    for (const [index, { errorName }] of results.entries()) {
+      if (errorName !== 'OFFSET_MOVED_TO_TIERED_STORAGE') continue
+      const remote = this.#options.find(request.partitions[index]!)
+      results[index] = remote
+        ? withoutRecordsOf(remote.partition, request.reader)
+        : failedFetch('NOT_LEADER_OR_FOLLOWER')
+      if (remote !== undefined) remotes.set(index, remote)
+    }
+    if (remotes.size === 0) return true
+    const { throttleMs } = this.#quota
+    if (throttleMs > 0) {
+      this.#throttleMs.record(throttleMs)
+      if (results.every((result) => fetchedBytesOf(result) === 0) && request.maxWaitMs < RETRY_DELAY_MS) {
+        await clock.sleep(RETRY_DELAY_MS)
+      }
+      return false
+    }
+    const startedMs = clock.monotonicMs()
+    await this.#readAll(request, results, remotes)
+    const hasFailed = [...remotes.keys()].some(
+      (index) => results[index]!.errorName !== 'NONE' && results[index]!.errorName !== 'OFFSET_OUT_OF_RANGE',
+    )
+    if (hasFailed && results.every((result) => fetchedBytesOf(result) === 0)) {
+      const delayMs = Math.min(RETRY_DELAY_MS, config().remoteFetchMaxWaitMs) - (clock.monotonicMs() - startedMs)
+      if (delayMs > 0) await clock.sleep(delayMs)
+    }
+    return true
+  }
+
+  /** See `RemoteRecords`. */
+  async findOffset(
+    remote: RemoteLog,
+    { timestampMs, timeoutMs = 0 }: ListOffset,
+  ): Promise<TimestampedOffset | undefined> {
+    const { clock, config, metadata } = this.#context
+    const { log } = remote
+    const isMax = timestampMs === ListOffsetsTimestamp.MAX_TIMESTAMP
+    if (timestampMs < 0 && !isMax) {
+      return timestampMs === ListOffsetsTimestamp.LATEST_TIERED ? findLatestTiered(remote) : findEarliestPending(remote)
+    }
+    const find = () => (isMax ? findMaxTimestamp(this.#parts, remote) : findTimestamp(this.#parts, remote, timestampMs))
+    // A lookup that only needs the local log does not wait behind reads of a slow store.
+    const isLocal =
+      log.servedStartOffset === log.logStartOffset ||
+      (!isMax && metadata.isLoaded(remote.id) && remote.matching({ fromTimestampMs: timestampMs }).next().done === true)
+    const lookup = isLocal ? find() : this.#guarded(remote, find)
+    const limitMs = timeoutMs > 0 ? timeoutMs : config().remoteListOffsetsRequestTimeoutMs
+    this.#waiting.RemoteListOffsets += 1
+    const isInTime = await endsWithin(clock, limitMs, lookup).finally(() => {
+      this.#waiting.RemoteListOffsets -= 1
+    })
+    if (isInTime) return lookup
+    this.#expiredLookups.add(1)
+    throw new KafkaError('REQUEST_TIMED_OUT')
+  }
+
+  /**
+   * Reads the remote partitions concurrently. As in Kafka, each counts with its whole size limit against the limit of
+   * the fetch, and only the first partition may exceed that with its first batch.
+   */
+  async #readAll(
+    request: FetchFromReplicas,
+    results: FetchResult[],
+    remotes: ReadonlyMap<number, RemoteLog>,
+  ): Promise<void> {
+    const { clock, config, metadata } = this.#context
+    const { memory } = this.#options
+    const upTo = readLimitOf(request.reader)
+    const outcomes = new Map<number, { outcome: ReadResult | ErrorName; maxBytes: number }>()
+    const reads: Promise<unknown>[] = []
+    let leftBytes = request.maxBytes
+    let grantedBytes = 0
+    let isFirst = true
+    for (const [index, asked] of request.partitions.entries()) {
+      const remote = remotes.get(index)
+      const limitBytes = Math.max(0, Math.min(asked.maxBytes, leftBytes))
+      const result = results[index]!
+      const localBytes = fetchedBytesOf(result)
+      if (remote === undefined) {
+        leftBytes -= result instanceof FetchedRecords && result.hasMore ? Math.max(limitBytes, localBytes) : localBytes
+        isFirst &&= localBytes === 0
+      } else if (limitBytes > 0) {
+        const maxBytes = memory.grant(Math.min(limitBytes, READ_BYTES_MAX), false)
+        const read = this.#read(remote, { offset: asked.fetchOffset, maxBytes, minOneBatch: isFirst, upTo })
+        reads.push(read.then((outcome) => outcomes.set(index, { outcome, maxBytes })))
+        grantedBytes += maxBytes
+        leftBytes -= limitBytes
+        isFirst = false
+      }
+    }
+    this.#waiting.RemoteFetch += 1
+    const isInTime = await endsWithin(clock, config().remoteFetchMaxWaitMs, Promise.all(reads)).finally(() => {
+      this.#waiting.RemoteFetch -= 1
+      memory.releaseWhole(grantedBytes)
+    })
+    if (!isInTime) this.#expiredFetches.add(1)
+    // Local records make room only for remote records that have arrived, so a failing store cannot displace them.
+    leftBytes = request.maxBytes
+    for (const [index, asked] of request.partitions.entries()) {
+      const remote = remotes.get(index)
+      const { outcome = remote && !metadata.isLoaded(remote.id) ? 'REPLICA_NOT_AVAILABLE' : undefined, maxBytes = 0 } =
+        outcomes.get(index) ?? {}
+      if (remote !== undefined && outcome !== undefined)
+        results[index] = resultOf(remote, outcome, request, asked.fetchOffset)
+      const result = results[index]!
+      const sizeBytes = fetchedBytesOf(result)
+      if (sizeBytes === 0) continue
+      if (sizeBytes <= leftBytes || leftBytes === request.maxBytes) leftBytes -= Math.max(sizeBytes, maxBytes)
+      else results[index] = (result as FetchedRecords).withoutRecords()
+    }
+  }
+
+  #read(remote: RemoteLog, options: ReadOptions): Promise<ReadResult | ErrorName> {
+    const { topicId, partition, topic } = remote.id
+    const key = `${topicId}/${partition}/${options.offset}/${options.maxBytes}/${options.minOneBatch}/${options.upTo}`
+    const known = this.#reads.get(key)
+    if (known !== undefined) return known
+    const { clock, meter } = this.#context
+    const startedMs = clock.monotonicMs()
+    const counts = meter.of(topic)
+    counts.fetchRequests += 1
+    const read = this.#guarded(remote, async () => {
+      if (options.offset < remote.log.servedStartOffset) throw new KafkaError('OFFSET_OUT_OF_RANGE')
+      return readRemote(this.#parts, remote, options)
+    })
+      .then(
+        (result) => {
+          counts.fetchBytes += result.sizeBytes
+          this.#quota.record(result.sizeBytes)
+          this.#readTimeMs.record(clock.monotonicMs() - startedMs)
+          return result
+        },
+        (error: unknown) => {
+          if (!(error instanceof KafkaError)) throw error
+          if (error.errorName !== 'OFFSET_OUT_OF_RANGE') counts.fetchErrors += 1
+          return error.errorName
+        },
+      )
+      .finally(() => this.#reads.delete(key))
+    this.#reads.set(key, read)
+    return read
+  }
+
+  /**
+   * Runs work that reads the store, once the partition's metadata is loaded and a reader is free. Rejects only with a
+   * `KafkaError`, and never reports a failure of the store as OFFSET_OUT_OF_RANGE, at which a consumer would skip.
+   */
+  async #guarded<Result>(remote: RemoteLog, work: () => Promise<Result>): Promise<Result> {
+    const { config, metadata } = this.#context
+    if (!metadata.isLoaded(remote.id)) await this.#refresh(remote)
+    if (this.#pool.waitingCount >= config().remoteLogReaderMaxPendingTasks)
+      throw new KafkaError('REPLICA_NOT_AVAILABLE')
+    for (let isRetry = false; ; isRetry = true) {
+      const startOffset = remote.log.servedStartOffset
+      try {
+        return await this.#pool.run(work)
+      } catch (error) {
+        if (error instanceof KafkaError) throw error
+        // The segment may have expired during the read, or another leader may have deleted it.
+        const isMissing = error instanceof RemoteStorageError && error.kind === 'not-found'
+        if (isMissing && remote.log.servedStartOffset !== startOffset) continue
+        if (isMissing && !isRetry) {
+          await this.#refresh(remote)
+          if (remote.isLeader) remote.log.incrementLogStartOffset(findFirstStoredOffset(remote))
+          continue
+        }
+        const refusal = remote.partition.refusalOf(-1)
+        if (
+          isMissing &&
+          refusal !== undefined &&
+          (error instanceof MissingSegment || refusal !== 'NOT_LEADER_OR_FOLLOWER')
+        ) {
+          throw new KafkaError(refusal)
+        }
+        const { topic, partition } = remote.id
+        logFailure(this.#context, { topic, partition }, error, 'cannot read from remote storage')
+        throw new KafkaError('UNKNOWN_SERVER_ERROR', undefined, { cause: error })
+      }
+    }
+  }
+
+  async #refresh({ id }: RemoteLog): Promise<void> {
+    await this.#context.metadata.refresh(id).catch((cause: unknown) => {
+      if (!(cause instanceof KafkaError)) throw cause
+      throw new KafkaError('REPLICA_NOT_AVAILABLE', 'the remote log metadata cannot be read', { cause })
+    })
+  }
+}
+
+function resultOf(
+  { partition, log }: RemoteLog,
+  outcome: ReadResult | ErrorName,
+  { reader }: FetchFromReplicas,
+  fetchOffset: number,
+): FetchResult {
+  if (fetchOffset < log.servedStartOffset) return failedFetch('OFFSET_OUT_OF_RANGE')
+  if (typeof outcome === 'string') return failedFetch(outcome)
+  if (outcome.sizeBytes === 0) return withoutRecordsOf(partition, reader)
+  // Each fetch releases its own result, so a shared read is wrapped again.
+  const { chunks, sizeBytes, abortedTransactions } = outcome
+  const read = new ReadResult(log, { chunks, sizeBytes, abortedTransactions })
+  return new FetchedRecords(read, partition.leaderEpoch, readLimitOf(reader), log.servedStartOffset)
+}

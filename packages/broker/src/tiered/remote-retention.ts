@@ -1,0 +1,66 @@
+import type { RemoteSegment } from '@ottla/tiered-storage'
+import type { RemoteLog } from './remote-log.ts'
+
+/**
+ * Returns the first offset of which a remote or a local segment exists. It is above the log start offset if an earlier
+ * leader deleted remote segments before this replica learned of the new start. The metadata must be up to date.
+ */
+export function findFirstStoredOffset(remote: RemoteLog): number {
+  const { servedStartOffset, logStartOffset } = remote.log
+  const [first] = remote.matching({ fromOffset: servedStartOffset })
+  return Math.max(servedStartOffset, Math.min(first?.segment.startOffset ?? logStartOffset, logStartOffset))
+}
+
+/** Returns the size of the local segments that are not copied yet, including the active one. */
+export function measureUncopiedBytes(remote: RemoteLog): number {
+  const { log, copiedEndOffset } = remote
+  const copied = log.closedSegmentsFrom(0).filter(({ baseOffset }) => baseOffset < copiedEndOffset)
+  return copied.reduce((sum, { sizeBytes }) => sum - sizeBytes, log.sizeBytes)
+}
+
+/**
+ * Returns the log start offset that `retention.ms` and `retention.bytes` call for. The size is that of the log's own
+ * finished segments plus the uncopied local ones, and a segment expires only if the rest is still at the limit.
+ */
+export function findRetainedStart(remote: RemoteLog, nowMs: number): number {
+  const { config, servedStartOffset: fromOffset } = remote.log
+  if (!config.isDeleted) return fromOffset
+  let excessBytes = measureUncopiedBytes(remote) - config.retentionBytes
+  if (excessBytes + (remote.segments?.finishedBytes ?? 0) > 0) {
+    for (const { segment, endOffset } of remote.matching({ fromOffset })) {
+      if (endOffset > segment.endOffset) excessBytes += segment.sizeBytes
+    }
+  }
+  let startOffset = fromOffset
+  for (const { segment, endOffset } of remote.matching({ fromOffset })) {
+    const isWhole = endOffset > segment.endOffset
+    if (isWhole) excessBytes -= segment.sizeBytes
+    const isExpired = nowMs - segment.maxTimestampMs > config.retentionMs || (isWhole && excessBytes >= 0)
+    if (isExpired) startOffset = Math.max(startOffset, endOffset)
+    else if (isWhole && endOffset > startOffset) break
+  }
+  return startOffset
+}
+
+/** Returns the finished segments that no consumer of this log can read any more. */
+export function findObsolete(remote: RemoteLog, nowMs: number): RemoteSegment[] {
+  const { config, servedStartOffset, epochs } = remote.log
+  const obsolete: RemoteSegment[] = []
+  for (const segment of remote.segments?.segments({ state: 'copy-finished' }) ?? []) {
+    if (remote.matchingEndOf(segment) > servedStartOffset) {
+      if (segment.startOffset > servedStartOffset) break
+      continue
+    }
+    // A segment that does not match is from the losing side of an unclean election, or from a newer leader that this
+    // broker has not heard of. A leader whose log was lost starts again at offset 0. The store then has the only copy
+    // of the old records, so they are kept for a restore until they expire.
+    const lastEpoch = segment.epochs.at(-1)?.epoch ?? -1
+    const isOutlived = servedStartOffset > 0 && lastEpoch < (epochs[0]?.epoch ?? -1)
+    const isExpired =
+      config.isDeleted &&
+      lastEpoch < remote.partition.leaderEpoch &&
+      nowMs - segment.maxTimestampMs > config.retentionMs
+    if (segment.endOffset < servedStartOffset || isOutlived || isExpired) obsolete.push(segment)
+  }
+  return obsolete
+}

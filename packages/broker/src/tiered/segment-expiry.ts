@@ -1,0 +1,144 @@
+import { ConfigResourceType, configKey } from '@ottla/metadata'
+import {
+  type RemoteMetadata,
+  type RemotePartition,
+  type RemoteSegment,
+  type TopicIdPartition,
+  topicIdPartitionKey,
+} from '@ottla/tiered-storage'
+import { topicConfigIn } from '../replica/log-config.ts'
+import type { RemoteLog } from './remote-log.ts'
+import { findFirstStoredOffset, findObsolete, findRetainedStart } from './remote-retention.ts'
+import type { SegmentDeleter } from './segment-deleter.ts'
+import { TaskPool } from './task-pool.ts'
+import { logFailure, type TieringContext } from './tiering-context.ts'
+
+/**
+ * Decides which remote segments are deleted. A partition's leader does that for retention, for failed copies and after
+ * tiering was turned off. For a deleted topic it is the leader of the metadata partition, so that the deletion is
+ * retried even if the topic's last leader is gone. The methods never reject.
+ */
+export class SegmentExpiry {
+  readonly #context: TieringContext
+  readonly #deleter: SegmentDeleter
+  readonly #pool: TaskPool
+  readonly #running = new Set<string>()
+  /** The partitions with tiering off whose remote objects are all gone. */
+  readonly #emptied = new WeakSet<RemoteLog>()
+
+  constructor(context: TieringContext, deleter: SegmentDeleter) {
+    this.#context = context
+    this.#deleter = deleter
+    this.#pool = new TaskPool(() => context.config().remoteLogManagerExpirationThreadPoolSize)
+  }
+
+  /** Cleans up a partition that this broker leads. Call it after reading the partition's metadata to the end. */
+  async expire(remote: RemoteLog): Promise<void> {
+    const { log, id } = remote
+    if (log.config.tiering !== undefined) {
+      this.#emptied.delete(remote)
+      this.advanceStart(remote)
+    }
+    if (remote.segments === undefined || this.#emptied.has(remote)) return
+    await this.#run(id, async () => {
+      if (!remote.isLeader) return
+      await (log.config.tiering === undefined ? this.#deleteDisabled(remote) : this.#deleteObsolete(remote))
+    })
+  }
+
+  /** Applies total retention to a leader's log start offset. That needs no store, so it does not wait for the pool. */
+  advanceStart(remote: RemoteLog): void {
+    const { clock, logger } = this.#context
+    const { log } = remote
+    const before = log.servedStartOffset
+    remote.findLastCopiedOffset()
+    log.incrementLogStartOffset(findFirstStoredOffset(remote))
+    log.incrementLogStartOffset(Math.min(findRetainedStart(remote, clock.now()), log.highWatermark))
+    if (log.servedStartOffset === before) return
+    const { topic, partition } = remote.id
+    logger.info({ topic, partition, logStartOffset: log.servedStartOffset }, 'remote records expired')
+  }
+
+  /** Cleans up after the deleted topics of one metadata partition. `isLeader` is whether this broker leads that. */
+  async deleteRemovedTopics(state: RemoteMetadata, isLeader: boolean): Promise<void> {
+    const { image, checks, storage, signal } = this.#context
+    const { topicsById } = image()
+    const removed = [...state.partitions()].filter(
+      ({ partition, segmentCount }) => !topicsById.has(partition.topicId) && (isLeader || segmentCount === 0),
+    )
+    const clean = async (segments: RemotePartition) => {
+      const { partition } = segments
+      if (!(await checks.isDeleted(partition.topicId))) return
+      await storage.deletePartition(partition, signal)
+      await this.#deleter.delete(this.#settledOf(segments))
+      if (segments.segmentCount === 0) state.forget(partition)
+    }
+    await Promise.all(removed.map((segments) => this.#run(segments.partition, () => clean(segments))))
+  }
+
+  async #run(id: TopicIdPartition, task: () => Promise<void>): Promise<void> {
+    const key = topicIdPartitionKey(id)
+    if (this.#running.has(key)) return
+    this.#running.add(key)
+    try {
+      await this.#pool.run(async () => (this.#context.signal.aborted ? undefined : task()))
+    } catch (error) {
+      const { topic, partition } = id
+      logFailure(this.#context, { topic, partition }, error, 'cannot delete remote segments; retrying')
+    } finally {
+      this.#running.delete(key)
+    }
+  }
+
+  async #deleteObsolete(remote: RemoteLog): Promise<void> {
+    const { clock, checks, brokerId } = this.#context
+    const obsolete = findObsolete(remote, clock.now())
+    // The new start must be durable before any object goes.
+    if (obsolete.length > 0) await remote.log.checkpointLogStart()
+    await this.#saveForRestore(remote)
+    const findUnfinished = () => (remote.segments === undefined ? [] : this.#settledOf(remote.segments, true))
+    // Another broker's unfinished copy may be that of a newer leader.
+    const isForeign = (segment: RemoteSegment) => segment.state === 'copy-started' && segment.brokerId !== brokerId
+    const isLeader = findUnfinished().some(isForeign) && (await checks.isLeader(remote.partition))
+    await this.#deleter.delete([...obsolete, ...findUnfinished().filter((segment) => isLeader || !isForeign(segment))])
+  }
+
+  async #deleteDisabled(remote: RemoteLog): Promise<void> {
+    const { image, config, checks, storage, signal } = this.#context
+    const isDisabled = () => {
+      const { remoteStorageEnable, remoteLogDeleteOnDisable } = topicConfigIn(image(), config(), remote.id.topic)
+      return remoteLogDeleteOnDisable && !remoteStorageEnable && remote.log.config.tiering === undefined
+    }
+    if (!isDisabled() || !(await checks.isLeader(remote.partition))) return
+    await remote.log.checkpointLogStart()
+    const { segments } = remote
+    if (!isDisabled() || segments === undefined) return
+    await this.#deleter.delete(this.#settledOf(segments))
+    await storage.deletePartition(remote.id, signal)
+    if (segments.segmentCount === 0 && isDisabled()) this.#emptied.add(remote)
+  }
+
+  /** Returns the segments except those that may still be uploading. */
+  #settledOf(segments: RemotePartition, isUnfinished = false): RemoteSegment[] {
+    const all = [...segments.segments(isUnfinished ? { isUnfinished } : {})]
+    return all.filter((segment) => segment.state !== 'copy-started' || this.#deleter.isAbandoned(segment))
+  }
+
+  /** A failure does not stop the deletions, because a store that is full accepts writes only after them. */
+  async #saveForRestore({ id, log }: RemoteLog): Promise<void> {
+    const { storage, image, signal } = this.#context
+    const { topicsById, configs } = image()
+    const topic = topicsById.get(id.topicId)
+    if (topic === undefined) return
+    const info = {
+      partition: id,
+      partitionCount: topic.partitions.length,
+      configs: Object.fromEntries(configs.get(configKey(ConfigResourceType.TOPIC, id.topic)) ?? []),
+      logStartOffset: log.servedStartOffset,
+      leaderEpochs: log.epochs,
+    }
+    await storage.savePartition(info, signal).catch((error: unknown) => {
+      logFailure(this.#context, { ...id }, error, "cannot save a partition's description in remote storage; retrying")
+    })
+  }
+}
