@@ -8,6 +8,7 @@ import { quorumWorkload } from './workload/quorum.ts'
 import { shareWorkload } from './workload/share.ts'
 import { compactionWorkload, storageWorkload } from './workload/storage.ts'
 import { streamsWorkload } from './workload/streams.ts'
+import { tieredWorkload } from './workload/tiered.ts'
 import { transactionsWorkload } from './workload/transactions.ts'
 import type { Workload } from './workload.ts'
 
@@ -24,5 +25,6 @@ export const workloads: readonly Workload[] = [
   consumersWorkload,
   clusterWorkload,
   shareWorkload,
+  tieredWorkload,
   streamsWorkload,
 ]

@@ -1,4 +1,4 @@
-import { SimulatedCluster } from '@ottla/broker/testing'
+import { FaultyBucket, SimulatedCluster } from '@ottla/broker/testing'
 import type { SeededRandom } from '@ottla/platform/simulated'
 import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../checkers/log-directories.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
@@ -42,8 +42,17 @@ export async function runCluster(
     ...(plan.hasTwoDirectories && brokerIds.includes(id) && { 'log.dirs': `${FIRST_DIRECTORY},${SECOND_DIRECTORY}` }),
   })
   const features = new Map(plan.release === '3.9' ? [['metadata.version', METADATA_VERSION_3_9]] : [])
-  const cluster = await SimulatedCluster.prepare(world, { controllerIds, brokerIds, settings, settingsOf, features })
-  const stage = new ClusterStage(world, plan, cluster)
+  const bucket = plan.tieredSettings && new FaultyBucket(world)
+  const objects = bucket?.connect.bind(bucket)
+  const cluster = await SimulatedCluster.prepare(world, {
+    controllerIds,
+    brokerIds,
+    settings,
+    settingsOf,
+    features,
+    objects,
+  })
+  const stage = new ClusterStage(world, plan, cluster, bucket)
   try {
     await world.run(() => new ClusterStory(stage).play(), { limitMs: 1_800_000 })
   } catch (error) {
@@ -53,6 +62,10 @@ export async function runCluster(
     options?.onLog?.(world.log.lines())
   }
   const { traceHash, eventCount, nowMs } = world
-  const counts = { acknowledged: stage.history.acknowledgedCount, faults: stage.faults.length }
+  const counts = {
+    acknowledged: stage.history.acknowledgedCount,
+    faults: stage.faults.length,
+    ...bucket?.requestCounts,
+  }
   return { seed, traceHash, eventCount, virtualMs: Math.round(nowMs), counts }
 }

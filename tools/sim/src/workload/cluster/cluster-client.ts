@@ -50,6 +50,17 @@ export class ClusterClient {
     }
   }
 
+  /** Reads from random earlier offsets until the run ends, as a consumer that is far behind does. */
+  async reread(): Promise<void> {
+    const { world, plan, history } = this.#stage
+    while (!this.#stage.isOver) {
+      await world.sleep(this.#random.integer(400))
+      const index = this.#random.integer(plan.partitionCount)
+      const offset = this.#random.integer(history.endOf(index) + 1)
+      if (offset < history.endOf(index)) await this.readFrom(index, offset)
+    }
+  }
+
   /** Produces one record and returns whether it was acknowledged. */
   async write(index: number): Promise<boolean> {
     const value = `${this.#name}/${this.#writtenCount}`

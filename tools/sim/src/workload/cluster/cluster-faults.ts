@@ -12,6 +12,7 @@ import type { ClusterFault, ClusterLoss, ClusterTurn } from './cluster-plan.ts'
 import { type ClusterStage, TOPIC } from './cluster-stage.ts'
 import { loseDisks, rotUnsynced } from './disk-losses.ts'
 import { Outage } from './outage.ts'
+import { StoreFaults } from './store-faults.ts'
 
 /** Dynamic settings that the simulated operator changes during a run. */
 const SETTINGS = [
@@ -33,6 +34,7 @@ export class ClusterFaults {
   readonly #stage: ClusterStage
   readonly #random: SeededRandom
   readonly #operator: ClusterClient
+  readonly #store: StoreFaults | undefined
   /** Operations in flight, which must complete before the faults are repaired. */
   #underWay: Promise<unknown>[] = []
   /** Brokers with a full disk, which are allowed to exit. */
@@ -48,6 +50,7 @@ export class ClusterFaults {
     this.#stage = stage
     this.#random = stage.world.random.fork('faults')
     this.#operator = new ClusterClient(stage, 'operator')
+    this.#store = stage.bucket && new StoreFaults(stage, stage.bucket)
   }
 
   /**
@@ -92,6 +95,7 @@ export class ClusterFaults {
     const { outage } = this.#stage
     const staysDown = (id: number) => outage?.isOutOfService(id) ?? false
     this.#heal()
+    this.#store?.end()
     for (const undo of this.#undoDelays.splice(0)) undo()
     for (const [id, { node, lastWords }] of this.#stage.cluster.nodes) {
       if (staysDown(id)) continue
@@ -139,6 +143,15 @@ export class ClusterFaults {
       case 'kill':
         this.#stage.noteFault(`${fault} ${id}`)
         this.#end(id, fault)
+        return
+      case 'store':
+        this.#store?.begin()
+        return
+      case 'kill in upload':
+        this.#store?.duringUpload((uploader) => {
+          this.#stage.noteFault(`${fault} ${uploader}`)
+          this.#end(uploader, 'kill')
+        })
         return
       case 'move': {
         const path = this.#random.pick([FIRST_DIRECTORY, SECOND_DIRECTORY])

@@ -17,6 +17,8 @@ export type ClusterFault =
   | 'clock'
   | 'settings'
   | 'move'
+  | 'store'
+  | 'kill in upload'
 
 /**
  * A fault that destroys one replica's acknowledged records: a power loss, a new disk, bit flips in unflushed data, or
@@ -63,6 +65,8 @@ export interface ClusterPlan {
   readonly hasTwoDirectories: boolean
   readonly work: ClusterWorkName | undefined
   readonly settings: Readonly<Record<string, string>>
+  /** The settings that make a topic tiered. If they are set, the cluster has an object store. */
+  readonly tieredSettings?: Readonly<Record<string, string>>
   /** The skew and rate of each node's wall clock. */
   readonly clocks: ReadonlyMap<number, { readonly clockSkewMs: number; readonly clockRate: number }>
   /** Broker links that are slow from the start, so that followers lag when their leader fails. */

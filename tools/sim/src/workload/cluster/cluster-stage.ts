@@ -1,4 +1,4 @@
-import type { SimulatedCluster } from '@ottla/broker/testing'
+import type { FaultyBucket, SimulatedCluster } from '@ottla/broker/testing'
 import type { World } from '@ottla/platform/simulated'
 import { ReplicatedHistory } from '../../checkers/replicated-history.ts'
 import { demand } from '../../checkers/violation.ts'
@@ -16,6 +16,8 @@ export class ClusterStage {
   readonly world: World
   readonly plan: ClusterPlan
   readonly cluster: SimulatedCluster
+  /** The object store, if the topics are tiered. */
+  readonly bucket: FaultyBucket | undefined
   readonly machines: ClusterMachines
   readonly history: ReplicatedHistory
   /** The injected faults with their times. */
@@ -33,7 +35,8 @@ export class ClusterStage {
   doing = ''
   isOver = false
 
-  constructor(world: World, plan: ClusterPlan, cluster: SimulatedCluster) {
+  constructor(world: World, plan: ClusterPlan, cluster: SimulatedCluster, bucket?: FaultyBucket) {
+    this.bucket = bucket
     this.world = world
     this.plan = plan
     this.cluster = cluster

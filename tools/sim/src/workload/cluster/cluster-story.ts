@@ -1,4 +1,4 @@
-import { createTopicsApi } from '@ottla/protocol/messages'
+import { createTopicsApi, deleteTopicsApi } from '@ottla/protocol/messages'
 import { logDirectoriesOn } from '../../checkers/log-directories.ts'
 import { checkCompactedCopies, checkReplicaCopies, checkStrays, type KeptRange } from '../../checkers/replica-copies.ts'
 import { demand } from '../../checkers/violation.ts'
@@ -15,12 +15,16 @@ import {
 } from './health-check.ts'
 import { watchInSyncReplicas } from './isr-watch.ts'
 import { OutageCheck } from './outage-check.ts'
+import { CHECK_OBJECT } from './store-faults.ts'
 
 /** The numbers of plain producers and consumers. If an application also runs, there are only `FEW` of each. */
 const PRODUCERS = 3
 const CONSUMERS = 2
 const FEW = 1
 const SHARE_GROUP_STATE = '__share_group_state'
+const REMOTE_LOG_METADATA = '__remote_log_metadata'
+/** The time within which the objects of deleted topics must be gone. The remains of a killed upload take two minutes. */
+const CLEANUP_MS = 180_000
 /** The time within which the cluster must recover after the faults are repaired. */
 const PEACE_MS = 60_000
 /** The time within which clients must be served again after an outage starts. The broker session timeout is 3 s. */
@@ -77,6 +81,7 @@ export class ClusterStory {
         new ClusterClient(this.#stage, `consumer-${at}`).consume(),
       ),
       ...(work === undefined ? [] : [work.run()]),
+      ...(this.#stage.bucket === undefined ? [] : [new ClusterClient(this.#stage, 'cold consumer').reread()]),
       watchInSyncReplicas(this.#stage),
     ].map((client) =>
       client.catch((error: unknown) => {
@@ -98,7 +103,22 @@ export class ClusterStory {
     const ranges = await this.#keptRanges(topics)
     await this.#stage.within(PEACE_MS, () => 'all brokers stop', cluster.stop(plan.brokerIds))
     this.#checkCopies(topics, ranges)
+    await this.#checkStore(topics)
     this.#checkLogs()
+  }
+
+  /** Reads all records once more after a restart, deletes the topics, and checks that they leave no object behind. */
+  async #checkStore(topics: Topics): Promise<void> {
+    const { bucket, cluster, plan } = this.#stage
+    if (bucket === undefined) return
+    await this.#stage.within(PEACE_MS, () => 'all brokers start again', cluster.start(plan.brokerIds))
+    await this.#readAll()
+    const own = topics.filter(({ name }) => !name!.startsWith('__')).map(({ name }) => ({ name }))
+    await this.#inspector.onAny((connection) => connection.send(deleteTopicsApi, { topics: own, timeoutMs: 4_000 }))
+    await this.#stage.until(CLEANUP_MS, async () => {
+      const left = [...bucket.objects.keys()].filter((key) => !CHECK_OBJECT.test(key))
+      return left.length === 0 ? undefined : `the store still has ${left.length} objects, such as ${left[0]}`
+    })
   }
 
   async #playTurns(): Promise<void> {
@@ -194,11 +214,15 @@ export class ClusterStory {
   #checkCopies(topics: Topics, ranges: ReadonlyMap<string, KeptRange>): void {
     const { cluster, plan } = this.#stage
     for (const { name, isInternal, partitions } of topics) {
-      const check = isInternal || name === COMPACTED_TOPIC ? checkCompactedCopies : checkReplicaCopies
+      // Brokers may write to their own topics until they stop.
+      const isOwn = isInternal || name === REMOTE_LOG_METADATA
+      const check = isOwn || name === COMPACTED_TOPIC ? checkCompactedCopies : checkReplicaCopies
       for (const { partitionIndex, replicaNodes } of partitions) {
         const machines = replicaNodes.map((id) => cluster.node(id).node)
         const folder = `${name}-${partitionIndex}`
-        check(folder, machines, ranges.get(folder)!)
+        const kept = ranges.get(folder)!
+        // A tiered replica may have any number of its records only in the store.
+        check(folder, machines, plan.tieredSettings === undefined ? kept : { ...kept, deletedBelow: kept.end })
       }
     }
     for (const id of plan.brokerIds) {
@@ -218,8 +242,8 @@ export class ClusterStory {
     numPartitions = this.#stage.plan.partitionCount,
   ): Promise<string> {
     const connection = await this.#stage.cluster.connect(1)
-    const { replicationFactor } = this.#stage.plan
-    const given = Object.entries(configs).map(([key, value]) => ({ name: key, value }))
+    const { replicationFactor, tieredSettings } = this.#stage.plan
+    const given = Object.entries({ ...tieredSettings, ...configs }).map(([key, value]) => ({ name: key, value }))
     const topic = { name, numPartitions, replicationFactor, configs: given }
     const { topics } = await connection.send(createTopicsApi, { topics: [topic], timeoutMs: 20_000 })
     const { errorCode, errorMessage, topicId } = topics[0]!

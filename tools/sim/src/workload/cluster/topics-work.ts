@@ -46,10 +46,10 @@ export class TopicsWork implements ClusterWork {
   }
 
   async #create(): Promise<void> {
-    const { partitionCount, replicationFactor } = this.#stage.plan
+    const { partitionCount, replicationFactor, tieredSettings: configs = {} } = this.#stage.plan
     this.#generation += 1
     this.#acknowledged = new Map()
-    const topic = { name: TOPIC, partitions: partitionCount, replicationFactor }
+    const topic = { name: TOPIC, partitions: partitionCount, replicationFactor, configs }
     // An earlier attempt may have succeeded without a response.
     await this.#insist('TOPIC_ALREADY_EXISTS', () => this.#client.admin.topics.create([topic]).then(succeeded))
     while (this.#deleted.has(this.#id)) {
