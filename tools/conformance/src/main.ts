@@ -38,6 +38,7 @@ import { judgeShareGroups, type ShareOptions } from './share/index.ts'
 import { type FuzzOptions, fuzzStreams } from './streams/fuzz/index.ts'
 import { type MixedOptions, runMixedApplication } from './streams/mixed.ts'
 import { replayStreams } from './streams/replay.ts'
+import { addTieredCommands } from './tiered/commands.ts'
 import { type ReplayOptions, replayTools } from './tools/replay-tools.ts'
 
 interface BrokerChoice {
@@ -161,6 +162,10 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   addOperatingCommands(program, async (replay, file) => {
     exitCode = (await replay(fromHere(file))) ? 0 : 1
+  })
+
+  addTieredCommands(program, fromHere, async (judge) => {
+    exitCode = await judgeSteps(judge)
   })
 
   addSecurityCommands(program, fromHere, (holds) => {

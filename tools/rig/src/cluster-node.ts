@@ -1,5 +1,5 @@
 import { existsSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import type { BrokerPlace, BrokerProgram } from './broker-program.ts'
 import { runProgram } from './child-program.ts'
 import { findJava, kafkaJars } from './java.ts'
@@ -19,6 +19,8 @@ export interface ClusterNodeOptions {
   readonly release?: string
   /** The voters of a dynamic quorum (KIP-853), as `id@host:port:directory,...`. */
   readonly initialControllers?: string
+  /** A directory with more jars for an Apache Kafka node. */
+  readonly extraJars?: string | undefined
 }
 
 /**
@@ -42,7 +44,8 @@ export function ottlaNode(options: ClusterNodeOptions, fileOf: () => string = ot
 /** Describes an Apache Kafka cluster node, with a heap small enough to run several on one machine. */
 export async function kafkaNode(version: string, options: ClusterNodeOptions): Promise<BrokerProgram> {
   const { java } = await findJava()
-  const classPath = join(await kafkaJars(version), '*')
+  const folders = [await kafkaJars(version), ...(options.extraJars === undefined ? [] : [options.extraJars])]
+  const classPath = folders.map((folder) => join(folder, '*')).join(delimiter)
   const quickStart = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
   return {
     name: `kafka ${version} ${options.role} ${options.id}`,

@@ -24,6 +24,7 @@ export {
   kafkaJars,
   kafkaShellJars,
   kafkaStreamsTestJars,
+  kafkaTieringJars,
 } from './java.ts'
 export { apacheKafka } from './kafka-program.ts'
 export { kafkaMirror, MirrorProcess, ottlaMirror } from './mirror-process.ts'

@@ -53,6 +53,24 @@ export function kafkaStreamsTestJars(version: string): Promise<string> {
   return jarsOf(version, 'streams-test')
 }
 
+/**
+ * Returns the directory with the remote storage managers for Kafka: Aiven's plug-in with its file back end, and Kafka's
+ * own LocalTieredStorage. They belong after `kafkaJars` on the class path.
+ */
+export function kafkaTieringJars(version: string): Promise<string> {
+  const aiven = ['core', 'storage-filesystem'].map((name) => [
+    'io.aiven',
+    `tiered-storage-for-apache-kafka-${name}`,
+    '1.0.0',
+  ])
+  const dependencies = [['org.apache.kafka', 'kafka-storage', version, 'test'], ...aiven]
+  return download(
+    join(cacheFolder('kafka', version), 'tiering'),
+    `the remote storage managers for Kafka ${version}`,
+    dependencies,
+  )
+}
+
 const MORE_ARTIFACTS: Readonly<Record<string, readonly string[]>> = {
   connect: ['connect-runtime', 'connect-file'],
   'streams-test': ['kafka-streams', 'kafka-streams-test-utils'],
@@ -119,8 +137,8 @@ function kafkaDependencies(version: string, more: readonly string[]): Dependency
 
 function pomOf(dependencies: readonly Dependency[]): string {
   const rows = dependencies.map(
-    ([group, artifact, wanted]) =>
-      `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${wanted}</version></dependency>`,
+    ([group, artifact, wanted, classifier = '']) =>
+      `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${wanted}</version><classifier>${classifier}</classifier></dependency>`,
   )
   return `<project><modelVersion>4.0.0</modelVersion>
 <groupId>ottla</groupId><artifactId>kafka-jars</artifactId><version>1</version>

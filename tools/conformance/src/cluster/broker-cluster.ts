@@ -6,7 +6,7 @@ import { type Client, connect, isRetriableError, type PartitionDescription, type
 import { BrokerProcess, type ClusterNodeOptions, freePorts, kafkaNode, type LaunchOptions, ottlaNode } from '@ottla/rig'
 import type { Make } from '../quorum/mixed-cluster.ts'
 
-export interface BrokerClusterOptions extends Pick<LaunchOptions, 'tls'> {
+export interface BrokerClusterOptions extends Pick<LaunchOptions, 'tls'>, Pick<ClusterNodeOptions, 'extraJars'> {
   readonly kafkaVersion: string
   /** The controller's implementation. */
   readonly controller: Make
@@ -189,11 +189,11 @@ export class BrokerCluster {
   }
 
   #program(make: Make, id: number, role: ClusterNodeOptions['role']) {
-    const { kafkaVersion } = this.#options
+    const { kafkaVersion, extraJars } = this.#options
     // Use feature levels that the oldest node supports.
     const release = kafkaVersion.startsWith('3.9.') ? { release: '3.9' } : {}
     const controllerPorts = new Map([[CONTROLLER_ID, this.#controllerPort]])
-    const options = { id, role, clusterId: CLUSTER_ID, controllerPorts, ...release }
+    const options = { id, role, clusterId: CLUSTER_ID, controllerPorts, extraJars, ...release }
     return make === 'ottla' ? ottlaNode(options) : kafkaNode(kafkaVersion, options)
   }
 }

@@ -1,0 +1,175 @@
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Client } from '@ottla/client'
+import { KafkaError } from '@ottla/protocol'
+import { alterPartitionReassignmentsApi, createTopicsApi, listOffsetsApi } from '@ottla/protocol/messages'
+import { kafkaTieringJars } from '@ottla/rig'
+import { BrokerCluster, until } from '../cluster/broker-cluster.ts'
+import { viewPartition } from '../view/partition-view.ts'
+import type { OnStep } from './recording.ts'
+
+export const LAYOUTS = ['aiven', 'aiven-zstd', 'local'] as const
+export type Layout = (typeof LAYOUTS)[number]
+
+const KAFKA_VERSION = '4.3.1'
+const TOPIC = 'orders'
+const [EARLIEST_LOCAL, LATEST] = [-4, -1]
+const TOPIC_SETTINGS = {
+  'remote.storage.enable': 'true',
+  'local.retention.bytes': '1',
+  'retention.ms': '-1',
+  'min.insync.replicas': '1',
+  // A segment rolls when its index is full, which is the only way to get segments below 1 MiB.
+  'segment.index.bytes': '72',
+  'index.interval.bytes': '500',
+}
+
+/**
+ * Lets an Ottla and a Kafka broker take turns in leading a tiered topic. Each has to start a replica from the other's
+ * remote segments, and to serve them. Finally Kafka takes over Ottla's log directory.
+ */
+export async function judgeMixedTiering(layout: Layout, onStep: OnStep): Promise<void> {
+  const store = mkdtempSync(join(tmpdir(), 'ottla-store-'))
+  const cluster = await BrokerCluster.launch({
+    kafkaVersion: KAFKA_VERSION,
+    extraJars: await kafkaTieringJars(KAFKA_VERSION),
+    controller: 'ottla',
+    brokers: ['ottla', 'kafka'],
+    settings: settingsFor(layout, store),
+  })
+  try {
+    const client = await cluster.client()
+    const committed: string[] = []
+    const step = async (name: string, act: () => Promise<unknown>) => {
+      await act()
+      onStep(layout, name, await compareRecords(client, committed))
+    }
+    const assign = async (replicas: number[]) => {
+      const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas }] }]
+      await client.send(alterPartitionReassignmentsApi, { topics, timeoutMs: 30_000 })
+      await until(`the replicas are ${replicas}`, async () =>
+        (await cluster.partitions()).flatMap((found) =>
+          found.topic === TOPIC && `${found.replicas}` !== `${replicas}` ? [`${found.replicas}`] : [],
+        ),
+      )
+      await cluster.settle()
+      client.metadata.forget(TOPIC)
+    }
+    await createTopic(client)
+    await step('Ottla tiers a topic', () => writeAndTier(client, committed))
+    await step("Kafka starts a replica from Ottla's segments and serves them", () => assign([2, 1]))
+    await step('Kafka tiers more of it', () => writeAndTier(client, committed))
+    await step("Ottla starts a replica from Kafka's segments and serves them", async () => {
+      await assign([2])
+      await assign([1, 2])
+    })
+    await step('Ottla tiers more of it', () => writeAndTier(client, committed))
+    await step("Kafka takes over Ottla's log directory", async () => {
+      await assign([1])
+      await cluster.replace(1, 'kafka', 'same')
+      await cluster.settle()
+    })
+    await step('Kafka tiers more of it', () => writeAndTier(client, committed))
+    await client.admin.topics.delete([TOPIC])
+    await until('the segments of the deleted topic are gone', async () =>
+      readdirSync(store, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.log')),
+    )
+    onStep(layout, 'Kafka deletes the segments of both', [])
+  } catch (error) {
+    const outputs = cluster.nodes.map(({ name, output }) => `${name}:\n${output}`)
+    throw new Error(`${error}\n${outputs.join('\n')}`, { cause: error })
+  } finally {
+    await cluster.dispose()
+    rmSync(store, { recursive: true, force: true })
+  }
+}
+
+function settingsFor(layout: Layout, store: string): Record<string, string> {
+  const aiven = {
+    'remote.log.storage.manager.class.name': 'io.aiven.kafka.tieredstorage.RemoteStorageManager',
+    'rsm.config.storage.backend.class': 'io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage',
+    'rsm.config.storage.root': store,
+    'rsm.config.storage.overwrite.enabled': 'true',
+    'rsm.config.chunk.size': '1000',
+    'rsm.config.compression.enabled': String(layout === 'aiven-zstd'),
+    ...(layout === 'aiven-zstd' && { 'rsm.config.custom.metadata.fields.include': 'REMOTE_SIZE,OBJECT_KEY' }),
+  }
+  const local = {
+    'remote.log.storage.manager.class.name': 'org.apache.kafka.server.log.remote.storage.LocalTieredStorage',
+    'rsm.config.dir': store,
+  }
+  return {
+    ...(layout === 'local' ? local : aiven),
+    'remote.log.storage.system.enable': 'true',
+    'remote.log.metadata.manager.listener.name': 'PLAINTEXT',
+    'rlmm.config.remote.log.metadata.topic.num.partitions': '3',
+    'rlmm.config.remote.log.metadata.topic.replication.factor': '2',
+    'rlmm.config.remote.log.metadata.topic.min.isr': '1',
+    'remote.log.manager.task.interval.ms': '500',
+    'remote.fetch.max.wait.ms': '30000',
+    'log.retention.check.interval.ms': '500',
+    'transaction.state.log.replication.factor': '1',
+    'transaction.state.log.min.isr': '1',
+    'offsets.topic.replication.factor': '1',
+  }
+}
+
+async function createTopic(client: Client): Promise<void> {
+  const configs = Object.entries(TOPIC_SETTINGS).map(([name, value]) => ({ name, value }))
+  const assignments = [{ partitionIndex: 0, brokerIds: [1] }]
+  const topics = [{ name: TOPIC, numPartitions: -1, replicationFactor: -1, assignments, configs }]
+  const { errorCode, errorMessage } = (await client.send(createTopicsApi, { topics, timeoutMs: 30_000 })).topics[0]!
+  const error = KafkaError.fromCode(errorCode, errorMessage ?? undefined)
+  if (error !== undefined) throw error
+}
+
+/** Writes transactions that span segments, aborts every second one, and waits until most are only in the store. */
+async function writeAndTier(client: Client, committed: string[]): Promise<void> {
+  const startOffset = await offsetAt(client, LATEST)
+  const producer = client.producer({ transactionalId: 'checkout' })
+  for (let number = 0; number < 6; number += 1) {
+    const values = Array.from({ length: 8 }, (_, at) => `order ${startOffset}/${number}/${at}`.padEnd(300, '.'))
+    const cancelled = new Error('the order was cancelled')
+    try {
+      await producer.transaction(async (transaction) => {
+        for (const value of values) await transaction.send(TOPIC, { value })
+        if (number % 2 === 0) throw cancelled
+      })
+      committed.push(...values)
+    } catch (error) {
+      if (error !== cancelled) throw error
+    }
+  }
+  await producer.close()
+  await until('the records have left the disk', async () => {
+    const localStart = await offsetAt(client, EARLIEST_LOCAL)
+    return localStart > startOffset + 30 ? [] : [`the local log starts at ${localStart}`]
+  })
+}
+
+function offsetAt(client: Client, timestamp: number): Promise<number> {
+  return client.retrying(async () => {
+    client.metadata.forget(TOPIC)
+    const leader = await client.leaderOf(TOPIC, 0)
+    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, timestamp }] }]
+    const { errorCode, offset } = (await leader.send(listOffsetsApi, { replicaId: -1, topics })).topics[0]!
+      .partitions[0]!
+    const error = KafkaError.fromCode(errorCode)
+    if (error !== undefined) throw error
+    return offset
+  })
+}
+
+async function compareRecords(client: Client, committed: readonly string[]): Promise<string[]> {
+  await until('the last transaction marker is written', async () => {
+    const [stable, end] = await Promise.all([
+      client.admin.partitions.offsetAt({ topic: TOPIC, partition: 0 }, 'latest', 'read-committed'),
+      offsetAt(client, LATEST),
+    ])
+    return stable === end ? [] : [`${stable} of ${end}`]
+  })
+  const { start, records } = await viewPartition(client, TOPIC, 0, 'read_committed')
+  const isSame = start === 0 && records.map(({ value }) => value).join() === committed.join()
+  return isSame ? [] : [`${records.length} records from offset ${start}, and not the ${committed.length} committed`]
+}
