@@ -112,7 +112,15 @@ export class TieredStorage implements RemoteRecords {
     this.#options = options
     this.#others = others
     this.#context = {
-      ...{ brokerId, clock, random, logger, failureLogger, metrics, config, image, storage },
+      brokerId,
+      clock,
+      random,
+      logger,
+      failureLogger,
+      metrics,
+      config,
+      image,
+      storage,
       meter: new TieringMeter(metrics, () =>
         this.#led().map((remote) => [remote.id.topic, measureLevels(remote, clock)]),
       ),

@@ -126,7 +126,10 @@ async function ask(client: Client, question: Question): Promise<Answer[]> {
           const bytes = records ?? new Uint8Array(0)
           const found = [...batches(bytes)]
           return {
-            ...{ errorCode, highWatermark, lastStableOffset, logStartOffset },
+            errorCode,
+            highWatermark,
+            lastStableOffset,
+            logStartOffset,
             aborted: abortedTransactions?.map(({ producerId, firstOffset }) => [producerId, firstOffset]) ?? null,
             firstOffset: found[0]?.baseOffset,
             lastOffset: found.at(-1)?.lastOffset,
