@@ -1833,6 +1833,9 @@ importers:
 
   packages/tiered-storage:
     dependencies:
+      '@aws-sdk/client-s3':
+        specifier: 'catalog:'
+        version: 3.1194.0
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform

@@ -41,7 +41,15 @@ const formats = {
 export const brokerSupport = [
   { format: 'script', entries: { 'cached-script': join(root, 'packages/app-kit/src/cached-script.ts') } },
   { format: 'script', entries: { tasks: join(root, 'apps/broker/src/tasks.ts') } },
+  { format: 'script', entries: { 's3-sdk': join(root, 'packages/tiered-storage/src/objects/s3-sdk.ts') } },
 ]
+
+/** A cached script is read and checksummed at every start, so the large AWS SDK stays in its own file of `brokerSupport`. */
+const separateS3Sdk = {
+  name: 'separate S3 SDK',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\.\/s3-sdk\.ts$/ }, () => ({ path: '../s3-sdk.cjs', external: true })),
+}
 
 /**
  * Writes the bundles of the app in `folderUrl` to its `dist`, with the licenses of the bundled packages.
@@ -68,7 +76,7 @@ export async function bundleApp(folderUrl, bundles) {
       platform: 'node',
       target: 'node20.19',
       external: Object.keys(manifest.dependencies),
-      plugins,
+      plugins: format === 'cachedScript' ? [separateS3Sdk, ...plugins] : plugins,
       define: {
         OTTLA_VERSION: JSON.stringify(manifest.version),
         ...(page && { OTTLA_CONSOLE_FILES: JSON.stringify(JSON.stringify(page.files)) }),

@@ -1,4 +1,3 @@
-import { RemoteStorageError } from './errors.ts'
 import { AivenLayout } from './layouts/aiven/aiven-layout.ts'
 import { KeyRing } from './layouts/aiven/encryption.ts'
 import { LocalLayout } from './layouts/local-layout.ts'
@@ -36,5 +35,10 @@ export async function openRemoteStorage({ platform, ...options }: OpenRemoteStor
 
 async function openObjectStore(platform: RemoteStoragePlatform, store: StoreSettings): Promise<ObjectStore> {
   if (store.kind === 'directory') return new DirectoryObjectStore(platform.disk, store.directory)
-  throw new RemoteStorageError('settings', `remote storage of the kind ${store.kind} is not supported; use a directory`)
+  if (store.kind === 'azure') {
+    const { AzureObjectStore } = await import('./objects/azure-store.ts')
+    return new AzureObjectStore(platform.clock, store.container, store.config)
+  }
+  const { S3ObjectStore } = await import('./objects/s3-store.ts')
+  return new S3ObjectStore(platform, store.bucket, store.config)
 }

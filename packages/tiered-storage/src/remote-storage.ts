@@ -115,11 +115,13 @@ export class RemoteStorage {
   /** Deletes all objects of a segment, even of an incomplete one. Succeeds if they do not exist. */
   async deleteSegment(segment: RemoteSegment, signal?: AbortSignal): Promise<void> {
     // The object that marks a copy as complete goes first, so that a restore never takes a partly deleted segment.
-    const [marker, ...others] = this.layout.keysOf(segment)
+    const keys = this.layout.keysOf(segment)
+    const [marker, ...others] = keys
     await this.objects.delete(marker!, signal)
     const outcomes = await Promise.allSettled(others.map((key) => this.objects.delete(key, signal)))
     this.#reader.forget(segment)
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+    for (const key of keys) if (key.endsWith('.log')) await this.objects.abortUploads?.(key, signal)
   }
 
   /** Stores what a restore needs besides the segments. It makes no request if nothing has changed since the last call. */

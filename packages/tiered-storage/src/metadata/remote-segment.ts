@@ -11,6 +11,9 @@ export interface TopicIdPartition {
 export const SEGMENT_STATES = ['copy-started', 'copy-finished', 'delete-started', 'delete-finished'] as const
 export type SegmentState = (typeof SEGMENT_STATES)[number]
 
+/** The broker id in the metadata of a restored segment. Its producer ids are those of the lost cluster. */
+export const RESTORED_BROKER_ID = -1
+
 /** One copy of a log segment in remote storage. Each attempt to copy a segment has its own `id`. */
 export interface RemoteSegment {
   readonly partition: TopicIdPartition

@@ -11,8 +11,10 @@ export interface ObjectStore {
   put(key: string, content: ObjectContent, signal?: AbortSignal): Promise<void>
   /** Reads an object or a range of it. The result is shorter than the range only if the object ends before it. */
   get(key: string, range?: ByteRange, signal?: AbortSignal): Promise<Uint8Array>
-  /** Deletes an object, and the remains of an interrupted `put` of it. Succeeds if the object does not exist. */
+  /** Deletes an object. Succeeds if the object does not exist. */
   delete(key: string, signal?: AbortSignal): Promise<void>
+  /** Discards the parts of a streamed `put` whose process was killed, if `delete` does not do that. */
+  abortUploads?(key: string, signal?: AbortSignal): Promise<void>
   /** Lists the objects whose keys start with `prefix`, in no particular order. */
   list(prefix: string, signal?: AbortSignal): AsyncIterable<ObjectEntry>
   /** Releases the store's connections. */

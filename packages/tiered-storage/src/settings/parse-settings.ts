@@ -6,7 +6,16 @@ import type { CacheSettings } from '../objects/loading-cache.ts'
 import type { BlockSettings } from '../reading/block-reader.ts'
 import { SettingReader } from './setting-reader.ts'
 import { parseStorageUrl, type StorageUrl, type StoreKind, URL_SETTING } from './storage-url.ts'
-import { aivenSettings, azureSettings, directorySettings, localSettings, readSettings, s3Settings } from './tables.ts'
+import {
+  type AzureConfig,
+  aivenSettings,
+  azureSettings,
+  directorySettings,
+  localSettings,
+  readSettings,
+  type S3Config,
+  s3Settings,
+} from './tables.ts'
 
 export const AIVEN_CLASS = 'io.aiven.kafka.tieredstorage.RemoteStorageManager'
 export const LOCAL_CLASS = 'org.apache.kafka.server.log.remote.storage.LocalTieredStorage'
@@ -18,9 +27,6 @@ const BACKENDS = new Map<string, StoreKind>([
   ['io.aiven.kafka.tieredstorage.storage.azure.AzureBlobStorage', 'azure'],
 ])
 const GCS_BACKEND = 'io.aiven.kafka.tieredstorage.storage.gcs.GcsStorage'
-
-export type S3Config = ConfigOf<typeof s3Settings>
-export type AzureConfig = ConfigOf<typeof azureSettings>
 
 export type StoreSettings =
   | { readonly kind: 'directory'; readonly directory: string }

@@ -1,5 +1,6 @@
 import {
   boolean,
+  type ConfigOf,
   className,
   int32,
   int64,
@@ -235,3 +236,6 @@ export const azureSettings = {
     'The size of the blocks of an upload.',
   ),
 }
+
+export type S3Config = ConfigOf<typeof s3Settings>
+export type AzureConfig = ConfigOf<typeof azureSettings>

@@ -1,0 +1,67 @@
+import type { Readable } from 'node:stream'
+import type { Clock } from '@ottla/platform'
+import { corruptObject, RemoteStorageError } from '../errors.ts'
+import { allocate, type ByteRange } from './object-store.ts'
+
+/** Only manifests and indexes are read as whole objects, and none of them comes near this size. */
+const WHOLE_OBJECT_BYTES_MAX = 256 * 1024 * 1024
+const TIMER_MS_MAX = 2 ** 31 - 1
+
+export interface CallOptions {
+  readonly clock: Clock
+  readonly timeoutMs: number
+  /** What the call does, for example "read a/b.log". */
+  readonly action: string
+  readonly signal: AbortSignal | undefined
+  /** Converts an error of the cloud provider's SDK. */
+  readonly translate: (error: unknown) => RemoteStorageError
+}
+
+/** Runs a call to a cloud store with a time limit, and converts its error. */
+export async function callStore<T>(options: CallOptions, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const { clock, timeoutMs, action, signal, translate } = options
+  signal?.throwIfAborted()
+  // `AbortSignal.any` would leak memory for each call if the caller's signal lives as long as the broker.
+  const controller = new AbortController()
+  const forward = () => controller.abort(signal?.reason)
+  signal?.addEventListener('abort', forward)
+  const timer = clock.setTimer(Math.min(timeoutMs, TIMER_MS_MAX), () =>
+    controller.abort(new RemoteStorageError('unavailable', `cannot ${action}: no response within ${timeoutMs} ms`)),
+  )
+  try {
+    return await call(controller.signal)
+  } catch (error) {
+    controller.signal.throwIfAborted()
+    throw error instanceof RemoteStorageError ? error : translate(error)
+  } finally {
+    timer.cancel()
+    signal?.removeEventListener('abort', forward)
+  }
+}
+
+/** Reads a response body into one buffer. A server cannot make it allocate more than the caller asked for. */
+export async function readBody(
+  body: Readable,
+  { key, range, declaredBytes }: { key: string; range: ByteRange | undefined; declaredBytes: number | undefined },
+): Promise<Uint8Array> {
+  const sizeBytes = declaredBytes ?? range?.sizeBytes
+  if (sizeBytes === undefined || sizeBytes > (range?.sizeBytes ?? WHOLE_OBJECT_BYTES_MAX)) {
+    body.destroy()
+    if (sizeBytes !== undefined && range === undefined) throw corruptObject(key, `it has ${sizeBytes} bytes`)
+    const problem = sizeBytes === undefined ? 'sent no Content-Length' : 'ignored the requested range'
+    throw new RemoteStorageError('settings', `cannot read ${key}: the server ${problem}`)
+  }
+  const bytes = allocate(sizeBytes)
+  let position = 0
+  for await (const piece of body as AsyncIterable<Uint8Array>) {
+    bytes.set(piece, position)
+    position += piece.length
+  }
+  return bytes.subarray(0, position)
+}
+
+/** Describes a network error. If a host has several addresses, Node reports an error that has only a code. */
+export function describeFailure(error: unknown): string {
+  const { message, code } = error as { message?: string; code?: string }
+  return message?.split('\n')[0] || code || String(error)
+}

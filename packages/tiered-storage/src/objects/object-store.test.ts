@@ -1,0 +1,199 @@
+import { once } from 'node:events'
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer, type RequestListener } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { CreateMultipartUploadCommand, ListMultipartUploadsCommand } from '@aws-sdk/client-s3'
+import { NodeDisk } from '@ottla/platform/node'
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { openRemoteStorage } from '../open.ts'
+import type { RemoteStorage } from '../remote-storage.ts'
+import { hasMinio, type Minio, startMinio } from '../testing/minio.ts'
+import { readToEnd, testPlatform, testSegment, toProperties } from '../testing/test-segments.ts'
+import type { ObjectStore } from './object-store.ts'
+
+const MIB = 1024 * 1024
+const directory = mkdtempSync(join(tmpdir(), 'ottla-objects-'))
+const platform = { ...testPlatform(), disk: new NodeDisk() }
+const opened: RemoteStorage[] = []
+const fakeKey = { 'storage.aws.access.key.id': 'fake', 'storage.aws.secret.access.key': 'fake-secret' }
+
+async function open(url: string, settings: Record<string, string> = {}): Promise<RemoteStorage> {
+  vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true')
+  const storage = await openRemoteStorage({
+    platform,
+    settings: toProperties({ 'remote.log.storage.url': url, ...settings }),
+  })
+  opened.push(storage)
+  return storage
+}
+
+async function keysIn(objects: ObjectStore, prefix: string): Promise<string[]> {
+  const keys: string[] = []
+  for await (const { key, sizeBytes } of objects.list(prefix)) keys.push(`${key} ${sizeBytes}`)
+  return keys.sort()
+}
+
+afterEach(() => {
+  for (const storage of opened.splice(0)) storage.close()
+  vi.unstubAllEnvs()
+})
+afterAll(() => rmSync(directory, { recursive: true }))
+
+function behavesAsAStore(openStorage: () => Promise<RemoteStorage>): void {
+  it('puts, reads ranges of, lists and deletes objects', async () => {
+    const { objects } = await openStorage()
+    await objects.put('a/b/one', Buffer.from('replaced soon'))
+    await objects.put('a/b/one', Buffer.from('0123456789'))
+    await objects.put('a/bc', new Uint8Array(0))
+    const read = async (position: number, sizeBytes: number) =>
+      Buffer.from(await objects.get('a/b/one', { position, sizeBytes })).toString()
+    expect([await read(2, 3), await read(8, 5), await read(10, 5)]).toEqual(['234', '89', ''])
+    expect(await objects.get('a/bc')).toHaveLength(0)
+    expect(await keysIn(objects, 'a/b')).toEqual(['a/b/one 10', 'a/bc 0'])
+    expect(await keysIn(objects, 'a/b/o')).toEqual(['a/b/one 10'])
+    for (const key of ['a/b/one', 'a/bc', 'a/never']) await objects.delete(key)
+    await expect(objects.get('a/b/one')).rejects.toMatchObject({ kind: 'not-found' })
+    expect(await keysIn(objects, '')).toEqual([])
+  })
+
+  it('passes the check, copies a segment of several parts and leaves nothing after its deletion', async () => {
+    const storage = await openStorage()
+    await storage.check()
+    const { segment, data, log } = testSegment(0, 109, { valueBytes: 100_000 })
+    await storage.copySegment(segment, data)
+    expect((await readToEnd(storage, segment)).equals(log)).toBe(true)
+    await storage.deleteSegment(segment)
+    expect(await keysIn(storage.objects, '')).toEqual([])
+  })
+
+  it('leaves no object if its content fails, and passes on that error', async () => {
+    const { objects } = await openStorage()
+    const failure = new Error('the local disk failed')
+    async function* content() {
+      yield new Uint8Array(6 * MIB)
+      throw failure
+    }
+    await expect(objects.put('a/torn.log', content())).rejects.toBe(failure)
+    expect(await keysIn(objects, '')).toEqual([])
+  })
+}
+
+describe('a directory', () => {
+  const root = join(directory, 'store')
+  behavesAsAStore(() => open(root))
+
+  it('removes directories that become empty, and rejects a key that leaves it', async () => {
+    const { objects } = await open(`file://${directory}/pruned`)
+    await objects.put('x/y/z', Buffer.from('1'))
+    await objects.delete('x/y/z')
+    expect(readdirSync(join(directory, 'pruned'))).toEqual([])
+    await expect(objects.delete('x/../../store')).rejects.toThrow('is not a path inside')
+  })
+
+  it('fails the check if the path is a file', async () => {
+    writeFileSync(join(directory, 'file'), '')
+    await expect((await open(join(directory, 'file'))).check()).rejects.toThrow(
+      /file failed the write check: cannot write .*EEXIST/,
+    )
+  })
+})
+
+describe.skipIf(!hasMinio)('S3 (needs MinIO)', () => {
+  let minio: Minio
+  const url = (bucket = 'cold') => `s3://${bucket}/cluster a?endpoint=${minio.endpoint}`
+  const key = (secret = minio.secretAccessKey) => ({
+    'storage.aws.access.key.id': minio.accessKeyId,
+    'storage.aws.secret.access.key': secret,
+  })
+  beforeAll(async () => {
+    minio = await startMinio()
+    await minio.createBucket('cold')
+  })
+  afterAll(() => minio.stop())
+
+  behavesAsAStore(() => open(url(), { ...key(), 'storage.s3.multipart.upload.part.size': String(5 * MIB) }))
+
+  it('aborts the upload of a killed broker when its segment is deleted', async () => {
+    const storage = await open(url(), key())
+    const { segment } = testSegment(0, 1)
+    const Key = storage.layout.keysOf(segment).at(-1)!
+    const uploads = async () =>
+      (await minio.client.send(new ListMultipartUploadsCommand({ Bucket: 'cold', Prefix: Key }))).Uploads ?? []
+    await minio.client.send(new CreateMultipartUploadCommand({ Bucket: 'cold', Key }))
+    expect(await uploads()).toHaveLength(1)
+    await storage.deleteSegment(segment)
+    expect(await uploads()).toEqual([])
+  })
+
+  it('takes credentials from the environment or from a file', async () => {
+    const file = join(directory, 'credentials.properties')
+    writeFileSync(file, `aws.access.key.id=${minio.accessKeyId}\naws.secret.access.key=${minio.secretAccessKey}\n`)
+    await expect((await open(url(), { 'storage.aws.credentials.file': file })).check()).resolves.toBeUndefined()
+    vi.stubEnv('AWS_PROFILE', undefined)
+    vi.stubEnv('AWS_SESSION_TOKEN', undefined)
+    vi.stubEnv('AWS_ACCESS_KEY_ID', minio.accessKeyId)
+    vi.stubEnv('AWS_SECRET_ACCESS_KEY', minio.secretAccessKey)
+    await expect((await open(url())).check()).resolves.toBeUndefined()
+  })
+
+  it('names the cause of a failed check', async () => {
+    const failureOf = async (storage: RemoteStorage) =>
+      storage.check().catch(({ kind, message }) => `${kind}: ${message}`)
+    expect(await failureOf(await open(url('absent'), key()))).toMatch(
+      /^settings: .*write check: .*the bucket absent does not exist/,
+    )
+    expect(await failureOf(await open(url(), key('wrong')))).toMatch(
+      /^denied: .*403 SignatureDoesNotMatch.*Check the secret access key/,
+    )
+  })
+})
+
+describe('an S3 server that misbehaves', () => {
+  async function withServer(
+    listener: RequestListener,
+    settings: Record<string, string>,
+    use: (storage: RemoteStorage) => Promise<void>,
+  ) {
+    const server = createServer(listener).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    try {
+      await use(
+        await open(`s3://cold?endpoint=http://127.0.0.1:${(server.address() as AddressInfo).port}`, {
+          ...fakeKey,
+          ...settings,
+        }),
+      )
+    } finally {
+      server.close().closeAllConnections()
+    }
+  }
+
+  it('times out if a body stalls', () =>
+    withServer(
+      (_request, response) => response.writeHead(200, { 'content-length': 10 }).write('half'),
+      { 'storage.s3.api.call.timeout': '200' },
+      ({ objects }) =>
+        expect(objects.get('key')).rejects.toMatchObject({
+          kind: 'unavailable',
+          message: 'cannot read key: no response within 200 ms',
+        }),
+    ))
+
+  it('is not believed if it ignores a range', () =>
+    withServer(
+      (_request, response) => response.end('the whole object'),
+      {},
+      ({ objects }) =>
+        expect(objects.get('key', { position: 4, sizeBytes: 5 })).rejects.toThrow('ignored the requested range'),
+    ))
+
+  it('is unavailable while it throttles', () =>
+    withServer(
+      (_request, response) =>
+        response.writeHead(503).end('<Error><Code>SlowDown</Code><Message>Reduce your rate</Message></Error>'),
+      {},
+      ({ objects }) => expect(objects.delete('key')).rejects.toMatchObject({ kind: 'unavailable' }),
+    ))
+})

@@ -1,0 +1,265 @@
+import { webcrypto } from 'node:crypto'
+import type { Readable } from 'node:stream'
+import type { S3ClientConfig, StorageClass } from '@aws-sdk/client-s3'
+import { type Platform, parseProperties } from '@ottla/platform'
+import { hasKind, missingObject, RemoteStorageError } from '../errors.ts'
+import type { S3Config } from '../settings/tables.ts'
+import { callStore, describeFailure, readBody } from './http-calls.ts'
+import type { ByteRange, ObjectContent, ObjectEntry, ObjectStore } from './object-store.ts'
+import { PartUploads } from './part-uploads.ts'
+import * as sdk from './s3-sdk.ts'
+
+type S3Platform = Pick<Platform, 'clock' | 'disk' | 'logger'>
+
+const CONNECT_TIMEOUT_MS = 5000
+const ABORT_TIMEOUT_MS = 3000
+/** The SDK asks again for credentials that expire within five minutes, so a credentials file is read once a minute. */
+const CREDENTIALS_FILE_VALID_MS = 6 * 60_000
+
+/** An object store in a bucket of S3 or of a compatible server. */
+export class S3ObjectStore implements ObjectStore {
+  readonly location: string
+  readonly #platform: S3Platform
+  readonly #bucket: string
+  readonly #config: S3Config
+  readonly #client: sdk.S3Client
+  readonly #uploads: PartUploads
+  #mayListUploads = true
+
+  constructor(platform: S3Platform, bucket: string, config: S3Config) {
+    const endpoint = config.storageS3EndpointUrl
+    this.location = `s3://${bucket}${endpoint === undefined ? '' : ` (${new URL(endpoint).origin})`}`
+    this.#platform = platform
+    this.#bucket = bucket
+    this.#config = config
+    this.#uploads = new PartUploads(config.storageS3MultipartUploadPartSize)
+    const credentials = credentialsOf(platform, config)
+    this.#client = new sdk.S3Client({
+      region: config.storageS3Region ?? (process.env.AWS_REGION || process.env.AWS_DEFAULT_REGION || 'us-east-1'),
+      ...(endpoint !== undefined && { endpoint }),
+      ...(credentials !== undefined && { credentials }),
+      forcePathStyle: config.storageS3PathStyleAccessEnabled ?? endpoint !== undefined,
+      followRegionRedirects: endpoint === undefined,
+      // The mode `auto`, from an AWS profile, would ask the instance metadata service for the region.
+      defaultsMode: 'standard',
+      // Many compatible servers reject the SDK's trailing checksums. The signed SHA-256 protects an upload instead.
+      requestChecksumCalculation: 'WHEN_REQUIRED',
+      responseChecksumValidation: 'WHEN_REQUIRED',
+      expectContinueHeader: false,
+      requestHandler: {
+        connectionTimeout: CONNECT_TIMEOUT_MS,
+        requestTimeout: config.storageS3ApiCallAttemptTimeout,
+        throwOnRequestTimeout: true,
+        httpsAgent: { rejectUnauthorized: config.storageAwsCertificateCheckEnabled },
+      },
+    })
+    // The signer would hash each part on the main thread. It takes the hash from this header if the request has it.
+    this.#client.middlewareStack.add(
+      (next) => async (call) => {
+        const { body, headers } = call.request as { body?: unknown; headers: Record<string, string> }
+        if (body instanceof Uint8Array) {
+          headers['x-amz-content-sha256'] = Buffer.from(await webcrypto.subtle.digest('SHA-256', body)).toString('hex')
+        }
+        return next(call)
+      },
+      { step: 'build' },
+    )
+  }
+
+  async put(key: string, content: ObjectContent, signal?: AbortSignal): Promise<void> {
+    const object = { Bucket: this.#bucket, Key: key }
+    const created = { ...object, StorageClass: this.#config.storageS3StorageClass as StorageClass | undefined }
+    const write = <T>(send: (options: { abortSignal: AbortSignal }) => Promise<T>) =>
+      this.#call('write', key, signal, send)
+    const putWhole = async (Body: Uint8Array) => {
+      await write((options) => this.#client.send(new sdk.PutObjectCommand({ ...created, Body }), options))
+    }
+    if (content instanceof Uint8Array) return putWhole(content)
+
+    let starting: Promise<{ UploadId?: string | undefined }> | undefined
+    let UploadId: string | undefined
+    const Parts: { PartNumber: number; ETag: string | undefined }[] = []
+    try {
+      await this.#uploads.upload(
+        content,
+        async ({ bytes, index, isOnly }) => {
+          if (isOnly) return putWhole(bytes)
+          starting ??= write((options) => this.#client.send(new sdk.CreateMultipartUploadCommand(created), options))
+          UploadId = (await starting).UploadId
+          const command = new sdk.UploadPartCommand({ ...object, UploadId, PartNumber: index + 1, Body: bytes })
+          Parts[index] = {
+            PartNumber: index + 1,
+            ETag: (await write((options) => this.#client.send(command, options))).ETag,
+          }
+        },
+        signal,
+      )
+      if (starting === undefined) return
+      const command = new sdk.CompleteMultipartUploadCommand({ ...object, UploadId, MultipartUpload: { Parts } })
+      await write((options) => this.#client.send(command, options))
+    } catch (error) {
+      // If this attempt fails too, the deletion of the segment aborts the upload later.
+      if (UploadId !== undefined)
+        await Promise.allSettled([this.#abort(key, UploadId, AbortSignal.timeout(ABORT_TIMEOUT_MS))])
+      throw error
+    }
+  }
+
+  get(key: string, range?: ByteRange, signal?: AbortSignal): Promise<Uint8Array> {
+    const Range = range && `bytes=${range.position}-${range.position + range.sizeBytes - 1}`
+    return this.#call('read', key, signal, async (options) => {
+      try {
+        const response = await this.#client.send(
+          new sdk.GetObjectCommand({ Bucket: this.#bucket, Key: key, Range }),
+          options,
+        )
+        return await readBody(response.Body as Readable, { key, range, declaredBytes: response.ContentLength })
+      } catch (error) {
+        // The status 416 means that the range starts after the end of the object.
+        if (statusOf(error) === 416) return new Uint8Array(0)
+        throw error
+      }
+    })
+  }
+
+  delete(key: string, signal?: AbortSignal): Promise<void> {
+    const command = new sdk.DeleteObjectCommand({ Bucket: this.#bucket, Key: key })
+    return unlessMissing(this.#call('delete', key, signal, (options) => this.#client.send(command, options)))
+  }
+
+  async abortUploads(key: string, signal?: AbortSignal): Promise<void> {
+    if (!this.#mayListUploads) return
+    try {
+      const command = new sdk.ListMultipartUploadsCommand({ Bucket: this.#bucket, Prefix: key })
+      const { Uploads = [] } = await this.#call('list the uploads of', key, signal, (options) =>
+        this.#client.send(command, options),
+      )
+      for (const { Key, UploadId } of Uploads) if (Key === key) await this.#abort(key, UploadId, signal)
+    } catch (error) {
+      if (!hasKind(error, 'denied') && !hasKind(error, 'settings')) throw error
+      this.#mayListUploads = false
+      this.#platform.logger.warn(
+        { error },
+        'cannot abort interrupted uploads; give the bucket a lifecycle rule that does',
+      )
+    }
+  }
+
+  async *list(prefix: string, signal?: AbortSignal): AsyncGenerator<ObjectEntry> {
+    let ContinuationToken: string | undefined
+    do {
+      const command = new sdk.ListObjectsV2Command({ Bucket: this.#bucket, Prefix: prefix, ContinuationToken })
+      const page = await this.#call('list', `${prefix}*`, signal, (options) => this.#client.send(command, options))
+      for (const { Key = '', Size = 0, LastModified } of page.Contents ?? []) {
+        yield { key: Key, sizeBytes: Size, modifiedMs: LastModified?.getTime() ?? 0 }
+      }
+      ContinuationToken = page.NextContinuationToken
+    } while (ContinuationToken)
+  }
+
+  close(): void {
+    this.#client.destroy()
+  }
+
+  #abort(key: string, UploadId: string | undefined, signal: AbortSignal | undefined): Promise<void> {
+    const command = new sdk.AbortMultipartUploadCommand({ Bucket: this.#bucket, Key: key, UploadId })
+    return unlessMissing(
+      this.#call('abort the upload of', key, signal, (options) => this.#client.send(command, options)),
+    )
+  }
+
+  #call<T>(
+    verb: string,
+    key: string,
+    signal: AbortSignal | undefined,
+    send: (options: { abortSignal: AbortSignal }) => Promise<T>,
+  ): Promise<T> {
+    const action = `${verb} ${key}`
+    const translate = (error: unknown) => translateError(error, { action, key, bucket: this.#bucket })
+    const options = {
+      clock: this.#platform.clock,
+      timeoutMs: this.#config.storageS3ApiCallTimeout,
+      action,
+      signal,
+      translate,
+    }
+    return callStore(options, (abortSignal) => send({ abortSignal }))
+  }
+}
+
+async function unlessMissing(call: Promise<unknown>): Promise<void> {
+  try {
+    await call
+  } catch (error) {
+    if (!hasKind(error, 'not-found')) throw error
+  }
+}
+
+/** Returns the configured credentials, or `undefined` for the SDK's credential chain. */
+function credentialsOf({ disk, clock }: S3Platform, config: S3Config): S3ClientConfig['credentials'] {
+  const { storageAwsAccessKeyId: id, storageAwsSecretAccessKey: secret, storageAwsSessionToken: token } = config
+  if (id !== undefined && secret !== undefined) {
+    return {
+      accessKeyId: id.reveal(),
+      secretAccessKey: secret.reveal(),
+      ...(token && { sessionToken: token.reveal() }),
+    }
+  }
+  const path = config.storageAwsCredentialsFile
+  if (path === undefined) return undefined
+  return async () => {
+    const bytes = await disk.readFile(path).catch((cause: Error) => {
+      throw new RemoteStorageError('settings', `cannot read the AWS credentials file: ${cause.message}`, { cause })
+    })
+    const { entries: values } = parseProperties(new TextDecoder().decode(bytes))
+    const [accessKeyId, secretAccessKey, sessionToken] = ['access.key.id', 'secret.access.key', 'session.token'].map(
+      (name) => values.get(`aws.${name}`) ?? values.get(`rsm.config.storage.aws.${name}`),
+    )
+    if (!accessKeyId || !secretAccessKey) {
+      throw new RemoteStorageError('settings', `${path} must set aws.access.key.id and aws.secret.access.key`)
+    }
+    const expiration = new Date(clock.now() + CREDENTIALS_FILE_VALID_MS)
+    return { accessKeyId, secretAccessKey, ...(sessionToken && { sessionToken }), expiration }
+  }
+}
+
+function statusOf(error: unknown): number | undefined {
+  return (error as { $metadata?: { httpStatusCode?: number } }).$metadata?.httpStatusCode
+}
+
+const PERMISSIONS =
+  's3:PutObject, s3:GetObject, s3:DeleteObject, s3:ListBucket, s3:AbortMultipartUpload and s3:ListBucketMultipartUploads'
+const CHECK_REGION = 'Check the region and the endpoint'
+const ADVICE: Readonly<Record<string, string>> = {
+  AccessDenied: `The broker needs ${PERMISSIONS}`,
+  InvalidAccessKeyId: 'Check the access key id',
+  SignatureDoesNotMatch: 'Check the secret access key',
+  RequestTimeTooSkewed: "Check this machine's clock",
+  AuthorizationHeaderMalformed: CHECK_REGION,
+  PermanentRedirect: CHECK_REGION,
+}
+/** S3 reports these temporary conditions with a status below 500. */
+const TEMPORARY = ['RequestTimeout', 'OperationAborted', 'XAmzContentSHA256Mismatch', 'IncompleteBody']
+
+function translateError(
+  cause: unknown,
+  { action, key, bucket }: { action: string; key: string; bucket: string },
+): RemoteStorageError {
+  const { name } = cause as Error
+  const status = statusOf(cause)
+  const failure = (kind: RemoteStorageError['kind'], reason: string) =>
+    new RemoteStorageError(kind, `cannot ${action}: ${reason}`, { cause })
+  if (name === 'CredentialsProviderError') {
+    const advice = 'Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the machine or pod a role'
+    return failure('denied', `no AWS credentials were found (${describeFailure(cause)}). ${advice}`)
+  }
+  if (name === 'NoSuchBucket') return failure('settings', `the bucket ${bucket} does not exist. Create it first`)
+  if (name === 'NoSuchKey' || name === 'NoSuchUpload') return missingObject(key, cause)
+  if (status === undefined) return failure('unavailable', describeFailure(cause))
+  const advice = Object.hasOwn(ADVICE, name) ? `. ${ADVICE[name]}` : ''
+  const reason = `the server responded with ${status} ${name} (${describeFailure(cause)})${advice}`
+  if (status === 401 || status === 403) return failure('denied', reason)
+  const isTemporary =
+    status < 300 || (status >= 500 && status !== 501) || status === 408 || status === 429 || TEMPORARY.includes(name)
+  return failure(isTemporary ? 'unavailable' : 'settings', reason)
+}

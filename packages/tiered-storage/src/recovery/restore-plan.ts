@@ -1,0 +1,126 @@
+import { type EpochEntry, inParallel } from '@ottla/storage'
+import { hasKind } from '../errors.ts'
+import { formatFileName, type SegmentName } from '../layouts/layout.ts'
+import { type PartitionInfo, parsePartitionInfo, partitionInfoKey } from '../layouts/partition-info.ts'
+import { cutEpochs, epochRangeIn, parseEpochs } from '../metadata/lineage.ts'
+import { RESTORED_BROKER_ID, type RemoteSegment, type TopicIdPartition } from '../metadata/remote-segment.ts'
+import type { RemoteStorage } from '../remote-storage.ts'
+
+const CONCURRENT_READS = 16
+
+/** What a partition consists of after a restore. */
+export interface RestorePlan {
+  readonly partition: TopicIdPartition
+  /** The object that the partition's last leader wrote. A store that Kafka wrote has none. */
+  readonly info: PartitionInfo | undefined
+  readonly startOffset: number
+  /** The offset of the next new record. */
+  readonly endOffset: number
+  readonly epochs: readonly EpochEntry[]
+  /** The highest leader epoch that any object mentions, or -1. */
+  readonly highestEpoch: number
+  /** The segments to record in the metadata topic, by start offset. */
+  readonly segments: readonly RemoteSegment[]
+  /** The offsets that no segment has. The segment before each gap is extended over it, so that consumers skip it. */
+  readonly gaps: readonly { readonly first: number; readonly last: number }[]
+  /** The errors of the segments that are left out because their manifest or their indexes are corrupt. */
+  readonly damage: readonly string[]
+}
+
+/** Works out which of a partition's stored segments form its log. This only reads. */
+export async function planRestore(
+  storage: RemoteStorage,
+  partition: TopicIdPartition,
+  names: readonly SegmentName[],
+): Promise<RestorePlan> {
+  const info = await readInfo(storage, partition)
+  const { stored, damage } = await describeAll(storage, names)
+  const lineage = await findLineage(storage, stored, info)
+  const highestEpoch = lineage.at(-1)?.epoch ?? -1
+  const logStartOffset = Math.max(info?.logStartOffset ?? 0, lineage[0]?.startOffset ?? 0)
+  const useful = stored
+    .flatMap((segment) => {
+      const range = rangeInLineage(segment, lineage)
+      return range === undefined || range.last < logStartOffset ? [] : [{ segment, ...range }]
+    })
+    .sort((a, b) => a.first - b.first || a.last - b.last || (a.segment.id < b.segment.id ? -1 : 1))
+
+  const startOffset = Math.max(logStartOffset, useful[0]?.first ?? 0)
+  const segments: RemoteSegment[] = []
+  const gaps: { first: number; last: number }[] = []
+  let endOffset = startOffset
+  for (const { segment, first, last } of useful) {
+    // A retried copy or another replica's copy adds nothing, and would count twice against `retention.bytes`.
+    if (last < endOffset) continue
+    if (first > endOffset) {
+      gaps.push({ first: endOffset, last: first - 1 })
+      const before = segments.pop()!
+      const epochs = cutEpochs(lineage, before.startOffset, first - 1)
+      segments.push({ ...before, endOffset: Math.max(before.endOffset, first - 1), epochs })
+    }
+    segments.push({ ...segment, brokerId: RESTORED_BROKER_ID })
+    endOffset = last + 1
+  }
+  const epochs = segments.length === 0 ? [] : cutEpochs(lineage, startOffset, endOffset - 1)
+  return { partition, info, startOffset, endOffset, epochs, highestEpoch, segments, gaps, damage }
+}
+
+async function readInfo(
+  { objects, layout }: RemoteStorage,
+  partition: TopicIdPartition,
+): Promise<PartitionInfo | undefined> {
+  const key = partitionInfoKey(layout.prefix, partition)
+  try {
+    return parsePartitionInfo(await objects.get(key), partition, key)
+  } catch (error) {
+    if (hasKind(error, 'not-found')) return undefined
+    throw error
+  }
+}
+
+async function describeAll({ layout }: RemoteStorage, names: readonly SegmentName[]) {
+  const stored: RemoteSegment[] = []
+  const damage: string[] = []
+  const failures: unknown[] = []
+  await inParallel(names, CONCURRENT_READS, async (name) => {
+    if (failures.length > 0) return
+    try {
+      stored.push(await layout.describe(name))
+    } catch (error) {
+      if (hasKind(error, 'corrupt')) damage.push(error.message)
+      // A segment that lacks an object was being copied or deleted when the cluster was lost.
+      else if (!hasKind(error, 'not-found')) failures.push(error)
+    }
+  })
+  if (failures.length > 0) throw failures[0]
+  return { stored, damage: damage.sort() }
+}
+
+/** Returns the leader epochs as the latest leader knew them. They decide between segments that contradict each other. */
+async function findLineage(storage: RemoteStorage, stored: readonly RemoteSegment[], info: PartitionInfo | undefined) {
+  const lastEpochOf = ({ epochs }: RemoteSegment) => epochs.at(-1)?.epoch ?? -1
+  let newest = stored[0]
+  for (const segment of stored) {
+    if ((lastEpochOf(segment) - lastEpochOf(newest!) || segment.endOffset - newest!.endOffset) > 0) newest = segment
+  }
+  const saved = info?.leaderEpochs ?? []
+  if (newest === undefined || (saved.at(-1)?.epoch ?? -1) >= lastEpochOf(newest)) return saved
+  return parseEpochs(await storage.fetchIndex(newest, 'leaderEpoch'), formatFileName(newest))
+}
+
+/** Returns the offsets at which a segment has the lineage's records. A segment of a former leader may have others after them. */
+function rangeInLineage(
+  segment: RemoteSegment,
+  lineage: readonly EpochEntry[],
+): { first: number; last: number } | undefined {
+  let found: { first: number; last: number } | undefined
+  for (const { epoch } of segment.epochs) {
+    const index = lineage.findIndex((entry) => entry.epoch === epoch)
+    if (index < 0) continue
+    const own = epochRangeIn(segment, epoch)!
+    const first = Math.max(own.first, lineage[index]!.startOffset)
+    const last = Math.min(own.last, (lineage[index + 1]?.startOffset ?? Number.POSITIVE_INFINITY) - 1)
+    if (first <= last) found = { first: found?.first ?? first, last }
+  }
+  return found
+}

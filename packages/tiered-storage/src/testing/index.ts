@@ -1,0 +1,1 @@
+export { hasMinio, type Minio, startMinio } from './minio.ts'
