@@ -490,6 +490,9 @@ importers:
       '@ottla/testing':
         specifier: workspace:*
         version: link:../../packages/testing
+      '@ottla/tiered-storage':
+        specifier: workspace:*
+        version: link:../../packages/tiered-storage
       cli-table3:
         specifier: 'catalog:'
         version: 0.6.5
@@ -1170,6 +1173,9 @@ importers:
       '@ottla/http-server':
         specifier: workspace:*
         version: link:../http-server
+      '@ottla/operations':
+        specifier: workspace:*
+        version: link:../operations
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -1876,6 +1882,9 @@ importers:
       '@ottla/streams':
         specifier: workspace:*
         version: link:../../packages/streams
+      '@ottla/tiered-storage':
+        specifier: workspace:*
+        version: link:../../packages/tiered-storage
       avsc:
         specifier: 'catalog:'
         version: 5.7.9

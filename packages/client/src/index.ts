@@ -41,7 +41,7 @@ export type {
   StreamsTasks,
   Subtopology,
 } from './admin/groups/streams-groups.ts'
-export type { LogDirectory, ReplicaPlace, StoredReplica } from './admin/log-dirs.ts'
+export type { BrokerStorage, LogDirectory, ReplicaPlace, StoredReplica, TopicTiering } from './admin/log-dirs.ts'
 export type { Outcome } from './admin/outcome.ts'
 export { succeeded } from './admin/outcome.ts'
 export type { FoundPlace, MoveOptions, OngoingMove, PartitionMove, WantedPlace } from './admin/partitions.ts'

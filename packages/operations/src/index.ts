@@ -62,6 +62,7 @@ export {
   rulesOn,
 } from './security/acl-rules.ts'
 export { parsePrincipal, parseTypedPrincipal } from './security/principal.ts'
+export { findTieredTopics, sumLocalBytes, sumTiering } from './tiering.ts'
 export {
   describeTopic,
   estimateRecords,

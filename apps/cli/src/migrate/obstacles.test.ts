@@ -59,6 +59,18 @@ describe('migration obstacles', () => {
     expect(await found({ features: [['share.version', 1]], broker: { listeners: 'PLAINTEXT://:9092' } })).toEqual([])
   })
 
+  it('accepts tiered topics only in a store that Ottla can read', async () => {
+    const CLASS = 'remote.log.storage.manager.class.name'
+    const aiven = { [CLASS]: 'io.aiven.kafka.tieredstorage.RemoteStorageManager' }
+    const countWith = async (broker: Record<string, string>) => (await found({ tiered: ['archive'], broker })).length
+    expect(await countWith({ ...aiven, 'rsm.config.storage.s3.bucket.name': '' })).toBe(0)
+    expect(await countWith({ 'remote.log.storage.url': 's3://cold' })).toBe(0)
+    expect(await countWith({ [CLASS]: 'com.example.Store' })).toBe(1)
+    expect(await countWith({ ...aiven, 'rsm.config.iceberg.catalog.class': '' })).toBe(1)
+    expect(await countWith({ ...aiven, 'rsm.config.storage.gcs.bucket.name': '' })).toBe(1)
+    expect(await countWith({ ...aiven, 'remote.log.metadata.manager.class.name': 'com.example.Sql' })).toBe(1)
+  })
+
   it('reports tiered topics, feature levels, and Java classes in security settings', async () => {
     expect(await found({ tiered: ['archive'] })).toEqual(['tiered topic archive'])
     expect(

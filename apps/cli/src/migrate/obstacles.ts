@@ -1,5 +1,9 @@
 import { refusedSettings } from '@ottla/broker/format'
 import { type Admin, type ConfigResource, succeeded } from '@ottla/client'
+import { findTieredTopics } from '@ottla/operations'
+import { AIVEN_CLASS, LOCAL_CLASS } from '@ottla/tiered-storage'
+
+const METADATA_MANAGER = 'org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager'
 
 /**
  * A reason not to migrate a broker: a feature in use that Ottla does not support, or a partition that cannot currently
@@ -43,24 +47,48 @@ async function tooNewFeatures(admin: AskedAdmin, levels: ReadonlyMap<string, num
   })
 }
 
+/** Finds the tiered topics whose remote records an Ottla broker with the same settings could not read. */
 async function tieredTopics(admin: AskedAdmin): Promise<Obstacle[]> {
-  const topics = await admin.topics.list()
-  const resources = topics.map(({ name }): ConfigResource => ({ type: 'topic', name }))
-  const described = succeeded(await admin.configs.describe(resources, { names: ['remote.storage.enable'] }))
-  return described
-    .filter(({ settings }) => settings.some(({ value }) => value === 'true'))
-    .map(({ resource }) => ({
-      what: 'tiered topic',
-      name: resource.name,
-      why: 'its old records are in remote storage, which Ottla does not read (remote.storage.enable)',
-    }))
+  const topics = await findTieredTopics(admin)
+  if (topics.length === 0) return []
+  const why = (await describeBrokers(admin)).map(findStoreProblem).find((problem) => problem !== undefined)
+  return why === undefined ? [] : topics.map(({ name }) => ({ what: 'tiered topic', name, why }))
 }
+
+/** Kafka hides the values of the plug-in's settings, so only their names show which features are in use. */
+function findStoreProblem({ resource, settings }: BrokerSettings): string | undefined {
+  const textOf = (wanted: string) => settings.find(({ name }) => name === wanted)?.value || undefined
+  const broker = `broker ${resource.name}`
+  const manager = textOf('remote.log.metadata.manager.class.name') ?? METADATA_MANAGER
+  if (manager !== METADATA_MANAGER)
+    return `${broker} keeps the metadata of remote segments with ${manager}, which Ottla cannot load`
+  const store = textOf('remote.log.storage.manager.class.name')
+  if (store === undefined) {
+    const hasUrl = settings.some(({ name, source }) => name === 'remote.log.storage.url' && source !== 'default')
+    return hasUrl ? undefined : `its old records are in remote storage, and ${broker} has no store configured`
+  }
+  if (store !== AIVEN_CLASS && store !== LOCAL_CLASS) {
+    return `${broker} stores remote segments with ${store}; Ottla reads only those of Aiven's plug-in and of LocalTieredStorage`
+  }
+  const prefix = textOf('remote.log.storage.manager.impl.prefix') ?? 'rsm.config.'
+  const uses = (start: string) => settings.some(({ name }) => name.startsWith(prefix + start))
+  if (uses('iceberg.')) return `${broker} stores remote segments as Iceberg tables, which Ottla does not read`
+  if (!uses('storage.gcs.')) return undefined
+  return `${broker} has ${prefix}storage.gcs.* settings; Ottla reaches Google Cloud Storage only through its S3 interface, so switch to that first`
+}
+
+async function describeBrokers(admin: AskedAdmin) {
+  const { brokers } = await admin.cluster.describe()
+  return succeeded(
+    await admin.configs.describe(brokers.map(({ id }): ConfigResource => ({ type: 'broker', name: `${id}` }))),
+  )
+}
+
+type BrokerSettings = Awaited<ReturnType<typeof describeBrokers>>[number]
 
 /** Finds settings that would prevent an Ottla broker from starting, such as a Java authorizer or login class. */
 async function refusedByBrokers(admin: AskedAdmin): Promise<Obstacle[]> {
-  const { brokers } = await admin.cluster.describe()
-  const resources = brokers.map(({ id }): ConfigResource => ({ type: 'broker', name: `${id}` }))
-  return succeeded(await admin.configs.describe(resources)).flatMap(({ resource, settings }) => {
+  return (await describeBrokers(admin)).flatMap(({ resource, settings }) => {
     const texts = new Map(settings.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])))
     return refusedSettings(texts).map(({ name, text, because }) => ({
       what: 'setting',

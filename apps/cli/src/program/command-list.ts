@@ -73,6 +73,11 @@ export const commandList: readonly ListedCommand[] = [
     load: async () => (await import('../commands/log-dirs.ts')).logDirsCommand,
   },
   {
+    name: 'tiered',
+    summary: 'Inspect tiered storage, and restore topics from it.',
+    load: async () => (await import('../commands/tiered.ts')).tieredCommand,
+  },
+  {
     name: 'api-versions',
     summary: 'Show the API versions that the brokers support.',
     load: async () => (await import('../commands/api-versions.ts')).apiVersionsCommand,

@@ -1,5 +1,6 @@
-import { KafkaError } from '@ottla/protocol'
+import { asExtension, extensionIn, KafkaError } from '@ottla/protocol'
 import { alterReplicaLogDirsApi, type DescribeLogDirsResponse, describeLogDirsApi } from '@ottla/protocol/messages'
+import { tieringQuery, tieringReport } from '@ottla/protocol/records'
 import { byTopic, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import type { Router } from '../routing.ts'
 import { askEach } from './ask-each.ts'
@@ -31,6 +32,28 @@ export interface StoredReplica extends TopicPartition {
   readonly isFuture: boolean
 }
 
+/** The state of a topic's tiered storage, summed over the partitions that one broker leads. */
+export interface TopicTiering {
+  readonly topic: string
+  /** The size of the remote segments, before compression. */
+  readonly remoteBytes: number
+  readonly remoteSegments: number
+  /** The size of the closed segments that are not copied yet. */
+  readonly copyLagBytes: number
+  readonly copyLagSegments: number
+  /** The number of failed copies since the broker started. The other error counts cover the same time. */
+  readonly copyErrors: number
+  readonly fetchErrors: number
+  readonly deleteErrors: number
+  readonly lastError: { readonly message: string; readonly timeMs: number } | undefined
+}
+
+/** A broker's storage. Only an Ottla broker with tiered storage reports `tiering`. */
+export interface BrokerStorage {
+  readonly directories: readonly LogDirectory[]
+  readonly tiering?: readonly TopicTiering[]
+}
+
 /** A replica, and the log directory on the same broker to move it to. */
 export interface ReplicaPlace extends TopicPartition {
   readonly brokerId: number
@@ -53,7 +76,7 @@ export class LogDirAdmin {
   async describe(
     brokerIds?: readonly number[],
     partitions?: readonly TopicPartition[],
-  ): Promise<Outcome<{ brokerId: number }, { directories: readonly LogDirectory[] }>[]> {
+  ): Promise<Outcome<{ brokerId: number }, BrokerStorage>[]> {
     if (brokerIds === undefined) await this.#router.metadata.refresh(await this.#router.anyConnection(), [])
     const asked = brokerIds ?? [...this.#router.metadata.brokers.keys()]
     const topics =
@@ -63,12 +86,20 @@ export class LogDirAdmin {
             topic,
             partitions,
           }))
-    const described = await askEach<number, { directories: LogDirectory[] }>(this.#router, asked, {
+    const described = await askEach<number, BrokerStorage>(this.#router, asked, {
       place: async (ids) => ids,
       ask: async (connection, ids) => {
-        const response = await connection.send(describeLogDirsApi, { topics })
+        const isFlexible = connection.versionFor(describeLogDirsApi) >= describeLogDirsApi.request.flexibleFrom
+        const unknownTags = isFlexible ? asExtension(tieringQuery, {}) : []
+        const response = await connection.send(describeLogDirsApi, { topics, unknownTags })
         throwIfFailed(response.errorCode)
-        return ids.map(() => ({ directories: response.results.map(directoryOf) }))
+        const tiering = extensionIn(tieringReport, response)?.topics.map(
+          ({ lastError: message, lastErrorMs, ...sums }) => ({
+            ...sums,
+            lastError: message === null ? undefined : { message, timeMs: lastErrorMs },
+          }),
+        )
+        return ids.map(() => ({ directories: response.results.map(directoryOf), ...(tiering && { tiering }) }))
       },
     })
     return outcomesOf(

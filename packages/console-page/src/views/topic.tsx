@@ -5,7 +5,7 @@ import { ImportMessages, WriteMessage } from '../messages/write.tsx'
 import { Charts, RangePicker } from '../parts/chart.tsx'
 import { amount, counted, dateTime, exact, rate, size } from '../parts/figures.ts'
 import { Action, Confirm, Field } from '../parts/form.tsx'
-import { Heading, Loaded, Meter, Section, Tabs } from '../parts/layout.tsx'
+import { Heading, Loaded, Meter, Problem, Section, Stats, Tabs } from '../parts/layout.tsx'
 import { type Column, List, listParams } from '../parts/table.tsx'
 import { change, useRead } from '../server.ts'
 import { GroupList } from './groups.tsx'
@@ -27,7 +27,7 @@ export function Topic() {
   const facts = topic && [
     counted(topic.partitions, 'partition'),
     `${amount(topic.records)} messages`,
-    size(topic.bytes),
+    size(topic.bytes) + (topic.tiering ? ' local' : ''),
     rate(topic.rate),
   ]
   return (
@@ -39,6 +39,7 @@ export function Topic() {
       <Loaded reading={reading}>
         {(topic) => (
           <>
+            <Tiering {...topic} />
             <Tabs of={tabs} keep={{ name }} />
             {tab === '' && <Browser topic={name} masked={topic.masked} />}
             {tab === 'partitions' && <Partitions {...topic} />}
@@ -54,6 +55,26 @@ export function Topic() {
         )}
       </Loaded>
     </>
+  )
+}
+
+function Tiering({ bytes, tiering }: ResultOf<'topic'>) {
+  if (!tiering) return null
+  const { remoteBytes, remoteSegments, copyLagBytes, copyLagSegments, lastError } = tiering
+  const { copyErrors, fetchErrors, deleteErrors } = tiering
+  const errors = `${exact(copyErrors)} copy, ${exact(fetchErrors)} fetch, ${exact(deleteErrors)} delete`
+  return (
+    <Section title="Tiered storage">
+      <Stats
+        of={[
+          ['Local', size(bytes), 'on the leaders'],
+          ['Remote', size(remoteBytes), counted(remoteSegments, 'segment')],
+          ['Copy lag', size(copyLagBytes), counted(copyLagSegments, 'segment')],
+          ['Errors', exact(copyErrors + fetchErrors + deleteErrors), errors],
+        ]}
+      />
+      <Problem text={lastError && `Last error, ${dateTime(lastError.timeMs)}: ${lastError.message}`} isMild />
+    </Section>
   )
 }
 

@@ -28,6 +28,17 @@ export const topicColumns: readonly Column<ResultOf<'topics'>['rows'][number]>[]
   { title: 'Largest lag', sort: 'lag', look: 'number wide', cell: ({ lag }) => amount(lag) },
 ]
 
+/** The columns of a list that has tiered topics. */
+const tieredColumns: typeof topicColumns = topicColumns.flatMap((column) =>
+  column.sort !== 'bytes'
+    ? [column]
+    : [
+        { ...column, title: 'Local' },
+        { title: 'Remote', sort: 'remoteBytes', look: 'number', cell: ({ remoteBytes }) => size(remoteBytes) },
+        { title: 'Copy lag', look: 'number wide', cell: ({ tiering }) => size(tiering?.copyLagBytes) },
+      ],
+)
+
 async function create({ name = '', partitions, replicas, settings }: Values): Promise<string> {
   const sizes = { partitions: numberOf(partitions), replicas: numberOf(replicas) }
   await change('create-topic', { name: name.trim(), ...sizes, settings: Object.fromEntries(pairsOf(settings)) })
@@ -51,7 +62,7 @@ export function Topics() {
       </Heading>
       <List
         reading={reading}
-        columns={topicColumns}
+        columns={reading.data?.rows.some(({ tiering }) => tiering) ? tieredColumns : topicColumns}
         keyOf={({ name }) => name}
         search="Search topics"
         empty="There are no topics yet."

@@ -4,7 +4,7 @@ import { isUnhealthy, largestOf, type TopicSample } from '../watch/sample.ts'
 import { type CallContext, call, listing, name, pageOf, sampled, whole, withRows } from './call.ts'
 import { trendOf } from './charts.ts'
 
-export function topicRow({ name, isInternal, partitions, groups, records, bytes, rate, lag }: TopicSample) {
+export function topicRow({ name, isInternal, partitions, groups, records, bytes, tiering, rate, lag }: TopicSample) {
   return {
     name,
     isInternal,
@@ -14,6 +14,8 @@ export function topicRow({ name, isInternal, partitions, groups, records, bytes,
     groups: groups.length,
     records,
     bytes,
+    remoteBytes: tiering?.remoteBytes,
+    tiering,
     rate,
     lag,
   }

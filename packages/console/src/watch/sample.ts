@@ -1,4 +1,4 @@
-import type { DescribedBroker, LogDirectory, PartitionMetadata } from '@ottla/client'
+import type { DescribedBroker, LogDirectory, PartitionMetadata, TopicTiering } from '@ottla/client'
 
 /** What a user sees of a cluster at one moment. */
 export interface Sample {
@@ -31,6 +31,8 @@ export interface TopicSample {
   readonly groups: string[]
   records: number
   bytes: number | undefined
+  /** The state of remote storage; `undefined` if the topic is not tiered or the user may not describe the cluster. */
+  tiering: TopicTiering | undefined
   /** Records written per second since the previous sample. */
   rate: number
   /** The largest lag of any group on this topic. */

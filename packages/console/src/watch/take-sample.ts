@@ -1,5 +1,6 @@
 import { type Client, type GroupListing, isRetriableError, type TopicPartition } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
+import { sumTiering } from '@ottla/operations'
 import { type Clock, inTurns, nextTurn } from '@ottla/platform'
 import { consumerLag, KafkaError } from '@ottla/protocol'
 import type { RecordAges } from './record-ages.ts'
@@ -45,11 +46,18 @@ export async function takeSample(client: Client, ages: RecordAges, before: Sampl
     listTopics(client),
     orGap('Groups', committedGroups(client, gaps)),
   ])
-  const [brokers] = await Promise.all([withDirectories(client, cluster.brokers), addOffsets(client, topics)])
+  const [{ brokers, tiering }] = await Promise.all([
+    withDirectories(client, cluster.brokers),
+    addOffsets(client, topics),
+  ])
   const atMs = clock.now()
   const seconds = before === undefined ? 0 : (atMs - before.atMs) / 1000
   const groups = new Map<string, GroupSample>()
   await addSizes(clock, topics, brokers)
+  for (const [name, sums] of tiering) {
+    const topic = topics.get(name)
+    if (topic !== undefined) topic.tiering = sums
+  }
   await inTurns(clock, topics.values(), (topic) => addTotals(topic, before?.topics.get(topic.name), seconds))
   await inTurns(clock, committed, (listed) => {
     const group = groupOf(listed, topics)
@@ -87,7 +95,17 @@ async function listTopics(client: Client): Promise<Topics> {
   await inTurns(client.clock, await client.admin.topics.list(), ({ name, isInternal, partitions: known }) => {
     // Avoid spread: in Node 20, each spread copy that later gains fields gets its own hidden class, which slows reads.
     const partitions = known.map((one): PartitionSample => Object.assign({}, one))
-    topics.set(name, { name, isInternal, partitions, groups: [], records: 0, bytes: undefined, rate: 0, lag: 0 })
+    topics.set(name, {
+      name,
+      isInternal,
+      partitions,
+      groups: [],
+      records: 0,
+      bytes: undefined,
+      tiering: undefined,
+      rate: 0,
+      lag: 0,
+    })
   })
   return topics
 }
@@ -117,12 +135,14 @@ async function committedGroups({ admin: { groups } }: Client, gaps: string[]): P
 
 async function withDirectories(client: Client, brokers: readonly Omit<BrokerSample, 'directories'>[]) {
   const alive = brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id)
-  const found = new Map(
-    (await client.admin.logDirs.describe(alive)).map((one) => [one.brokerId, one.error ? [] : one.directories]),
-  )
-  return brokers
-    .map((broker): BrokerSample => ({ ...broker, directories: found.get(broker.id) ?? [] }))
-    .sort((a, b) => a.id - b.id)
+  const described = (await client.admin.logDirs.describe(alive)).flatMap((one) => (one.error ? [] : [one]))
+  const found = new Map(described.map(({ brokerId, directories }) => [brokerId, directories]))
+  return {
+    brokers: brokers
+      .map((broker): BrokerSample => ({ ...broker, directories: found.get(broker.id) ?? [] }))
+      .sort((a, b) => a.id - b.id),
+    tiering: sumTiering(described.flatMap(({ tiering = [] }) => tiering)),
+  }
 }
 
 async function addOffsets(client: Client, topics: Topics): Promise<void> {

@@ -66,3 +66,30 @@ export const deliveryFailure = record({
   ...extension,
   fields: [field('message', 'string', '0+')],
 })
+
+export const tieringQuery = record({
+  name: 'TieringQuery',
+  about: 'Ottla only, in a DescribeLogDirs request: asks for the state of tiered storage.',
+  ...extension,
+  fields: [],
+})
+
+export const tieringReport = record({
+  name: 'TieringReport',
+  about: 'Ottla only, in a DescribeLogDirs response: the sums over the tiered partitions that the broker leads.',
+  ...extension,
+  fields: [
+    field('topics', '[]TieredTopic', '0+', [
+      field('topic', 'string', '0+', { entity: 'topicName' }),
+      field('remoteBytes', 'int64', '0+'),
+      field('remoteSegments', 'int64', '0+'),
+      field('copyLagBytes', 'int64', '0+'),
+      field('copyLagSegments', 'int64', '0+'),
+      field('copyErrors', 'int64', '0+'),
+      field('fetchErrors', 'int64', '0+'),
+      field('deleteErrors', 'int64', '0+'),
+      field('lastError', 'string', '0+', { nullable: '0+', default: null }),
+      field('lastErrorMs', 'int64', '0+'),
+    ]),
+  ],
+})

@@ -187,6 +187,23 @@ const settingTimeFields: StructFields = [
 ]
 const settingTimeQueryFields: StructFields = [
 ]
+const tieringQueryFields: StructFields = [
+]
+const tieringReportTieredTopicFields: StructFields = [
+  { name: 'topic', from: 0, to: 0 },
+  { name: 'remoteBytes', from: 0, to: 0 },
+  { name: 'remoteSegments', from: 0, to: 0 },
+  { name: 'copyLagBytes', from: 0, to: 0 },
+  { name: 'copyLagSegments', from: 0, to: 0 },
+  { name: 'copyErrors', from: 0, to: 0 },
+  { name: 'fetchErrors', from: 0, to: 0 },
+  { name: 'deleteErrors', from: 0, to: 0 },
+  { name: 'lastError', from: 0, to: 0 },
+  { name: 'lastErrorMs', from: 0, to: 0 },
+]
+const tieringReportFields: StructFields = [
+  { name: 'topics', from: 0, to: 0, fields: tieringReportTieredTopicFields },
+]
 const requestHeaderFields: StructFields = [
   { name: 'requestApiKey', from: 0, to: 2 },
   { name: 'requestApiVersion', from: 0, to: 2 },
@@ -827,6 +844,8 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   LagHistoryQuery: lagHistoryQueryFields,
   SettingTime: settingTimeFields,
   SettingTimeQuery: settingTimeQueryFields,
+  TieringQuery: tieringQueryFields,
+  TieringReport: tieringReportFields,
   RequestHeader: requestHeaderFields,
   ResponseHeader: responseHeaderFields,
   RegisterBrokerRecord: registerBrokerRecordFields,

@@ -2,6 +2,7 @@ import { webcrypto } from 'node:crypto'
 import type { Readable } from 'node:stream'
 import type { S3ClientConfig, StorageClass } from '@aws-sdk/client-s3'
 import { type Platform, parseProperties } from '@ottla/platform'
+import { environmentVariable } from '@ottla/platform/node'
 import { hasKind, missingObject, RemoteStorageError } from '../errors.ts'
 import type { S3Config } from '../settings/tables.ts'
 import { callStore, describeFailure, readBody } from './http-calls.ts'
@@ -35,7 +36,9 @@ export class S3ObjectStore implements ObjectStore {
     this.#uploads = new PartUploads(config.storageS3MultipartUploadPartSize)
     const credentials = credentialsOf(platform, config)
     this.#client = new sdk.S3Client({
-      region: config.storageS3Region ?? (process.env.AWS_REGION || process.env.AWS_DEFAULT_REGION || 'us-east-1'),
+      region:
+        config.storageS3Region ??
+        (environmentVariable('AWS_REGION') || environmentVariable('AWS_DEFAULT_REGION') || 'us-east-1'),
       ...(endpoint !== undefined && { endpoint }),
       ...(credentials !== undefined && { credentials }),
       forcePathStyle: config.storageS3PathStyleAccessEnabled ?? endpoint !== undefined,

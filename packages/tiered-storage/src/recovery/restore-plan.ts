@@ -35,8 +35,8 @@ export async function planRestore(
 ): Promise<RestorePlan> {
   const info = await readInfo(storage, partition)
   const { stored, damage } = await describeAll(storage, names)
-  const lineage = await findLineage(storage, stored, info)
-  const highestEpoch = lineage.at(-1)?.epoch ?? -1
+  const lineage = await findLineage(storage, stored)
+  const highestEpoch = Math.max(lineage.at(-1)?.epoch ?? -1, info?.leaderEpochs.at(-1)?.epoch ?? -1)
   const logStartOffset = Math.max(info?.logStartOffset ?? 0, lineage[0]?.startOffset ?? 0)
   const useful = stored
     .flatMap((segment) => {
@@ -96,15 +96,18 @@ async function describeAll({ layout }: RemoteStorage, names: readonly SegmentNam
   return { stored, damage: damage.sort() }
 }
 
-/** Returns the leader epochs as the latest leader knew them. They decide between segments that contradict each other. */
-async function findLineage(storage: RemoteStorage, stored: readonly RemoteSegment[], info: PartitionInfo | undefined) {
+/**
+ * Returns the leader epochs of the newest segment, which decide between segments that contradict each other. If an unclean
+ * election truncated that segment and nothing was copied afterwards, the restored log has the records from before the
+ * election, because those that replaced them are lost.
+ */
+async function findLineage(storage: RemoteStorage, stored: readonly RemoteSegment[]): Promise<EpochEntry[]> {
   const lastEpochOf = ({ epochs }: RemoteSegment) => epochs.at(-1)?.epoch ?? -1
   let newest = stored[0]
+  if (newest === undefined) return []
   for (const segment of stored) {
-    if ((lastEpochOf(segment) - lastEpochOf(newest!) || segment.endOffset - newest!.endOffset) > 0) newest = segment
+    if ((lastEpochOf(segment) - lastEpochOf(newest) || segment.endOffset - newest.endOffset) > 0) newest = segment
   }
-  const saved = info?.leaderEpochs ?? []
-  if (newest === undefined || (saved.at(-1)?.epoch ?? -1) >= lastEpochOf(newest)) return saved
   return parseEpochs(await storage.fetchIndex(newest, 'leaderEpoch'), formatFileName(newest))
 }
 

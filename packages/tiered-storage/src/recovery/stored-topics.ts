@@ -1,4 +1,4 @@
-import type { Uuid } from '@ottla/protocol'
+import { type Uuid, ZERO_UUID } from '@ottla/protocol'
 import type { SegmentName } from '../layouts/layout.ts'
 import { parsePartitionInfoKey, partitionInfoPrefix } from '../layouts/partition-info.ts'
 import type { TopicIdPartition } from '../metadata/remote-segment.ts'
@@ -57,4 +57,18 @@ export async function findStoredTopics(storage: RemoteStorage, topic?: string): 
     if (segment !== undefined && storage.layout.keysOf(segment)[0] === key) segments.push(segment)
   }
   return [...topics].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, found]) => found)
+}
+
+/** Lists the complete segments of one partition. */
+export async function findStoredSegments(
+  { objects, layout }: RemoteStorage,
+  partition: TopicIdPartition,
+): Promise<SegmentName[]> {
+  const sample = layout.keysOf({ partition, startOffset: 0, id: ZERO_UUID })[0]!
+  const segments: SegmentName[] = []
+  for await (const { key } of objects.list(sample.slice(0, sample.lastIndexOf('/') + 1))) {
+    const segment = layout.parseKey(key)
+    if (segment !== undefined && layout.keysOf(segment)[0] === key) segments.push(segment)
+  }
+  return segments
 }

@@ -329,3 +329,194 @@ function createSettingTimeQuery(value: MessageInput<SettingTimeQuery> = {}): Set
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created
 }
+
+/** Ottla only, in a DescribeLogDirs request: asks for the state of tiered storage. */
+export interface TieringQuery {
+  unknownTags?: UnknownTag[]
+}
+
+export const tieringQuery: MessageCodec<TieringQuery> = {
+  name: 'TieringQuery',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readTieringQuery,
+  write: writeTieringQuery,
+  create: createTieringQuery,
+}
+
+function readTieringQuery(reader: Reader, version: number): TieringQuery {
+  checkVersion('TieringQuery', version, 0, 0)
+  const unknownTags = reader.unknownTags()
+  const value: TieringQuery = {}
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeTieringQuery(writer: Writer, value: MessageInput<TieringQuery>, version: number): void {
+  checkVersion('TieringQuery', version, 0, 0)
+  const { unknownTags } = value
+  writer.unknownTags(unknownTags)
+}
+
+function createTieringQuery(value: MessageInput<TieringQuery> = {}): TieringQuery {
+  const { unknownTags } = value
+  const created: TieringQuery = {}
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+/** Ottla only, in a DescribeLogDirs response: the sums over the tiered partitions that the broker leads. */
+export interface TieringReport {
+  topics: TieringReportTieredTopic[]
+  unknownTags?: UnknownTag[]
+}
+
+export interface TieringReportTieredTopic {
+  topic: string
+  /** int64. */
+  remoteBytes: number
+  /** int64. */
+  remoteSegments: number
+  /** int64. */
+  copyLagBytes: number
+  /** int64. */
+  copyLagSegments: number
+  /** int64. */
+  copyErrors: number
+  /** int64. */
+  fetchErrors: number
+  /** int64. */
+  deleteErrors: number
+  /** Default null. */
+  lastError: string | null
+  /** int64. */
+  lastErrorMs: number
+  unknownTags?: UnknownTag[]
+}
+
+export const tieringReport: MessageCodec<TieringReport> = {
+  name: 'TieringReport',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readTieringReport,
+  write: writeTieringReport,
+  create: createTieringReport,
+}
+
+function readTieringReport(reader: Reader, version: number): TieringReport {
+  checkVersion('TieringReport', version, 0, 0)
+  const topics: TieringReportTieredTopic[] = []
+  for (let count = reader.compactArrayLength(67); count > 0; count--) {
+    topics.push(readTieringReportTieredTopic(reader, version))
+  }
+  const unknownTags = reader.unknownTags()
+  const value: TieringReport = { topics }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function readTieringReportTieredTopic(reader: Reader, _version: number): TieringReportTieredTopic {
+  const topic = reader.compactString()
+  const remoteBytes = reader.int64()
+  const remoteSegments = reader.int64()
+  const copyLagBytes = reader.int64()
+  const copyLagSegments = reader.int64()
+  const copyErrors = reader.int64()
+  const fetchErrors = reader.int64()
+  const deleteErrors = reader.int64()
+  const lastError = reader.compactNullableString()
+  const lastErrorMs = reader.int64()
+  const unknownTags = reader.unknownTags()
+  const value: TieringReportTieredTopic = {
+    topic,
+    remoteBytes,
+    remoteSegments,
+    copyLagBytes,
+    copyLagSegments,
+    copyErrors,
+    fetchErrors,
+    deleteErrors,
+    lastError,
+    lastErrorMs,
+  }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeTieringReport(writer: Writer, value: MessageInput<TieringReport>, version: number): void {
+  checkVersion('TieringReport', version, 0, 0)
+  const { topics = [], unknownTags } = value
+  writer.compactArrayLength(topics.length)
+  for (const item of topics) writeTieringReportTieredTopic(writer, item, version)
+  writer.unknownTags(unknownTags)
+}
+
+function writeTieringReportTieredTopic(
+  writer: Writer,
+  value: MessageInput<TieringReportTieredTopic>,
+  _version: number,
+): void {
+  const {
+    topic = '',
+    remoteBytes = 0,
+    remoteSegments = 0,
+    copyLagBytes = 0,
+    copyLagSegments = 0,
+    copyErrors = 0,
+    fetchErrors = 0,
+    deleteErrors = 0,
+    lastError = null,
+    lastErrorMs = 0,
+    unknownTags,
+  } = value
+  writer.compactString(topic)
+  writer.int64(remoteBytes)
+  writer.int64(remoteSegments)
+  writer.int64(copyLagBytes)
+  writer.int64(copyLagSegments)
+  writer.int64(copyErrors)
+  writer.int64(fetchErrors)
+  writer.int64(deleteErrors)
+  writer.compactNullableString(lastError)
+  writer.int64(lastErrorMs)
+  writer.unknownTags(unknownTags)
+}
+
+function createTieringReport(value: MessageInput<TieringReport> = {}): TieringReport {
+  const { topics = [], unknownTags } = value
+  const created: TieringReport = { topics: topics.map((item) => createTieringReportTieredTopic(item)) }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+function createTieringReportTieredTopic(value: MessageInput<TieringReportTieredTopic> = {}): TieringReportTieredTopic {
+  const {
+    topic = '',
+    remoteBytes = 0,
+    remoteSegments = 0,
+    copyLagBytes = 0,
+    copyLagSegments = 0,
+    copyErrors = 0,
+    fetchErrors = 0,
+    deleteErrors = 0,
+    lastError = null,
+    lastErrorMs = 0,
+    unknownTags,
+  } = value
+  const created: TieringReportTieredTopic = {
+    topic,
+    remoteBytes,
+    remoteSegments,
+    copyLagBytes,
+    copyLagSegments,
+    copyErrors,
+    fetchErrors,
+    deleteErrors,
+    lastError,
+    lastErrorMs,
+  }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}

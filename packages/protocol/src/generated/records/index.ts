@@ -76,6 +76,8 @@ export {
   lagHistoryQuery,
   settingTime,
   settingTimeQuery,
+  tieringQuery,
+  tieringReport,
   type DeliveryFailure,
   type DeliveryLimit,
   type DeliveryLimitQuery,
@@ -84,6 +86,9 @@ export {
   type LagHistoryQuery,
   type SettingTime,
   type SettingTimeQuery,
+  type TieringQuery,
+  type TieringReport,
+  type TieringReportTieredTopic,
 } from './extensions.ts'
 export {
   requestHeader,

@@ -5,7 +5,7 @@ import { MemoryObjectStore } from '../objects/memory-store.ts'
 import { LOCAL_CLASS } from '../settings/parse-settings.ts'
 import { openTestStorage, orders, type TestSegment, testSegment } from '../testing/test-segments.ts'
 import { planRestore } from './restore-plan.ts'
-import { findStoredTopics } from './stored-topics.ts'
+import { findStoredSegments, findStoredTopics } from './stored-topics.ts'
 import { verifyRemoteStorage } from './verify.ts'
 
 const unclean = [
@@ -27,8 +27,10 @@ describe.each([
     }
     const logKey = (index: number) => storage.layout.keysOf(built[index]!.segment).find((key) => key.endsWith('.log'))!
     const plan = async () => {
-      const [topic] = await findStoredTopics(storage, orders.topic)
-      const found = await planRestore(storage, orders, topic!.partitions.get(orders.partition)!)
+      const names = await findStoredSegments(storage, orders)
+      const topics = await findStoredTopics(storage, orders.topic)
+      expect(topics.map(({ partitions }) => partitions.get(orders.partition))).toEqual([names])
+      const found = await planRestore(storage, orders, names)
       return { ...found, ranges: found.segments.map(({ startOffset, endOffset }) => `${startOffset}-${endOffset}`) }
     }
     const save = (logStartOffset: number, leaderEpochs = unclean) =>
@@ -56,10 +58,10 @@ describe.each([
     })
   })
 
-  it('a restore does not bring back deleted or truncated records', async () => {
+  it('a restore does not bring back deleted records', async () => {
     const { plan, save } = await stored(testSegment(0, 19), testSegment(20, 69))
     await save(25)
-    expect(await plan()).toMatchObject({ startOffset: 25, endOffset: 30, ranges: ['20-69'], highestEpoch: 2 })
+    expect(await plan()).toMatchObject({ startOffset: 25, endOffset: 70, ranges: ['20-69'], highestEpoch: 2 })
     await save(90)
     expect(await plan()).toMatchObject({ startOffset: 90, endOffset: 90, ranges: [] })
   })

@@ -1,0 +1,74 @@
+import { Command } from 'commander'
+import { accessOptions } from '../connection/cluster-access.ts'
+import { assignments, collectValues, duration, integerAtLeast } from '../flags/value-parsers.ts'
+import { outputOption } from '../output/format.ts'
+import { confirmOptions } from '../prompts/confirm.ts'
+import type { RestoreOptions } from '../tiered/restore.ts'
+import type { StatusOptions } from '../tiered/status.ts'
+import type { ListOptions } from '../tiered/stored-topics.ts'
+import type { VerifyOptions } from '../tiered/verify.ts'
+
+/** `ottla tiered status|verify|list|restore` */
+export function tieredCommand(): Command {
+  const tiered = new Command('tiered').description('Inspect tiered storage, and restore topics from it.')
+
+  accessOptions(tiered.command('status'))
+    .description('Show the local and remote size, the copy lag and the errors of each tiered topic.')
+    .option('--topic <topic>', 'only this topic; can be repeated', collectValues)
+    .addOption(outputOption())
+    .action(async (options: StatusOptions) => (await import('../tiered/status.ts')).showStatus(options))
+
+  storeOptions(accessOptions(tiered.command('verify')))
+    .description(
+      "Compare the store with the cluster's metadata. Reports missing, corrupt and orphan objects and gaps in the offsets; exits with 1 if there are any. Changes nothing.",
+    )
+    .option('--topic <topic>', 'only this topic')
+    .option('--deep', 'download every segment, and check its batches and indexes')
+    .addOption(outputOption())
+    .action(async (options: VerifyOptions) => (await import('../tiered/verify.ts')).verify(options))
+
+  storeOptions(tiered.command('list'))
+    .description('List the topics in the store. This needs no cluster.')
+    .addOption(outputOption())
+    .action(async (options: ListOptions) => (await import('../tiered/stored-topics.ts')).listStoredTopics(options))
+
+  confirmOptions(storeOptions(accessOptions(tiered.command('restore'))))
+    .description(
+      'Bring a topic of a lost cluster back from the store, with its offsets and settings. The new cluster must use the same store, and the old one must never run again.',
+    )
+    .argument('<topic>', 'the name of the topic')
+    .option('--topic-id <id>', 'the id of the topic, if the store has several topics of this name')
+    .option(
+      '--replication-factor <count>',
+      "the number of replicas; by default the broker's setting",
+      integerAtLeast('--replication-factor', 1),
+    )
+    .option(
+      '--partitions <count>',
+      'the number of partitions, if it is more than the store shows',
+      integerAtLeast('--partitions', 1),
+    )
+    .option(
+      '--config <name=value>',
+      'a topic setting that replaces the saved one; can be repeated',
+      assignments('--config'),
+    )
+    .option('--allow-gaps', 'restore even if segments are missing or corrupt; consumers skip their offsets')
+    .option('--timeout <duration>', 'how long to wait for the brokers; by default 10m', duration('--timeout'))
+    .addOption(outputOption())
+    .action(async (topic: string, options: RestoreOptions) =>
+      (await import('../tiered/restore.ts')).restore(topic, options),
+    )
+  return tiered
+}
+
+function storeOptions(command: Command): Command {
+  return command
+    .option('--url <url>', "the store, as in the broker's remote.log.storage.url")
+    .option('--server-config <file>', "a broker's properties file, from which the store's settings are read")
+    .option(
+      '--override <name=value>',
+      'a setting of the store, such as rsm.config.key.prefix=a/; can be repeated',
+      assignments('--override'),
+    )
+}

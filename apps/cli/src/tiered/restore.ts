@@ -1,0 +1,162 @@
+import { type Client, isRetriableError, succeeded } from '@ottla/client'
+import { findTopic } from '@ottla/operations'
+import type { RemoteStorage } from '@ottla/tiered-storage'
+import { findStoredTopics, planRestore, type RestorePlan, type StoredTopic } from '@ottla/tiered-storage/recovery'
+import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { InputError, UsageError } from '../errors/report.ts'
+import { counted } from '../output/amounts.ts'
+import { type OutputFormat, printRows } from '../output/format.ts'
+import { printable } from '../output/printable.ts'
+import { printNotice } from '../output/status-line.ts'
+import { type ConfirmOptions, isConfirmed } from '../prompts/confirm.ts'
+import { type StoreAccess, withStore } from './store-access.ts'
+
+export interface RestoreOptions extends ClusterAccess, StoreAccess, ConfirmOptions {
+  readonly topicId?: string
+  readonly replicationFactor?: number
+  readonly partitions?: number
+  readonly config?: Readonly<Record<string, string>>
+  readonly allowGaps?: boolean
+  readonly timeout?: number
+  readonly output: OutputFormat
+}
+
+const TIMEOUT_MS = 600_000
+const POLL_MS = 200
+
+/**
+ * Creates the topic with its old id and with `remote.log.restore.from`. The partitions' leaders do the rest, because only
+ * they can keep clients out until the log is in place. This command plans the same restore, to show it and to check it.
+ */
+export async function restore(topic: string, options: RestoreOptions): Promise<void> {
+  const { topicId, plans } = await withStore(options, (storage) => planTopic(storage, topic, options.topicId))
+  reportLosses(plans, options)
+  const partitions = countPartitions(plans, options)
+  const leaderEpoch = plans.reduce((highest, plan) => Math.max(highest, plan.highestEpoch), -1) + 1
+  const configs = { ...restoredConfigs(plans, options), 'remote.log.restore.from': `${topicId}:${leaderEpoch}` }
+
+  if (await isConfirmed(options, `restore ${topic} with ${counted(partitions, 'partition')} and the id ${topicId}`)) {
+    await withClient(options, async (client) => {
+      const existing = await findTopic(client, topic)
+      if (existing !== undefined && existing.id !== topicId) {
+        throw new InputError(
+          `the cluster has another topic named ${topic}, with the id ${existing.id}. Delete it first, and keep clients from creating it`,
+        )
+      }
+      const { replicationFactor } = options
+      if (existing === undefined) {
+        const [created] = succeeded(
+          await client.admin.topics.create([
+            { name: topic, partitions, configs, ...(replicationFactor && { replicationFactor }) },
+          ]),
+        )
+        if (created!.id !== topicId)
+          throw new InputError(`the controller created ${topic} with a new id, so it does not support a restore`)
+      }
+      await waitUntilServed(client, plans, options.timeout ?? TIMEOUT_MS)
+    })
+    printNotice(
+      `restored ${topic}. Records that were not yet in the store are lost, and new records reuse their offsets`,
+    )
+  }
+  const rows = plans.map(({ partition: { partition }, startOffset, endOffset, segments }) => ({
+    topic,
+    partition,
+    startOffset,
+    endOffset,
+    segments: segments.length,
+  }))
+  printRows(rows, ['topic', 'partition', 'startOffset', 'endOffset', 'segments'], options.output)
+}
+
+async function planTopic(storage: RemoteStorage, topic: string, wantedId: string | undefined) {
+  const found = (await findStoredTopics(storage, topic)).filter(({ topicId }) => (wantedId ?? topicId) === topicId)
+  if (found.length === 0) {
+    const name = wantedId === undefined ? topic : `${topic} with the id ${wantedId}`
+    throw new InputError(`${storage.objects.location} has no topic ${name}; ottla tiered list shows what it has`)
+  }
+  if (found.length > 1) {
+    const describe = ({ topicId, lastWriteMs }: StoredTopic) =>
+      `${topicId} (last written ${new Date(lastWriteMs).toISOString()})`
+    throw new UsageError(
+      `the store has several topics named ${topic}; choose one with --topic-id: ${found.map(describe).join(', ')}`,
+    )
+  }
+  const { topicId, partitions } = found[0]!
+  const plans: RestorePlan[] = []
+  for (const [partition, names] of [...partitions].sort(([a], [b]) => a - b)) {
+    plans.push(await planRestore(storage, { topic, topicId, partition }, names))
+  }
+  return { topicId, plans }
+}
+
+function reportLosses(plans: readonly RestorePlan[], { allowGaps }: RestoreOptions): void {
+  const losses = plans.flatMap(({ partition: { partition }, gaps, damage }) =>
+    [...damage, ...gaps.map(({ first, last }) => `no segment has the offsets ${first} to ${last}`)].map(
+      (loss) => `partition ${partition}: ${loss}`,
+    ),
+  )
+  for (const loss of losses) printNotice(printable(loss))
+  if (losses.length > 0 && !allowGaps)
+    throw new InputError('the store lacks some offsets; add --allow-gaps to restore the others')
+}
+
+/** The count decides which partition a key goes to, and a partition that had no closed segment has no objects. */
+function countPartitions(plans: readonly RestorePlan[], { partitions }: RestoreOptions): number {
+  const known = plans.reduce(
+    (most, { info, partition }) => Math.max(most, info?.partitionCount ?? 0, partition.partition + 1),
+    0,
+  )
+  if (partitions !== undefined && partitions < known)
+    throw new UsageError(`--partitions is ${partitions}, but the topic had at least ${known}`)
+  if (partitions === undefined && plans.every(({ info }) => info === undefined)) {
+    printNotice(
+      `the store does not record the topic's settings or partition count; if it had more than ${known}, use --partitions`,
+    )
+  }
+  return partitions ?? known
+}
+
+function restoredConfigs(plans: readonly RestorePlan[], { config }: RestoreOptions): Record<string, string> {
+  const saved = Object.entries(plans.find(({ info }) => info !== undefined)?.info?.configs ?? {})
+  const configs = {
+    // The lost cluster's default retention is unknown, and a shorter default here would delete the restored records.
+    'retention.ms': '-1',
+    'retention.bytes': '-1',
+    ...Object.fromEntries(saved.filter(([name]) => !name.endsWith('.replication.throttled.replicas'))),
+    ...config,
+    'remote.storage.enable': 'true',
+  }
+  printNotice(
+    `the topic gets retention.ms=${configs['retention.ms']} and retention.bytes=${configs['retention.bytes']}`,
+  )
+  return configs
+}
+
+async function waitUntilServed(
+  { admin, clock }: Client,
+  plans: readonly RestorePlan[],
+  timeoutMs: number,
+): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + timeoutMs
+  const wanted = plans.map(({ partition: { topic, partition } }) => ({ topic, partition, at: 'latest' as const }))
+  for (;;) {
+    const waiting = (await admin.partitions.offsets(wanted)).filter((found, index) => {
+      if (found.error !== undefined && !isRetriableError(found.error)) throw found.error
+      if (found.error !== undefined) return true
+      const { endOffset } = plans[index]!
+      if (found.offset >= endOffset) return false
+      throw new InputError(
+        `partition ${found.partition} ends at offset ${found.offset} instead of ${endOffset}. Check that the brokers use the same store and prefix as this command`,
+      )
+    })
+    if (waiting.length === 0) return
+    if (clock.monotonicMs() > deadlineMs) {
+      const partitions = waiting.map(({ partition }) => partition).join(', ')
+      throw new InputError(
+        `the brokers are still restoring partition ${partitions}. They continue by themselves; ottla tiered status shows their errors`,
+      )
+    }
+    await clock.sleep(POLL_MS)
+  }
+}
