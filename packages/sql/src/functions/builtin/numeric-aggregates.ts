@@ -1,0 +1,181 @@
+/** Aggregates whose state has a fixed size. States are stored in changelog topics, so their shapes must not change. */
+import { comparatorFor } from '../../types/compare.ts'
+import { Decimal } from '../../types/decimal.ts'
+import { addDecimals, fitDecimal, subtractDecimals } from '../../types/decimal-math.ts'
+import { addBigints, type Int64, subtractBigints } from '../../types/integer-math.ts'
+import { BIGINT, type SqlType } from '../../types/sql-type.ts'
+import type { Value } from '../../types/value.ts'
+import { type Accumulator, type AggregateOverload, aggregate, type CallSite } from '../definition.ts'
+
+function onTables(parameters: string, returns: string, create: (site: CallSite) => Accumulator): AggregateOverload {
+  return { parameters, returns, supportsTables: true, create }
+}
+
+export const NUMERIC_AGGREGATES = [
+  aggregate(
+    'COUNT',
+    'Counts the values that are not null. `COUNT(*)` counts the rows.',
+    onTables(
+      'value ANY',
+      'BIGINT',
+      (): Accumulator<number> => ({
+        init: () => 0,
+        add: (count, value: Value) => (value === null ? count : count + 1),
+        remove: (count, value: Value) => (value === null ? count : count - 1),
+        merge: (a, b) => a + b,
+        result: (count) => count,
+      }),
+    ),
+  ),
+  aggregate(
+    'SUM',
+    'Adds the values in their own type, so integers wrap around and a DECIMAL that overflows fails the query. The sum of no values is 0.',
+    onTables('value NUMBER', 'NUMBER', ({ resultType }) => createSum(resultType)),
+  ),
+  aggregate(
+    'SUM_LIST',
+    'Adds the elements of all arrays, like SUM.',
+    onTables('values ARRAY<NUMBER>', 'NUMBER', ({ resultType }) => {
+      const sum = createSum(resultType)
+      const total = (values: Value[] | null) => (values ?? []).reduce((a, b) => sum.add(a, b), sum.init())
+      return {
+        ...sum,
+        add: (state, values: Value[] | null) => sum.add(state, total(values)),
+        remove: (state, values: Value[] | null) => sum.remove(state, total(values)),
+      }
+    }),
+  ),
+  aggregate(
+    'AVG',
+    'Returns the mean of the values that are not null, or 0.0 if there are none.',
+    onTables('value BIGINT', 'DOUBLE', () => createAverage(BIGINT)),
+    onTables('value DOUBLE', 'DOUBLE', ({ resultType }) => createAverage(resultType)),
+  ),
+  aggregate('MIN', 'Returns the smallest value that is not null.', createExtreme(-1)),
+  aggregate('MAX', 'Returns the largest value that is not null.', createExtreme(1)),
+  aggregate(
+    'STDDEV_SAMPLE',
+    'Returns the sample standard deviation, or 0.0 for fewer than two values.',
+    onTables('value DOUBLE', 'DOUBLE', () => createVariance(Math.sqrt)),
+  ),
+  aggregate(
+    'STDDEV_SAMP',
+    'Returns the sample variance, as it does in ksqlDB. Use STDDEV_SAMPLE for the standard deviation.',
+    onTables('value DOUBLE', 'DOUBLE', () => createVariance((variance) => variance)),
+  ),
+  aggregate(
+    'CORRELATION',
+    "Returns Pearson's correlation coefficient of the pairs without a null, or NaN if it is undefined.",
+    onTables('x DOUBLE, y DOUBLE', 'DOUBLE', createCorrelation),
+  ),
+]
+
+interface Sum extends Accumulator {
+  add(state: Value, value: Value): Value
+  remove(state: Value, value: Value): Value
+}
+
+function createSum(type: SqlType): Sum {
+  switch (type.kind) {
+    case 'INTEGER':
+      return sumWith(
+        0,
+        (a, b) => (a + b) | 0,
+        (a, b) => (a - b) | 0,
+      )
+    case 'BIGINT':
+      return sumWith<Int64>(0, addBigints, subtractBigints)
+    case 'DECIMAL':
+      return sumWith(
+        new Decimal(0n, type.scale),
+        (a, b) => fitDecimal(addDecimals(a, b), type),
+        (a, b) => fitDecimal(subtractDecimals(a, b), type),
+      )
+    default:
+      return sumWith(
+        0,
+        (a, b) => a + b,
+        (a, b) => a - b,
+      )
+  }
+}
+
+function sumWith<T extends Value>(zero: T, plus: (a: NoInfer<T>, b: NoInfer<T>) => Value, minus: typeof plus): Sum {
+  const add = (sum: Value, value: Value) => (value === null ? sum : plus(sum as T, value as T))
+  const remove = (sum: Value, value: Value) => (value === null ? sum : minus(sum as T, value as T))
+  return { init: () => zero, add, remove, merge: add, result: (sum) => sum }
+}
+
+function createAverage(type: SqlType): Accumulator<readonly [sum: Value, count: number]> {
+  const { add, remove } = createSum(type)
+  return {
+    init: () => [0, 0],
+    add: (state, value: Value) => (value === null ? state : [add(state[0], value), state[1] + 1]),
+    remove: (state, value: Value) => (value === null ? state : [remove(state[0], value), state[1] - 1]),
+    merge: (a, b) => [add(a[0], b[0]), a[1] + b[1]],
+    result: ([sum, count]) => (count === 0 ? 0 : Number(sum) / count),
+  }
+}
+
+function createExtreme(direction: 1 | -1): AggregateOverload {
+  const create = ({ resultType }: CallSite): Accumulator => {
+    const compare = comparatorFor(resultType)!
+    const pick = (a: Value, b: Value) => (a === null || (b !== null && direction * compare(b, a) > 0) ? b : a)
+    return { init: () => null, add: pick, merge: pick, result: (state) => state }
+  }
+  return { parameters: 'value SORTABLE', returns: 'SORTABLE', supportsTables: false, create }
+}
+
+/** `squares` is the sum of the squared distances from the mean. */
+type Spread = readonly [count: number, sum: number, squares: number]
+
+/** Uses the updating formula of Youngs and Cramer, which stays accurate if the mean is far from zero. */
+function createVariance(finish: (variance: number) => number): Accumulator<Spread> {
+  const contribution = (count: number, sum: number, value: number) =>
+    count < 2 ? 0 : (value * count - sum) ** 2 / (count * (count - 1))
+  return {
+    init: () => [0, 0, 0],
+    add: (state, value: number | null) => {
+      if (value === null) return state
+      const [count, sum, squares] = state
+      return [count + 1, sum + value, squares + contribution(count + 1, sum + value, value)]
+    },
+    remove: (state, value: number | null) => {
+      if (value === null) return state
+      const [count, sum, squares] = state
+      return [count - 1, sum - value, count <= 2 ? 0 : Math.max(0, squares - contribution(count, sum, value))]
+    },
+    merge: (a, b) => {
+      if (a[0] === 0 || b[0] === 0) return a[0] === 0 ? b : a
+      const count = a[0] + b[0]
+      const distance = a[1] / a[0] - b[1] / b[0]
+      return [count, a[1] + b[1], a[2] + b[2] + (distance ** 2 * a[0] * b[0]) / count]
+    },
+    result: ([count, , squares]) => (count < 2 ? 0 : finish(squares / (count - 1))),
+  }
+}
+
+type Moments = readonly [count: number, x: number, y: number, xx: number, yy: number, xy: number]
+
+function createCorrelation(): Accumulator<Moments> {
+  const merge = (a: Moments, b: Moments): Moments => [
+    a[0] + b[0],
+    a[1] + b[1],
+    a[2] + b[2],
+    a[3] + b[3],
+    a[4] + b[4],
+    a[5] + b[5],
+  ]
+  const step = (sign: number) => (state: Moments, x: number | null, y: number | null) =>
+    x === null || y === null
+      ? state
+      : merge(state, [sign, sign * x, sign * y, sign * x * x, sign * y * y, sign * x * y])
+  return {
+    init: () => [0, 0, 0, 0, 0, 0],
+    add: step(1),
+    remove: step(-1),
+    merge,
+    result: ([count, x, y, xx, yy, xy]) =>
+      (count * xy - x * y) / Math.sqrt((count * xx - x * x) * (count * yy - y * y)),
+  }
+}

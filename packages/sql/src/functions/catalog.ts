@@ -1,0 +1,101 @@
+import { SqlError, suggestName } from '../errors.ts'
+import { BUILT_IN_FUNCTIONS } from './builtin/index.ts'
+import type { FunctionCategory, FunctionDefinition, FunctionKind, Overload } from './definition.ts'
+import { formatSignature, formatTypePattern, signatureOf } from './signature.ts'
+import { adaptUserFunctions } from './user/adapt.ts'
+import type { UserFunction } from './user/define.ts'
+
+/** One signature of a function, as DESCRIBE FUNCTION shows it. */
+export interface OverloadDescription {
+  /** The whole call, such as `LEN(text STRING)`. */
+  readonly signature: string
+  readonly arguments: readonly {
+    readonly name: string
+    readonly type: string
+    readonly isVariadic: boolean
+    readonly isOptional: boolean
+    readonly isConstant: boolean
+  }[]
+  readonly returnType: string
+}
+
+/** A function, as SHOW FUNCTIONS, DESCRIBE FUNCTION and the reference page show it. */
+export interface FunctionDescription {
+  readonly name: string
+  readonly kind: FunctionKind
+  readonly category: FunctionCategory
+  readonly description: string
+  readonly author: string
+  readonly version: string
+  /** The module that defines the function, or `internal` for a built-in one. */
+  readonly path: string
+  /** Whether the function is an aggregate that can take a row back, and therefore works on tables. */
+  readonly supportsTables: boolean
+  readonly overloads: readonly OverloadDescription[]
+}
+
+interface Entry {
+  readonly definition: FunctionDefinition
+  readonly category: FunctionCategory
+}
+
+const USER_CATEGORIES = { scalar: 'OTHER', aggregate: 'AGGREGATE', table: 'TABLE' } as const
+
+/** The functions that statements can call: the built-in ones and the operator's. Names are in any letter case. */
+export class FunctionCatalog {
+  readonly #entries = new Map<string, Entry>()
+
+  /** @throws Error if a user's function is not valid, or if its name is taken. */
+  constructor(userFunctions: readonly UserFunction[] = []) {
+    for (const [category, definitions] of BUILT_IN_FUNCTIONS) {
+      for (const definition of definitions) this.#add(definition, category)
+    }
+    for (const definition of adaptUserFunctions(userFunctions)) this.#add(definition, USER_CATEGORIES[definition.kind])
+  }
+
+  kindOf(name: string): FunctionKind | undefined {
+    return this.#entries.get(name.toUpperCase())?.definition.kind
+  }
+
+  /** Returns all functions, sorted by name. */
+  list(): FunctionDescription[] {
+    return Array.from(this.#entries.values(), describeEntry).sort((a, b) => (a.name < b.name ? -1 : 1))
+  }
+
+  describe(name: string): FunctionDescription | undefined {
+    const entry = this.#entries.get(name.toUpperCase())
+    return entry && describeEntry(entry)
+  }
+
+  /** Returns the definition of a function. It throws a `SqlError` with a suggestion if there is none. */
+  require(name: string): FunctionDefinition {
+    const entry = this.#entries.get(name.toUpperCase())
+    if (entry !== undefined) return entry.definition
+    throw new SqlError('unknown-function', `The function ${name} does not exist.`, {
+      hint: suggestName(name, this.#entries.keys()) ?? 'SHOW FUNCTIONS lists the functions.',
+    })
+  }
+
+  #add(definition: FunctionDefinition, category: FunctionCategory): void {
+    if (this.#entries.has(definition.name)) {
+      throw new Error(`The function ${definition.name} in ${definition.path} has the name of a built-in function.`)
+    }
+    this.#entries.set(definition.name, { definition, category })
+  }
+}
+
+function describeEntry({ definition, category }: Entry): FunctionDescription {
+  const { name, kind, description, author = 'Ottla', version = '', path = 'internal' } = definition
+  const supportsTables = definition.kind === 'aggregate' && definition.overloads.some((form) => form.supportsTables)
+  const overloads = definition.overloads.map((overload) => describeOverload(name, overload))
+  return { name, kind, category, description, author, version, path, supportsTables, overloads }
+}
+
+function describeOverload(name: string, overload: Overload): OverloadDescription {
+  const signature = signatureOf(overload)
+  return {
+    signature: formatSignature(name, signature),
+    arguments: signature.parameters.map((parameter) => ({ ...parameter, type: formatTypePattern(parameter.type) })),
+    returnType: formatTypePattern(signature.result),
+  }
+}

@@ -1,0 +1,13 @@
+/** An expression cannot be computed for one row. The query logs the error and continues with a null. */
+export class EvaluationError extends Error {
+  override readonly name = 'EvaluationError'
+}
+
+/** Quotes a string from a record for an error message, and shortens it if it is long. */
+export function quoteExcerpt(text: string): string {
+  return `'${text.length > 100 ? `${text.slice(0, 100)}...` : text}'`
+}
+
+export function divisionByZero(): EvaluationError {
+  return new EvaluationError('Division by zero.')
+}
