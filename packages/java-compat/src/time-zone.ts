@@ -30,8 +30,10 @@ interface DayOffsets {
  * berlin.toInstant(Date.UTC(2024, 9, 27, 2, 30), 'later') // 2024-10-27T01:30Z
  */
 export class TimeZone {
-  static readonly utc = new TimeZone(0)
+  static readonly utc = new TimeZone('UTC', 0)
 
+  /** The id by which the zone was found. */
+  readonly id: string
   readonly #rules: number | Intl.DateTimeFormat
   readonly #days = new Map<number, number | DayOffsets>()
 
@@ -39,9 +41,9 @@ export class TimeZone {
   static find(id: string): TimeZone | undefined {
     if (/^(UTC|GMT|UT|Z)$/i.test(id)) return TimeZone.utc
     const offsetMs = parseOffsetMs(id)
-    if (offsetMs !== undefined) return new TimeZone(offsetMs)
+    if (offsetMs !== undefined) return new TimeZone(id, offsetMs)
     try {
-      return new TimeZone(offsetFormat(id))
+      return new TimeZone(id, offsetFormat(id))
     } catch (error) {
       if (error instanceof RangeError) return undefined
       throw error
@@ -57,10 +59,12 @@ export class TimeZone {
 
   /** The zone of the machine. */
   static system(): TimeZone {
-    return new TimeZone(offsetFormat(undefined))
+    const format = offsetFormat(undefined)
+    return new TimeZone(format.resolvedOptions().timeZone ?? 'UTC', format)
   }
 
-  private constructor(rules: number | Intl.DateTimeFormat) {
+  private constructor(id: string, rules: number | Intl.DateTimeFormat) {
+    this.id = id
     this.#rules = rules
   }
 

@@ -10,6 +10,7 @@ export {
   weekdayOf,
 } from './calendar.ts'
 export { type PatternField, type PatternPart, parseDatePattern } from './date-pattern.ts'
+export { DateTimeFormatter, type ParsedDateTime } from './java-time/date-time-formatter.ts'
 export { JodaDateFormat } from './joda-date-format.ts'
 export { SimpleDateFormat, type SimpleDateFormatOptions } from './simple-date-format.ts'
 export { parseZoneAt } from './zone-names.ts'

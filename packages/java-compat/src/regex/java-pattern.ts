@@ -59,7 +59,11 @@ export class JavaPattern {
     this.#all.lastIndex = 0
     const match = this.#all.exec(text)
     if (match === null) return text
-    return text.slice(0, match.index) + expand(replacement, match, options) + text.slice(match.index + match[0].length)
+    return (
+      text.slice(0, match.index) +
+      expandReplacement(replacement, match, options) +
+      text.slice(match.index + match[0].length)
+    )
   }
 
   /** Like {@link replaceFirst}, for all matches. */
@@ -67,14 +71,26 @@ export class JavaPattern {
     let result = ''
     let position = 0
     for (const match of this.findAll(text)) {
-      result += text.slice(position, match.index) + expand(replacement, match, options)
+      result += text.slice(position, match.index) + expandReplacement(replacement, match, options)
       position = match.index + match[0].length
     }
     return result + text.slice(position)
   }
 }
 
-function expand(replacement: string, match: RegExpExecArray, { isLenient }: ReplaceOptions): string {
+/** A match and its groups, in the shape that `RegExp.exec` returns. */
+export interface PatternMatch extends ReadonlyArray<string | undefined> {
+  readonly 0: string
+  readonly index: number
+  readonly groups?: Readonly<Record<string, string | undefined>> | undefined
+}
+
+/** Inserts the groups of a match into a replacement string, like `Matcher.appendReplacement`. */
+export function expandReplacement(
+  replacement: string,
+  match: PatternMatch,
+  { isLenient }: ReplaceOptions = {},
+): string {
   const reference = /\\(.?)|\$(?:(\d+)|\{([a-zA-Z]\w*)\})?/gs
   return replacement.replace(reference, (token, quoted?: string, digits?: string, name?: string) => {
     if (quoted) return quoted
