@@ -26,6 +26,13 @@ export function comparatorFor(type: SqlType): Comparator | undefined {
   }
 }
 
+/** Returns a function that picks the larger (1) or smaller (-1) of two values of a sortable type, and skips nulls. */
+export function createPicker(type: SqlType, direction: 1 | -1): (a: Value, b: Value) => Value {
+  const compare = comparatorFor(type)
+  if (compare === undefined) throw new TypeError(`${type.kind} values have no order.`)
+  return (a, b) => (a === null || (b !== null && direction * compare(b, a) > 0) ? b : a)
+}
+
 function compareIntegers(a: number | bigint, b: number | bigint): number {
   return a < b ? -1 : a > b ? 1 : 0
 }

@@ -1,5 +1,5 @@
 /** Aggregates whose state has a fixed size. States are stored in changelog topics, so their shapes must not change. */
-import { comparatorFor } from '../../types/compare.ts'
+import { createPicker } from '../../types/compare.ts'
 import { Decimal } from '../../types/decimal.ts'
 import { addDecimals, fitDecimal, subtractDecimals } from '../../types/decimal-math.ts'
 import { addBigints, type Int64, subtractBigints } from '../../types/integer-math.ts'
@@ -119,8 +119,7 @@ function createAverage(type: SqlType): Accumulator<readonly [sum: Value, count: 
 
 function createExtreme(direction: 1 | -1): AggregateOverload {
   const create = ({ resultType }: CallSite): Accumulator => {
-    const compare = comparatorFor(resultType)!
-    const pick = (a: Value, b: Value) => (a === null || (b !== null && direction * compare(b, a) > 0) ? b : a)
+    const pick = createPicker(resultType, direction)
     return { init: () => null, add: pick, merge: pick, result: (state) => state }
   }
   return { parameters: 'value SORTABLE', returns: 'SORTABLE', supportsTables: false, create }
