@@ -1,5 +1,7 @@
 export { type Column, formatColumns, type Source } from './catalog/source.ts'
 export { type Position, SqlError, type SqlErrorCode } from './errors.ts'
+export { type BoundExpression, bindExpression } from './expressions/bind.ts'
+export { compileExpression, type ExpressionEnvironment } from './expressions/compile.ts'
 export type { Scope } from './expressions/scope.ts'
 export { FormatGuesser } from './formats/guess-format.ts'
 export type { Format, FormatName, RecordPart } from './formats/record-part.ts'

@@ -14,12 +14,17 @@ const UNTIMED_STEPS = 1_000_000
 /** The number of steps that `onWork` reports for a millisecond of a timed search. */
 const STEPS_PER_MS = 100_000
 
+/** Starting the timer takes about this long, which a clock with full milliseconds does not show. */
+const MIN_TIMED_MS = 0.1
+
 /** The number of steps that `onWork` reports for compiling one character or instruction. */
 const COMPILATION_STEPS = 1000
 
 export interface BoundedPatternOptions {
   /** The longest time for one call of `find`. */
   readonly timeoutMs: number
+  /** The clock, in milliseconds, by which the work of a search with a timer is measured. */
+  readonly now: () => number
   /** Receives an estimate of the matching steps that were done. It may throw to end the search. */
   readonly onWork?: (steps: number) => void
 }
@@ -29,7 +34,7 @@ export interface BoundedPatternOptions {
  * backtracking, such as one with lookaround or a backreference, runs as a `JavaPattern`. Both have a time limit.
  *
  * @example
- * new BoundedPattern('(\\d+)-(\\d+)', { timeoutMs: 100 }).find('10-20, 30-40', Infinity).map((match) => match[2]) // ['20', '40']
+ * new BoundedPattern('(\\d+)-(\\d+)', { timeoutMs: 100, now: Date.now }).find('10-20, 30-40', Infinity).map((match) => match[2]) // ['20', '40']
  */
 export class BoundedPattern {
   readonly #pattern: string
@@ -86,12 +91,12 @@ export class BoundedPattern {
   }
 
   #timing(search: () => PatternMatch[]): PatternMatch[] {
-    const { timeoutMs, onWork } = this.#options
-    const startMs = performance.now()
+    const { timeoutMs, now, onWork } = this.#options
+    const startMs = now()
     const matches = runWithTimeout(search, timeoutMs)
     // The timeout can interrupt RE2/J while it updates its caches, so the pattern is compiled again.
     if (matches === undefined) this.#linear &&= compileLinear(this.#pattern)
-    onWork?.(Math.ceil((performance.now() - startMs) * STEPS_PER_MS))
+    onWork?.(Math.ceil(Math.max(now() - startMs, MIN_TIMED_MS) * STEPS_PER_MS))
     if (matches !== undefined) return matches
     throw new JavaFormatError(
       `the search for ${JSON.stringify(this.#pattern.slice(0, 100))} took more than ${timeoutMs} ms`,

@@ -20,12 +20,12 @@ function searching(
   returns: string,
   create: (searches: Searches) => Implementation,
 ): ScalarOverload {
-  return { parameters, returns, create: () => create(createSearches()) }
+  return { parameters, returns, create: ({ now }) => create(createSearches(now)) }
 }
 
-function createSearches(): Searches {
+function createSearches(now: () => number): Searches {
   const onWork = (steps: number) => spendSteps(Math.ceil(steps / MATCHING_STEPS_PER_STEP))
-  const compile = cacheByText((pattern) => new BoundedPattern(pattern, { timeoutMs: REGEX_TIMEOUT_MS, onWork }))
+  const compile = cacheByText((pattern) => new BoundedPattern(pattern, { timeoutMs: REGEX_TIMEOUT_MS, now, onWork }))
   const find = (pattern: string, text: string, maxCount: number) => compile(pattern).find(text, maxCount)
   return {
     findFirst: (pattern, text) => find(pattern, text, 1)[0],
