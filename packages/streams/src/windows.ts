@@ -182,6 +182,18 @@ export class JoinWindows {
   readonly beforeMs: number
   readonly afterMs: number
   readonly graceMs: number
+  /** True if a left or outer join emits an unmatched record at once, instead of when its window closes. */
+  readonly isEager: boolean
+
+  /**
+   * Creates a symmetric window for an eager join, like Java's deprecated `JoinWindows.of`. A left or outer join emits a
+   * record with null as soon as it has no match, and again with each match that arrives later. The grace period is 24
+   * hours less the window.
+   */
+  static of(difference: Duration): JoinWindows {
+    const differenceMs = toMs(difference, 'the time difference of a join')
+    return new JoinWindows(differenceMs, differenceMs, Math.max(0, toMs('24h', 'a day') - 2 * differenceMs), true)
+  }
 
   /** Creates a symmetric join window that accepts late records for the grace period. */
   static ofTimeDifferenceAndGrace(difference: Duration, grace: Duration): JoinWindows {
@@ -194,10 +206,11 @@ export class JoinWindows {
     return JoinWindows.ofTimeDifferenceAndGrace(difference, 0)
   }
 
-  private constructor(beforeMs: number, afterMs: number, graceMs: number) {
+  private constructor(beforeMs: number, afterMs: number, graceMs: number, isEager = false) {
     if (beforeMs + afterMs < 0) throw new RangeError('a join window cannot end before it starts')
     this.beforeMs = beforeMs
     this.afterMs = afterMs
+    this.isEager = isEager
     this.graceMs = graceMs
   }
 
@@ -207,11 +220,11 @@ export class JoinWindows {
 
   /** Sets how many milliseconds earlier the right record may be. A negative value requires it to be later. */
   before(ms: number): JoinWindows {
-    return new JoinWindows(ms, this.afterMs, this.graceMs)
+    return new JoinWindows(ms, this.afterMs, this.graceMs, this.isEager)
   }
 
   /** Sets how many milliseconds later the right record may be. A negative value requires it to be earlier. */
   after(ms: number): JoinWindows {
-    return new JoinWindows(this.beforeMs, ms, this.graceMs)
+    return new JoinWindows(this.beforeMs, ms, this.graceMs, this.isEager)
   }
 }

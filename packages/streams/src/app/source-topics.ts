@@ -60,7 +60,12 @@ export class SourceTopics {
     // are already committed.
     if (this.isRepartition(topic)) return { kind: 'earliest' }
     const reset = this.nodeOf(topic)?.reset
-    if (typeof reset === 'object') return { kind: 'duration', durationMs: reset.before }
+    if (typeof reset === 'object') {
+      if ('before' in reset) return { kind: 'duration', durationMs: reset.before }
+      return 'offset' in reset
+        ? { kind: 'offset', offset: reset.offset }
+        : { kind: 'timestamp', timestampMs: reset.timestamp }
+    }
     const { offsetResetOf, autoOffsetReset } = this.#settings.consumer
     return parseOffsetReset(reset ?? offsetResetOf?.(topic) ?? autoOffsetReset)!
   }

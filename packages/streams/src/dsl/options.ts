@@ -71,8 +71,12 @@ export function nameOf(options: Named | string | undefined): string | undefined 
   return typeof options === 'string' ? options : options?.name
 }
 
-/** Whether a windowed aggregate emits every update, or one final result when the window closes. */
-export type EmitStrategy = 'onWindowUpdate' | 'onWindowClose'
+/**
+ * Whether a windowed aggregate emits every update, or one final result when the window closes. With an `emitIntervalMs`
+ * of 0, `onWindowClose` loses the windows that a jump in time expires, as Kafka Streams does. `onWindowCloseOrExpiry`
+ * emits those too.
+ */
+export type EmitStrategy = 'onWindowUpdate' | 'onWindowClose' | 'onWindowCloseOrExpiry'
 
 /** Returns the retention of a window store. Throws if the configured one is too short for late records. */
 export function retentionOf(

@@ -73,7 +73,8 @@ export function withWindows<K, V, A>(
         store,
         begin: synchronous('an initializer', begin),
         add,
-        isFinalOnly: emit === 'onWindowClose',
+        isFinalOnly: emit !== 'onWindowUpdate',
+        emitsExpired: emit === 'onWindowCloseOrExpiry',
       }
       return windows instanceof SlidingWindows
         ? new SlidingAggregate(windows, how)
@@ -103,7 +104,11 @@ export function withSessions<K, V, A>(
     key: serdes.key && sessionWindowedSerde(serdes.key),
     graceMs: windows.gapMs + windows.graceMs,
     operatorOf: (store, add) =>
-      new SessionAggregate(windows, { store, begin, add, isFinalOnly: emit === 'onWindowClose' }, merge),
+      new SessionAggregate(
+        windows,
+        { store, begin, add, isFinalOnly: emit !== 'onWindowUpdate', emitsExpired: emit === 'onWindowCloseOrExpiry' },
+        merge,
+      ),
     storeOf: (topology, store) => {
       const retention = retentionOf(store, options, windows.gapMs + windows.graceMs)
       const resolved = storeOptionsOf(topology, store, options, serdes)
@@ -121,7 +126,7 @@ export function withSessions<K, V, A>(
  * changelogs.
  */
 function uncachedIfFinal(emit: EmitStrategy): { readonly isCached?: false } {
-  return emit === 'onWindowClose' ? { isCached: false } : {}
+  return emit === 'onWindowUpdate' ? {} : { isCached: false }
 }
 
 function storeOptionsOf<K, A>(

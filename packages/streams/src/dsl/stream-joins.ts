@@ -67,7 +67,7 @@ export function joinStreams<K, L, R, J>(
     sharedPrefix === undefined
       ? `${numbered.here.replace(/-(OUTER|JOIN)THIS-/, '-OUTERSHARED-')}-store`
       : `${sharedPrefix}-${isRightOuter ? 'outer' : 'left'}-shared-join-store`
-  const unmatched = isLeftOuter ? shared : undefined
+  const unmatched = isLeftOuter && !windows.isEager ? shared : undefined
   const side = { windows, unmatched, join: join as ValueJoiner<K, unknown, unknown, unknown> }
 
   /** The store builders by name. Each is created once, by whichever node is added to the topology first. */

@@ -18,6 +18,8 @@ export interface WindowAggregateOptions<K, V, A> {
   readonly begin: Initializer<A>
   readonly add: Aggregator<K, V, A>
   readonly isFinalOnly: boolean
+  /** True if expired windows get their final result even when the emit interval is 0. */
+  readonly emitsExpired: boolean
 }
 
 type AggregateStore<K, A> = SerdeWindowStore<K, ValueAndTimestamp<A>>
@@ -61,7 +63,7 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
           }),
         )
       // A window that expired while waiting for the emit interval must still be emitted.
-      const includesExpired = context.emitIntervalMs > 0
+      const includesExpired = context.emitIntervalMs > 0 || this.options.emitsExpired
       const results = new FinalResults<K, A>(context, store.name, (after, until) =>
         this.closed(store, after, until, includesExpired),
       )

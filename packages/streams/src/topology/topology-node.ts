@@ -4,9 +4,16 @@ import type { RecordMetadata } from '../record.ts'
 
 /**
  * Where a source starts if there are no committed offsets. `before` is a number of milliseconds before now, and `none`
- * fails.
+ * fails. A `timestamp` or an `offset` applies to every partition, and one that has no such record starts at its nearer
+ * end.
  */
-export type OffsetReset = 'earliest' | 'latest' | 'none' | { readonly before: number }
+export type OffsetReset =
+  | 'earliest'
+  | 'latest'
+  | 'none'
+  | { readonly before: number }
+  | { readonly timestamp: number }
+  | { readonly offset: number }
 
 /**
  * Returns the timestamp to use for a record. A negative result skips the record. `partitionTime` is the largest

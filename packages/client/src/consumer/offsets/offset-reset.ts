@@ -7,6 +7,10 @@ export type OffsetReset =
   | { readonly kind: 'none' }
   /** Starts at the first record that is no older than the duration. */
   | { readonly kind: 'duration'; readonly durationMs: number }
+  /** Starts at the first record whose timestamp is at least this. */
+  | { readonly kind: 'timestamp'; readonly timestampMs: number }
+  /** Starts at this offset, or at the start or the end of a partition that does not have it. */
+  | { readonly kind: 'offset'; readonly offset: number }
 
 /** A value of `auto.offset.reset`. The duration is in ISO 8601, such as `by_duration:PT1H`. */
 export type OffsetResetText = 'earliest' | 'latest' | 'none' | `by_duration:${string}`

@@ -146,20 +146,29 @@ export class PositionFinder {
     const wanted = without.map(({ topic, partition }) => {
       const reset = resetOf(topic)
       if (reset.kind === 'duration') return { topic, partition, timestamp: cluster.clock.now() - reset.durationMs }
-      return { topic, partition, timestamp: reset.kind === 'earliest' ? EARLIEST : LATEST }
+      if (reset.kind === 'timestamp') return { topic, partition, timestamp: reset.timestampMs }
+      return { topic, partition, timestamp: reset.kind === 'latest' ? LATEST : EARLIEST }
     })
     const isRetriable = (error: unknown) => isRetriableError(error) && !isUnknownTopic(error)
     const found = await listOffsets(cluster, wanted, { timeoutMs, isCommittedOnly, isRetriable })
-    const tooOld = without.filter((partition) => found.get(placeOf(partition))!.offset < 0)
-    // Partitions without such a recent record start at the end.
+    const wantedOffsetOf = ({ topic }: AssignedPartition) => {
+      const reset = resetOf(topic)
+      return reset.kind === 'offset' ? reset.offset : -1
+    }
+    // A partition starts at its end if it has no record that is recent enough, or has not reached the wanted offset.
+    const mayStartAtEnd = without.filter(
+      (partition) => found.get(placeOf(partition))!.offset < Math.max(0, wantedOffsetOf(partition)),
+    )
     const ends = await listOffsets(
       cluster,
-      tooOld.map(({ topic, partition }) => ({ topic, partition, timestamp: LATEST })),
+      mayStartAtEnd.map(({ topic, partition }) => ({ topic, partition, timestamp: LATEST })),
       { timeoutMs, isCommittedOnly },
     )
     for (const partition of without) {
       const { offset, leaderEpoch } = ends.get(placeOf(partition)) ?? found.get(placeOf(partition))!
-      place(partition, offset, leaderEpoch)
+      const wantedOffset = ends.has(placeOf(partition)) ? wantedOffsetOf(partition) : -1
+      if (wantedOffset >= 0 && wantedOffset < offset) place(partition, wantedOffset, -1)
+      else place(partition, offset, leaderEpoch)
       this.#lost.delete(partition)
     }
     onFound()
