@@ -8,6 +8,8 @@ export interface Column extends Field {
   readonly role: 'key' | 'value' | 'header'
   /** The header that a column with the role `header` holds. If it is undefined, the column holds all headers. */
   readonly headerKey?: string | undefined
+  /** True for the key column that the older `KEY='column'` property names. The value holds it too. */
+  readonly isAlsoInValue?: boolean | undefined
 }
 
 /** The window that follows the key columns in a record's key. A session has no size. */
@@ -43,7 +45,11 @@ export interface Source {
 /** Returns the columns and the format of a source's key or value. */
 export function recordPartOf(source: Source, part: 'key' | 'value'): RecordPart {
   const format = part === 'key' ? source.keyFormat : source.valueFormat
-  return { part, format, columns: source.columns.filter((column) => column.role === part) }
+  return { part, format, columns: source.columns.filter((column) => isStoredIn(column, part)) }
+}
+
+export function isStoredIn(column: Column, part: 'key' | 'value'): boolean {
+  return column.role === part || (part === 'value' && column.isAlsoInValue === true)
 }
 
 /** Formats columns as ksqlDB prints a schema, such as `` `K` INTEGER KEY, `V` STRING ``. */

@@ -1,0 +1,94 @@
+import { type Position, SqlError, suggestName } from '../errors.ts'
+import { formatName } from '../syntax/format-expression.ts'
+import type { SqlType } from '../types/sql-type.ts'
+import type { Command, PersistentQuery } from './command.ts'
+import type { Source } from './source.ts'
+
+/** The streams, tables, types and persistent queries that exist. It is immutable, so a request can try its statements on it. */
+export class Catalog {
+  static readonly EMPTY = new Catalog(new Map(), new Map(), new Map())
+
+  readonly sources: ReadonlyMap<string, Source>
+  readonly types: ReadonlyMap<string, SqlType>
+  /** The queries by id, in the order of their creation. */
+  readonly queries: ReadonlyMap<string, PersistentQuery>
+
+  private constructor(sources: Catalog['sources'], types: Catalog['types'], queries: Catalog['queries']) {
+    this.sources = sources
+    this.types = types
+    this.queries = queries
+  }
+
+  /** Returns the catalog after a command. */
+  apply({ change }: Command): Catalog {
+    const { sources, types, queries } = this
+    switch (change.kind) {
+      case 'putSource': {
+        const { source, query } = change
+        return new Catalog(
+          withEntry(sources, source.name, source),
+          types,
+          query ? withEntry(queries, query.id, query) : queries,
+        )
+      }
+      case 'putQuery':
+        return new Catalog(sources, types, withEntry(queries, change.query.id, change.query))
+      case 'dropSource':
+        return new Catalog(
+          withoutKeys(sources, [change.name]),
+          types,
+          withoutKeys(
+            queries,
+            this.writersOf(change.name).map(({ id }) => id),
+          ),
+        )
+      case 'putType':
+        return new Catalog(sources, withEntry(types, change.name, change.type), queries)
+      case 'dropType':
+        return new Catalog(sources, withoutKeys(types, [change.name]), queries)
+      case 'controlQueries': {
+        if (change.action === 'TERMINATE') return new Catalog(sources, types, withoutKeys(queries, change.ids))
+        const changed = new Map(queries)
+        for (const id of change.ids) {
+          const query = queries.get(id)
+          if (query !== undefined) changed.set(id, { ...query, isPaused: change.action === 'PAUSE' })
+        }
+        return new Catalog(sources, types, changed)
+      }
+    }
+  }
+
+  /** Returns a stream or table, or throws an error that suggests a similar name. */
+  requireSource(name: string, position?: Position): Source {
+    const source = this.sources.get(name)
+    if (source !== undefined) return source
+    const hint = suggestName(name, this.sources.keys()) ?? 'SHOW STREAMS and SHOW TABLES list the existing ones.'
+    throw new SqlError('unknown-source', `There is no stream or table ${formatName(name)}.`, { position, hint })
+  }
+
+  /** Returns the queries that read a stream or table. */
+  readersOf(name: string): PersistentQuery[] {
+    return [...this.queries.values()].filter((query) => query.sources.includes(name) && query.plan.writesTopic)
+  }
+
+  /** Returns the queries that compute a stream or table, or insert into it. */
+  writersOf(name: string): PersistentQuery[] {
+    return [...this.queries.values()].filter((query) => query.sink === name)
+  }
+
+  /** Returns the query that the source's CREATE statement started. Pull queries on a table read its store. */
+  creatorOf(name: string): PersistentQuery | undefined {
+    for (const query of this.queries.values()) if (query.sink === name && !query.isInsert) return query
+    return undefined
+  }
+}
+
+function withEntry<V>(map: ReadonlyMap<string, V>, key: string, value: V): Map<string, V> {
+  return new Map(map).set(key, value)
+}
+
+function withoutKeys<V>(map: ReadonlyMap<string, V>, keys: readonly string[]): Map<string, V> {
+  const copy = new Map(map)
+  for (const key of keys) copy.delete(key)
+  return copy
+}

@@ -1,0 +1,42 @@
+import type { SqlType } from '../types/sql-type.ts'
+import type { QueryPlan } from './query-plan.ts'
+import type { Source } from './source.ts'
+
+/** A query that runs until it is terminated. */
+export interface PersistentQuery {
+  readonly id: string
+  readonly statement: string
+  readonly plan: QueryPlan
+  /** The settings that the query's request overrode. */
+  readonly settings: Readonly<Record<string, string>>
+  /** The names of the streams and tables that it reads. */
+  readonly sources: readonly string[]
+  /** The name of the stream or table that it computes or inserts into. */
+  readonly sink: string
+  /** True for INSERT INTO, and false for the query that a CREATE statement started. */
+  readonly isInsert: boolean
+  readonly isPaused: boolean
+}
+
+/** A change to the catalog. A source or query that has the name of an existing one replaces it. */
+export type CatalogChange =
+  | { readonly kind: 'putSource'; readonly source: Source; readonly query?: PersistentQuery | undefined }
+  | { readonly kind: 'putQuery'; readonly query: PersistentQuery }
+  | { readonly kind: 'dropSource'; readonly name: string }
+  | { readonly kind: 'putType'; readonly name: string; readonly type: SqlType }
+  | { readonly kind: 'dropType'; readonly name: string }
+  | {
+      readonly kind: 'controlQueries'
+      readonly action: 'TERMINATE' | 'PAUSE' | 'RESUME'
+      readonly ids: readonly string[]
+    }
+
+/** The version of the commands that this release writes. It also reads all earlier versions. */
+export const COMMAND_VERSION = 1
+
+/** A planned statement, as it is stored in the command topic. Applying it needs neither the planner nor a registry. */
+export interface Command {
+  readonly version: typeof COMMAND_VERSION
+  readonly statement: string
+  readonly change: CatalogChange
+}

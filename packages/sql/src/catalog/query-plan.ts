@@ -1,0 +1,158 @@
+import type { BoundAggregate, BoundExpression, BoundTableFunction } from '../expressions/bind.ts'
+import type { RecordPart } from '../formats/record-part.ts'
+import type { JoinType, JoinWindow, WindowType } from '../syntax/query.ts'
+import type { SqlType } from '../types/sql-type.ts'
+import type { KeyWindow, Source } from './source.ts'
+
+// Plans are stored in the command topic and replayed by later releases, so the meaning of a field must never change.
+
+/**
+ * How keys are serialized in stores and repartition topics: with Ottla's own row encoding, or in the format of a source
+ * topic. The second keeps records in the partitions that the source's producers chose.
+ */
+export interface KeyEncoding {
+  readonly part?: RecordPart | undefined
+  readonly window?: KeyWindow | undefined
+}
+
+export interface AggregateWindow {
+  readonly type: WindowType
+  readonly sizeMs: number
+  readonly advanceMs: number
+  readonly graceMs: number
+  readonly retentionMs: number
+}
+
+export interface SortKey {
+  readonly expression: BoundExpression
+  readonly type: SqlType
+  readonly isDescending: boolean
+  readonly isNullFirst: boolean
+}
+
+/** Where a query starts to read a topic if it has no committed offsets. */
+export type StartPosition = { readonly timestamp: number } | { readonly offset: number }
+
+/**
+ * One operation of a query. Its output is a stream or a table of records that have a key and a row. Expressions read
+ * only the row, which has copies of the key columns that they need. `name` prefixes a step's stores and internal topics.
+ */
+export type Step =
+  // The rows of `source` have the source's value columns.
+  | { readonly kind: 'source'; readonly source: Source; readonly start?: StartPosition | undefined }
+  // `read` builds rows from a record's key, value, headers and metadata. `fields` are positions in the source's full row.
+  | { readonly kind: 'read'; readonly input: Step; readonly source: RowSource; readonly fields: readonly number[] }
+  | { readonly kind: 'filter'; readonly input: Step; readonly condition: BoundExpression }
+  | { readonly kind: 'project'; readonly input: Step; readonly expressions: readonly BoundExpression[] }
+  // `flatten` appends one result of each table function to a copy of the row.
+  | { readonly kind: 'flatten'; readonly input: Step; readonly functions: readonly BoundTableFunction[] }
+  | {
+      readonly kind: 'rekey'
+      readonly input: Step
+      readonly keys: readonly BoundExpression[]
+      /** The new key of a record without a value, as expressions over its old key. An entry is null if it needs the value. */
+      readonly keysWithoutValue?: readonly (BoundExpression | null)[] | undefined
+      /** True if the whole key is null when one of its columns is. */
+      readonly isStrict: boolean
+    }
+  | { readonly kind: 'repartition'; readonly input: Step; readonly name: string; readonly key: KeyEncoding }
+  | { readonly kind: 'toStream'; readonly input: Step }
+  // A stored row that is shorter than `width` was written before columns were added, and is padded with nulls.
+  | {
+      readonly kind: 'toTable'
+      readonly input: Step
+      readonly name: string
+      readonly key: KeyEncoding
+      readonly width: number
+    }
+  // The rows of `aggregate` have the grouping columns, the results, and the start and end of the window.
+  | {
+      readonly kind: 'aggregate'
+      readonly input: Step
+      readonly name: string
+      /** Undefined if the records are already partitioned by the grouping columns. */
+      readonly groupBy: readonly BoundExpression[] | undefined
+      readonly key: KeyEncoding
+      /** The positions of the input that the aggregates read. Only these pass through the repartition topic. */
+      readonly fields: readonly number[]
+      readonly aggregates: readonly BoundAggregate[]
+      readonly window?: AggregateWindow | undefined
+      readonly isFinal: boolean
+    }
+  // The rows of `join` have the left row, the right row, and `keyWidth` columns of the key.
+  | {
+      readonly kind: 'join'
+      readonly name: string
+      readonly type: JoinType
+      readonly left: Step
+      readonly right: Step
+      readonly leftWidth: number
+      readonly rightWidth: number
+      readonly key: KeyEncoding
+      readonly keyWidth: number
+      readonly within?: JoinWindow | undefined
+      /** The right table's key as expressions over the left row, in a foreign-key join. */
+      readonly foreignKey?: readonly BoundExpression[] | undefined
+      /** A further condition of a left join. If it fails, the right side counts as missing. */
+      readonly condition?: BoundExpression | undefined
+    }
+  | { readonly kind: 'union'; readonly inputs: readonly Step[] }
+  // `deduplicate` passes the first record for each value of `by`.
+  | {
+      readonly kind: 'deduplicate'
+      readonly input: Step
+      readonly name: string
+      readonly by: readonly BoundExpression[]
+      readonly withinMs?: number | undefined
+    }
+  // `rank` keeps the first rows of each partition in a table, and appends each row's rank.
+  | {
+      readonly kind: 'rank'
+      readonly input: Step
+      readonly name: string
+      readonly partitionBy: readonly BoundExpression[]
+      readonly orderBy: readonly SortKey[]
+      readonly count: number
+    }
+  // `materialize` keeps a table in a store, so that pull queries can read it.
+  | {
+      readonly kind: 'materialize'
+      readonly input: Step
+      readonly name: string
+      readonly key: KeyEncoding
+      readonly width: number
+    }
+
+/** The steps of one kind. */
+export type StepOf<K extends Step['kind']> = Extract<Step, { readonly kind: K }>
+
+/** The part of a source that determines the layout of its rows. A subquery has one too. */
+export type RowSource = Pick<Source, 'columns' | 'window'>
+
+/** The plan of a persistent query. The rows of its last step have the value columns of `target`. */
+export interface QueryPlan {
+  readonly step: Step
+  /** The stream or table that the query computes. */
+  readonly target: Source
+  /** False for a SOURCE TABLE, whose query only fills a store. */
+  readonly writesTopic: boolean
+  /** False if the partition of a key in the query's store cannot be computed, so that a lookup must try all of them. */
+  readonly isRoutable: boolean
+}
+
+export function inputsOf(step: Step): readonly Step[] {
+  if (step.kind === 'source') return []
+  return step.kind === 'join' ? [step.left, step.right] : step.kind === 'union' ? step.inputs : [step.input]
+}
+
+/** Returns a step and all steps before it. */
+export function listSteps(step: Step): Step[] {
+  return [step, ...inputsOf(step).flatMap(listSteps)]
+}
+
+/** Returns whether a step's output is a table rather than a stream. */
+export function isTableStep(step: Step): boolean {
+  if (step.kind === 'filter' || step.kind === 'project') return isTableStep(step.input)
+  if (step.kind === 'join') return isTableStep(step.left)
+  return step.kind === 'toTable' || step.kind === 'aggregate' || step.kind === 'rank' || step.kind === 'materialize'
+}

@@ -1,0 +1,50 @@
+import type { RegistryClient } from '@ottla/serdes'
+
+/** The properties of an existing topic that statements depend on. */
+export interface TopicState {
+  readonly partitions: number
+  readonly replicas: number
+  readonly retentionMs?: number | undefined
+}
+
+/** A topic to create. An undefined replica count leaves the choice to the brokers. */
+export interface NewTopic {
+  readonly name: string
+  readonly partitions: number
+  readonly replicas: number | undefined
+  readonly configs: Readonly<Record<string, string>>
+}
+
+/** The topics and schemas that statements read and change. The server and the test driver each implement it. */
+export interface Cluster {
+  describeTopic(name: string): Promise<TopicState | undefined>
+  createTopic(topic: NewTopic): Promise<void>
+  deleteTopic(name: string): Promise<void>
+  readonly registry: RegistryClient | undefined
+}
+
+/** Remembers topic changes without making them, so that all statements of a request can be tried before any runs. */
+export class ClusterSandbox implements Cluster {
+  readonly #cluster: Cluster
+  readonly #topics = new Map<string, TopicState | undefined>()
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster
+  }
+
+  get registry(): RegistryClient | undefined {
+    return this.#cluster.registry
+  }
+
+  async describeTopic(name: string): Promise<TopicState | undefined> {
+    return this.#topics.has(name) ? this.#topics.get(name) : await this.#cluster.describeTopic(name)
+  }
+
+  async createTopic({ name, partitions, replicas = 1 }: NewTopic): Promise<void> {
+    this.#topics.set(name, { partitions, replicas })
+  }
+
+  async deleteTopic(name: string): Promise<void> {
+    this.#topics.set(name, undefined)
+  }
+}

@@ -1,0 +1,229 @@
+import { COMMAND_VERSION, type Command } from '../catalog/command.ts'
+import { listSteps } from '../catalog/query-plan.ts'
+import { recordPartOf, type Source } from '../catalog/source.ts'
+import { SqlError } from '../errors.ts'
+import { FORMATS } from '../formats/formats.ts'
+import { inferColumns } from '../formats/registry-schemas.ts'
+import {
+  type Outcome,
+  planAlterSource,
+  planControlQuery,
+  planCreateType,
+  planDropSource,
+  planDropType,
+} from '../plan/catalog-changes.ts'
+import type { PlanContext } from '../plan/context.ts'
+import { forSingleKey } from '../plan/format-properties.ts'
+import { planCreateAs, planInsertInto, planSourceTable } from '../plan/persistent-query.ts'
+import { Properties, SINK_PROPERTIES, SOURCE_PROPERTIES } from '../plan/properties.ts'
+import { type PushPlan, planPushQuery } from '../plan/push-query.ts'
+import { checkQueryReplacement, checkSourceReplacement } from '../plan/replace.ts'
+import { defineSource, type PartDefinition, readDeclaredFormat, readTopic } from '../plan/source-definition.ts'
+import { formatName } from '../syntax/format-expression.ts'
+import type { Query } from '../syntax/query.ts'
+import type { Statement, StatementOf } from '../syntax/statement.ts'
+import type { Cluster } from './cluster.ts'
+import type { Effect } from './effects.ts'
+import { checkSourceTopics, planTopic, requireTopic } from './topics.ts'
+
+const COMMAND_KINDS = [
+  'createSource',
+  'createAs',
+  'insertInto',
+  'dropSource',
+  'alterSource',
+  'createType',
+  'dropType',
+  'controlQuery',
+] as const
+
+/** A statement that changes the catalog. */
+export type CommandStatement = StatementOf<(typeof COMMAND_KINDS)[number]>
+
+export function isCommandStatement(statement: Statement): statement is CommandStatement {
+  return (COMMAND_KINDS as readonly string[]).includes(statement.kind)
+}
+
+/** A statement that is planned and checked, but has changed nothing yet. */
+export interface PreparedCommand {
+  /** Undefined if there is nothing to do, because of IF EXISTS or IF NOT EXISTS. */
+  readonly command: Command | undefined
+  readonly message: string
+  readonly effects: readonly Effect[]
+}
+
+type Prepared = Outcome & { readonly effects?: readonly Effect[] }
+
+/** Plans a statement that changes the catalog. It reads topics and schemas from the cluster, and changes nothing. */
+export async function prepareCommand(
+  statement: CommandStatement,
+  text: string,
+  context: PlanContext,
+  cluster: Cluster,
+): Promise<PreparedCommand> {
+  try {
+    const { change, message, effects = [] } = await prepare(statement, text, context, cluster)
+    return { command: change && { version: COMMAND_VERSION, statement: text, change }, message, effects }
+  } catch (error) {
+    throw error instanceof SqlError ? error.at(statement.position) : error
+  }
+}
+
+export async function preparePushQuery(query: Query, context: PlanContext, cluster: Cluster): Promise<PushPlan> {
+  const plan = planPushQuery(query, context)
+  await checkSourceTopics(plan, cluster)
+  return plan
+}
+
+async function prepare(
+  statement: CommandStatement,
+  text: string,
+  context: PlanContext,
+  cluster: Cluster,
+): Promise<Prepared> {
+  switch (statement.kind) {
+    case 'createSource':
+      return checkExisting(statement, context) ?? (await prepareSource(statement, text, context, cluster))
+    case 'createAs':
+      return checkExisting(statement, context) ?? (await prepareCreateAs(statement, text, context, cluster))
+    case 'insertInto': {
+      const planned = planInsertInto(
+        statement,
+        text,
+        new Properties(statement.properties, ['QUERY_ID'], statement.position),
+        context,
+      )
+      await checkSourceTopics({ ...planned, sources: [...planned.sources, planned.query.plan.target] }, cluster)
+      return {
+        change: { kind: 'putQuery', query: planned.query },
+        message: `Created query with ID ${planned.query.id}`,
+      }
+    }
+    case 'dropSource': {
+      const outcome = planDropSource(statement, context)
+      const source = statement.deletesTopic ? context.catalog.sources.get(statement.name) : undefined
+      const deletesSubjects =
+        source !== undefined && [source.keyFormat, source.valueFormat].some(({ name }) => FORMATS[name].usesRegistry)
+      return { ...outcome, effects: source ? [{ kind: 'deleteTopic', topic: source.topic, deletesSubjects }] : [] }
+    }
+    case 'alterSource':
+      return planAlterSource(statement, context)
+    case 'createType':
+      return planCreateType(statement, context)
+    case 'dropType':
+      return planDropType(statement, context)
+    case 'controlQuery':
+      return planControlQuery(statement, context)
+  }
+}
+
+/** Returns the outcome of IF NOT EXISTS if the name is taken, and throws if the statement may not take it over. */
+function checkExisting(
+  statement: StatementOf<'createSource' | 'createAs'>,
+  { catalog }: PlanContext,
+): Outcome | undefined {
+  const { name, type, orReplace } = statement
+  const old = catalog.sources.get(name)
+  if (old !== undefined && statement.ifNotExists && !orReplace)
+    return { message: `A ${old.type.toLowerCase()} named ${formatName(name)} exists already.` }
+  if (orReplace && ((statement.kind === 'createSource' && statement.isReadOnly) || old?.isReadOnly)) {
+    throw new SqlError('read-only', `CREATE OR REPLACE does not apply to a SOURCE ${type}.`, {
+      hint: 'Drop it and create it again.',
+    })
+  }
+  if (old === undefined) return undefined
+  if (!orReplace || old.type !== type) {
+    throw new SqlError('already-exists', `A ${old.type.toLowerCase()} named ${formatName(name)} exists already.`, {
+      hint: 'Drop it first, or choose another name.',
+    })
+  }
+  if (statement.kind === 'createSource' && catalog.creatorOf(name) !== undefined) {
+    throw new SqlError(
+      'invalid-replace',
+      `A query computes ${formatName(name)}, so its replacement needs AS SELECT too.`,
+    )
+  }
+  return undefined
+}
+
+async function prepareSource(
+  statement: StatementOf<'createSource'>,
+  text: string,
+  context: PlanContext,
+  cluster: Cluster,
+): Promise<Prepared> {
+  const properties = new Properties(statement.properties, SOURCE_PROPERTIES, statement.position)
+  const [key, value] = [
+    readDeclaredFormat('key', statement, properties, context),
+    readDeclaredFormat('value', statement, properties, context),
+  ]
+  const topic = readTopic(properties)
+  const define = async (part: 'key' | 'value', [format, isInferred]: typeof key): Promise<PartDefinition> => {
+    if (!isInferred || !FORMATS[format.name].usesRegistry) return { format, inferred: [] }
+    const found = await inferColumns(cluster.registry, topic, part, part === 'key' ? forSingleKey(format) : format)
+    if (found !== undefined) return { format: found.format, inferred: found.columns }
+    if (part === 'key' && statement.type === 'STREAM') return { format, inferred: [] }
+    throw new SqlError(
+      'schema-not-found',
+      `The registry has no subject ${topic}-${part} to take the ${part} columns from.`,
+      {
+        hint: 'List the columns in the statement, or register the schema first.',
+      },
+    )
+  }
+  const parts = { key: await define('key', key), value: await define('value', value) }
+  const source = defineSource(statement, text, properties, parts, context)
+  const old = context.catalog.sources.get(source.name)
+  if (old !== undefined) checkSourceReplacement(old, source, statement.position)
+  const listed = (['key', 'value'] as const).filter((part) => parts[part].inferred.length === 0)
+  const effects = [
+    ...planSchemas(source, source.isReadOnly ? [] : listed, old !== undefined),
+    ...(await planTopic(source, properties, {}, cluster)),
+  ]
+  const query = source.isReadOnly && source.type === 'TABLE' ? planSourceTable(source, context) : undefined
+  return {
+    change: { kind: 'putSource', source, query },
+    message: `${source.type === 'STREAM' ? 'Stream' : 'Table'} created`,
+    effects,
+  }
+}
+
+async function prepareCreateAs(
+  statement: StatementOf<'createAs'>,
+  text: string,
+  context: PlanContext,
+  cluster: Cluster,
+): Promise<Prepared> {
+  const { name, position } = statement
+  const properties = new Properties(statement.properties, SINK_PROPERTIES, position)
+  const planned = planCreateAs(statement, text, properties, context)
+  const { plan } = planned.query
+  const [oldSource, oldQuery] = [context.catalog.sources.get(name), context.catalog.creatorOf(name)]
+  if (oldSource !== undefined) checkSourceReplacement(oldSource, plan.target, position)
+  if (oldQuery !== undefined) checkQueryReplacement(oldQuery.plan, plan, position)
+  await checkSourceTopics(planned, cluster)
+  const inherited = await requireTopic(planned.leftmost, cluster)
+  // The windows of a table must stay in its topic for as long as its store keeps them.
+  const windowRetentionMs =
+    plan.target.window && listSteps(plan.step).find((step) => step.kind === 'aggregate')?.window?.retentionMs
+  const hasRetentionClause = statement.query.selects[0].window?.retentionMs !== undefined
+  const retentionMs = hasRetentionClause ? windowRetentionMs : inherited.retentionMs
+  const effects = [
+    ...planSchemas(plan.target, ['key', 'value'], true),
+    ...(await planTopic(plan.target, properties, { ...inherited, retentionMs }, cluster)),
+  ]
+  const query =
+    oldQuery === undefined ? planned.query : { ...planned.query, id: oldQuery.id, isPaused: oldQuery.isPaused }
+  return {
+    change: { kind: 'putSource', source: plan.target, query },
+    message: `Created query with ID ${query.id}`,
+    effects,
+  }
+}
+
+function planSchemas(source: Source, parts: readonly ('key' | 'value')[], replaces: boolean): Effect[] {
+  return parts
+    .map((part) => recordPartOf(source, part))
+    .filter(({ format, columns }) => FORMATS[format.name].usesRegistry && columns.length > 0)
+    .map((part) => ({ kind: 'registerSchema', topic: source.topic, part, replaces }))
+}

@@ -1,0 +1,27 @@
+import type { Catalog } from '../catalog/catalog.ts'
+import { SqlError } from '../errors.ts'
+import type { FunctionCatalog } from '../functions/catalog.ts'
+
+/** What a statement is planned against. */
+export interface PlanContext {
+  readonly catalog: Catalog
+  readonly functions: FunctionCatalog
+  /** The server's settings with the request's overrides. */
+  readonly settings: Readonly<Record<string, string>>
+  /** The request's overrides alone. A persistent query stores them. */
+  readonly overrides?: Readonly<Record<string, string>> | undefined
+  /** A number that no earlier command had. It ends the id of a new query. */
+  readonly sequence?: number | undefined
+  /** The current time, for expressions such as UNIX_TIMESTAMP() in STARTING AT. */
+  readonly nowMs?: number | undefined
+}
+
+/** Reads a boolean setting. Returns undefined if it is not set. */
+export function readFlag(settings: PlanContext['settings'], name: string): boolean | undefined {
+  const text = settings[name]?.trim().toLowerCase()
+  if (text === undefined || text === 'true' || text === 'false') return text === undefined ? undefined : text === 'true'
+  throw new SqlError(
+    'invalid-property',
+    `The setting ${name} must be true or false, but is ${JSON.stringify(settings[name])}.`,
+  )
+}

@@ -1,0 +1,68 @@
+import { inputsOf, type Step } from '../catalog/query-plan.ts'
+import { SYSTEM_COLUMNS } from '../catalog/source-row.ts'
+import { formatDuration } from '../syntax/duration.ts'
+import { formatName } from '../syntax/format-expression.ts'
+
+/** Describes the steps of a plan, one on each line. The inputs of a step are indented below it. */
+export function explainPlan({ step }: { readonly step: Step }): string {
+  const lines = (one: Step, depth: number): string[] => [
+    `${'  '.repeat(depth)}> ${describeStep(one)}`,
+    ...inputsOf(one).flatMap((input) => lines(input, depth + 1)),
+  ]
+  return lines(step, 0).join('\n')
+}
+
+function describeStep(step: Step): string {
+  switch (step.kind) {
+    case 'source': {
+      const start = step.start && Object.entries(step.start).map(([by, value]) => `, starting at ${by} ${value}`)
+      return `SOURCE ${formatName(step.source.name)} (topic ${step.source.topic}${start ?? ''})`
+    }
+    case 'read': {
+      const columns = [...SYSTEM_COLUMNS, ...step.source.columns]
+      return `READ ${step.fields.map((field) => formatName(columns[field]!.name)).join(', ')}`
+    }
+    case 'filter':
+      return 'FILTER'
+    case 'project':
+      return `PROJECT ${count(step.expressions, 'column')}`
+    case 'flatten':
+      return `FLATTEN ${step.functions.map(({ name }) => name).join(', ')}`
+    case 'rekey':
+      return step.keys.length === 0 ? 'REMOVE KEY' : `NEW KEY of ${count(step.keys, 'column')}`
+    case 'repartition':
+      return `REPARTITION (topic ${step.name}-repartition)`
+    case 'toStream':
+      return 'TO STREAM'
+    case 'toTable':
+    case 'materialize':
+      return `TABLE (store ${step.name})`
+    case 'aggregate': {
+      const window =
+        step.window &&
+        `${step.window.type} window of ${formatDuration(step.window.sizeMs)} with a grace period of ${formatDuration(step.window.graceMs)}`
+      const traits = [
+        window,
+        step.isFinal && 'final results',
+        step.groupBy === undefined ? 'not repartitioned' : 'repartitioned',
+      ]
+      return `AGGREGATE ${step.aggregates.map(({ name }) => name).join(', ')} (${traits.filter(Boolean).join(', ')})`
+    }
+    case 'join': {
+      const { within } = step
+      const window =
+        within && ` within ${formatDuration(within.beforeMs)} before and ${formatDuration(within.afterMs)} after`
+      return `${step.type} JOIN${step.foreignKey ? ' on a foreign key' : (window ?? '')}`
+    }
+    case 'union':
+      return 'UNION ALL'
+    case 'deduplicate':
+      return `DEDUPLICATE by ${count(step.by, 'column')} (${step.withinMs === undefined ? 'remembered for ever' : `within ${formatDuration(step.withinMs)}`})`
+    case 'rank':
+      return `TOP ${step.count} of each partition`
+  }
+}
+
+function count({ length }: readonly unknown[], noun: string): string {
+  return `${length} ${noun}${length === 1 ? '' : 's'}`
+}

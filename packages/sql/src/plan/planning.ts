@@ -1,0 +1,57 @@
+import type { Source } from '../catalog/source.ts'
+import { SqlError } from '../errors.ts'
+import { formatName } from '../syntax/format-expression.ts'
+import type { PlanContext } from './context.ts'
+
+export type QueryMode = 'persistent' | 'push' | 'pull'
+
+/** A named subquery is planned once for each use, so a short statement could otherwise produce a huge plan. */
+const MAX_INPUTS = 64
+
+/** The state that is shared while one query and its subqueries are planned. */
+export class Planning {
+  readonly context: PlanContext
+  readonly mode: QueryMode
+  /** The streams and tables that the query reads, by name. */
+  readonly sources = new Map<string, Source>()
+  /** Pairs of sources whose topics must have the same number of partitions. */
+  readonly copartitioned: [Source, Source][] = []
+  readonly #nameCounts = new Map<string, number>()
+  #inputCount = 0
+
+  constructor(context: PlanContext, mode: QueryMode) {
+    this.context = context
+    this.mode = mode
+  }
+
+  /** Returns a new name for a step. Each prefix is numbered separately, so that adding a filter renames no store. */
+  nameStep(prefix: string): string {
+    const count = (this.#nameCounts.get(prefix) ?? 0) + 1
+    this.#nameCounts.set(prefix, count)
+    return count === 1 ? prefix : `${prefix}${count}`
+  }
+
+  /** Returns a separate state, for planning something only to learn its type. */
+  draft(): Planning {
+    return new Planning(this.context, this.mode)
+  }
+
+  countInput(): void {
+    if (++this.#inputCount <= MAX_INPUTS) return
+    throw new SqlError('limit-exceeded', `A query may read at most ${MAX_INPUTS} streams, tables and subqueries.`)
+  }
+
+  addSource(source: Source): void {
+    const other = [...this.sources.values()].find(({ name, topic }) => topic === source.topic && name !== source.name)
+    if (other !== undefined) {
+      throw new SqlError(
+        'invalid-join',
+        `${formatName(other.name)} and ${formatName(source.name)} are both on the topic ${source.topic}.`,
+        {
+          hint: 'A query can read a topic through only one stream or table.',
+        },
+      )
+    }
+    this.sources.set(source.name, source)
+  }
+}

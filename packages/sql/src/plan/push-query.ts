@@ -1,0 +1,43 @@
+import { listSteps, type Step } from '../catalog/query-plan.ts'
+import type { Source } from '../catalog/source.ts'
+import type { Query } from '../syntax/query.ts'
+import type { Field } from '../types/sql-type.ts'
+import type { PlanContext } from './context.ts'
+import { Planning } from './planning.ts'
+import { planQuery } from './query.ts'
+
+/** The plan of a query that sends its results to a client as they arise. */
+export interface PushPlan {
+  /** The rows of the last step have the selected columns. */
+  readonly step: Step
+  readonly columns: readonly Field[]
+  /** For each column, its position in the record key, or -1. A deleted row is reported with its key columns. */
+  readonly keyIndexes: readonly number[]
+  readonly isTable: boolean
+  readonly sources: readonly Source[]
+  /** The pairs of sources whose topics must have the same number of partitions. */
+  readonly copartitioned: readonly (readonly [Source, Source])[]
+  /** True if the query reads one stream and keeps no state, so that `compileRowPipeline` can run it without Streams. */
+  readonly isStateless: boolean
+  readonly limit: number | undefined
+}
+
+const STATELESS_STEPS: readonly Step['kind'][] = ['source', 'read', 'filter', 'project', 'flatten', 'rekey']
+
+export function planPushQuery(query: Query, context: PlanContext): PushPlan {
+  const planning = new Planning(context, 'push')
+  const { step, columns, keyIndexes, type } = planQuery(query, { kind: 'client' }, planning)
+  const steps = listSteps(step)
+  return {
+    step,
+    columns: columns.map(({ name, type }) => ({ name, type })),
+    keyIndexes,
+    isTable: type === 'TABLE',
+    sources: [...planning.sources.values()],
+    copartitioned: planning.copartitioned,
+    isStateless:
+      steps.every(({ kind }) => STATELESS_STEPS.includes(kind)) &&
+      steps.filter(({ kind }) => kind === 'read').length === 1,
+    limit: query.limit,
+  }
+}

@@ -1,0 +1,77 @@
+import { listSteps, type QueryPlan, type Step } from '../catalog/query-plan.ts'
+import { formatColumns, type Source } from '../catalog/source.ts'
+import { type Position, SqlError } from '../errors.ts'
+import { formatName } from '../syntax/format-expression.ts'
+
+const HINT = 'To make other changes, drop it and create it again.'
+
+/** Checks that a source can replace another without changing the meaning of the records in their topic. */
+export function checkSourceReplacement(old: Source, next: Source, position: Position): void {
+  const reject = (problem: string) =>
+    new SqlError('invalid-replace', `${formatName(old.name)} cannot be replaced, because ${problem}`, {
+      position,
+      hint: HINT,
+    })
+  const describeFormat = ({ name, delimiter, nullableRepresentation, isWrapped }: Source['keyFormat']) => [
+    name,
+    delimiter,
+    nullableRepresentation,
+    isWrapped,
+  ]
+  const traitsOf = (source: Source) => ({
+    topic: source.topic,
+    'key format': describeFormat(source.keyFormat),
+    'value format': describeFormat(source.valueFormat),
+    window: source.window,
+    'TIMESTAMP column': source.timestamp,
+  })
+  const after = traitsOf(next)
+  for (const [trait, value] of Object.entries(traitsOf(old))) {
+    if (JSON.stringify(value) !== JSON.stringify(after[trait as keyof typeof after]))
+      throw reject(`its ${trait} would change.`)
+  }
+  const added = next.columns.slice(old.columns.length)
+  if (
+    formatColumns(next.columns.slice(0, old.columns.length)) !== formatColumns(old.columns) ||
+    added.some(({ role }) => role === 'key')
+  ) {
+    throw reject(`only value columns may be added, at the end. It has ${formatColumns(old.columns)}.`)
+  }
+}
+
+/** Checks that a query can continue with the offsets and stores of another. Only filters and projections may differ. */
+export function checkQueryReplacement(old: QueryPlan, next: QueryPlan, position: Position): void {
+  const reject = (problem: string) =>
+    new SqlError(
+      'invalid-replace',
+      `The query of ${formatName(old.target.name)} cannot be replaced, because ${problem}`,
+      { position, hint: HINT },
+    )
+  const steps = [...listSteps(old.step), ...listSteps(next.step)]
+  if (steps.some((step) => step.kind === 'join' || (step.kind === 'aggregate' && step.window !== undefined)))
+    throw reject('it has a join or a window.')
+  if (
+    steps.some(
+      (step) =>
+        step.kind === 'rank' || step.kind === 'deduplicate' || (step.kind === 'read' && step.input.kind !== 'source'),
+    )
+  ) {
+    throw reject('it has a subquery, DISTINCT or QUALIFY.')
+  }
+  if (describeState(old.step) !== describeState(next.step))
+    throw reject('its sources, its key, its grouping or its aggregates would change.')
+}
+
+/** Describes the steps on which stored state and output keys depend. Slots are named by their source fields, which are stable. */
+function describeState(last: Step): string {
+  const describe = (step: Step) => {
+    if (step.kind === 'source') return [step.source.name]
+    if (step.kind !== 'aggregate' && step.kind !== 'rekey') return []
+    const { fields } = listSteps(step).find((one) => one.kind === 'read')!
+    const bySourceField = (_key: string, value: { kind?: string; index?: number } | null) =>
+      value?.kind === 'slot' ? fields[value.index!] : value
+    const keys = JSON.stringify(step.kind === 'rekey' ? step.keys : step.groupBy, bySourceField)
+    return [step.kind === 'rekey' ? keys : [keys, step.aggregates, step.fields.map((field) => fields[field])]]
+  }
+  return JSON.stringify(listSteps(last).flatMap((step): unknown[] => describe(step)))
+}

@@ -1,0 +1,7 @@
+import type { RegistryClient } from '@ottla/serdes'
+import type { ExpressionEnvironment } from '../expressions/compile.ts'
+
+/** What a running query needs besides its plan. `onError` receives the entries of the processing log. */
+export interface RunEnvironment extends ExpressionEnvironment {
+  readonly registry: RegistryClient | undefined
+}

@@ -1,0 +1,62 @@
+import type { Serde } from '@ottla/client'
+import type { RecordHeader } from '@ottla/protocol/record'
+import type { MaybePromise } from '@ottla/streams'
+import { recordPartOf, type Source } from '../catalog/source.ts'
+import { createRowSerde } from '../formats/row-serde.ts'
+import type { Row } from '../types/value.ts'
+import type { RunEnvironment } from './environment.ts'
+import { type RecordKey, withWindow } from './record-key.ts'
+import { allFieldsOf, createRowReader } from './source-rows.ts'
+import { createTimestampReader } from './timestamps.ts'
+
+/** A record as a consumer returns it, before its key and value are deserialized. */
+export interface RawRecord {
+  readonly key: Uint8Array | null
+  readonly value: Uint8Array | null
+  readonly timestamp: number
+  readonly partition: number
+  readonly offset: number
+  readonly headers: readonly RecordHeader[]
+}
+
+/** Creates the serdes for the topic of a stream or table. */
+export function createTopicSerdes(
+  source: Source,
+  registry: RunEnvironment['registry'],
+): { key: Serde<RecordKey>; value: Serde<Row> } {
+  const create = (part: 'key' | 'value') => createRowSerde(recordPartOf(source, part), source.topic, registry)
+  return { key: withWindow(create('key'), source.window), value: create('value') }
+}
+
+/**
+ * Creates a function that converts a record to the full row of its source. The function returns undefined for a record
+ * without a value or a valid time, and throws for one that cannot be deserialized. It returns a promise only while a
+ * schema is being fetched.
+ */
+export function createRecordDecoder(
+  source: Source,
+  environment: RunEnvironment,
+): (record: RawRecord) => MaybePromise<Row | undefined> {
+  const serdes = createTopicSerdes(source, environment.registry)
+  const readTimestamp = createTimestampReader(source, environment)
+  const readRow = createRowReader(source, allFieldsOf(source))
+  const [keyContext, valueContext] = [
+    { topic: source.topic, part: 'key' },
+    { topic: source.topic, part: 'value' },
+  ] as const
+  const finish = (record: RawRecord, key: RecordKey, value: Row) => {
+    const timestamp = readTimestamp?.(key, value, record.timestamp) ?? record.timestamp
+    return timestamp < 0
+      ? undefined
+      : readRow({ key, value, timestamp, headers: record.headers }, { recordMetadata: record })
+  }
+  const withValue = (record: RawRecord, value: Row | null) => {
+    if (value === null) return undefined
+    const key = record.key === null ? null : serdes.key.deserialize(record.key, keyContext, record.headers)
+    return key instanceof Promise ? key.then((ready) => finish(record, ready, value)) : finish(record, key, value)
+  }
+  return (record) => {
+    const value = record.value === null ? null : serdes.value.deserialize(record.value, valueContext, record.headers)
+    return value instanceof Promise ? value.then((ready) => withValue(record, ready)) : withValue(record, value)
+  }
+}

@@ -1,0 +1,101 @@
+import type { Serde } from '@ottla/client'
+import { type KGroupedStream, KStream, type KTable, SessionWindows, TimeWindows, Windowed } from '@ottla/streams'
+import type { StepOf } from '../../catalog/query-plan.ts'
+import { compileProjection } from '../../expressions/compile.ts'
+import type { Row } from '../../types/value.ts'
+import type { RunEnvironment } from '../environment.ts'
+import { createKeySerde, type RecordKey } from '../record-key.ts'
+import { rowSerde } from '../row-encoding.ts'
+import { compileAggregates, type RowAggregator } from '../row-functions.ts'
+import type { RowStream, RowTable } from './flow.ts'
+
+export function aggregateStoreOf({ name }: StepOf<'aggregate'>): string {
+  return `${name}-state`
+}
+
+/** Converts an entry of an aggregate's store to the step's output row. */
+export function toAggregateRow(aggregator: RowAggregator, key: RecordKey, state: Row): Row {
+  return key instanceof Windowed
+    ? aggregator.result(key.key!, state, key.window.startMs, key.window.endMs)
+    : aggregator.result(key!, state, null, null)
+}
+
+export function buildAggregate(
+  step: StepOf<'aggregate'>,
+  input: RowStream | RowTable,
+  environment: RunEnvironment,
+): RowTable {
+  const aggregator = compileAggregates(step, environment)
+  const key = createKeySerde(step.key) as Serde<Row>
+  const serdes = { key, value: rowSerde }
+  const store = { ...serdes, store: aggregateStoreOf(step) }
+  const groupOf = compileGroupKey(step, environment)
+  const add = (_key: Row, row: Row, state: Row) => aggregator.add(state, row)
+  let states: KTable<RecordKey, Row>
+  if (input instanceof KStream) {
+    const rows = input.filter((row): row is Row => row !== null)
+    const keyed =
+      step.groupBy === undefined
+        ? rows.mapValues(aggregator.narrow)
+        : rows.map((_key, row) => [groupOf(row), aggregator.narrow(row)])
+    const grouped = (keyed as KStream<Row, Row>).groupByKey({ ...serdes, name: `${step.name}-GroupBy` })
+    states = aggregateStream(step, grouped, aggregator, store)
+  } else {
+    const grouped = input.groupBy((_key, row) => [groupOf(row)!, aggregator.narrow(row)], {
+      ...serdes,
+      name: `${step.name}-GroupBy`,
+    })
+    states = grouped.aggregate(
+      aggregator.init,
+      add,
+      (_key, row, state) => aggregator.remove(state, row),
+      store,
+    ) as KTable<RecordKey, Row>
+  }
+  return states.mapValues((state, group) => {
+    const row = toAggregateRow(aggregator, group, state)
+    return step.groupBy?.length === 0 ? row.slice(ALL_ROWS.length) : row
+  })
+}
+
+/** The key of an aggregate without GROUP BY. It is not empty, because a key without bytes would count as null. */
+const ALL_ROWS: Row = [1]
+
+/** Compiles GROUP BY. The result is null, so that Streams drops the row, if any grouping expression is null. */
+function compileGroupKey({ groupBy = [] }: StepOf<'aggregate'>, environment: RunEnvironment): (row: Row) => Row | null {
+  if (groupBy.length === 0) return () => ALL_ROWS
+  const project = compileProjection(groupBy, environment)
+  return (row) => {
+    const key = project(row)
+    if (!key.includes(null)) return key
+    environment.onError(
+      new Error(`The row is left out of its aggregate, because GROUP BY expression ${key.indexOf(null) + 1} is null.`),
+      row,
+    )
+    return null
+  }
+}
+
+function aggregateStream(
+  { window, isFinal }: StepOf<'aggregate'>,
+  grouped: KGroupedStream<Row, Row>,
+  aggregator: RowAggregator,
+  store: { readonly key: Serde<Row>; readonly value: Serde<Row>; readonly store: string },
+): KTable<RecordKey, Row> {
+  const add = (_key: Row, row: Row, state: Row) => aggregator.add(state, row)
+  if (window === undefined) return grouped.aggregate(aggregator.init, add, store) as KTable<RecordKey, Row>
+  const { sizeMs, advanceMs, graceMs, retentionMs: retention } = window
+  const emit = isFinal ? 'onWindowCloseOrExpiry' : 'onWindowUpdate'
+  const options = { ...store, retention }
+  const windowed =
+    window.type === 'SESSION'
+      ? grouped
+          .windowedBy(SessionWindows.ofInactivityGapAndGrace(sizeMs, graceMs))
+          .emitStrategy(emit)
+          .aggregate(aggregator.init, add, (_key, a, b) => aggregator.merge(a, b), options)
+      : grouped
+          .windowedBy(TimeWindows.ofSizeAndGrace(sizeMs, graceMs).advanceBy(advanceMs))
+          .emitStrategy(emit)
+          .aggregate(aggregator.init, add, options)
+  return windowed as KTable<RecordKey, Row>
+}

@@ -1,0 +1,152 @@
+import {
+  type FixedKeyProcessorContext,
+  KStream,
+  type OffsetReset,
+  StreamsBuilder,
+  type TimestampExtractor,
+} from '@ottla/streams'
+import type { Step, StepOf } from '../../catalog/query-plan.ts'
+import { compileExpression, compilePredicate, compileProjection } from '../../expressions/compile.ts'
+import type { Row } from '../../types/value.ts'
+import type { RunEnvironment } from '../environment.ts'
+import { createTopicSerdes } from '../record-decoder.ts'
+import { createKeySerde, keyColumnsOf, type RecordKey } from '../record-key.ts'
+import { paddedRowSerde, rowSerde } from '../row-encoding.ts'
+import { compileFlatten } from '../row-functions.ts'
+import { createRowReader, type DecodedRecord } from '../source-rows.ts'
+import { createTimestampReader } from '../timestamps.ts'
+import { buildAggregate } from './aggregate.ts'
+import { buildDeduplicate } from './deduplicate.ts'
+import type { RowStream, RowTable } from './flow.ts'
+import { buildJoin } from './join.ts'
+import { buildRank } from './rank.ts'
+
+/** Translates the steps of a plan into calls of the Streams DSL. */
+export class StepBuilder {
+  readonly streams = new StreamsBuilder()
+  readonly #environment: RunEnvironment
+  readonly #sourceSteps: readonly StepOf<'source'>[]
+  /** A topology can have only one source node for each topic, even if the query reads it several times. */
+  readonly #sources = new Map<string, RowStream>()
+
+  constructor(sourceSteps: readonly StepOf<'source'>[], environment: RunEnvironment) {
+    this.#sourceSteps = sourceSteps
+    this.#environment = environment
+  }
+
+  /** Builds a step, and converts a table to the stream of its updates. */
+  stream(step: Step): RowStream {
+    const flow = this.build(step)
+    return flow instanceof KStream ? flow : flow.toStream()
+  }
+
+  build(step: Step): RowStream | RowTable {
+    const environment = this.#environment
+    switch (step.kind) {
+      case 'source':
+        return this.#source(step)
+      case 'read':
+        return this.#read(step)
+      case 'filter': {
+        const [input, matches] = [this.build(step.input), compilePredicate(step.condition, environment)]
+        return input instanceof KStream ? input.filter((row) => row !== null && matches(row)) : input.filter(matches)
+      }
+      case 'project': {
+        const [input, project] = [this.build(step.input), compileProjection(step.expressions, environment)]
+        return input instanceof KStream
+          ? input.mapValues((row): Row | null => (row === null ? null : project(row)))
+          : input.mapValues<Row>(project)
+      }
+      case 'flatten': {
+        const flatten = compileFlatten(step, environment)
+        return this.stream(step.input).flatMapValues<Row | null>((row) => (row === null ? [] : flatten(row)))
+      }
+      case 'rekey':
+        return this.stream(step.input).selectKey(this.#compileKey(step))
+      case 'repartition':
+        return this.stream(step.input).repartition({
+          name: step.name,
+          key: createKeySerde(step.key),
+          value: rowSerde as never,
+        })
+      case 'toStream':
+        return this.stream(step.input)
+      case 'toTable':
+        return this.stream(step.input).toTable({ name: `${step.name}-update`, ...storeOf(step) })
+      case 'materialize':
+        return (this.build(step.input) as RowTable).mapValues((row) => row, storeOf(step))
+      case 'aggregate':
+        return buildAggregate(step, this.build(step.input), environment)
+      case 'join':
+        return buildJoin(step, this.build(step.left), this.build(step.right), environment)
+      case 'union':
+        return step.inputs.map((input) => this.stream(input)).reduce((merged, stream) => merged.merge(stream))
+      case 'deduplicate':
+        return buildDeduplicate(step, this.stream(step.input), environment)
+      case 'rank':
+        return buildRank(step, this.build(step.input), environment)
+    }
+  }
+
+  #source({ source }: StepOf<'source'>): RowStream {
+    const known = this.#sources.get(source.topic)
+    if (known !== undefined) return known
+    const readTimestamp = createTimestampReader(source, this.#environment)
+    const timestamps: TimestampExtractor<RecordKey, Row> | undefined =
+      readTimestamp && (({ key, value, timestamp }) => readTimestamp(key, value, timestamp))
+    const reset = chooseReset(this.#sourceSteps.filter((step) => step.source.topic === source.topic))
+    const stream = this.streams.stream(source.topic, {
+      ...createTopicSerdes(source, this.#environment.registry),
+      timestamps,
+      reset,
+      tombstones: 'keep',
+    })
+    this.#sources.set(source.topic, stream)
+    return stream
+  }
+
+  #read({ input, source, fields }: StepOf<'read'>): RowStream {
+    const readRow = createRowReader(source, fields)
+    return this.stream(input).processValues<Row | null>(() => {
+      let context: FixedKeyProcessorContext<RecordKey, Row | null>
+      return {
+        init(given) {
+          context = given
+        },
+        process: (record) =>
+          context.forward(record.value === null ? record : record.withValue(readRow(record as DecodedRecord, context))),
+      }
+    })
+  }
+
+  #compileKey({ keys, keysWithoutValue, isStrict }: StepOf<'rekey'>): (key: RecordKey, row: Row | null) => RecordKey {
+    if (keys.length === 0) return () => null
+    const project = compileProjection(keys, this.#environment)
+    const fromOldKey = keysWithoutValue?.map((bound) => bound && compileExpression(bound, this.#environment))
+    return (key, row) => {
+      const oldColumns = row === null ? keyColumnsOf(key) : null
+      const columns =
+        row === null
+          ? fromOldKey?.map((evaluate) => (evaluate && oldColumns ? evaluate(oldColumns) : null))
+          : project(row)
+      return columns === undefined || ((isStrict || columns.length === 1) && columns.includes(null)) ? null : columns
+    }
+  }
+}
+
+function storeOf({ name, key, width }: StepOf<'toTable' | 'materialize'>) {
+  return { store: name, key: createKeySerde(key), value: paddedRowSerde(width) }
+}
+
+/** Chooses where a topic is first read. Undefined leaves it to `auto.offset.reset`. */
+function chooseReset(steps: readonly StepOf<'source'>[]): OffsetReset | undefined {
+  const { source, start } = steps[0]!
+  // A table needs all of its rows.
+  if (source.type === 'TABLE') return 'earliest'
+  if (steps.every((step) => step.start === undefined)) return undefined
+  // Each read filters by its own start, so reading from too early is only slower.
+  const isShared = steps.every((step) => JSON.stringify(step.start) === JSON.stringify(start))
+  return !isShared || start === undefined || ('timestamp' in start && source.timestamp !== undefined)
+    ? 'earliest'
+    : start
+}

@@ -1,0 +1,88 @@
+import type { FixedKeyProcessorContext, MaybePromise, Topology } from '@ottla/streams'
+import type { PersistentQuery } from '../../catalog/command.ts'
+import { listSteps, type Step } from '../../catalog/query-plan.ts'
+import { isStoredIn, type Source } from '../../catalog/source.ts'
+import type { PushPlan } from '../../plan/push-query.ts'
+import type { Row } from '../../types/value.ts'
+import type { RunEnvironment } from '../environment.ts'
+import { createTopicSerdes } from '../record-decoder.ts'
+import { keyColumnsOf, type RecordKey } from '../record-key.ts'
+import { createTimestampReader } from '../timestamps.ts'
+import type { RowStream } from './flow.ts'
+import { StepBuilder } from './step-builder.ts'
+import { createTableReader, type TableReader } from './table-reader.ts'
+
+/** The runnable form of a persistent query. `table` is set if pull queries can read its result. */
+export interface PersistentTopology {
+  readonly topology: Topology
+  readonly table: TableReader | undefined
+}
+
+export function buildPersistentTopology(
+  { plan }: Pick<PersistentQuery, 'plan'>,
+  environment: RunEnvironment,
+): PersistentTopology {
+  const { step, target } = plan
+  const builder = createBuilder(step, environment)
+  if (plan.writesTopic) {
+    const rows = withTimestamps(withKeyCopy(builder.stream(step), target), target, environment)
+    rows.to(target.topic, createTopicSerdes(target, environment.registry) as never)
+  } else builder.build(step)
+  return {
+    topology: builder.streams.build(),
+    table: target.type === 'TABLE' ? createTableReader(plan, environment) : undefined,
+  }
+}
+
+/** Builds a push query. If `emit` returns a promise, the query waits for it, which is how a slow client slows it down. */
+export function buildPushTopology(
+  plan: PushPlan,
+  environment: RunEnvironment,
+  emit: (row: Row, isTombstone: boolean) => MaybePromise<void>,
+): Topology {
+  const builder = createBuilder(plan.step, environment)
+  builder.stream(plan.step).foreach((row, key) => {
+    if (row !== null) return emit(row, false)
+    const columns = keyColumnsOf(key)
+    if (plan.isTable)
+      return emit(
+        plan.keyIndexes.map((index) => columns?.[index] ?? null),
+        true,
+      )
+  })
+  return builder.streams.build()
+}
+
+function createBuilder(step: Step, environment: RunEnvironment): StepBuilder {
+  return new StepBuilder(
+    listSteps(step).filter((one) => one.kind === 'source'),
+    environment,
+  )
+}
+
+/** Copies the key into the value of a stream that was declared with the older `KEY='column'` property. */
+function withKeyCopy(rows: RowStream, target: Source): RowStream {
+  const index = target.columns
+    .filter((column) => isStoredIn(column, 'value'))
+    .findIndex(({ isAlsoInValue }) => isAlsoInValue)
+  return index < 0
+    ? rows
+    : rows.mapValues((row, key): Row | null => row?.toSpliced(index, 0, keyColumnsOf(key)?.[0] ?? null) ?? null)
+}
+
+function withTimestamps(rows: RowStream, target: Source, environment: RunEnvironment): RowStream {
+  const readTimestamp = createTimestampReader(target, environment)
+  if (readTimestamp === undefined) return rows
+  return rows.processValues<Row | null>(() => {
+    let context: FixedKeyProcessorContext<RecordKey, Row | null>
+    return {
+      init(given) {
+        context = given
+      },
+      process(record) {
+        const timestamp = readTimestamp(record.key, record.value, record.timestamp)
+        if (timestamp >= 0) return context.forward(record.withTimestamp(timestamp))
+      },
+    }
+  })
+}
