@@ -1910,6 +1910,9 @@ importers:
 
   tools/conformance:
     dependencies:
+      '@bufbuild/protobuf':
+        specifier: 'catalog:'
+        version: 2.17.0
       '@ottla/broker':
         specifier: workspace:*
         version: link:../../packages/broker
@@ -1922,6 +1925,9 @@ importers:
       '@ottla/connect-databases':
         specifier: workspace:*
         version: link:../../packages/connect-databases
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../../packages/java-compat
       '@ottla/platform':
         specifier: workspace:*
         version: link:../../packages/platform
@@ -1940,9 +1946,15 @@ importers:
       '@ottla/serdes':
         specifier: workspace:*
         version: link:../../packages/serdes
+      '@ottla/sql':
+        specifier: workspace:*
+        version: link:../../packages/sql
       '@ottla/streams':
         specifier: workspace:*
         version: link:../../packages/streams
+      avsc:
+        specifier: 'catalog:'
+        version: 5.7.9
       cli-table3:
         specifier: 'catalog:'
         version: 0.6.5

@@ -35,6 +35,7 @@ import { failoverScenarios } from './scenarios/failover.ts'
 import { scenarios } from './scenarios/index.ts'
 import { addSecurityCommands } from './security/commands.ts'
 import { judgeShareGroups, type ShareOptions } from './share/index.ts'
+import { addSqlCommands } from './sql/commands.ts'
 import { type FuzzOptions, fuzzStreams } from './streams/fuzz/index.ts'
 import { type MixedOptions, runMixedApplication } from './streams/mixed.ts'
 import { replayStreams } from './streams/replay.ts'
@@ -253,6 +254,10 @@ export async function main(argv: readonly string[]): Promise<number> {
     })
 
   addDebeziumCommands(program, fromHere)
+
+  addSqlCommands(program, fromHere, (holds) => {
+    exitCode = holds ? 0 : 1
+  })
 
   program
     .command('streams')

@@ -29,7 +29,11 @@ export interface ImportOptions {
 export async function compileProtobuf(schema: SchemaText, registry: RegistryClient): Promise<DescFile> {
   if (schema.schemaType !== 'PROTOBUF')
     throw new TypeError(`the schema is of type ${schema.schemaType ?? 'AVRO'}, not PROTOBUF`)
-  return ProtobufSchema.parse(schema.schema, await referencesOf(schema, registry)).descriptor()
+  // Confluent's libraries understand their own options, such as a decimal's scale, even if the file lacks the import.
+  const lacksImport =
+    schema.schema.includes('(confluent.field_meta)') && !schema.schema.includes('confluent/meta.proto')
+  const text = lacksImport ? `${schema.schema}\nimport "confluent/meta.proto";` : schema.schema
+  return ProtobufSchema.parse(text, await referencesOf(schema, registry)).descriptor()
 }
 
 /** Reconstructs the .proto text of a generated type. Each imported file is registered as its own schema. */

@@ -1,9 +1,10 @@
 import { formatDouble } from '@ottla/java-compat/numbers'
 import type { Field, SqlType } from '../types/sql-type.ts'
+import { asBuffer } from '../types/text.ts'
 import type { Value } from '../types/value.ts'
 import { ColumnError } from './column-error.ts'
 import type { RowCodec } from './row-codec.ts'
-import { asBuffer, parseScalar } from './scalar-text.ts'
+import { parseScalar } from './scalar-text.ts'
 
 /** Creates the codec of the format DELIMITED, which stores a row as one line of CSV. */
 export function createDelimitedCodec(columns: readonly Field[], delimiter = ','): RowCodec {

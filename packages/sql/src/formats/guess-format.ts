@@ -4,7 +4,7 @@ import { formatDouble } from '@ottla/java-compat/numbers'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { RegistryClient } from '@ottla/serdes'
 import type { JsonRecords } from '@ottla/serdes/schemas'
-import { asBuffer } from './scalar-text.ts'
+import { asBuffer } from '../types/text.ts'
 
 /** A format that the bytes might have, and their text in that format. */
 type Reading = readonly [format: string, text: string]

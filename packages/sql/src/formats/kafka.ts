@@ -1,8 +1,9 @@
 import type { Field } from '../types/sql-type.ts'
+import { asBuffer } from '../types/text.ts'
 import { toBigintValue, type Value } from '../types/value.ts'
 import { ColumnError, mismatchError } from './column-error.ts'
 import type { RowCodec } from './row-codec.ts'
-import { asBuffer, checkTime } from './scalar-text.ts'
+import { checkTime } from './scalar-text.ts'
 
 const TWO_TO_32 = 2 ** 32
 

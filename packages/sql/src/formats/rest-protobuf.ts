@@ -1,8 +1,8 @@
 import type { Field } from '../types/sql-type.ts'
+import { asBuffer } from '../types/text.ts'
 import type { Row } from '../types/value.ts'
 import { checkRecordPart } from './formats.ts'
 import type { RecordPart } from './record-part.ts'
-import { asBuffer } from './scalar-text.ts'
 
 /** Encodes the rows of a query for a client that accepts `application/vnd.ksql.v1+protobuf`. */
 export interface RestProtobufWriter {

@@ -1,5 +1,5 @@
 import { isTransientFailure } from '@ottla/client'
-import { parseJson } from '@ottla/java-compat/json'
+import { type Json, parseJson } from '@ottla/java-compat/json'
 import { createMemoryRegistry } from '@ottla/schema-registry/memory'
 import { avro, RegistryClient } from '@ottla/serdes'
 import fc from 'fast-check'
@@ -14,6 +14,7 @@ import { JsonScanner } from './json/json-scanner.ts'
 import { JsonShape } from './json/json-shape.ts'
 import type { Format, FormatName, RecordPart } from './record-part.ts'
 import { deleteSubjects, inferColumns, registerRecordPart } from './registry-schemas.ts'
+import { createRestRowWriter, readRestValue } from './rest-json.ts'
 import { createRestProtobufWriter } from './rest-protobuf.ts'
 import { createRowSerde } from './row-serde.ts'
 
@@ -259,6 +260,17 @@ describe('formats with a registry', () => {
     expect(await infer({ name: 'AVRO' })).toBeUndefined()
   })
 
+  test("takes a Protobuf decimal's scale from an option whose file is not imported", async () => {
+    const registry = createMemoryRegistry()
+    const option =
+      '(confluent.field_meta) = { params: [{ key: "precision", value: "20" }, { key: "scale", value: "2" }] }'
+    const schema = `syntax = "proto3"; import "confluent/type/decimal.proto"; message M { confluent.type.Decimal total = 1 [${option}]; }`
+    await registry.register('orders-value', { schema, schemaType: 'PROTOBUF' })
+    expect((await inferColumns(registry, 'orders', 'value', { name: 'PROTOBUF' }))?.columns).toEqual(
+      fieldsOf({ TOTAL: MONEY }),
+    )
+  })
+
   test('does not infer columns from a recursive schema', async () => {
     const registry = createMemoryRegistry()
     await registry.register('orders-value', {
@@ -307,6 +319,16 @@ describe('formats with a registry', () => {
         .catch(isTransientFailure)
     expect([await isTransient(down), await isTransient(createMemoryRegistry())]).toEqual([true, false])
   })
+})
+
+test('writes the rows of a query as JSON with times as strings, and reads them back', () => {
+  const columns = fieldsOf({ ID: BIGINT, DAY: DATE, AT: TIME, TS: TIMESTAMP, ...nestedTypes })
+  const row = [2n ** 63n - 1n, 1, 61_000, 1001, null, ...nested.slice(1)]
+  const text = createRestRowWriter(columns)(row)
+  expect(text).toBe(
+    '[9223372036854775807,"1970-01-02","00:01:01","1970-01-01T00:00:01.001",null,{"__proto__":1099511627776},[{"SKU":"x-1","PRICE":1.50}]]',
+  )
+  expect((parseJson(text) as Json[]).map((json, index) => readRestValue(json, columns[index]!.type))).toEqual(row)
 })
 
 test('encodes the rows of a query as Protobuf', async () => {

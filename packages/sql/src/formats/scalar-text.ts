@@ -1,15 +1,15 @@
 /** Parses the strings that stand for numbers, times and bytes in JSON and DELIMITED records, by Java's rules. */
+
+import { DAY_MS } from '@ottla/java-compat/dates'
 import { type DecimalParts, parseDecimal } from '@ottla/java-compat/decimal'
 import { Decimal } from '../types/decimal.ts'
+import { type DecimalType, powerOfTen } from '../types/decimal-math.ts'
 import { formatType, type SqlType } from '../types/sql-type.ts'
 import { toBigintValue, type Value } from '../types/value.ts'
 import { ColumnError, mismatchError } from './column-error.ts'
 
-export type DecimalType = Extract<SqlType, { kind: 'DECIMAL' }>
-
-export const DAY_MS = 86_400_000
 /** Longer numbers are rejected, because the time to convert them grows faster than their length. */
-export const NUMBER_LENGTH_MAX = 1000
+const NUMBER_LENGTH_MAX = 1000
 
 const INTEGER = /^[+-]?0*\d{1,19}$/
 const DOUBLE = /^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?[dDfF]?)$/
@@ -73,14 +73,6 @@ export function checkTime(timeMs: number | bigint, type: SqlType): number {
   return timeMs
 }
 
-const powersOfTen: bigint[] = []
-
-function powerOfTen(exponent: number): bigint {
-  if (exponent > 100) return 10n ** BigInt(exponent)
-  powersOfTen[exponent] ??= 10n ** BigInt(exponent)
-  return powersOfTen[exponent]
-}
-
 /** Converts a number to the scale of a DECIMAL type. Throws if that would lose a digit. */
 export function fitDecimal({ unscaled, scale }: DecimalParts, type: DecimalType): Decimal {
   if (Math.abs(scale - type.scale) > 2 * NUMBER_LENGTH_MAX) throw mismatchError(`a number of scale ${scale}`, type)
@@ -102,9 +94,4 @@ export function fitDecimal({ unscaled, scale }: DecimalParts, type: DecimalType)
 /** Cuts the fraction off a number, and wraps the result around to 64 bits. */
 export function truncateToBigint({ unscaled, scale }: DecimalParts): number | bigint {
   return toBigintValue(scale > 0 ? unscaled / powerOfTen(scale) : unscaled * powerOfTen(-scale))
-}
-
-/** Returns a Buffer over the same memory. */
-export function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 }

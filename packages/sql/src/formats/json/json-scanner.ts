@@ -1,8 +1,8 @@
 import { JsonNumber, parseJson } from '@ottla/java-compat/json'
 import { Decimal } from '../../types/decimal.ts'
 import type { SqlType } from '../../types/sql-type.ts'
+import { asBuffer } from '../../types/text.ts'
 import { toBigintValue, type Value } from '../../types/value.ts'
-import { asBuffer } from '../scalar-text.ts'
 import { convertJson } from './convert-json.ts'
 import { type JsonShape, Kind, type Property } from './json-shape.ts'
 

@@ -1,6 +1,6 @@
+import { DAY_MS } from '@ottla/java-compat/dates'
 import { quoteJsonUtf8 } from '@ottla/java-compat/json'
 import type { SqlType } from '../../types/sql-type.ts'
-import { DAY_MS } from '../scalar-text.ts'
 
 /** How a type is represented in JSON. The kinds up to `Decimal` are numbers. */
 export const Kind = {

@@ -1,6 +1,6 @@
 import { formatJsonDouble, quoteJsonUtf8 } from '@ottla/java-compat/json'
+import { asBuffer } from '../../types/text.ts'
 import type { MapValue, Row, Value } from '../../types/value.ts'
-import { asBuffer } from '../scalar-text.ts'
 import { type JsonShape, Kind } from './json-shape.ts'
 
 /** Results are views of a shared buffer of this size, like the small Buffers of Node.js. */

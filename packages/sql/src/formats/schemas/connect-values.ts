@@ -10,6 +10,7 @@ import {
   millisecondsOf,
   setOwn,
 } from '@ottla/connect/mappings/values'
+import { DAY_MS } from '@ottla/java-compat/dates'
 import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
 import type { Decimal } from '../../types/decimal.ts'
 import { type Field, formatType, type SqlType } from '../../types/sql-type.ts'
@@ -17,7 +18,7 @@ import type { MapValue, Row, Value } from '../../types/value.ts'
 import { ColumnError, mismatchError } from '../column-error.ts'
 import { isUnwrapped, toSchemaFieldName } from '../formats.ts'
 import type { RecordPart } from '../record-part.ts'
-import { checkTime, DAY_MS, fitDecimal } from '../scalar-text.ts'
+import { checkTime, fitDecimal } from '../scalar-text.ts'
 import { findWrappedSchema, toScalarType, typeOfPart } from './connect-types.ts'
 
 type Read = (value: ConnectValue) => Value

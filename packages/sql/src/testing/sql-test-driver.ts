@@ -1,0 +1,301 @@
+import type { RecordHeader } from '@ottla/protocol/record'
+import type { RegistryClient } from '@ottla/serdes'
+import { Windowed } from '@ottla/streams'
+import type { Catalog } from '../catalog/catalog.ts'
+import type { QueryPlan } from '../catalog/query-plan.ts'
+import { recordPartOf, type Source } from '../catalog/source.ts'
+import { createInsertEncoder } from '../engine/insert.ts'
+import { preparePushQuery } from '../engine/prepare.ts'
+import { SqlError } from '../errors.ts'
+import { createExporter, createImporter } from '../functions/user/values.ts'
+import { requireInsertColumn } from '../plan/insert-values.ts'
+import { type PullPlan, planPullQuery } from '../plan/pull-query.ts'
+import type { PushPlan } from '../plan/push-query.ts'
+import { PullEvaluator, resolveReadBounds } from '../run/pull-evaluator.ts'
+import { createRecordDecoder, createTopicSerdes } from '../run/record-decoder.ts'
+import { keyColumnsOf } from '../run/record-key.ts'
+import { buildPushTopology } from '../run/streams/topologies.ts'
+import { splitStatements } from '../syntax/split.ts'
+import type { Statement } from '../syntax/statement.ts'
+import { type Field, structType } from '../types/sql-type.ts'
+import type { Row, Value } from '../types/value.ts'
+import { MemoryCluster, type TopicRecord } from './memory-cluster.ts'
+import { listTopics, type RunningQuery, type SqlTestOptions, StatementRunner } from './statement-runner.ts'
+
+/**
+ * Values by column name, in the form that user functions see: a BIGINT is a `bigint`, a DECIMAL is a string, a DATE or
+ * TIMESTAMP is a `Date`, a MAP is a `Map`, and a STRUCT is an object. An inserted BIGINT or DECIMAL may be a number too.
+ */
+export type TestRow = Readonly<Record<string, unknown>>
+
+/** A record of a stream or table. Its value is null if it deletes a row. */
+export interface TestRecord {
+  readonly key: TestRow | null
+  readonly value: TestRow | null
+  readonly timestamp: number
+  readonly window?: { readonly startMs: number; readonly endMs: number }
+}
+
+/** A record as another producer writes it. A string is written as UTF-8. */
+export interface NewTopicRecord {
+  readonly key?: Uint8Array | string | null
+  readonly value: Uint8Array | string | null
+  readonly timestamp?: number
+  readonly headers?: readonly RecordHeader[]
+}
+
+interface Progress {
+  readonly plan: QueryPlan
+  readonly running: RunningQuery
+  /** The index in the log of the next record to process. */
+  position: number
+}
+
+/** Queries that feed each other would otherwise run until the memory is full. */
+const RECORDS_MAX = 1_000_000
+
+/**
+ * Runs SQL without a broker. When a call resolves, all queries have processed its records. Every query reads its topics
+ * from the beginning, all records are in partition 0, and an aggregate emits every update. Await each call before the next.
+ *
+ * @example
+ * ```ts
+ * import { SqlTestDriver } from '@ottla/sql/testing'
+ * import { expect, test } from 'vitest'
+ *
+ * test('sums the orders of each customer', async () => {
+ *   const sql = new SqlTestDriver()
+ *   await sql.execute(`
+ *     CREATE STREAM orders (customer STRING, total DECIMAL(9, 2)) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='AVRO');
+ *     CREATE TABLE totals AS SELECT customer, SUM(total) AS total FROM orders GROUP BY customer;
+ *   `)
+ *   await sql.insert('ORDERS', { CUSTOMER: 'ann', TOTAL: '1.50' }, { CUSTOMER: 'ann', TOTAL: '2.25' })
+ *   expect(await sql.query('SELECT * FROM totals')).toEqual([{ CUSTOMER: 'ann', TOTAL: '3.75' }])
+ * })
+ * ```
+ */
+export class SqlTestDriver {
+  readonly #cluster = new MemoryCluster()
+  readonly #runner: StatementRunner
+  readonly #nowMs: number
+  /** The records of all topics, in the order in which they were written. Those of a deleted topic become undefined. */
+  readonly #log: (TopicRecord | undefined)[] = []
+  readonly #queries = new Map<string, Progress>()
+  /** The index in the log from which `read` continues, by the name of the stream or table. */
+  readonly #readPositions = new Map<string, number>()
+
+  constructor(options: SqlTestOptions = {}) {
+    this.#runner = new StatementRunner(this.#cluster, options)
+    this.#nowMs = options.nowMs ?? 0
+  }
+
+  /** The streams, tables, types and queries that exist. */
+  get catalog(): Catalog {
+    return this.#runner.catalog
+  }
+
+  /** The Schema Registry in memory. Register a schema here to infer columns from it. */
+  get registry(): RegistryClient {
+    return this.#cluster.registry
+  }
+
+  /** The errors of records that could not be read and of expressions that failed. */
+  get processingLog(): readonly Error[] {
+    return this.#runner.processingLog
+  }
+
+  /**
+   * Runs statements: CREATE, DROP, ALTER, INSERT, TERMINATE, PAUSE, RESUME, SET and DEFINE. The topic of a CREATE
+   * statement need not exist. Rejects with a `SqlError` for an invalid statement, or with the error that fails a query.
+   */
+  async execute(statements: string): Promise<void> {
+    for (const source of splitStatements(statements)) {
+      const statement = this.#runner.parse(source)
+      await this.#createMissingTopic(statement)
+      const before = this.catalog
+      const record = await this.#runner.run(statement, source.text)
+      if (record !== undefined) this.#log.push({ ...record, timestamp: record.timestamp ?? this.#nowMs })
+      if (statement.kind === 'dropSource' && statement.deletesTopic)
+        this.#deleteRecords(before.sources.get(statement.name))
+      this.#updateQueries(before)
+      await this.#process()
+    }
+  }
+
+  /** Writes rows to a stream or table, whose name must be in its exact letter case. `ROWTIME` sets a row's timestamp. */
+  async insert(name: string, ...rows: readonly TestRow[]): Promise<void> {
+    for (const row of rows) await this.#write(await this.#encode(name, row))
+  }
+
+  /** Writes a record without a value, which deletes the row with this key from a table. */
+  async delete(name: string, key: TestRow): Promise<void> {
+    await this.#write({ ...(await this.#encode(name, key, true)), value: null })
+  }
+
+  /** Writes serialized records to a topic, for example to test how malformed ones are handled. */
+  async produce(topic: string, ...records: readonly NewTopicRecord[]): Promise<void> {
+    const toBytes = (data: Uint8Array | string | null) => (typeof data === 'string' ? Buffer.from(data) : data)
+    if ((await this.#cluster.describeTopic(topic)) === undefined)
+      await this.#cluster.createTopic({ name: topic, partitions: 1 })
+    for (const { key = null, value, timestamp = this.#nowMs, headers = [] } of records) {
+      await this.#write({ topic, key: toBytes(key), value: toBytes(value), timestamp, headers: [...headers] })
+    }
+  }
+
+  /** Returns the records that were written to a stream or table since the last call for it. */
+  async read(name: string): Promise<TestRecord[]> {
+    const source = this.catalog.requireSource(name)
+    const { topic } = source
+    const serdes = createTopicSerdes(source, this.registry)
+    const [toKey, toValue] = (['key', 'value'] as const).map((part) =>
+      createRowExporter(recordPartOf(source, part).columns),
+    )
+    const records: TestRecord[] = []
+    for (const record of this.#log.slice(this.#readPositions.get(name))) {
+      if (record?.topic !== topic) continue
+      const key = record.key && (await serdes.key.deserialize(record.key, { topic, part: 'key' }, record.headers))
+      const value =
+        record.value && (await serdes.value.deserialize(record.value, { topic, part: 'value' }, record.headers))
+      const keyColumns = keyColumnsOf(key)
+      records.push({
+        key: keyColumns && toKey!(keyColumns),
+        value: value && toValue!(value),
+        timestamp: record.timestamp,
+        ...(key instanceof Windowed && { window: { startMs: key.window.startMs, endMs: key.window.endMs } }),
+      })
+    }
+    this.#readPositions.set(name, this.#log.length)
+    return records
+  }
+
+  /** Returns the serialized records of a topic. */
+  recordsOf(topic: string): TopicRecord[] {
+    return this.#log.filter((record): record is TopicRecord => record?.topic === topic)
+  }
+
+  /** Runs one SELECT. With EMIT CHANGES, it returns the rows that the records written so far cause. */
+  async query(select: string): Promise<TestRow[]> {
+    const [source, other] = splitStatements(select)
+    const statement = source && this.#runner.parse(source)
+    if (statement?.kind !== 'query' || other !== undefined) {
+      throw new SqlError('unsupported', 'query() takes exactly one SELECT.', {
+        hint: 'Pass other statements to execute().',
+      })
+    }
+    const { query } = statement
+    if (query.emit === undefined) {
+      const plan = planPullQuery(query, this.#runner.context)
+      return (await this.#pull(plan)).map(createRowExporter(plan.columns))
+    }
+    const plan = await preparePushQuery(query, this.#runner.context, this.#cluster)
+    return (await this.#push(plan)).slice(0, query.limit).map(createRowExporter(plan.columns))
+  }
+
+  async #pull(plan: PullPlan): Promise<Row[]> {
+    const environment = this.#runner.createEnvironment()
+    const evaluator = new PullEvaluator(plan, environment)
+    const bounds = resolveReadBounds(plan, environment)
+    const rows: Row[] = []
+    const owner = plan.owner && this.#queries.get(plan.owner.id)?.running
+    if (owner?.table !== undefined) {
+      await owner.driver.prepare()
+      for (const row of owner.table.read(owner.driver, { ...bounds, partition: 0 })) rows.push(...evaluator.add(row))
+    } else {
+      const decode = createRecordDecoder(plan.source, environment)
+      for (const [offset, record] of this.recordsOf(plan.source.topic).entries()) {
+        if (offset < bounds.offset.min || record.timestamp < bounds.timestamp.min) continue
+        const row = await (async () => decode({ ...record, partition: 0, offset }))().catch((error: Error) => {
+          environment.onError(error, [])
+          return undefined
+        })
+        if (row !== undefined) rows.push(...evaluator.add(row))
+      }
+    }
+    return rows.concat(evaluator.finish())
+  }
+
+  async #push(plan: PushPlan): Promise<Row[]> {
+    const rows: Row[] = []
+    const topology = buildPushTopology(plan, this.#runner.createEnvironment(), (row) => void rows.push(row))
+    const driver = this.#runner.createDriver(topology)
+    const topics = listTopics(plan.step)
+    for (const record of this.#log) if (record !== undefined && topics.includes(record.topic)) await driver.pipe(record)
+    driver.close()
+    return rows
+  }
+
+  async #encode(name: string, row: TestRow, isKeyOnly = false): Promise<TopicRecord> {
+    const source = this.catalog.requireSource(name)
+    if (source.window !== undefined)
+      throw new SqlError('invalid-insert', `${name} is windowed.`, { hint: 'Use produce().' })
+    const values = new Map<string, Value>()
+    for (const [column, value] of Object.entries(row)) {
+      const convert = createImporter(requireInsertColumn(source, column))
+      try {
+        values.set(column, convert(value))
+      } catch (cause) {
+        throw new SqlError('type-mismatch', `The value for ${column} is not valid: ${(cause as Error).message}.`, {
+          cause,
+        })
+      }
+    }
+    const target = isKeyOnly ? { ...source, valueFormat: { name: 'NONE' as const } } : source
+    const record = await createInsertEncoder(target, this.registry)(values)
+    return { ...record, timestamp: record.timestamp ?? this.#nowMs }
+  }
+
+  async #createMissingTopic(statement: Statement): Promise<void> {
+    if (statement.kind !== 'createSource' || statement.properties.some(({ name }) => name === 'PARTITIONS')) return
+    const name = statement.properties.find((property) => property.name === 'KAFKA_TOPIC')?.value
+    if (name !== undefined && (await this.#cluster.describeTopic(name)) === undefined) {
+      await this.#cluster.createTopic({ name, partitions: 1 })
+    }
+  }
+
+  #deleteRecords(source: Source | undefined): void {
+    for (const [index, record] of this.#log.entries()) if (record?.topic === source?.topic) this.#log[index] = undefined
+  }
+
+  #updateQueries(before: Catalog): void {
+    for (const [id, { plan, running, position }] of this.#queries) {
+      const query = this.catalog.queries.get(id)
+      if (query?.plan === plan) continue
+      if (
+        query !== undefined &&
+        this.#log.slice(0, position).some((record) => record && running.topics.includes(record.topic))
+      ) {
+        this.#runner.catalog = before
+        throw new SqlError('unsupported', `A test cannot replace the query ${id} after it has processed records.`)
+      }
+      running.driver.close()
+      this.#queries.delete(id)
+    }
+    for (const [id, query] of this.catalog.queries) {
+      if (!this.#queries.has(id))
+        this.#queries.set(id, { plan: query.plan, running: this.#runner.start(query), position: 0 })
+    }
+  }
+
+  async #write(record: TopicRecord): Promise<void> {
+    this.#log.push(record)
+    await this.#process()
+  }
+
+  async #process(): Promise<void> {
+    const active = [...this.#queries]
+      .filter(([id]) => !this.catalog.queries.get(id)?.isPaused)
+      .map(([, progress]) => progress)
+    const findBehind = () => active.find(({ position }) => position < this.#log.length)
+    for (let query = findBehind(); query !== undefined; query = findBehind()) {
+      const record = this.#log[query.position++]
+      if (record === undefined || !query.running.topics.includes(record.topic)) continue
+      for (const written of await query.running.process(record)) this.#log.push(written)
+      if (this.#log.length > RECORDS_MAX) throw new RangeError(`The test has written more than ${RECORDS_MAX} records.`)
+    }
+  }
+}
+
+function createRowExporter(columns: readonly Field[]): (row: Row) => TestRow {
+  const convert = createExporter(structType(columns))
+  return (row) => convert(row) as TestRow
+}

@@ -1,0 +1,144 @@
+import type { Topology } from '@ottla/streams'
+import { TopologyTestDriver } from '@ottla/streams/testing'
+import { Catalog } from '../catalog/catalog.ts'
+import type { PersistentQuery } from '../catalog/command.ts'
+import { listSteps, type Step } from '../catalog/query-plan.ts'
+import type { Cluster } from '../engine/cluster.ts'
+import { applyEffects } from '../engine/effects.ts'
+import { createInsertEncoder, type InsertRecord } from '../engine/insert.ts'
+import { isCommandStatement, prepareCommand } from '../engine/prepare.ts'
+import { SqlError } from '../errors.ts'
+import { FunctionCatalog } from '../functions/catalog.ts'
+import type { UserFunction } from '../functions/user/define.ts'
+import type { PlanContext } from '../plan/context.ts'
+import { planInsertValues } from '../plan/insert-values.ts'
+import type { RunEnvironment } from '../run/environment.ts'
+import type { TableReader } from '../run/streams/table-reader.ts'
+import { buildPersistentTopology } from '../run/streams/topologies.ts'
+import { parseStatement } from '../syntax/parse-statement.ts'
+import type { StatementText } from '../syntax/split.ts'
+import type { Statement } from '../syntax/statement.ts'
+import type { TopicRecord } from './memory-cluster.ts'
+
+/** The options of a `SqlTestDriver`. */
+export interface SqlTestOptions {
+  /** Server settings under their full names, such as `ksql.persistence.default.format.value`. */
+  readonly settings?: Readonly<Record<string, string>>
+  readonly functions?: readonly UserFunction[]
+  /** The wall-clock time, which stands still. It is also the default timestamp of records. Default: 0. */
+  readonly nowMs?: number
+}
+
+/** A persistent query in a `TopologyTestDriver`. */
+export interface RunningQuery {
+  /** The topics that the query reads. */
+  readonly topics: readonly string[]
+  readonly driver: TopologyTestDriver
+  readonly table: TableReader | undefined
+  /** Processes a record, and returns the records that the query wrote to its sink because of it. */
+  process(record: TopicRecord): Promise<TopicRecord[]>
+}
+
+/**
+ * Runs statements against a `Cluster` and builds their queries, but leaves it to the caller to move records between
+ * them. Most tests should use `SqlTestDriver`, which does that too.
+ */
+export class StatementRunner {
+  catalog = Catalog.EMPTY
+  /** The errors that a server would write to the processing log, such as records that could not be read. */
+  readonly processingLog: Error[] = []
+  readonly #cluster: Cluster
+  readonly #settings: Readonly<Record<string, string>>
+  readonly #functions: FunctionCatalog
+  readonly #nowMs: number
+  readonly #variables = new Map<string, string>()
+  readonly #overrides = new Map<string, string>()
+  #sequence = 0
+
+  constructor(cluster: Cluster, { settings = {}, functions = [], nowMs = 0 }: SqlTestOptions = {}) {
+    this.#cluster = cluster
+    this.#settings = settings
+    this.#functions = new FunctionCatalog(functions)
+    this.#nowMs = nowMs
+  }
+
+  get context(): PlanContext {
+    const overrides = Object.fromEntries(this.#overrides)
+    const settings = { ...this.#settings, ...overrides }
+    const { catalog } = this
+    return { catalog, functions: this.#functions, settings, overrides, sequence: this.#sequence, nowMs: this.#nowMs }
+  }
+
+  parse(source: StatementText): Statement {
+    return parseStatement(source, { variables: this.#variables, types: (name) => this.catalog.types.get(name) })
+  }
+
+  /** Runs a statement that returns no rows. For INSERT VALUES, it returns the record to write. */
+  async run(statement: Statement, text: string): Promise<InsertRecord | undefined> {
+    if (isCommandStatement(statement)) {
+      const prepared = await prepareCommand(statement, text, this.context, this.#cluster)
+      await applyEffects(prepared, this.#cluster)
+      if (prepared.command !== undefined) this.catalog = this.catalog.apply(prepared.command)
+      this.#sequence++
+    } else if (statement.kind === 'insertValues') {
+      const { target, values } = planInsertValues(statement, this.context, this.createEnvironment())
+      return createInsertEncoder(target, this.#cluster.registry)(values)
+    } else if (statement.kind === 'set') this.#overrides.set(toFullName(statement.name), statement.value)
+    else if (statement.kind === 'unset') this.#overrides.delete(toFullName(statement.name))
+    else if (statement.kind === 'define') this.#variables.set(statement.name.toUpperCase(), statement.value)
+    else if (statement.kind === 'undefine') this.#variables.delete(statement.name.toUpperCase())
+    else {
+      const hint = statement.kind === 'query' ? 'Pass a SELECT to query().' : 'Run it on a server.'
+      throw new SqlError('unsupported', 'This statement cannot be executed in a test.', {
+        position: statement.position,
+        hint,
+      })
+    }
+    return undefined
+  }
+
+  createEnvironment(overrides = this.context.overrides): RunEnvironment {
+    return {
+      functions: this.#functions,
+      settings: { ...this.#settings, ...overrides },
+      registry: this.#cluster.registry,
+      now: () => this.#nowMs,
+      random: Math.random,
+      onError: (error) => void this.processingLog.push(error),
+    }
+  }
+
+  /** Creates a driver without caches, so that an aggregate emits every update. It skips and logs unreadable records. */
+  createDriver(topology: Topology): TopologyTestDriver {
+    return new TopologyTestDriver(topology, {
+      startMs: this.#nowMs,
+      cacheMaxBytes: 0,
+      deserializationExceptionHandler: (_record, error) => {
+        this.processingLog.push(error as Error)
+        return 'continue'
+      },
+    })
+  }
+
+  start(query: PersistentQuery): RunningQuery {
+    const { topology, table } = buildPersistentTopology(query, this.createEnvironment(query.settings))
+    const driver = this.createDriver(topology)
+    const process = async (record: TopicRecord) => {
+      const start = driver.written.length
+      await driver.pipe({ ...record, headers: [...record.headers] })
+      return driver.written
+        .slice(start)
+        .filter(({ topic }) => query.plan.writesTopic && topic === query.plan.target.topic)
+        .map(({ topic, key, value, timestamp = this.#nowMs, headers }) => ({ topic, key, value, timestamp, headers }))
+    }
+    return { topics: listTopics(query.plan.step), driver, table, process }
+  }
+}
+
+export function listTopics(step: Step): string[] {
+  return [...new Set(listSteps(step).flatMap((one) => (one.kind === 'source' ? [one.source.topic] : [])))]
+}
+
+function toFullName(setting: string): string {
+  return setting.startsWith('ksql.') ? setting : `ksql.streams.${setting}`
+}
