@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { program } from '../src/program/all-commands.ts'
 import { cliPage } from './cli-page.ts'
 import { connectorsPage, connectPage, mirrorPage } from './connect-page.ts'
+import { remoteStoragePage } from './remote-storage-page.ts'
 import { toolsPage } from './tools-page.ts'
 
 /** Writes the reference pages, or with `--check` verifies that they are current. Returns the exit code. */
@@ -13,6 +14,7 @@ export function main(root: string, args: readonly string[]): number {
     { path: 'docs/reference/connectors.md', content: connectorsPage() },
     { path: 'docs/reference/kafka-tools.md', content: toolsPage() },
     { path: 'docs/reference/mirror-maker.md', content: mirrorPage() },
+    { path: 'docs/reference/remote-storage.md', content: remoteStoragePage() },
   ]
   return Math.max(...pages.map((page) => update(root, page, args)))
 }

@@ -48,6 +48,7 @@ export {
 } from './listeners.ts'
 export { OPEN_LISTENERS_WARNING, openListeners } from './open-listeners.ts'
 export { type ParsedBrokerConfig, parseBrokerConfig, withDynamicConfigs } from './parse-broker-config.ts'
+export { parseRestoreSource, RESTORE_SETTING, type RestoreSource } from './restore-source.ts'
 export { UNSECURED_VALIDATOR } from './security-classes.ts'
 export { STANDARD_AUTHORIZER } from './settings/authorization.ts'
 export { RACK_AWARE_SELECTOR } from './settings/replication.ts'

@@ -46,5 +46,5 @@ export {
 } from './partition/read.ts'
 export type { RemoteBase } from './partition/truncation.ts'
 export { partitionKey } from './partition-key.ts'
-export { decodeProducerSnapshot } from './producers/producer-snapshot.ts'
+export { decodeProducerSnapshot, encodeProducerSnapshot } from './producers/producer-snapshot.ts'
 export { IN_OPEN_TRANSACTION, NO_GUARD, type VerifiedProducer } from './producers/verification-guards.ts'

@@ -47,11 +47,12 @@ export class RemoteStorage {
    * Writes, reads and deletes a small object. The error names the step that failed. Its kind is `unavailable` if a retry
    * may succeed, and otherwise the settings or permissions are wrong.
    */
-  async check(): Promise<void> {
+  async check(nodeId?: number): Promise<void> {
     const { clock, random } = this.#platform
     const { objects } = this
     const id = newUuid(random)
-    const key = `${this.layout.prefix}ottla-check-${id}`
+    // A node always uses the same key, so its next start removes the object that a kill has left behind.
+    const key = `${this.layout.prefix}ottla-check-${nodeId ?? id}`
     const content = new TextEncoder().encode(id)
     const attempt = (action: string, step: (signal: AbortSignal) => Promise<void>) =>
       withDeadline(clock, CHECK_TIMEOUT_MS, 'a response', step).catch((cause: Error) => {

@@ -29,6 +29,7 @@ import { benchStoreEngines, type StoreEnginesOptions } from './store-engines.ts'
 import { benchStreams, type StreamsOptions, streamsColumns } from './streams.ts'
 import { benchTestBroker, type TestBrokerOptions, testBrokerColumns } from './test-broker.ts'
 import { benchConsume, benchDuel, benchProduce, duelColumns, throughputColumns } from './throughput.ts'
+import { benchTiered, type TieredOptions, tieredColumns, tieredParts } from './tiered/index.ts'
 import { benchTransactions, type TransactionsOptions, transactionsColumns } from './transactions.ts'
 
 const TLS = ['--tls', 'use TLS 1.3 for the load'] as const
@@ -88,6 +89,20 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--delayed <count>', 'number of delayed records', Number, 1_000_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: ShareOptions) => report(options, shareColumns, (onRound) => benchShare(options, onRound)))
+  command(
+    program,
+    'tiered',
+    'tiered storage: copying, catch-up reads, their effect on producers, and startup',
+    3,
+    '4.3.1',
+  )
+    .option('--bytes <size>', 'data to copy and to read back per round', parseBytes, 2e9)
+    .option('--segment-bytes <size>', 'segment size', parseBytes, 128e6)
+    .option('--seconds <seconds>', 'duration of each latency measurement', Number, 20)
+    .option('--background-rate <size>', 'bytes per second of writes and of cold reads during it', parseBytes, 25e6)
+    .option('--segments <count...>', 'remote segments at startup', ['100', '100000', '1000000'])
+    .addOption(new Option('--only <part...>', 'run only these parts').choices(tieredParts).default(tieredParts))
+    .action((options: TieredOptions) => report(options, tieredColumns, (onRound) => benchTiered(options, onRound)))
   command(program, 'delays', 'memory use and delivery lateness of delayed share group records', 1)
     .option('--records <count>', 'number of delayed 100-byte records', Number, 1_000_000)
     .option('--lead-seconds <seconds>', 'time until the first record is due', Number, 20)

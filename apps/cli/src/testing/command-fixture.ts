@@ -9,10 +9,10 @@ import { runOttla } from './run-ottla.ts'
 /**
  * Starts a broker, a client and a temporary directory for command tests. `ottla` runs a command against that broker.
  */
-export async function startCommandFixture() {
+export async function startCommandFixture(settings: Readonly<Record<string, string>> = {}) {
   await loadYaml()
   const folder = mkdtempSync(join(tmpdir(), 'ottla-commands-'))
-  const broker = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
+  const broker = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0', ...settings } })
   const client = await connect({ bootstrapServers: broker.bootstrap })
   return {
     client,

@@ -1,5 +1,6 @@
 import { boolean, double, int32, int64, list, setting, string } from '@ottla/platform/config'
 import { areThrottledReplicas, isGzipLevel, THROTTLED_REPLICAS } from '../limits.ts'
+import { parseRestoreSource } from '../restore-source.ts'
 import { subjectStrategies } from '../subject-strategies.ts'
 
 const TOPIC_NAME_STRATEGY = 'io.confluent.kafka.serializers.subject.TopicNameStrategy'
@@ -199,6 +200,14 @@ export const topicSettings = {
     boolean().default('false'),
     'cluster-wide',
     'Whether the remote segments are deleted when remote.storage.enable is turned off.',
+  ),
+  'remote.log.restore.from': setting(
+    string()
+      .refine('a topic id and a leader epoch, as ID:EPOCH', (text) => parseRestoreSource(text) !== undefined)
+      .unset(),
+    'cluster-wide',
+    'Set by ottla tiered restore. The topic is created with this id and leader epoch, and its empty partitions take over the segments in remote storage. Apache Kafka does not have this setting.',
+    { isInternal: true },
   ),
   'errors.deadletterqueue.group.enable': setting(
     boolean().default('false'),

@@ -21,7 +21,7 @@ export interface AuthorizedTopic extends TopicImage {
  * directory operations are excluded because they need a cluster ACL.
  */
 export type AuthorizedReplicas = {
-  readonly [Name in Exclude<keyof Replicas, 'alterLogDirs' | 'describeLogDirs' | 'endWaits'>]: (
+  readonly [Name in Exclude<keyof Replicas, 'alterLogDirs' | 'describeLogDirs' | 'describeTiering' | 'endWaits'>]: (
     ...parameters: WithAuthorizedIds<Parameters<Replicas[Name]>>
   ) => ReturnType<Replicas[Name]>
 }

@@ -1,3 +1,4 @@
+import { RESTORE_SETTING } from '@ottla/broker-config'
 import { errorCodes, ZERO_UUID } from '@ottla/protocol'
 import { type CreateTopicsRequest, type CreateTopicsResponse, createTopicsApi } from '@ottla/protocol/messages'
 import { partitionByAuthorization } from '../access/authorized.ts'
@@ -14,6 +15,9 @@ export const handler = defineNodeHandler<CreateTopicsRequest, CreateTopicsRespon
 
   async handle(request, context) {
     const { access } = context
+    // A restore chooses a topic id, and with it the remote records that the new topic can read.
+    if (request.topics.some(({ configs }) => configs.some(({ name }) => name === RESTORE_SETTING)))
+      access.cluster('ALTER')
     const repeated = duplicateNames(request.topics.map(({ name }) => name))
     const { allowed, refused } = partitionByAuthorization(request.topics, ({ name }) =>
       repeated.has(name) ? undefined : access.topics.refusalOf('CREATE', name),

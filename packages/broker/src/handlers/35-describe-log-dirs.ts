@@ -1,6 +1,7 @@
 import { hasCordonedDirectories, type MetadataImage } from '@ottla/metadata'
-import { errorCodes } from '@ottla/protocol'
+import { asExtension, errorCodes, extensionIn } from '@ottla/protocol'
 import { type DescribeLogDirsRequest, type DescribeLogDirsResponse, describeLogDirsApi } from '@ottla/protocol/messages'
+import { tieringQuery, tieringReport } from '@ottla/protocol/records'
 import type { LogDirDescription, PartitionId } from '../replica/replicas.ts'
 import { defineHandler } from '../server/handler.ts'
 
@@ -12,7 +13,9 @@ export const handler = defineHandler<DescribeLogDirsRequest, DescribeLogDirsResp
     const { metadata, replicas } = context.access.cluster('DESCRIBE')
     const reportsCordons = hasCordonedDirectories(metadata.image.features)
     const directories = await replicas.describeLogDirs(wantedPartitions(request, metadata.image))
+    const topics = extensionIn(tieringQuery, request) && replicas.describeTiering()
     return {
+      ...(topics && { unknownTags: asExtension(tieringReport, { topics }) }),
       results: directories.map((directory) => ({
         errorCode: errorCodes[directory.errorName],
         logDir: directory.path,

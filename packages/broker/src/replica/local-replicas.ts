@@ -252,6 +252,10 @@ export class LocalReplicas implements Replicas {
     )
   }
 
+  describeTiering(): ReturnType<Replicas['describeTiering']> {
+    return this.remote?.describeTopics()
+  }
+
   async describeLogDirs(partitions: readonly PartitionId[] | undefined): Promise<LogDirDescription[]> {
     const wanted = partitions && new Set(partitions.map(({ topicId, partition }) => `${topicId}/${partition}`))
     const directories = await this.#logs.describe()

@@ -1,3 +1,4 @@
+import { parseRestoreSource, type RestoreSource } from '@ottla/broker-config'
 import type { PartitionImage } from '@ottla/metadata'
 import { assert, type Clock, type SharedMemory } from '@ottla/platform'
 import type { ErrorName, Uuid } from '@ottla/protocol'
@@ -31,6 +32,7 @@ export interface PartitionSettings {
   readonly minInsyncReplicas: number
   readonly leaderReplicationThrottledReplicas?: readonly string[]
   readonly followerReplicationThrottledReplicas?: readonly string[]
+  readonly remoteLogRestoreFrom?: string | undefined
 }
 
 /** A leader's access to broker state and to ISR changes. */
@@ -66,6 +68,7 @@ export class Partition {
   /** The leader state, or `undefined` if this replica is not the leader. */
   #leading: LeaderState | undefined
   #isGone = false
+  #awaitsRestore = false
   /** Fetches that wait for the high watermark or the last stable offset to advance. */
   readonly #consumers = new Set<PartitionWatcher>()
   /** Fetches that wait for the log end offset to advance. */
@@ -100,6 +103,26 @@ export class Partition {
 
   get isLeader(): boolean {
     return this.#leading !== undefined
+  }
+
+  /** The topic of a lost cluster that this topic continues, if there is one. */
+  get restoredFrom(): RestoreSource | undefined {
+    return parseRestoreSource(this.#settings.remoteLogRestoreFrom)
+  }
+
+  /**
+   * Whether this replica is elected, but does not lead until `finishRestore`. Its log is empty, so as a leader it would
+   * accept records at offset 0 and would take the old topic's remote segments for garbage.
+   */
+  get awaitsRestore(): boolean {
+    return this.#awaitsRestore && !this.#isGone
+  }
+
+  finishRestore(): void {
+    if (!this.awaitsRestore) return
+    this.#awaitsRestore = false
+    this.#lead(this.#image)
+    this.#takeRole()
   }
 
   get image(): PartitionImage {
@@ -345,8 +368,13 @@ export class Partition {
     const image = this.#image
     if (image.leader !== this.#brokerId) {
       this.#leading = undefined
+      this.#awaitsRestore = false
       return
     }
+    const { logEndOffset, config } = this.log
+    this.#awaitsRestore ||=
+      !this.isLeader && logEndOffset === 0 && config.tiering !== undefined && this.restoredFrom !== undefined
+    if (this.#awaitsRestore) return
     if (this.#leading?.leaderEpoch === image.leaderEpoch) this.#leading.update(image)
     else this.#lead(image)
     assert(this.#leading !== undefined, 'a partition that this broker leads has leader state')

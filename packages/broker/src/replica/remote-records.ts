@@ -1,3 +1,4 @@
+import type { TieringReport } from '@ottla/protocol/records'
 import type { RemoteBase, TimestampedOffset } from '@ottla/storage'
 import type { Partition } from './partition.ts'
 import type { FetchFromReplicas, FetchResult, ListOffset } from './replicas.ts'
@@ -20,4 +21,6 @@ export interface RemoteRecords {
    * OFFSET_MOVED_TO_TIERED_STORAGE. Rejects with a `KafkaError`.
    */
   findFollowerBase(partition: Partition): Promise<RemoteBase>
+  /** Returns the sizes, the copy lag and the errors of each tiered topic, for the partitions that this broker leads. */
+  describeTopics(): TieringReport['topics']
 }

@@ -1,4 +1,5 @@
 import type { ErrorName, Uuid } from '@ottla/protocol'
+import type { TieringReport } from '@ottla/protocol/records'
 import type { FileRange, VerifiedProducer } from '@ottla/storage'
 import type { Reader } from './reader.ts'
 
@@ -38,6 +39,8 @@ export interface Replicas {
   /** Starts moving replicas to other log directories. */
   alterLogDirs(requests: readonly AlterLogDir[]): Promise<ErrorName[]>
   describeLogDirs(partitions: readonly PartitionId[] | undefined): Promise<LogDirDescription[]>
+  /** Describes the tiered topics, or returns `undefined` if tiered storage is off. */
+  describeTiering(): TieringReport['topics'] | undefined
 }
 
 /** Identifies a partition by topic id, because a topic name can be deleted and reused. */

@@ -1,9 +1,10 @@
 import { KafkaError } from '@ottla/protocol'
 import { listOffsetsApi, offsetForLeaderEpochApi } from '@ottla/protocol/messages'
-import { decodeProducerSnapshot, type RemoteBase } from '@ottla/storage'
-import { parseEpochs, type RemoteSegment, RemoteStorageError } from '@ottla/tiered-storage'
+import type { RemoteBase } from '@ottla/storage'
+import { parseEpochs, type RemoteSegment } from '@ottla/tiered-storage'
 import type { OtherBrokers } from '../coordinator/other-brokers.ts'
 import { ListOffsetsTimestamp } from '../replica/local-replicas.ts'
+import { readProducerSnapshot } from './partition-restorer.ts'
 import type { RemoteLog } from './remote-log.ts'
 import type { TieringContext } from './tiering-context.ts'
 
@@ -31,10 +32,7 @@ export async function findFollowerBase(
     const segment = await findSegmentBefore(remote, offset, leader)
     if (segment === undefined) continue
     const epochs = parseEpochs(await storage.fetchIndex(segment, 'leaderEpoch'), segment.id)
-    const producerSnapshot = await storage.fetchIndex(segment, 'producerSnapshot')
-    if (decodeProducerSnapshot(producerSnapshot) === undefined) {
-      throw new RemoteStorageError('corrupt', `the producer snapshot of the remote segment ${segment.id} is invalid`)
-    }
+    const producerSnapshot = await readProducerSnapshot(storage, segment)
     return { startOffset, endOffset: segment.endOffset + 1, epochs, producerSnapshot }
   }
   throw new KafkaError('REPLICA_NOT_AVAILABLE', "no remote segment ends at the leader's local log start offset")

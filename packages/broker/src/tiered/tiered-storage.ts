@@ -4,6 +4,7 @@ import type { ImageChanges, MetadataImage } from '@ottla/metadata'
 import { endsWithin, inTurns, type Platform, rateLimited } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { createTopicsRequest } from '@ottla/protocol/messages'
+import type { TieringReport } from '@ottla/protocol/records'
 import type { Codecs, RemoteBase, TimestampedOffset } from '@ottla/storage'
 import { type ObjectStore, openRemoteStorage, type RemoteStorage, RemoteStorageError } from '@ottla/tiered-storage'
 import { OtherBrokers, type OtherBrokersOptions } from '../coordinator/other-brokers.ts'
@@ -16,6 +17,7 @@ import { ControllerChecks } from './controller-checks.ts'
 import { findFollowerBase } from './follower-base.ts'
 import { MetadataTopic } from './metadata-topic.ts'
 import { describeMetadataTopic } from './metadata-topic-settings.ts'
+import { PartitionRestorer } from './partition-restorer.ts'
 import { RemoteLog } from './remote-log.ts'
 import { measureLevels, observeRetention } from './remote-log-metrics.ts'
 import { RemoteRequests } from './remote-requests.ts'
@@ -64,6 +66,7 @@ export class TieredStorage implements RemoteRecords {
   readonly #deleter: SegmentDeleter
   readonly #copier: SegmentCopier
   readonly #expiry: SegmentExpiry
+  readonly #restorer: PartitionRestorer
   readonly #requests: RemoteRequests
   readonly #followerPool: TaskPool
   readonly #logs = new WeakMap<Partition, RemoteLog>()
@@ -86,7 +89,7 @@ export class TieredStorage implements RemoteRecords {
     const storage = await openRemoteStorage({ platform, settings: config.layers.static, objects })
     const fields = { location: storage.objects.location }
     let isStarting = true
-    const check = storage.check().then(
+    const check = storage.check(config.nodeId).then(
       () => logger.info(fields, 'remote storage can be written, read and deleted'),
       (error: unknown) => {
         const isOutage = error instanceof RemoteStorageError && error.kind === 'unavailable'
@@ -139,6 +142,7 @@ export class TieredStorage implements RemoteRecords {
     this.#deleter = new SegmentDeleter(this.#context)
     this.#copier = new SegmentCopier(this.#context, this.#deleter)
     this.#expiry = new SegmentExpiry(this.#context, this.#deleter)
+    this.#restorer = new PartitionRestorer(this.#context)
     this.#requests = new RemoteRequests(this.#context, {
       codecs,
       memory,
@@ -204,6 +208,38 @@ export class TieredStorage implements RemoteRecords {
     }
   }
 
+  describeTopics(): TieringReport['topics'] {
+    const { clock, meter, image } = this.#context
+    const topics = new Map<string, TieringReport['topics'][number]>()
+    const rowOf = (topic: string) => {
+      const { copyErrors, fetchErrors, deleteErrors } = meter.of(topic)
+      const { message = null, timeMs = -1 } = meter.lastErrorOf(topic) ?? {}
+      const errors = { copyErrors, fetchErrors, deleteErrors, lastError: message, lastErrorMs: timeMs }
+      const row = topics.get(topic) ?? {
+        topic,
+        remoteBytes: 0,
+        remoteSegments: 0,
+        copyLagBytes: 0,
+        copyLagSegments: 0,
+        ...errors,
+      }
+      topics.set(topic, row)
+      return row
+    }
+    for (const partition of this.#options.replicas.partitions()) {
+      if (partition.log.config.tiering === undefined || !image().topicsById.has(partition.topicId)) continue
+      // A broker that no longer leads any partition of a topic still reports its errors.
+      const row = rowOf(partition.topic)
+      if (!partition.isLeader) continue
+      const levels = measureLevels(this.#logOf(partition), clock)
+      row.remoteBytes += levels.sizeBytes
+      row.remoteSegments += this.#logOf(partition).segments?.finishedCount ?? 0
+      row.copyLagBytes += levels.copyLagBytes
+      row.copyLagSegments += levels.copyLagSegments
+    }
+    return [...topics.values()]
+  }
+
   #logOf(partition: Partition): RemoteLog {
     const remote =
       this.#logs.get(partition) ?? new RemoteLog(partition, this.#context.metadata, this.#deleter.condemned)
@@ -251,7 +287,7 @@ export class TieredStorage implements RemoteRecords {
     }
   }
 
-  /** Returns whether all metadata could be read. */
+  /** Returns false if the next round should come soon, because metadata could not be read or a restore is pending. */
   async #round(): Promise<boolean> {
     const { clock, metadata, meter, image, brokerId, signal } = this.#context
     const { topic } = metadata
@@ -265,12 +301,15 @@ export class TieredStorage implements RemoteRecords {
     if (signal.aborted || metadata.topic?.id !== topic.id) return false
     if (errors.size === 0) this.#failingSinceMs = undefined
     else this.#reportOutage({ partitions: [...errors.keys()].join(), error: [...errors.values()][0] })
+    let isRestoring = false
     await inTurns(clock, [...this.#options.replicas.partitions()], (partition) => {
       const isRelevant = partition.log.config.tiering !== undefined || metadata.segmentsOf(partition) !== undefined
       if (!isRelevant || errors.has(metadata.numberOf(partition)) || !metadata.isLoaded(partition)) return
       const remote = this.#logOf(partition)
       this.#noteDisabled(remote)
       remote.isTrusted ||= startedMs - this.#disabledMs.get(remote)! > DISTRUST_MS
+      if (partition.awaitsRestore || partition.restoredFrom !== undefined) this.#track(this.#restorer.restore(remote))
+      isRestoring ||= partition.awaitsRestore
       if (!remote.isLeader) return
       this.#track(this.#expiry.expire(remote))
       this.#track(this.#copier.copy(remote))
@@ -282,7 +321,7 @@ export class TieredStorage implements RemoteRecords {
     this.#track(this.#deleter.repeatDeletions())
     meter.keepOnly(image().topicsByName)
     await metadata.saveSnapshots(false)
-    return errors.size === 0
+    return errors.size === 0 && !isRestoring
   }
 
   async #createMetadataTopic(): Promise<void> {

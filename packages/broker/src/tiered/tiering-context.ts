@@ -30,6 +30,9 @@ export interface TieringContext {
 export function logFailure(context: TieringContext, fields: LogFields, error: unknown, message: string): void {
   if (error instanceof AssertionError) throw error
   if (context.signal.aborted) return
+  if (typeof fields.topic === 'string' && error instanceof Error) {
+    context.meter.noteError(fields.topic, `${message.split(';')[0]}: ${error.message}`, context.clock.now())
+  }
   const isLasting =
     (error instanceof RemoteStorageError && error.kind !== 'unavailable') ||
     (error instanceof StorageError && error.kind === 'corrupt')

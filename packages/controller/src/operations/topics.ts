@@ -1,4 +1,10 @@
-import { describeTopicConfig, newTopicConfigProblem } from '@ottla/broker-config'
+import {
+  describeTopicConfig,
+  newTopicConfigProblem,
+  parseRestoreSource,
+  RESTORE_SETTING,
+  type RestoreSource,
+} from '@ottla/broker-config'
 import {
   ConfigResourceType,
   hasDirectories,
@@ -40,10 +46,14 @@ export function createTopics(
   const budget = new PartitionBudget(state, request.validateOnly ? NO_MUTATION_QUOTA : quota)
   const records: MetadataRecord[] = []
   const results: CreatedTopic[] = []
+  const ids = new Set<Uuid>()
   for (const topic of unique) {
     try {
       names.claim(topic.name)
       const created = createTopic(state, topic)
+      const { topicId } = created.response
+      if (ids.has(topicId)) throw new KafkaError('INVALID_CONFIG', `the topic id ${topicId} is in the request twice`)
+      ids.add(topicId)
       budget.take(topic.name, created.response.numPartitions)
       records.push(...created.records)
       results.push(created.response)
@@ -141,7 +151,7 @@ function createTopic(state: ControllerState, topic: CreatableTopic): Outcome<Cre
   const { image, config } = state
   const own = topicConfigs(state, topic)
   const assignments = topic.assignments.length > 0 ? manualAssignments(image, topic) : placedAssignments(state, topic)
-  const topicId = newTopicId(state)
+  const { topicId, leaderEpoch } = findRestoreSource(state, own) ?? { topicId: newTopicId(state), leaderEpoch: 0 }
   const records = [
     metadataRecord('topic', 0, { name: topic.name, topicId }),
     ...[...own].map(([name, value]) =>
@@ -152,7 +162,9 @@ function createTopic(state: ControllerState, topic: CreatableTopic): Outcome<Cre
         value,
       }),
     ),
-    ...assignments.map((replicas, partitionId) => newPartitionRecord(image, { topicId, partitionId, replicas })),
+    ...assignments.map((replicas, partitionId) =>
+      newPartitionRecord(image, { topicId, partitionId, replicas, leaderEpoch }),
+    ),
   ]
   const response: CreatedTopic = {
     name: topic.name,
@@ -171,6 +183,18 @@ function createTopic(state: ControllerState, topic: CreatableTopic): Outcome<Cre
     })),
   }
   return { records, response }
+}
+
+/** Returns the id and first leader epoch of a topic that is restored from remote storage. */
+function findRestoreSource({ image }: ControllerState, own: ReadonlyMap<string, string>): RestoreSource | undefined {
+  const source = parseRestoreSource(own.get(RESTORE_SETTING))
+  if (source === undefined) return undefined
+  if (own.get('remote.storage.enable')?.trim().toLowerCase() !== 'true') {
+    throw new KafkaError('INVALID_CONFIG', `${RESTORE_SETTING} needs remote.storage.enable=true`)
+  }
+  const other = image.topicsById.get(source.topicId)
+  if (other === undefined) return source
+  throw new KafkaError('INVALID_CONFIG', `${RESTORE_SETTING} names the id of the existing topic ${other.name}`)
 }
 
 /** Validates and returns the settings of a new topic. If a name appears twice, the last value wins. */
@@ -260,6 +284,7 @@ export interface NewPartition {
   readonly topicId: Uuid
   readonly partitionId: number
   readonly replicas: readonly number[]
+  readonly leaderEpoch?: number
 }
 
 /**
@@ -276,7 +301,7 @@ export function newPartitionRecord(image: MetadataImage, partition: NewPartition
     isr,
     leader: isr[0]!,
     leaderRecoveryState: LeaderRecoveryState.RECOVERED,
-    leaderEpoch: 0,
+    leaderEpoch: partition.leaderEpoch ?? 0,
     partitionEpoch: 0,
     ...(hasDirectories(image.features) ? { directories: replicas.map((id) => onlyDirectory(image, id)) } : {}),
   })

@@ -237,5 +237,14 @@ export const azureSettings = {
   ),
 }
 
+export const remoteStorageTables = {
+  readSettings,
+  aivenSettings,
+  localSettings,
+  directorySettings,
+  s3Settings,
+  azureSettings,
+}
+
 export type S3Config = ConfigOf<typeof s3Settings>
 export type AzureConfig = ConfigOf<typeof azureSettings>

@@ -1,0 +1,119 @@
+import { endTransactionBatch } from '@ottla/protocol/record'
+import { decodeProducerSnapshot, encodeProducerSnapshot } from '@ottla/storage'
+import {
+  changeState,
+  RESTORED_BROKER_ID,
+  type RemoteSegment,
+  type RemoteStorage,
+  RemoteStorageError,
+} from '@ottla/tiered-storage'
+import { findStoredSegments, planRestore } from '@ottla/tiered-storage/recovery'
+import type { RemoteLog } from './remote-log.ts'
+import { TaskPool } from './task-pool.ts'
+import { logFailure, type TieringContext } from './tiering-context.ts'
+
+const CONCURRENT_RESTORES = 4
+const SEGMENTS_PER_WRITE = 500
+
+/**
+ * Restores the partitions of a topic that was created with `remote.log.restore.from`. A replica with an empty log does not
+ * lead such a partition until it has recorded the store's segments and has moved its log to their end. Each step can be
+ * repeated, so after a crash or an election the next leader starts again. Followers need nothing special: they start
+ * after the remote records like any new replica.
+ */
+export class PartitionRestorer {
+  readonly #context: TieringContext
+  readonly #pool = new TaskPool(() => CONCURRENT_RESTORES)
+  readonly #running = new Set<RemoteLog>()
+
+  constructor(context: TieringContext) {
+    this.#context = context
+  }
+
+  /** Restores a partition that waits for it, and aborts the lost cluster's transactions. This never rejects. */
+  async restore(remote: RemoteLog): Promise<void> {
+    if (this.#running.has(remote)) return
+    this.#running.add(remote)
+    try {
+      if (remote.partition.awaitsRestore) await this.#pool.run(() => this.#adoptSegments(remote))
+      if (remote.isLeader) await this.#abortOldTransactions(remote)
+    } catch (error) {
+      const { topic, partition } = remote.id
+      logFailure(this.#context, { topic, partition }, error, 'cannot restore a partition from remote storage; retrying')
+    } finally {
+      this.#running.delete(remote)
+    }
+  }
+
+  async #adoptSegments(remote: RemoteLog): Promise<void> {
+    const { storage, logger, signal } = this.#context
+    const { id, partition, log } = remote
+    const plan = await planRestore(storage, id, await findStoredSegments(storage, id))
+    const { startOffset, endOffset, epochs, segments, gaps, damage } = plan
+    if (segments.length > 0 && plan.highestEpoch >= partition.leaderEpoch) {
+      const problem = `the store has leader epoch ${plan.highestEpoch}, and this leader has only ${partition.leaderEpoch}`
+      throw new RemoteStorageError('settings', `${problem}; check that the old cluster has stopped`)
+    }
+    const last = segments.at(-1)
+    const producerSnapshot = last && (await readProducerSnapshot(storage, last))
+    await this.#record(remote, segments)
+    if (!partition.awaitsRestore || signal.aborted) return
+    if (endOffset > log.logEndOffset) {
+      await log.restartAfterRemote({ startOffset, endOffset, epochs, producerSnapshot })
+      const fields = { topic: id.topic, partition: id.partition, startOffset, endOffset, segments: segments.length }
+      if (gaps.length + damage.length === 0) logger.info(fields, 'restored a partition from remote storage')
+      else logger.warn({ ...fields, gaps, damage }, 'restored a partition from remote storage, without some records')
+    }
+    partition.finishRestore()
+  }
+
+  async #record(remote: RemoteLog, segments: readonly RemoteSegment[]): Promise<void> {
+    const { metadata, clock, signal } = this.#context
+    await metadata.refresh(remote.id)
+    const known = new Set(Array.from(remote.segments?.segments() ?? [], ({ id }) => id))
+    const missing = segments.filter(({ id }) => !known.has(id))
+    for (let at = 0; at < missing.length && !signal.aborted; at += SEGMENTS_PER_WRITE) {
+      // Kafka's reader accepts a new segment only in the state `copy-started`.
+      const events = missing
+        .slice(at, at + SEGMENTS_PER_WRITE)
+        .flatMap((segment) => [
+          { type: 'segment' as const, segment: { ...segment, state: 'copy-started' as const } },
+          changeState(segment, 'copy-finished', { brokerId: RESTORED_BROKER_ID, nowMs: clock.now() }),
+        ])
+      await metadata.write(remote.id, events)
+    }
+  }
+
+  /** The markers of these transactions were lost with the old cluster, and no coordinator will ever end them. */
+  async #abortOldTransactions({ partition, log }: RemoteLog): Promise<void> {
+    const firstEpoch = partition.restoredFrom?.leaderEpoch ?? 0
+    const endOffset = log.epochs.find(({ epoch }) => epoch >= firstEpoch)?.startOffset ?? 0
+    const open = log.producers().filter(({ currentTxnFirstOffset: first }) => first >= 0 && first < endOffset)
+    const timestampMs = this.#context.clock.now()
+    // A marker that cannot be appended leaves its transaction open, and the next round finds it again.
+    await Promise.all(
+      open.map(({ producerId, producerEpoch }) => {
+        const marker = { result: 'ABORT', producerId, producerEpoch, coordinatorEpoch: 0 } as const
+        const batch = endTransactionBatch({ ...marker, baseOffset: 0, partitionLeaderEpoch: 0, timestampMs })
+        return partition.append(batch, { acks: 1, timeoutMs: 0, origin: 'coordinator' })
+      }),
+    )
+  }
+}
+
+/**
+ * Reads the producer state at the end of a remote segment. A new cluster hands out the producer ids of the lost one
+ * again, and would take a new producer's first batch for a duplicate. A restored segment therefore keeps only its open
+ * transactions, without epochs and sequence numbers.
+ */
+export async function readProducerSnapshot(storage: RemoteStorage, segment: RemoteSegment): Promise<Uint8Array> {
+  const bytes = await storage.fetchIndex(segment, 'producerSnapshot')
+  const producers = decodeProducerSnapshot(bytes)
+  if (producers === undefined) {
+    throw new RemoteStorageError('corrupt', `the producer snapshot of the remote segment ${segment.id} is invalid`)
+  }
+  if (segment.brokerId !== RESTORED_BROKER_ID) return bytes
+  const open = producers.filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0)
+  const reset = open.map((producer) => ({ ...producer, producerEpoch: 0, coordinatorEpoch: -1, batches: [] }))
+  return encodeProducerSnapshot(reset, reset.length)
+}
