@@ -134,6 +134,11 @@ export interface SourceTask {
    */
   poll(): Promise<readonly SourceRecordInput[]>
   /**
+   * Called after each poll. Returns offsets that the task has reached without a record to carry them, for example by
+   * skipping input. The worker stores them once all records returned so far have been written or dropped.
+   */
+  currentOffsets?(): readonly PlaceOffset[]
+  /**
    * Called when a record has been written to its topic, or has been dropped, in which case `metadata` is null. It may
    * be called while `poll` is pending.
    */

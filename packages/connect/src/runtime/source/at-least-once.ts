@@ -6,7 +6,7 @@ import type { TaskScope } from '../task-scope.ts'
 import type { Tolerance } from '../tolerance.ts'
 import { pause, within } from '../waiting.ts'
 import { BatchSender } from './batch-sender.ts'
-import { commitRecords, type Delivery, lastOffsets, type SourceBatch } from './delivery.ts'
+import { commitRecords, type Delivery, isEmpty, lastOffsets, type SourceBatch } from './delivery.ts'
 
 /**
  * At-least-once delivery: an offset is stored only after the brokers have acknowledged its record and all earlier
@@ -30,7 +30,7 @@ export class AtLeastOnce implements Delivery {
   }
 
   async send(batch: SourceBatch): Promise<void> {
-    if (batch.records.length === 0) return
+    if (isEmpty(batch)) return
     const offsets = lastOffsets(batch)
     await this.#sender.send(batch, (written) => {
       for (const [id, offset] of offsets) this.#acknowledged.set(id, offset)

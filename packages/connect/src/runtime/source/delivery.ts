@@ -11,6 +11,8 @@ export interface SourceBatch {
   readonly records: readonly SourceRecord[]
   /** The serialized records, with null for each record that was dropped or skipped. */
   readonly encoded: readonly (EncodedRecord | null)[]
+  /** The offsets that the task had reached after these records. */
+  readonly reached: readonly PlaceOffset[]
 }
 
 /** Writes a source's records to their topics and stores their offsets, either at least once or exactly once. */
@@ -32,8 +34,8 @@ export interface Delivery {
  * Returns the last offset of each source partition in a batch. As in Kafka, a record that is not sent does not advance
  * the offset.
  */
-export function lastOffsets({ records, encoded }: SourceBatch): Map<string, PlaceOffset> {
-  const offsets = new Map<string, PlaceOffset>()
+export function lastOffsets({ records, encoded, reached }: SourceBatch): Map<string, PlaceOffset> {
+  const offsets = new Map(reached.map((place) => [partitionId(place.partition), place]))
   let previous: SourcePosition | undefined
   for (let index = records.length - 1; index >= 0; index -= 1) {
     const { sourcePartition: partition, sourceOffset: offset } = records[index]!
@@ -44,6 +46,10 @@ export function lastOffsets({ records, encoded }: SourceBatch): Map<string, Plac
     if (!offsets.has(id)) offsets.set(id, { partition: { ...partition }, offset: offset && { ...offset } })
   }
   return offsets
+}
+
+export function isEmpty({ records, reached }: SourceBatch): boolean {
+  return records.length === 0 && reached.length === 0
 }
 
 export interface WrittenBatch {

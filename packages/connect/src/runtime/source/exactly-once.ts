@@ -8,7 +8,7 @@ import { sourceSettings } from '../../settings/connector-settings.ts'
 import type { TaskScope } from '../task-scope.ts'
 import { pause } from '../waiting.ts'
 import { BatchSender } from './batch-sender.ts'
-import { commitRecords, type Delivery, lastOffsets, type SourceBatch, type WrittenBatch } from './delivery.ts'
+import { commitRecords, type Delivery, isEmpty, lastOffsets, type SourceBatch, type WrittenBatch } from './delivery.ts'
 
 type Outcome = 'commit' | 'abort'
 
@@ -76,7 +76,7 @@ export class ExactlyOnce implements Delivery {
   }
 
   send(batch: SourceBatch): Promise<void> {
-    const last = this.#boundary === 'poll' && batch.records.length > 0 ? 'commit' : this.#afterBatch
+    const last = this.#boundary === 'poll' && !isEmpty(batch) ? 'commit' : this.#afterBatch
     this.#afterBatch = undefined
     return this.#step(async () => {
       let start = 0
@@ -143,11 +143,11 @@ export class ExactlyOnce implements Delivery {
   async #finish(outcome: Outcome): Promise<void> {
     const { recordCount, offsets, written } = this.#open
     this.#open = emptyTransaction()
-    if (recordCount > 0) {
+    if (recordCount > 0 || offsets.size > 0) {
       // As in Kafka, the offsets of aborted records are committed: the task has chosen to drop them.
       if (outcome === 'abort') await this.#producer.abort().then(() => this.#producer.begin())
       await this.#commit([...offsets.values()])
-      this.#scope.counters.record('transactionSize', recordCount)
+      if (recordCount > 0) this.#scope.counters.record('transactionSize', recordCount)
     }
     for (const batch of written)
       await commitRecords(this.#scope, this.#task, outcome === 'abort' ? { ...batch, places: [] } : batch)
@@ -171,6 +171,11 @@ function emptyTransaction() {
   return { recordCount: 0, offsets: new Map<string, PlaceOffset>(), written: [] as WrittenBatch[] }
 }
 
-function slice({ polled, records, encoded }: SourceBatch, start: number, end?: number): SourceBatch {
-  return { polled: polled.slice(start, end), records: records.slice(start, end), encoded: encoded.slice(start, end) }
+function slice({ polled, records, encoded, reached }: SourceBatch, start: number, end?: number): SourceBatch {
+  return {
+    polled: polled.slice(start, end),
+    records: records.slice(start, end),
+    encoded: encoded.slice(start, end),
+    reached: end === undefined ? reached : [],
+  }
 }

@@ -38,6 +38,7 @@ async function run(
     definesTransactions: () => true,
     start: (_settings, context) => ({
       poll: async () => poll(++polls, context),
+      currentOffsets: () => (connector.reached ? [{ partition: {}, offset: { n: Number(connector.reached) } }] : []),
       commitRecord: (_record, place) => void acknowledged.push(place?.offset ?? null),
     }),
   })
@@ -68,6 +69,17 @@ test('stores no offset past a record that could not be written', () =>
     expect(task()).toMatchObject({ state: 'FAILED', trace: expect.stringContaining('max.request.size') })
     expect(await offset()).toBeUndefined()
   }))
+
+test.each([
+  ['at least once', once(), {}, 7],
+  ['exactly once', once(), { ...clusterSettings('g'), 'exactly.once.source.support': 'enabled' }, 7],
+  ['unless an earlier record could not be written', withLarge, {}, undefined],
+])('stores an offset that a task reached without a record, %s', (_name, poll, worker, expected) =>
+  simulateConnect(async (simulated) => {
+    const { offset } = await run(simulated, poll, { reached: '7' }, worker)
+    expect(await offset()).toBe(expected)
+  }),
+)
 
 test('a tolerant source skips only the record that could not be written', () =>
   simulateConnect(async (simulated) => {

@@ -40,7 +40,7 @@ export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline
     for await (const polled of polls(scope, task, delivery)) {
       const records = polled.map(sourceRecord)
       const encoded = records.length === 0 ? [] : await tolerance.convertAll(records, encode)
-      await delivery.send({ polled, records, encoded })
+      await delivery.send({ polled, records, encoded, reached: task.currentOffsets?.() ?? [] })
     }
   } catch (error) {
     scope.fail(error)
