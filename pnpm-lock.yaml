@@ -1031,6 +1031,9 @@ importers:
 
   packages/connect-databases:
     dependencies:
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../client
       '@ottla/connect':
         specifier: workspace:*
         version: link:../connect
@@ -1050,9 +1053,6 @@ importers:
       '@ottla/broker':
         specifier: workspace:*
         version: link:../broker
-      '@ottla/client':
-        specifier: workspace:*
-        version: link:../client
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform

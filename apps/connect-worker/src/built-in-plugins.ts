@@ -1,5 +1,14 @@
 import { fileStreamSink, fileStreamSource } from '@ottla/connect/worker'
-import { debeziumSink, extractNewRecordState, jdbcSink, jdbcSource, postgresCdc } from '@ottla/connect-databases'
+import {
+  byLogicalTableRouter,
+  debeziumSink,
+  extractChangedRecordState,
+  extractNewRecordState,
+  jdbcSink,
+  jdbcSource,
+  outboxEventRouter,
+  postgresCdc,
+} from '@ottla/connect-databases'
 import { mirrorConnectors } from '@ottla/connect-mirror'
 import * as connectors from '@ottla/connectors'
 
@@ -12,6 +21,9 @@ export const builtInPlugins = [
   debeziumSink,
   postgresCdc,
   extractNewRecordState,
+  extractChangedRecordState,
+  byLogicalTableRouter,
+  outboxEventRouter,
   // Text files
   fileStreamSource,
   fileStreamSink,

@@ -1,5 +1,8 @@
 export { postgresCdc } from './cdc/postgres/postgres-cdc.ts'
+export { extractChangedRecordState } from './cdc/transforms/extract-changed-record-state.ts'
 export { extractNewRecordState } from './cdc/transforms/extract-new-record-state.ts'
+export { byLogicalTableRouter } from './cdc/transforms/logical-table-router.ts'
+export { outboxEventRouter } from './cdc/transforms/outbox-router.ts'
 export { debeziumSink } from './jdbc/debezium-sink/debezium-sink.ts'
 export { jdbcSink } from './jdbc/sink/jdbc-sink.ts'
 export { jdbcSource } from './jdbc/source/jdbc-source.ts'

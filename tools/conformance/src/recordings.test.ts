@@ -5,6 +5,7 @@ import { runProgram } from '@ottla/rig'
 import { describe, expect, test } from 'vitest'
 import { runBatches } from './batches.ts'
 import { replayConnect } from './connect/replay.ts'
+import { postgres } from './debezium/postgres.ts'
 import { replayDebezium } from './debezium/replay.ts'
 import { runGolden } from './golden.ts'
 import { isOverloaded } from './overload.ts'
@@ -70,11 +71,13 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
     expect(result.code, `${result.stdout}${result.stderr}`).toBe(0)
   })
 
-  test('the PostgreSQL CDC connector matches Debezium in the expected number of records', async ({ expect, skip }) => {
+  test("the PostgreSQL CDC connector writes Debezium's bytes in every scenario", async ({ expect, skip }) => {
     skip(findPostgres() === undefined, 'PostgreSQL is not installed')
-    const results = [...(await replayDebezium(recording('debezium')))]
-    const lines = results.map(([name, { equalCount, equalRowCount }]) => `${name}\t${equalCount}\t${equalRowCount}\n`)
-    const agreement = join(import.meta.dirname, '../testdata/debezium-agreement.tsv')
-    await expect(`scenario\tequal records\tequal rows\n${lines.join('')}`).toMatchFileSnapshot(agreement)
+    const results = [...(await replayDebezium(recording('debezium'), { databases: [postgres] }))]
+    const problems = results.flatMap(([name, { notes, differences }]) =>
+      [...notes, ...differences].map((line) => `${name}: ${line}`),
+    )
+    expect(problems).toEqual([])
+    expect(results.reduce((sum, [, { equalCount }]) => sum + equalCount, 0)).toBe(652)
   })
 })

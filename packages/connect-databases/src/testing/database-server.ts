@@ -35,8 +35,9 @@ const PASSWORD = 'pass word'
 const PORT_ATTEMPTS = 5
 const run = promisify(execFile)
 
-/** Returns the directory of the PostgreSQL binaries, if they are installed. */
+/** Returns the directory of the PostgreSQL binaries, if they are installed. `OTTLA_POSTGRES_BIN` selects one. */
 export function findPostgres(): string | undefined {
+  if (process.env.OTTLA_POSTGRES_BIN) return process.env.OTTLA_POSTGRES_BIN
   const debian = '/usr/lib/postgresql'
   const versions = existsSync(debian) ? readdirSync(debian).sort((one, other) => Number(other) - Number(one)) : []
   const initdb = findProgram(

@@ -1,12 +1,13 @@
 import { startPostgres } from '@ottla/connect-databases/testing'
 import type { ReplayedDatabase } from './database.ts'
+import { postgresCorrections } from './postgres-corrections.ts'
 import { MARKER_TABLE } from './records.ts'
 
 export const postgres: ReplayedDatabase = {
   name: 'postgres',
   debeziumConnector: 'postgres',
   parallelCount: 4,
-  corrections: {},
+  corrections: postgresCorrections,
   start: () => startPostgres({ timezone: 'UTC', max_replication_slots: '200', max_wal_senders: '30' }),
   async open({ config, setup }, server) {
     const database = config['database.dbname']!

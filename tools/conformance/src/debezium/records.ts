@@ -34,10 +34,6 @@ export interface TextRecord {
 export interface Comparison {
   /** The number of byte-identical records. */
   readonly equalCount: number
-  /**
-   * The number of records whose key and value payloads are equal, apart from `source`. Schemas and headers may differ.
-   */
-  readonly equalRowCount: number
   readonly differences: readonly string[]
   /** Reasons for the differences, such as a failure of the connector. */
   readonly notes: readonly string[]
@@ -76,17 +72,15 @@ export function compareRecords(
 ): Comparison {
   const differences: string[] = []
   let equalCount = 0
-  let equalRowCount = 0
   for (const topic of new Set([...recorded, ...ours].map((record) => record.topic))) {
     const [actual, expected] = [comparable(ours, topic, maskMore), comparable(recorded, topic, maskMore)]
     for (let index = 0; index < Math.max(actual.length, expected.length); index++) {
       const [one, other] = [actual[index], expected[index]]
-      if (one?.row === other?.row) equalRowCount++
-      if (one?.whole === other?.whole) equalCount++
-      else differences.push(`${topic}, record ${index}: ${describeDifference(one?.whole, other?.whole)}`)
+      if (one === other) equalCount++
+      else differences.push(`${topic}, record ${index}: ${describeDifference(one, other)}`)
     }
   }
-  return { equalCount, equalRowCount, differences, notes: [] }
+  return { equalCount, differences, notes: [] }
 }
 
 function comparedRecords(records: readonly TextRecord[], topic: string): TextRecord[] {
@@ -98,13 +92,10 @@ function comparedRecords(records: readonly TextRecord[], topic: string): TextRec
   return selected
 }
 
-function comparable(records: readonly TextRecord[], topic: string, maskMore: Mask): { whole: string; row: string }[] {
+function comparable(records: readonly TextRecord[], topic: string, maskMore: Mask): string[] {
   return comparedRecords(records, topic).map(({ key, value, headers }) => {
     const maskedHeaders = headers.map(([name, text]) => [name, /(lsn|ts_ms|txId)$/.test(name) ? '<varies>' : text])
-    return {
-      whole: maskMore(`key ${mask(key)} value ${mask(value)} headers ${JSON.stringify(maskedHeaders)}`),
-      row: `key ${payloadOf(key)} value ${payloadOf(value)}`,
-    }
+    return maskMore(`key ${mask(key)} value ${mask(value)} headers ${JSON.stringify(maskedHeaders)}`)
   })
 }
 
@@ -112,10 +103,6 @@ function comparable(records: readonly TextRecord[], topic: string, maskMore: Mas
 function withoutMarkerTransactions(records: readonly TextRecord[]): TextRecord[] {
   const isMarker = (index: number) => records[index]?.value?.includes(MARKER_TABLE) === true
   return records.filter((_record, index) => !isMarker(index) && !isMarker(index + 1))
-}
-
-function payloadOf(json: string | null): string | undefined {
-  return mask(json?.slice(json.indexOf('},"payload":')) ?? null)?.replace(/"source":\{[^}]*\}/, '')
 }
 
 function mask(json: string | null): string | undefined {

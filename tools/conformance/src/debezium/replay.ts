@@ -24,6 +24,7 @@ export async function replayDebezium(
     const scenarios = readdirSync(folder)
       .filter((file) => file.startsWith(database.name) && file.endsWith('.jsonl'))
       .flatMap((file) => readLines<Scenario>(join(folder, file)))
+      .map(withDefaultsOfItsRelease)
       .filter(({ name }) => only.split(',').some((part) => name.includes(part)))
     if (scenarios.length === 0) continue
     for (const { scenario, records, failure } of await runScenarios(database, scenarios)) {
@@ -36,4 +37,16 @@ export async function replayDebezium(
     }
   }
   return results
+}
+
+/** ExtractNewRecordState drops deletes by default in Debezium 2.7, but not in Debezium 3 or in Ottla. */
+function withDefaultsOfItsRelease(scenario: Scenario): Scenario {
+  const config = { ...scenario.config }
+  for (const [name, value] of Object.entries(scenario.config)) {
+    if (value !== 'io.debezium.transforms.ExtractNewRecordState') continue
+    const prefix = name.slice(0, -'type'.length)
+    const choices = ['delete.tombstone.handling.mode', 'delete.handling.mode', 'drop.tombstones']
+    if (!choices.some((choice) => prefix + choice in config)) config[prefix + choices[0]] = 'drop'
+  }
+  return { ...scenario, config }
 }

@@ -140,7 +140,12 @@ export const captureSettings = {
   'signal.file': z.string().default('file-signals.txt').describe('The file of signals, with one JSON object per line.'),
   'signal.kafka.topic': z.string().default('').describe('The signal topic. Empty means PREFIX-signal.'),
   'signal.kafka.bootstrap.servers': z.string().default('').describe('The brokers that have the signal topic.'),
-  'signal.kafka.groupId': z.string().default('kafka-signal').describe('The group that stores which signals were read.'),
+  'signal.kafka.groupId': z
+    .string()
+    .default('kafka-signal')
+    .describe(
+      'The group in which Debezium stored its position in the signal topic. Reading starts there if the connector has no position of its own.',
+    ),
   'incremental.snapshot.chunk.size': z
     .int32()
     .min(1)

@@ -28,6 +28,8 @@ export interface TableDefinition<Cell = string> extends TableId {
   readonly keyNames: readonly string[]
   /** Builds the key instead of the usual rules, for a connector that has to keep an earlier format. */
   readonly keyReader?: KeyReader<Cell>
+  /** Replaces the topic's name in the names of schemas, for the same purpose. */
+  readonly schemaPrefix?: string
 }
 
 export interface KeyReader<Cell = string> {
@@ -84,7 +86,7 @@ export class CapturedTable<Cell = string> {
     return this.#envelope.schema
   }
 
-  /** Converts an old row. A cell that the log omits becomes null, or the default or zero if the column is NOT NULL. */
+  /** Converts an old row or a snapshot's row. An omitted cell becomes null, or the default or zero if the column is NOT NULL. */
   rowBefore(row: Row<Cell>): RowValue {
     return this.#row.read(row, 'unknown')
   }
@@ -101,6 +103,7 @@ export class CapturedTable<Cell = string> {
   }
 
   #schemaName(suffix: string): string {
+    if (this.definition.schemaPrefix !== undefined) return `${this.definition.schemaPrefix}.${suffix}`
     return adjustSchemaName(`${this.topic}.${suffix}`, this.#capture.settings['schema.name.adjustment.mode'])
   }
 

@@ -61,7 +61,7 @@ export class ChangeEvents {
   /** Returns the event for a snapshot row, or undefined if the row is skipped because it cannot be converted. */
   ofSnapshotRow<Cell>(table: CapturedTable<Cell>, row: Row<Cell>, origin: Origin): ChangeEvent | undefined {
     try {
-      const content = { op: 'r', key: table.key.read(row), before: null, after: table.rowAfter(row) }
+      const content = { op: 'r', key: table.key.read(row), before: null, after: table.rowBefore(row) }
       return this.#event(table, content, origin, NO_HEADERS)
     } catch (error) {
       return this.#failed(table, row, error)[0]
@@ -146,7 +146,8 @@ export class ChangeEvents {
     const rows = { before: table.rowBefore(before), after: table.rowAfter(after) }
     if (this.#settings['skip.messages.without.change'] && isDeepStrictEqual(rows.before, rows.after)) return []
     const [oldKey, key] = [table.key.read(before), table.key.read(after)]
-    if (oldKey === null || isDeepStrictEqual(oldKey, key))
+    const isOldKeyKnown = table.key.indexes.every((index) => before[index] !== undefined)
+    if (!isOldKeyKnown || isDeepStrictEqual(oldKey, key))
       return this.#skipped.has('u') ? [] : [this.#event(table, { op: 'u', key, ...rows }, origin, NO_HEADERS)]
     // A changed key becomes a delete and a create, so that compaction removes the old key.
     const header = (name: string, value: RowValue | null) => [{ key: name, value, schema: table.key.schema }]

@@ -67,7 +67,11 @@ export function findColumnRule(properties: Properties, column: RuleTarget): Colu
   if (truncation) {
     const limit = Number(truncation[1])
     if (sqlType.length !== undefined && sqlType.length <= limit) return undefined
-    return { parameters: { truncateLength: String(limit) }, apply: (value) => truncate(value, limit) }
+    const parameters = { truncateLength: String(limit) }
+    // Bytes with a meaning, such as a bit string, stay whole.
+    return schema.type === 'bytes' && schema.name !== undefined
+      ? { parameters }
+      : { parameters, apply: (value) => truncate(value, limit) }
   }
   const isDescribed =
     selects('column.propagate.source.type') || selects('datatype.propagate.source.type', `${table}.${sqlType.name}`)

@@ -1,22 +1,13 @@
-import type { Properties, SettingProblems, SettingsOf } from '@ottla/connect'
+import { type Original, originalSetting, type Properties, type SettingProblems, type SettingsOf } from '@ottla/connect'
 import { z } from 'zod'
 import type { ConnectionOptions } from '../../sql/database.ts'
 import { choice, compiled, list, patterns } from '../../sql/settings.ts'
+import { captureProblems, captureSettings, otherCaptureSettings } from '../events/capture-settings.ts'
 
-/** The Debezium release on which the event format is modelled. */
-export const DEBEZIUM_VERSION = '2.7.4.Final'
-
-const topicPart = z
-  .string()
-  .regex(/^[\w.-]+$/, 'a topic needs letters, digits, dots, hyphens or underscores, and nothing else')
+const IDENTITY_RULE = /^(\S+):(DEFAULT|FULL|NOTHING|INDEX)(?:(?<=INDEX) +(\S+)|(?<!INDEX))$/i
 
 export const cdcSettings = {
-  'topic.prefix': topicPart.describe(
-    "The prefix of each table's topic name. It also identifies the connector's stored offset.",
-  ),
-  'topic.delimiter': topicPart
-    .default('.')
-    .describe('The separator between the prefix, schema and table in a topic name.'),
+  ...captureSettings,
   'database.hostname': z.string().min(1).describe('The host name of the PostgreSQL server.'),
   'database.port': z.int32().min(1).max(65_535).default(5432).describe('The port of the PostgreSQL server.'),
   'database.user': z.string().min(1).describe('A user with the REPLICATION attribute.'),
@@ -32,12 +23,27 @@ export const cdcSettings = {
     .string()
     .optional()
     .meta({ description: "The password of the client's key.", isSecret: true }),
+  'database.initial.statements': z
+    .string()
+    .default('')
+    .describe(
+      'SQL to run on each connection that is not for replication. ; separates statements, and ;; is a semicolon.',
+    ),
   'plugin.name': choice(['pgoutput'], 'pgoutput').describe('The logical decoding plug-in. Only pgoutput is supported.'),
   'slot.name': z
     .string()
     .regex(/^[a-z0-9_]{1,63}$/, 'a slot needs up to 63 lower-case letters, digits or underscores')
     .default('debezium')
     .describe('The replication slot. Each connector needs its own.'),
+  'slot.failover': z
+    .boolean()
+    .default(false)
+    .describe('Whether standby servers keep a copy of the slot. It needs PostgreSQL 17 or later.'),
+  'slot.stream.params': z
+    .string()
+    .regex(/^(origin=(any|none);?)?$/, 'only origin=any and origin=none are supported')
+    .default('')
+    .describe('With origin=none, PostgreSQL 16 or later skips changes that were replicated from another server.'),
   'slot.drop.on.stop': z
     .boolean()
     .default(false)
@@ -52,6 +58,20 @@ export const cdcSettings = {
     .min(0)
     .default(10_000)
     .describe('The length of each period that slot.max.retries counts.'),
+  'offset.mismatch.strategy': choice(['trust_offset', 'trust_slot'], 'trust_offset').describe(
+    'Whether the task fails (trust_offset) or continues (trust_slot) if the slot no longer has the changes after the stored offset.',
+  ),
+  'flush.lsn.source': z
+    .boolean()
+    .default(true)
+    .describe('Whether the connector advances the slot. If not, the server keeps its log until something else does.'),
+  'status.update.interval.ms': z
+    .int32()
+    .min(1)
+    .default(10_000)
+    .describe(
+      "How often to report the connector's position to PostgreSQL, and to advance the offset without a record.",
+    ),
   'publication.name': z
     .string()
     .min(1)
@@ -64,37 +84,33 @@ export const cdcSettings = {
     .boolean()
     .default(false)
     .describe('Whether a new publication reports changes to partitions under the name of the partitioned table.'),
-  'snapshot.mode': choice(['initial', 'always', 'initial_only', 'no_data', 'never', 'when_needed'], 'initial').describe(
-    'When to take a snapshot of the existing rows.',
-  ),
-  'snapshot.include.collection.list': patterns().describe(
-    'Regular expressions for the tables to include in the snapshot. Empty means all captured tables.',
-  ),
-  'snapshot.fetch.size': z.int32().min(0).default(2000).describe('The number of snapshot rows to fetch at a time.'),
+  'replica.identity.autoset.values': list()
+    .refine(
+      (all) => all.every((entry) => parseIdentityRule(entry) !== undefined),
+      'each entry has to be schema.table:DEFAULT, schema.table:FULL, schema.table:NOTHING or schema.table:INDEX name',
+    )
+    .describe('The replica identity to set on matching tables at startup, such as public.orders:FULL.'),
+  'snapshot.mode': choice(
+    ['initial', 'always', 'initial_only', 'no_data', 'never', 'when_needed', 'configuration_based'],
+    'initial',
+  ).describe('When to take a snapshot of the existing rows.'),
+  'snapshot.mode.configuration.based.snapshot.data': z
+    .boolean()
+    .default(false)
+    .describe('With configuration_based, whether to take a snapshot at each start.'),
+  'snapshot.mode.configuration.based.start.stream': z
+    .boolean()
+    .default(false)
+    .describe('With configuration_based, whether to stream changes.'),
+  'snapshot.mode.configuration.based.snapshot.on.data.error': z
+    .boolean()
+    .default(false)
+    .describe('With configuration_based, whether to take a snapshot if the slot no longer has the needed changes.'),
   'schema.include.list': patterns().describe('Regular expressions for the schemas to capture.'),
   'schema.exclude.list': patterns().describe('Regular expressions for the schemas to exclude.'),
-  'table.include.list': patterns().describe('Regular expressions for the tables to capture, as schema.table.'),
-  'table.exclude.list': patterns().describe('Regular expressions for the tables to exclude.'),
-  'column.include.list': patterns().describe(
-    'Regular expressions for the columns to include in record values, as schema.table.column.',
-  ),
-  'column.exclude.list': patterns().describe('Regular expressions for the columns to exclude from record values.'),
-  'message.key.columns': z
-    .string()
-    .default('')
-    .describe(
-      'Columns to use as the record key instead of the primary key, as schema.table:column,column;schema.table:column.',
-    ),
-  'tombstones.on.delete': z.boolean().default(true).describe('Whether a tombstone follows each delete event.'),
-  'skipped.operations': list(['t'])
-    .refine(
-      (all) => all.every((one) => ['c', 'u', 'd', 't', 'none'].includes(one)),
-      'it can list c, u, d and t, or be none',
-    )
-    .describe('The operations to skip: c (create), u (update), d (delete) and t (truncate).'),
-  'decimal.handling.mode': choice(['precise', 'double', 'string'], 'precise').describe(
-    'How numeric and money columns are represented.',
-  ),
+  'message.prefix.include.list': patterns().describe('Regular expressions for the logical messages to capture.'),
+  'message.prefix.exclude.list': patterns().describe('Regular expressions for the logical messages to exclude.'),
+  'include.schema.comments': z.boolean().default(false).describe('As in Debezium, it changes nothing for PostgreSQL.'),
   'money.fraction.digits': z.int32().min(0).max(18).default(2).describe('The scale of money columns.'),
   'time.precision.mode': choice(['adaptive', 'adaptive_time_microseconds', 'connect'], 'adaptive').describe(
     "How dates and times are represented: as Debezium's numeric types, or as Connect's logical types with millisecond precision.",
@@ -102,99 +118,89 @@ export const cdcSettings = {
   'interval.handling.mode': choice(['numeric', 'string'], 'numeric').describe(
     'How intervals are represented: as microseconds or as ISO 8601 strings.',
   ),
-  'binary.handling.mode': choice(['bytes', 'base64', 'base64-url-safe', 'hex'], 'bytes').describe(
-    'How bytea columns are represented.',
-  ),
   'hstore.handling.mode': choice(['json', 'map'], 'json').describe('How hstore columns are represented.'),
   'include.unknown.datatypes': z
     .boolean()
     .default(false)
-    .describe('Whether values of unsupported types are emitted as bytes instead of strings.'),
-  'unavailable.value.placeholder': z
-    .string()
-    .default('__debezium_unavailable_value')
-    .describe('The placeholder for a large (TOAST) value that an update did not change.'),
-  'schema.name.adjustment.mode': choice(['none', 'avro'], 'none').describe(
-    'With avro, characters that Avro does not allow in the name of a schema become underscores.',
+    .describe('Whether columns of types without a mapping are emitted as bytes instead of being left out.'),
+  'record.format': choice(['auto', 'debezium', 'legacy'], 'auto').describe(
+    "Whether records have Debezium's format, or that of earlier Ottla releases. auto keeps the format in which the stored offset was written.",
   ),
-  'field.name.adjustment.mode': choice(['none', 'avro'], 'none').describe(
-    'With avro, characters that Avro does not allow in a field name become underscores.',
-  ),
-  'event.processing.failure.handling.mode': choice(['fail', 'warn', 'skip'], 'fail').describe(
-    'How to handle a change with a value that its schema cannot represent.',
-  ),
-  'heartbeat.interval.ms': z
-    .int32()
-    .min(0)
-    .default(0)
-    .describe('How often to write a heartbeat record. 0 means never.'),
-  'topic.heartbeat.prefix': topicPart
-    .default('__debezium-heartbeat')
-    .describe('The prefix that is added before topic.prefix to name the heartbeat topic.'),
-  'heartbeat.action.query': z.string().default('').describe('SQL to run with each heartbeat.'),
-  'max.batch.size': z.int32().min(1).default(2048).describe('The maximum number of changes in one batch.'),
-  'status.update.interval.ms': z
-    .int32()
-    .min(1)
-    .default(10_000)
-    .describe('How often to report to PostgreSQL which changes have been written to Kafka.'),
-  'errors.max.retries': z
-    .int32()
-    .min(-1)
-    .default(-1)
-    .describe('The maximum number of consecutive reconnection attempts before the task fails. -1 means no limit.'),
-  'retriable.restart.connector.wait.ms': z
-    .int32()
-    .min(0)
-    .default(10_000)
-    .describe('The delay before each reconnection attempt.'),
 }
 
 export type CdcSettings = SettingsOf<typeof cdcSettings>
 
-/**
- * Unsupported Debezium settings that affect which data leaves the database, or its format. They are rejected because
- * ignoring them would be harmful.
- */
-const UNSUPPORTED =
-  /^(column\.mask\.hash\..*|converters|post\.processors|signal\.data\.collection|snapshot\.select\.statement\.overrides|replica\.identity\.autoset\.values|database\.initial\.statements|provide\.transaction\.metadata|skip\.messages\.without\.change|(schema|table|column)\.(white|black)list)$/
+const { fixed, noEffect, supported } = originalSetting
 
-export const COLUMN_RULE = /^column\.(mask\.with|truncate\.to)\.(\d{1,6})\.chars$/
+const DRIVER_PARAMETERS = ['ApplicationName', 'options', 'currentSchema', 'connectTimeout', 'socketTimeout', 'ssl']
+
+export const debeziumForPostgres: Original = {
+  name: 'Debezium 2.7 to 3.3 for PostgreSQL',
+  settings: {
+    ...Object.fromEntries(
+      DRIVER_PARAMETERS.flatMap((name) => [`database.${name}`, `driver.${name}`]).map((name) => [
+        name,
+        supported("The JDBC driver's parameter of this name."),
+      ]),
+    ),
+    'driver.ssl*': supported('The same as the database.ssl setting of this name.'),
+    'database.sslfactory': fixed('org.postgresql.ssl.LibPQFactory', 'Use database.sslmode and database.sslrootcert.'),
+    'database.tcpKeepAlive': noEffect('TCP keep-alive is always on.'),
+    'database.query.timeout.ms': noEffect('Use database.socketTimeout, which is in seconds.'),
+    'read.only': fixed('false', 'An incremental snapshot writes its markers to the signal table.'),
+    'xmin.fetch.interval.ms': fixed('0', 'source.xmin is always null.'),
+    'sourceinfo.struct.maker': fixed('io.debezium.connector.postgresql.PostgresSourceInfoStructMaker'),
+    'snapshot.locking.mode': fixed(['none', 'shared'], 'A snapshot always holds ACCESS SHARE locks on its tables.'),
+    'snapshot.lock.timeout.ms': noEffect('A snapshot waits for its locks without a limit.'),
+    'snapshot.isolation.mode': noEffect('A snapshot always reads one consistent state of the database.'),
+    'snapshot.mode.configuration.based.snapshot.schema': noEffect('Schemas come from the log and the catalog.'),
+    'snapshot.mode.configuration.based.snapshot.on.schema.error': noEffect('There is no schema history.'),
+    'schema.refresh.mode': noEffect('The log describes each table before its changes.'),
+    'include.schema.changes': noEffect("As in Debezium, PostgreSQL's schema changes produce no records."),
+    'lsn.flush.timeout.*': noEffect('Advancing the slot never blocks the task.'),
+    ...otherCaptureSettings,
+  },
+}
 
 export function cdcProblems(settings: CdcSettings, properties: Properties): SettingProblems {
-  const problems: Record<string, string> = {}
-  for (const part of ['schema', 'table', 'column'] as const) {
-    const [include, exclude] = [`${part}.include.list`, `${part}.exclude.list`] as const
-    if (settings[include].length > 0 && settings[exclude].length > 0)
-      problems[exclude] = `${include} and ${exclude} cannot both be set`
-  }
-  for (const [name, value = ''] of Object.entries(properties)) {
-    if (UNSUPPORTED.test(name) && !/^(false)?$/i.test(value.trim())) problems[name] = `${name} is not supported`
-    if (COLUMN_RULE.test(name) && !splitList(value).every(compiled))
-      problems[name] = `${name} has to list valid regular expressions`
-  }
-  if (keyRules(settings).some(({ table, columns }) => table === undefined || columns.length === 0)) {
-    problems['message.key.columns'] =
-      'message.key.columns has to have the form schema.table:column,column;schema.table:column'
-  }
-  return problems
+  return captureProblems(settings, properties, ['schema', 'message.prefix'])
 }
 
-export function keyRules(settings: CdcSettings): { readonly table: RegExp | undefined; readonly columns: string[] }[] {
-  return splitList(settings['message.key.columns'], ';').map((entry) => {
-    const colon = entry.lastIndexOf(':')
+/** What `snapshot.mode` means. */
+export interface SnapshotPlan {
+  readonly snapshots: 'always' | 'once' | 'never'
+  readonly streams: boolean
+  /** Whether a new snapshot replaces changes that the slot no longer has. */
+  readonly snapshotsAfterLoss: boolean
+}
+
+export function snapshotPlanOf(settings: CdcSettings): SnapshotPlan {
+  const mode = settings['snapshot.mode']
+  if (mode === 'configuration_based') {
     return {
-      table: colon < 0 ? undefined : compiled(entry.slice(0, colon)),
-      columns: splitList(entry.slice(colon + 1)),
+      snapshots: settings['snapshot.mode.configuration.based.snapshot.data'] ? 'always' : 'never',
+      streams: settings['snapshot.mode.configuration.based.start.stream'],
+      snapshotsAfterLoss: settings['snapshot.mode.configuration.based.snapshot.on.data.error'],
     }
-  })
+  }
+  return {
+    snapshots: mode === 'always' ? mode : mode === 'never' || mode === 'no_data' ? 'never' : 'once',
+    streams: mode !== 'initial_only',
+    snapshotsAfterLoss: mode === 'when_needed',
+  }
 }
 
-export function splitList(text: string, separator = ','): string[] {
-  return text
-    .split(separator)
-    .map((part) => part.trim())
-    .filter(Boolean)
+export interface IdentityRule {
+  readonly table: RegExp
+  readonly identity: string
+  readonly index: string | undefined
+}
+
+/** Parses an entry of `replica.identity.autoset.values`. Returns undefined if it is invalid. */
+export function parseIdentityRule(entry: string): IdentityRule | undefined {
+  const [, pattern, identity, index] = IDENTITY_RULE.exec(entry) ?? []
+  const table = pattern === undefined ? undefined : compiled(pattern)
+  return table && { table, identity: identity!.toUpperCase(), index }
 }
 
 /** Builds the connection options. As in Debezium, all `database.*` and `driver.*` settings are passed to the driver. */

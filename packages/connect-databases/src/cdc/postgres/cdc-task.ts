@@ -1,64 +1,79 @@
+import { isDeepStrictEqual } from 'node:util'
 import {
   ConnectError,
+  int64,
+  type PlaceOffset,
   RetriableError,
   type SourceContext,
+  type SourcePosition,
   type SourceRecordInput,
   type SourceTask,
 } from '@ottla/connect'
-import { PostgresCatalog } from '../../postgres/postgres-catalog.ts'
-import { PostgresClient } from '../../postgres/postgres-client.ts'
-import type { ConnectionOptions } from '../../sql/database.ts'
 import { pause } from '../../sql/pause.ts'
-import { isTransient } from '../../sql/sql-error.ts'
-import { SafePosition } from '../events/safe-position.ts'
-import type { CaptureOptions } from './captured-table.ts'
+import { isTransient, SqlError } from '../../sql/sql-error.ts'
+import { type ChangeEvent, ChangeEvents } from '../events/change-events.ts'
+import { isSignalTable, nameOfTable, orderForSnapshot, snapshotQueryOf } from '../events/table-selection.ts'
+import { SignalChannels } from '../signals/signal-channels.ts'
 import { type CdcOffset, parseCdcOffset } from './cdc-offset.ts'
-import { type CdcSettings, connectionOptions } from './cdc-settings.ts'
-import { type ChangeEvent, ChangeEvents } from './change-events.ts'
+import { type CdcSettings, connectionOptions, type SnapshotPlan, snapshotPlanOf } from './cdc-settings.ts'
 import { ChangeReader } from './change-reader.ts'
-import { ensurePublication, publishedTables } from './publication.ts'
-import { dropSlot, ReplicationSlot } from './replication-slot.ts'
-import { ReplicationStream } from './replication-stream.ts'
+import { formatLsn } from './pgoutput.ts'
+import { capturedTables, ensurePublication, publishedTables, setReplicaIdentities } from './publication.ts'
+import { dropSlot, ReplicationSlot, type SlotState } from './replication-slot.ts'
+import { ReplicationStream, StreamReleased } from './replication-stream.ts'
+import { openSession, type Session, type TaskParts } from './session.ts'
 import { SnapshotReader } from './snapshot-reader.ts'
 
 /** A task's database connections and readers. They are all replaced when one connection fails. */
-interface Session {
-  readonly client: PostgresClient
-  readonly capture: CaptureOptions
+interface Connections {
+  readonly session: Session
+  /** The slot's position when the task connected. */
+  slotLsn: bigint
   snapshot?: SnapshotReader | undefined
+  blockingSnapshot?: SnapshotReader | undefined
   changes?: ChangeReader
 }
 
+/** With exactly-once support the worker commits after each poll, which is more often than the slot needs to move. */
+const CONFIRM_EVERY_MS = 1000
+
 /**
  * Takes a snapshot if needed, then streams changes from the WAL. After a failure it resumes after the last record that
- * `poll` returned.
+ * `poll` returned. The slot only ever advances to the stored offset, so a slot that is ahead of it has lost changes.
  */
 export class CdcTask implements SourceTask {
-  readonly #settings: CdcSettings
+  readonly #parts: TaskParts
   readonly #context: SourceContext
-  readonly #options: ConnectionOptions
-  readonly #events: ChangeEvents
-  readonly #safe = new SafePosition()
+  readonly #plan: SnapshotPlan
+  readonly #channels: SignalChannels
+  /** The offset after the records that `poll` has returned. */
   #offset: CdcOffset | undefined
-  #needsSnapshot = false
+  /** The stored offset, if the task did not resume from it. It says nothing about the current slot. */
+  #abandoned: SourcePosition | undefined
+  #needsSnapshot: boolean
   /** Whether changes would be lost if the replication slot were dropped. */
-  #reliesOnSlot = false
-  #session: Session | undefined
+  #reliesOnSlot: boolean
+  #connections: Connections | undefined
   #failures = 0
-  #heartbeatAtMs = 0
+  #reportAtMs = 0
+  #confirmAtMs = 0
 
   /** Starts the task. A failure here is not retried, so that a wrong setting appears in the task's status. */
   static async start(settings: CdcSettings, context: SourceContext): Promise<CdcTask> {
-    const task = new CdcTask(settings, context)
-    const stored = await context.offsetOf(task.#events.partition)
-    const mode = settings['snapshot.mode']
-    task.#offset = stored === null ? undefined : parseCdcOffset(stored)
-    const isResuming = task.#offset?.isInSnapshot === false
-    task.#needsSnapshot = mode === 'always' || (!isResuming && mode !== 'no_data' && mode !== 'never')
-    task.#reliesOnSlot = isResuming && mode !== 'always' && !settings['slot.drop.on.stop']
-    context.signal.addEventListener('abort', () => void task.#session?.client.close(), { once: true })
+    const events = new ChangeEvents(settings, context)
+    const stored = await context.offsetOf(events.partition)
+    const offset = stored === null ? undefined : parseCdcOffset(stored)
+    const format = settings['record.format'] === 'auto' ? (offset?.format ?? 'debezium') : settings['record.format']
+    if (format === 'legacy' && settings['record.format'] === 'auto')
+      context.logger.info(
+        {},
+        "records keep the format of an earlier release; set record.format=debezium for Debezium's",
+      )
+    const options = connectionOptions(settings, context.properties)
+    const task = new CdcTask({ settings, context, options, events, format }, context, offset)
+    context.signal.addEventListener('abort', () => void task.#connections?.session.client.close(), { once: true })
     try {
-      if (!task.#isFinished) await task.#connect()
+      if (!task.#isFinished && !task.#delaysSnapshot) await task.#connect()
     } catch (error) {
       await task.#disconnect()
       if (!context.signal.aborted) throw error
@@ -66,119 +81,245 @@ export class CdcTask implements SourceTask {
     return task
   }
 
-  private constructor(settings: CdcSettings, context: SourceContext) {
-    this.#settings = settings
+  private constructor(parts: TaskParts, context: SourceContext, offset: CdcOffset | undefined) {
+    const { settings } = parts
+    const signalOffset = offset?.stored.signal_topic_offset
+    const isResuming = offset?.isInSnapshot === false
+    this.#parts = parts
     this.#context = context
-    this.#options = connectionOptions(settings, context.properties)
-    this.#events = new ChangeEvents(settings, context)
+    this.#plan = snapshotPlanOf(settings)
+    this.#channels = new SignalChannels(settings, context, typeof signalOffset === 'number' ? signalOffset : undefined)
+    this.#offset = offset
+    this.#needsSnapshot = this.#plan.snapshots === 'always' || (!isResuming && this.#plan.snapshots === 'once')
+    this.#reliesOnSlot = isResuming && !this.#needsSnapshot && !settings['slot.drop.on.stop']
   }
 
   async poll(): Promise<SourceRecordInput[]> {
     if (this.#isFinished) return []
     try {
-      const session = this.#session ?? (await this.#connect())
-      const events = await (session.snapshot === undefined ? this.#readChanges(session) : this.#readSnapshot(session))
+      const events = await this.#read()
       const last = events.at(-1)
       if (last !== undefined) this.#offset = parseCdcOffset(last.sourceOffset!)
-      this.#safe.markReturned(events.length, session.changes?.readLsn ?? 0n)
       this.#failures = 0
       return events
     } catch (error) {
       await this.#disconnect()
-      if (this.#context.signal.aborted) return []
+      if (this.#context.signal.aborted || error instanceof StreamReleased) return []
       throw await this.#retryOrFail(error)
     }
   }
 
-  commitRecord(): void {
-    this.#safe.acknowledge()
+  /** Moves the offset past changes that produce no records, so that the slot can follow and the server can discard WAL. */
+  currentOffsets(): PlaceOffset[] {
+    const { changes, blockingSnapshot } = this.#connections ?? {}
+    const nowMs = this.#context.platform.clock.monotonicMs()
+    if (changes === undefined || blockingSnapshot !== undefined) return []
+    const offset = changes.offsetBetweenTransactions
+    const previous = this.#offset?.stored
+    // A signal from a topic or a file has no record, so its effect is stored at once.
+    const hasNewSignal = ['signal_topic_offset', 'incremental_snapshot_collections', 'blocking_snapshot'].some(
+      (name) => offset?.[name] !== previous?.[name],
+    )
+    if (offset === undefined || (nowMs < this.#reportAtMs && !hasNewSignal) || isDeepStrictEqual(offset, previous))
+      return []
+    this.#reportAtMs = nowMs + this.#parts.settings['status.update.interval.ms']
+    this.#offset = parseCdcOffset(offset)
+    return [{ partition: this.#parts.events.partition, offset }]
   }
 
-  commit(): void {
-    this.#session?.changes?.stream.sendStatus()
+  async commit(): Promise<void> {
+    const { settings, events } = this.#parts
+    const nowMs = this.#context.platform.clock.monotonicMs()
+    const stream = this.#connections?.changes?.stream
+    if (stream === undefined || !settings['flush.lsn.source']) return
+    if (nowMs < this.#confirmAtMs && !this.#context.signal.aborted) return
+    this.#confirmAtMs = nowMs + Math.min(CONFIRM_EVERY_MS, settings['status.update.interval.ms'])
+    const stored = await this.#context.offsetOf(events.partition)
+    if (stored !== null && !isDeepStrictEqual(stored, this.#abandoned)) stream.confirm(parseCdcOffset(stored).commitLsn)
   }
 
   async stop(): Promise<void> {
     await this.#disconnect()
-    if (this.#settings['slot.drop.on.stop'] && this.#followsLog) await dropSlot(this.#options, this.#settings)
-  }
-
-  get #followsLog(): boolean {
-    return this.#settings['snapshot.mode'] !== 'initial_only'
+    await this.#channels.close()
+    if (this.#parts.settings['slot.drop.on.stop'] && this.#plan.streams) await dropSlot(this.#parts)
   }
 
   get #isFinished(): boolean {
-    return !this.#followsLog && !this.#needsSnapshot
+    return !this.#plan.streams && !this.#needsSnapshot
   }
 
-  async #connect(): Promise<Session> {
-    const settings = this.#settings
-    const client = await PostgresClient.open(this.#options)
-    const capture = { settings, properties: this.#context.properties, catalog: new PostgresCatalog(client) }
-    const snapshot = this.#needsSnapshot ? new SnapshotReader(client, capture, this.#events) : undefined
-    this.#session = { client, capture, snapshot }
-    await (this.#followsLog ? this.#prepareSlot(this.#session) : snapshot?.begin())
-    return this.#session
+  get #delaysSnapshot(): boolean {
+    return this.#needsSnapshot && this.#parts.settings['snapshot.delay.ms'] > 0
   }
 
-  async #prepareSlot({ client, snapshot }: Session): Promise<void> {
-    const settings = this.#settings
-    const slot = new ReplicationSlot(client, settings)
+  async #read(): Promise<ChangeEvent[]> {
+    if (this.#connections === undefined && this.#delaysSnapshot) await this.#pause('snapshot.delay.ms')
+    const connections = this.#connections ?? (await this.#connect())
+    if (connections.snapshot !== undefined) return this.#readSnapshot(connections, connections.snapshot)
+    connections.changes ??= await this.#openStream(connections)
+    const { changes, session } = connections
+    if (changes.isBlocked) return this.#readBlockingSnapshot(connections, changes)
+    const events = await changes.read()
+    const offset = session.events.isHeartbeatDue ? changes.offsetBetweenTransactions : undefined
+    if (offset === undefined) return events
+    const query = session.settings['heartbeat.action.query']
+    if (query !== '') await session.client.query(query)
+    return [...events, session.events.heartbeat(offset)]
+  }
+
+  async #connect(): Promise<Connections> {
+    const connections: Connections = { session: await openSession(this.#parts), slotLsn: 0n }
+    this.#connections = connections
+    await (this.#plan.streams ? this.#prepareSlot(connections) : this.#beginSnapshot(connections))
+    return connections
+  }
+
+  async #prepareSlot(connections: Connections): Promise<void> {
+    const { client, settings, context } = connections.session
+    const slot = new ReplicationSlot(connections.session)
     await slot.checkWalLevel()
-    const exists = await slot.exists(this.#context)
-    if (!exists && this.#reliesOnSlot) {
-      throw new ConnectError(
-        `the slot ${settings['slot.name']} is gone, and with it the changes since the stored offset. Reset the connector's offsets to take a new snapshot`,
-      )
+    let state = await slot.find()
+    const loss = this.#describeLoss(state, await slot.findLogEnd())
+    if (loss !== undefined && !this.#needsSnapshot) {
+      if (!this.#plan.snapshotsAfterLoss) throw new ConnectError(loss)
+      context.logger.warn({ reason: loss }, 'taking a new snapshot; it cannot show which rows were deleted')
+      this.#needsSnapshot = true
     }
-    // Ignore the stored offset if the slot is new or a snapshot is about to be taken. Streaming then starts at the
-    // slot's position.
-    if (!exists || snapshot !== undefined) this.#offset = undefined
-    await slot.checkNotAhead(this.#offset?.commitLsn ?? 0n)
+    if (state?.isLost) state = await dropSlot(this.#parts).then(() => undefined)
+    // Streaming starts at the slot's position if the slot is new or a snapshot is about to be taken.
+    if (state === undefined || this.#needsSnapshot) {
+      this.#abandoned ??= this.#offset?.stored
+      this.#offset = undefined
+    }
+    await setReplicaIdentities(client, settings)
     await ensurePublication(client, settings)
     if ((await publishedTables(client, settings)).length === 0) {
-      this.#context.logger.warn(
+      context.logger.warn(
         { publication: settings['publication.name'] },
         'the publication has no table that the settings capture',
       )
     }
+    const begin = async (lsn: bigint, exported?: string) => {
+      connections.slotLsn = lsn
+      if (this.#needsSnapshot) await this.#beginSnapshot(connections, exported)
+    }
     // Keep an existing slot when taking a snapshot. The slot's changes overlap with the snapshot, but only those
     // changes show which rows were deleted since the slot was last read.
-    if (exists) await snapshot?.begin()
-    else await slot.create(this.#options, this.#context.signal, async (exported) => snapshot?.begin(exported))
+    if (state === undefined) await slot.create(begin)
+    else await slot.enableFailover(state).then(() => begin(state.lsn))
     this.#reliesOnSlot = true
   }
 
-  async #readSnapshot(session: Session): Promise<ChangeEvent[]> {
-    const events = await session.snapshot!.read()
-    if (!session.snapshot!.isDone) return events
+  /** Returns the reason why streaming from the current offset would miss changes, if it would. */
+  #describeLoss(slot: SlotState | undefined, logEnd: bigint): string | undefined {
+    const { settings, context } = this.#parts
+    const name = settings['slot.name']
+    const advice = "Reset the connector's offsets to take a new snapshot"
+    const { commitLsn = 0n, partial, boundsSlot = false } = this.#offset ?? {}
+    if (slot === undefined || slot.isLost) {
+      const fate = slot === undefined ? 'is gone' : 'was invalidated by the server'
+      return this.#reliesOnSlot
+        ? `the slot ${name} ${fate}, and with it the changes since the stored offset are lost. ${advice}`
+        : undefined
+    }
+    // The server would accept such a position, and skip all changes until its WAL reached it.
+    if (commitLsn > logEnd)
+      return `the stored offset ${formatLsn(commitLsn)} is beyond the end of the log, ${formatLsn(logEnd)}. If this is another or a restored server, reset the connector's offsets`
+    if (!this.#reliesOnSlot || this.#offset === undefined || slot.lsn <= commitLsn || slot.lsn <= (partial?.lsn ?? 0n))
+      return undefined
+    const positions = { slot: formatLsn(slot.lsn), offset: formatLsn(commitLsn) }
+    if (boundsSlot && settings['offset.mismatch.strategy'] === 'trust_offset') {
+      return `the slot ${name} is at ${positions.slot}, after the stored offset ${positions.offset}, so the changes in between are lost. It was created again, or something else has read from it. ${advice}, or set offset.mismatch.strategy=trust_slot to continue without them`
+    }
+    context.logger.warn(
+      positions,
+      'the slot is ahead of the stored offset; if it was created again, the changes in between are lost',
+    )
+    return undefined
+  }
+
+  async #beginSnapshot(connections: Connections, exported?: string): Promise<void> {
+    const { client, settings, context, format } = connections.session
+    connections.snapshot = await SnapshotReader.begin(connections.session, {
+      exported,
+      tables: async () => {
+        const all = await (this.#plan.streams ? publishedTables : capturedTables)(client, settings)
+        return orderForSnapshot(settings, all)
+          .filter((table) => !isSignalTable(settings, table))
+          .map((table) => ({ ...table, query: snapshotQueryOf(settings, context.properties, table) }))
+      },
+      offsetOf: (position, isLast) => ({
+        ...position,
+        snapshot: true,
+        last_snapshot_record: isLast,
+        ...(isLast && { lsn_commit: int64(connections.slotLsn) }),
+        record_format: format,
+      }),
+    })
+  }
+
+  async #readSnapshot(connections: Connections, snapshot: SnapshotReader): Promise<ChangeEvent[]> {
+    const events = await snapshot.read()
+    if (!snapshot.isDone) return events
     this.#context.logger.info({}, 'the snapshot is complete')
     this.#needsSnapshot = false
-    session.snapshot = undefined
-    if (!this.#followsLog) await this.#disconnect()
+    connections.snapshot = undefined
+    if (!this.#plan.streams) await this.#disconnect()
     return events
   }
 
-  async #readChanges(session: Session): Promise<ChangeEvent[]> {
-    if (session.changes === undefined) {
-      const from = { lsn: this.#offset?.commitLsn ?? 0n, safe: this.#safe }
-      const stream = await ReplicationStream.open(this.#options, this.#settings, from)
-      session.changes = new ChangeReader(stream, session.capture, this.#events, this.#offset)
+  async #openStream({ session, slotLsn }: Connections): Promise<ChangeReader> {
+    if (this.#offset?.stored.last_snapshot_record === true) await this.#pause('streaming.delay.ms')
+    const stream = await ReplicationStream.open(session, this.#offset?.commitLsn ?? 0n, slotLsn)
+    return new ChangeReader(session, stream, this.#channels, this.#offset)
+  }
+
+  /** The offsets of a blocking snapshot's records name its tables, so it starts again after a crash. */
+  async #readBlockingSnapshot(connections: Connections, changes: ChangeReader): Promise<ChangeEvent[]> {
+    const { session } = connections
+    const { client, settings, context } = session
+    const { signals } = changes
+    try {
+      connections.blockingSnapshot ??= await SnapshotReader.begin(session, {
+        tables: async () => {
+          const all = await publishedTables(client, settings)
+          return signals.blocking.flatMap(({ table: name, query }) =>
+            all
+              .filter((table) => nameOfTable(table) === name)
+              .map((table) => ({ ...table, query: query ?? snapshotQueryOf(settings, context.properties, table) })),
+          )
+        },
+        offsetOf: (_position, isLast) => {
+          if (isLast) signals.finishBlocking()
+          return changes.offsetBetweenTransactions!
+        },
+      })
+      const events = await connections.blockingSnapshot.read()
+      if (!connections.blockingSnapshot.isDone) return events
+      context.logger.info({}, 'the blocking snapshot is complete')
+      connections.blockingSnapshot = undefined
+      signals.finishBlocking()
+      return events
+    } catch (error) {
+      // A mistake in the signal's query must not stop the task, which would read the same signal after each restart.
+      if (!(error instanceof SqlError) || isTransient(error)) throw error
+      context.logger.error({ error }, 'gave up a blocking snapshot; correct the cause and signal again')
+      await client.query('ROLLBACK')
+      connections.blockingSnapshot = undefined
+      signals.finishBlocking()
+      return []
     }
-    const events = await session.changes.read()
-    const { 'heartbeat.interval.ms': intervalMs, 'heartbeat.action.query': query } = this.#settings
-    const nowMs = this.#context.platform.clock.monotonicMs()
-    if (intervalMs === 0 || nowMs < this.#heartbeatAtMs) return events
-    const offset = session.changes.offsetBetweenTransactions
-    if (offset === undefined) return events
-    this.#heartbeatAtMs = nowMs + intervalMs
-    if (query !== '') await session.client.query(query)
-    return [...events, this.#events.heartbeat(offset)]
+  }
+
+  async #pause(setting: 'snapshot.delay.ms' | 'streaming.delay.ms'): Promise<void> {
+    const delayMs = this.#parts.settings[setting]
+    if (delayMs > 0) await pause(this.#context, delayMs)
+    this.#context.signal.throwIfAborted()
   }
 
   async #retryOrFail(cause: unknown): Promise<unknown> {
     if (!isTransient(cause)) return cause
-    const { 'errors.max.retries': retriesMax, 'retriable.restart.connector.wait.ms': waitMs } = this.#settings
+    const { 'errors.max.retries': retriesMax, 'retriable.restart.connector.wait.ms': waitMs } = this.#parts.settings
     this.#failures += 1
     if (retriesMax >= 0 && this.#failures > retriesMax) return cause
     await pause(this.#context, waitMs)
@@ -186,9 +327,9 @@ export class CdcTask implements SourceTask {
   }
 
   async #disconnect(): Promise<void> {
-    const session = this.#session
-    this.#session = undefined
-    await session?.changes?.stream.close()
-    await session?.client.close()
+    const connections = this.#connections
+    this.#connections = undefined
+    await connections?.changes?.stream.close()
+    await connections?.session.client.close()
   }
 }

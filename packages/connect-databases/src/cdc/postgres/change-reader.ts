@@ -1,127 +1,268 @@
 import { ConnectError, int64, type SourcePosition } from '@ottla/connect'
-import { CapturedTable, type CaptureOptions, captureFilter } from './captured-table.ts'
-import type { CdcOffset } from './cdc-offset.ts'
-import type { ChangeEvent, ChangeEvents, Origin } from './change-events.ts'
-import type { Message, Relation } from './pgoutput.ts'
+import type { CapturedTable } from '../events/captured-table.ts'
+import type { ChangeEvent, Origin } from '../events/change-events.ts'
+import { nameOfTable, type TableId } from '../events/table-selection.ts'
+import type { SignalChannels } from '../signals/signal-channels.ts'
+import { Signals } from '../signals/signals.ts'
+import type { CdcOffset, PartialTransaction } from './cdc-offset.ts'
+import type { LoggedChange, Message, Relation } from './pgoutput.ts'
+import { captureFilter, findCapturedAncestor } from './publication.ts'
 import type { ReplicationStream } from './replication-stream.ts'
-
-type Begin = Extract<Message, { kind: 'begin' }>
+import type { Session } from './session.ts'
+import { snapshotDatabaseOf } from './snapshot-queries.ts'
+import { type Moment, messageRecorder, momentOf, sourceOf } from './source-info.ts'
 
 /** How long a poll waits for a change. */
 const WAIT_MS = 300
 
+interface Transaction {
+  readonly id: number
+  readonly commitLsn: number | bigint
+  readonly moment: Moment
+  /** The part of the transaction that was delivered before the task resumed. */
+  readonly delivered: PartialTransaction | undefined
+}
+
+interface LoggedTable {
+  readonly table: CapturedTable
+  readonly relation: Relation
+  readonly isSignalTable: boolean
+  /** Whether the relation is a partition that is captured under the name of its partitioned table. */
+  readonly isPartition: boolean
+}
+
 /** Converts replication messages to records with offsets, and skips those already written to Kafka. */
 export class ChangeReader {
   readonly stream: ReplicationStream
-  /** All transactions that committed before this position have been read. */
-  readLsn = 0n
-  readonly #options: CaptureOptions
-  readonly #events: ChangeEvents
+  readonly signals: Signals
+  readonly #session: Session
   readonly #from: CdcOffset | undefined
+  readonly #recordMessage: ReturnType<typeof messageRecorder>
   /** The known tables, keyed by OID. The value is null for a table that is not captured. */
-  readonly #tables = new Map<number, CapturedTable | null>()
+  readonly #tables = new Map<number, LoggedTable | null>()
   #messages: readonly Message[] = []
   #next = 0
-  #transaction: Begin | undefined
+  #transaction: Transaction | undefined
+  /** All transactions that committed before this position have been read. */
+  #readLsn: bigint
   #previousLsn: bigint | undefined
   /**
    * The LSN of the current change, and the number of records emitted for that LSN. Several table rows can share one
    * LSN, for example the rows of a COPY.
    */
-  #position = { lsn: 0n, count: 0 }
+  #lsn = 0n
+  #count = 0
 
-  constructor(stream: ReplicationStream, options: CaptureOptions, events: ChangeEvents, from: CdcOffset | undefined) {
+  constructor(session: Session, stream: ReplicationStream, channels: SignalChannels, from: CdcOffset | undefined) {
     this.stream = stream
-    this.#options = options
-    this.#events = events
+    this.#session = session
     this.#from = from
+    this.#readLsn = stream.startLsn
+    this.#recordMessage = messageRecorder(session.settings, session.events)
+    const database = snapshotDatabaseOf(session, (table) => this.#originOfChunk(table))
+    this.signals = new Signals({ ...session, channels, database, stored: from?.stored ?? {} })
   }
 
   /**
-   * The offset for a heartbeat record. It is undefined inside a transaction, and until the stream has advanced past its
-   * starting LSN.
+   * The offset after all messages that have been read. It is undefined inside a transaction, and until a partly
+   * delivered transaction has been read again.
    */
   get offsetBetweenTransactions(): SourcePosition | undefined {
-    if (this.#transaction !== undefined || this.readLsn <= (this.#from?.commitLsn ?? 0n)) return undefined
-    return { lsn: int64(this.readLsn), lsn_commit: int64(this.readLsn) }
+    const from = this.#from
+    const isBefore =
+      from?.partial !== undefined && (this.#readLsn <= from.commitLsn || this.#readLsn <= from.partial.lsn)
+    return this.#transaction !== undefined || isBefore ? undefined : this.#offsetAt(this.#readLsn)
+  }
+
+  /** Whether streaming has to wait for a blocking snapshot. */
+  get isBlocked(): boolean {
+    return this.signals.blocking.length > 0 && this.offsetBetweenTransactions !== undefined
   }
 
   async read(): Promise<ChangeEvent[]> {
+    await this.signals.work()
     if (this.#next === this.#messages.length) {
       this.#messages = await this.stream.read(WAIT_MS)
       this.#next = 0
     }
     const events: ChangeEvent[] = []
-    while (this.#next < this.#messages.length && events.length < this.#options.settings['max.batch.size']) {
-      const message = this.#messages[this.#next++]!
-      if (message.kind === 'relation') await this.#addRelation(message.relation)
-      else this.#apply(message, events)
+    const sizeMax = this.#session.settings['max.batch.size']
+    while (this.#next < this.#messages.length && events.length < sizeMax && !this.isBlocked) {
+      const waiting = this.#apply(this.#messages[this.#next++]!, events)
+      if (waiting !== undefined) await waiting
     }
     return events
   }
 
-  async #addRelation(relation: Relation): Promise<void> {
-    const isCaptured = captureFilter(this.#options.settings)(relation)
-    this.#tables.set(relation.oid, isCaptured ? await CapturedTable.of(relation, this.#options) : null)
-  }
-
-  #apply(message: Exclude<Message, { kind: 'relation' }>, events: ChangeEvent[]): void {
+  /** Returns a promise only for the few messages that need the database. */
+  #apply(message: Message, events: ChangeEvent[]): Promise<void> | void {
     switch (message.kind) {
+      case 'relation':
+        return this.#addRelation(message.relation)
       case 'begin':
-        this.#transaction = message
-        this.#position = { lsn: 0n, count: 0 }
-        break
+        return this.#begin(message, events)
       case 'commit':
-        this.#transaction = undefined
-        this.#previousLsn = message.endLsn
-        this.readLsn = message.endLsn
-        break
+        return this.#commit(message.endLsn, events)
       case 'keepalive':
         // Advance on keepalives too, so that the slot does not retain WAL for changes to other tables and databases.
-        if (this.#transaction === undefined && message.lsn > this.readLsn) this.readLsn = message.lsn
-        break
+        if (this.#transaction === undefined && message.lsn > this.#readLsn) this.#readLsn = message.lsn
+        return
+      case 'm':
+        return this.#addMessage(message, events)
       case 't':
-        for (const oid of message.oids)
-          this.#add(events, oid, message.lsn, (table, origin) => this.#events.ofTruncation(table, origin))
-        break
-      default:
-        this.#add(events, message.oid, message.lsn, (table, origin) => this.#events.ofChange(table, message, origin))
+        for (const oid of message.oids) this.#addTruncation(oid, message.lsn, events)
+        return
+      default: {
+        const logged = this.#tableOf(message.oid)
+        if (logged === null) return
+        return logged.isSignalTable
+          ? this.#addSignal(logged, message, events)
+          : this.#addChange(logged, message, events)
+      }
     }
   }
 
-  #add(
-    events: ChangeEvent[],
-    oid: number,
-    lsn: bigint,
-    make: (table: CapturedTable, origin: Origin) => ChangeEvent[],
-  ): void {
-    const table = this.#tables.get(oid)
-    if (table === null) return
-    if (table === undefined || this.#transaction === undefined) {
-      throw new ConnectError(`PostgreSQL has sent a change of table ${oid} without its table or transaction`)
+  async #addRelation(relation: Relation): Promise<void> {
+    const { client, settings, tables } = this.#session
+    const target = captureFilter(settings)(relation) ? relation : await findCapturedAncestor(client, settings, relation)
+    if (target === undefined) return void this.#tables.set(relation.oid, null)
+    const table = await tables.ofRelation({ ...relation, ...target })
+    const isSignalTable = this.signals.isSignalTable(table)
+    this.#tables.set(relation.oid, { table, relation, isSignalTable, isPartition: target !== relation })
+  }
+
+  #begin({ id, lsn, commitLsn, commitUs }: Extract<Message, { kind: 'begin' }>, events: ChangeEvent[]): void {
+    const partial = this.#from?.partial
+    // Debezium stores the transaction's ID with its epoch in the upper 32 bits, or without it.
+    const isResumed = partial?.id === undefined ? commitLsn === this.#from?.commitLsn : partial.id % 2 ** 32 === id
+    const moment = momentOf(this.#streamMark, commitUs, id, this.#previousLsn)
+    this.#transaction = { id, commitLsn: int64(commitLsn), moment, delivered: isResumed ? partial : undefined }
+    this.#lsn = -1n
+    // The BEGIN record gets a position before the first change, so that it does not count as one of that change's records.
+    this.#emit(this.#session.events.begin(`${id}:${lsn}`, Math.floor(commitUs / 1000)), 0n, events)
+  }
+
+  #commit(endLsn: bigint, events: ChangeEvent[]): void {
+    const { id, moment } = this.#openTransaction
+    this.#transaction = undefined
+    this.#previousLsn = this.#readLsn = endLsn
+    for (const event of this.#session.events.end(`${id}:${endLsn}`, Math.floor(moment.timeUs / 1000)))
+      events.push({ ...event, sourceOffset: this.#offsetAt(endLsn) })
+  }
+
+  #addMessage(message: Extract<Message, { kind: 'm' }>, events: ChangeEvent[]): void {
+    const nowMs = this.#session.context.platform.clock.now()
+    if (this.#transaction !== undefined) {
+      this.#emit(this.#recordMessage(message, this.#transaction.moment, nowMs), message.lsn, events)
+      return
     }
-    const { commitLsn, commitUs, id } = this.#transaction
-    const done = commitLsn === this.#from?.commitLsn ? this.#from.partial : undefined
-    if (done !== undefined && lsn < done.lsn) return
-    if (lsn !== this.#position.lsn) this.#position = { lsn, count: 0 }
-    const origin = {
-      snapshot: 'false',
-      timeUs: commitUs,
-      transactionId: id,
+    // The position of a message is its end, so a stream that starts there does not repeat it.
+    this.#previousLsn = this.#readLsn = message.lsn
+    for (const event of this.#recordMessage(message, momentOf(null, nowMs * 1000, null, message.lsn), nowMs))
+      events.push({ ...event, sourceOffset: this.#offsetAt(message.lsn) })
+  }
+
+  #addTruncation(oid: number, lsn: bigint, events: ChangeEvent[]): void {
+    const logged = this.#tableOf(oid)
+    if (logged === null) return
+    const { table, relation, isPartition } = logged
+    this.signals.observe(table)
+    // A truncate event would tell consumers that the other partitions are empty too.
+    if (isPartition)
+      this.#session.context.logger.warn({ partition: nameOfTable(relation) }, 'skipped the truncation of a partition')
+    else this.#emit(this.#session.events.ofTruncation(table, this.#originOf(table, lsn)), lsn, events)
+  }
+
+  async #addSignal(logged: LoggedTable, change: LoggedChange, events: ChangeEvent[]): Promise<void> {
+    const { delivered } = this.#openTransaction
+    const count = change.lsn === this.#lsn ? this.#count : 0
+    const isOld =
+      delivered !== undefined &&
+      (change.lsn < delivered.lsn || (change.lsn === delivered.lsn && count < delivered.count))
+    if (!isOld) await this.signals.receive(logged.table, change)
+    this.#addChange(logged, change, events)
+    for (const event of this.signals.takeChunk(this.#positionInTransaction())) events.push(event)
+  }
+
+  #addChange({ table, relation }: LoggedTable, logged: LoggedChange, events: ChangeEvent[]): void {
+    const { events: builder, settings, format } = this.#session
+    const { kind, lsn, after } = logged
+    const { delivered } = this.#openTransaction
+    // With transaction metadata, delivered changes still have to be counted.
+    if (delivered !== undefined && lsn < delivered.lsn && !settings['provide.transaction.metadata']) return
+    // The log has null for the old values outside the replica identity, which are in fact unknown.
+    const before = logged.before?.map((cell, index) => (relation.columns[index]!.isIdentity ? cell : undefined))
+    const change = { kind, before, after }
+    this.signals.observe(table, change)
+    const made = builder.ofChange(table, change, this.#originOf(table, lsn))
+    // The legacy format has no tombstone without a key.
+    this.#emit(
+      format === 'legacy' ? made.filter(({ key, value }) => key !== null || value !== null) : made,
       lsn,
-      previousLsn: this.#previousLsn,
-    } as const
-    for (const event of make(table, origin)) {
-      const count = ++this.#position.count
-      if (lsn === done?.lsn && count <= done.count) continue
-      event.sourceOffset = {
-        lsn: int64(lsn),
-        lsn_commit: int64(commitLsn),
-        lsn_records: count,
-        txId: id,
-        ts_usec: commitUs,
-      }
+      events,
+    )
+  }
+
+  #emit(made: readonly ChangeEvent[], lsn: bigint, events: ChangeEvent[]): void {
+    const { delivered } = this.#openTransaction
+    if (lsn !== this.#lsn) {
+      this.#lsn = lsn
+      this.#count = 0
+    }
+    for (const event of made) {
+      this.#count += 1
+      if (delivered !== undefined && (lsn < delivered.lsn || (lsn === delivered.lsn && this.#count <= delivered.count)))
+        continue
+      const position = this.#positionInTransaction()
+      event.sourceOffset = this.signals.hasOffsetFields ? { ...position, ...this.signals.offsetFields } : position
       events.push(event)
     }
+  }
+
+  #positionInTransaction(): SourcePosition {
+    const { id, commitLsn, moment } = this.#openTransaction
+    return {
+      lsn: int64(this.#lsn),
+      lsn_commit: commitLsn,
+      lsn_records: this.#count,
+      txId: id,
+      ts_usec: moment.timeUs,
+      record_format: this.#session.format,
+    }
+  }
+
+  #offsetAt(position: bigint): SourcePosition {
+    const lsn = int64(position)
+    return { lsn, lsn_commit: lsn, record_format: this.#session.format, ...this.signals.offsetFields }
+  }
+
+  #originOf({ definition }: CapturedTable, lsn: bigint): Origin {
+    const { settings } = this.#session
+    const { id, moment } = this.#openTransaction
+    const transactionId = settings['provide.transaction.metadata'] ? `${id}:${lsn}` : undefined
+    return { source: sourceOf(settings, moment, definition, int64(lsn)), transactionId }
+  }
+
+  /** The value of `source.snapshot` outside a snapshot. Converters write the field's default, `false`, for null. */
+  get #streamMark(): string | null {
+    return this.#session.format === 'legacy' ? 'false' : null
+  }
+
+  get #openTransaction(): Transaction {
+    if (this.#transaction === undefined) throw new ConnectError('PostgreSQL has sent a change outside a transaction')
+    return this.#transaction
+  }
+
+  #tableOf(oid: number): LoggedTable | null {
+    const table = this.#tables.get(oid)
+    if (table === undefined)
+      throw new ConnectError(`PostgreSQL has sent a change of table ${oid} without its description`)
+    return table
+  }
+
+  #originOfChunk(table: TableId): Origin {
+    const { settings, context } = this.#session
+    const moment = momentOf('incremental', context.platform.clock.now() * 1000, null, this.#previousLsn)
+    return { source: { ...sourceOf(settings, moment, table, this.#lsn), lsn: null } }
   }
 }

@@ -1,192 +1,216 @@
-/** Maps PostgreSQL types to schemas and values, modelled on Debezium's mapping. */
-import { type ConnectSchema, type ConnectValue, Decimal, dateOf, int64, type SchemaType, schemas } from '@ottla/connect'
-import { TimeZone } from '@ottla/java-compat/time-zone'
-import { numericLimits, type PostgresType } from '../../postgres/postgres-catalog.ts'
+/** Maps PostgreSQL's types to schemas and values as Debezium does. PostgreSQL sends every value as a string. */
+import { createHash } from 'node:crypto'
+import { type ConnectValue, DataError, Decimal, schemas } from '@ottla/connect'
+import { quoteJson } from '@ottla/java-compat/json'
+import { formatDouble } from '@ottla/java-compat/numbers'
+import { numericLimits } from '../../postgres/postgres-catalog.ts'
 import { parseBytes } from '../../postgres/postgres-text.ts'
-import { arrayReader, type FieldReader, readDecimal, readInt64 } from '../../sql/row-struct.ts'
-import {
-  DAY_MS,
-  formatIso,
-  INFINITE_DAYS,
-  INFINITIES,
-  type Instant,
-  parseTime,
-  parseTimestamp,
-  unitsOfInstant,
-} from '../../sql/sql-time.ts'
+import { optional, readDecimal, readInt64 } from '../../sql/row-struct.ts'
+import { binaryType, decimalType, type FieldType, placeholderBytes, semanticSchema } from '../events/field-types.ts'
+import { inHashMapOrder } from '../events/hash-map-order.ts'
 import type { CdcSettings } from './cdc-settings.ts'
+import { geometryType } from './geometry-types.ts'
+import type { ColumnType } from './table-catalog.ts'
+import { timeType } from './time-types.ts'
 
-const PLAIN_TEXTS = /^(text|varchar|bpchar|char|name|citext|inet|cidr|macaddr8?|(int[48]|num|ts|tstz|date)range)$/
-const MONTH_DAYS = 365.25 / 12
+/** The connector's settings, and the number of fractional digits that the server's locale gives to `money`. */
+export type TypeSettings = CdcSettings & { readonly moneyScale: number }
 
-function named(type: SchemaType, name: string, parameters?: Record<string, string>): ConnectSchema {
-  return { type, name: `io.debezium.${name}`, version: 1, ...(parameters && { parameters }) }
+const STRINGS = /^(text|varchar|bpchar|char|name|citext|isbn|inet|cidr|macaddr8?|(int[48]|num|ts|tstz|date)range)$/
+/** Debezium leaves out arrays of these types, even with `include.unknown.datatypes`. */
+const UNMAPPED_ITEMS = /^(money|name|interval|bit|varbit|xml|point|refcursor)$/
+/** The JDBC driver parses these types and prints their coordinates as Java doubles. */
+const SHAPES = /^(box|circle|line|lseg|path|polygon)$/
+const SEMANTIC_STRINGS: Readonly<Record<string, string>> = { json: 'Json', jsonb: 'Json', xml: 'Xml', ltree: 'Ltree' }
+const SPECIAL_DECIMALS: ReadonlyMap<string, string> = new Map([
+  ['NaN', 'NAN'],
+  ['Infinity', 'POSITIVE_INFINITY'],
+  ['-Infinity', 'NEGATIVE_INFINITY'],
+])
+
+/** Returns the mapping of a type, or undefined if its columns are left out of records. */
+export function fieldTypeOf(type: ColumnType, settings: TypeSettings): FieldType | undefined {
+  const { item } = type
+  if (item === undefined) return knownType(type, settings) ?? unknownType(type, settings)
+  if (item.domain === undefined && UNMAPPED_ITEMS.test(item.name)) return undefined
+  // An array of times is always in microseconds.
+  const itemSettings =
+    item.name === 'time' ? { ...settings, 'time.precision.mode': 'adaptive_time_microseconds' as const } : settings
+  const known = item.domain === undefined ? knownType(item, itemSettings) : undefined
+  if (known !== undefined) return arrayType(known, item, { allowsNull: item.labels === undefined })
+  const unknown = unknownType(item, settings)
+  return unknown && arrayType(unknown, item, { allowsNull: false })
 }
 
-/** Creates a field reader that parses a string. PostgreSQL sends every value in text format. */
-function reader(schema: ConnectSchema, read: (text: string) => ConnectValue = String): FieldReader {
-  return { schema, read: read as FieldReader['read'] }
+/** A Connect array has one dimension, so the items of an array with more are listed in storage order. */
+export function arrayType(
+  { schema, read, unavailable }: FieldType,
+  { delimiter }: ColumnType,
+  { allowsNull }: { allowsNull: boolean },
+): FieldType {
+  const pattern = new RegExp(
+    String.raw`"([^"\\]*(?:\\.[^"\\]*)*)"|[^{}\x${delimiter.charCodeAt(0).toString(16).padStart(2, '0')}]+`,
+    'gs',
+  )
+  const readItem = ([plain, quoted]: RegExpExecArray) => {
+    if (quoted !== undefined) return read(quoted.replace(/\\(.)/gs, '$1'))
+    if (plain !== 'NULL') return read(plain)
+    if (allowsNull) return null
+    throw new DataError('an array has a null item, which its schema does not allow')
+  }
+  return {
+    schema: schemas.array(optional(schema, allowsNull)),
+    // The string starts with the bounds, such as [0:1]=, if they are not the usual ones.
+    read: (text) => Array.from(text.slice(text.indexOf('{')).matchAll(pattern), readItem),
+    ...(unavailable !== undefined && { unavailable: [unavailable] }),
+  }
 }
 
-export function changeReader(type: PostgresType, settings: CdcSettings): FieldReader {
-  if (type.item !== undefined) return arrayReader(changeReader(type.item, settings))
-  if (type.labels !== undefined) return reader(named('string', 'data.Enum', { allowed: type.labels.join(',') }))
-  const known = numberReader(type, settings) ?? timeReader(type, settings) ?? otherReader(type, settings)
-  if (known !== undefined) return known
-  const isText = PLAIN_TEXTS.test(type.name) || !settings['include.unknown.datatypes']
-  return isText ? reader(schemas.string()) : binaryReader((text) => Buffer.from(text), settings)
+/** Returns the mapping of a type that is not an array, if Debezium has one. */
+export function knownType(type: ColumnType, settings: TypeSettings): FieldType | undefined {
+  if (type.labels !== undefined)
+    return { schema: semanticSchema('string', 'data.Enum', { allowed: type.labels.join(',') }), read: String }
+  if (STRINGS.test(type.name)) return { schema: schemas.string(), read: String }
+  if (Object.hasOwn(SEMANTIC_STRINGS, type.name))
+    return { schema: semanticSchema('string', `data.${SEMANTIC_STRINGS[type.name]}`), read: String }
+  return numberType(type, settings) ?? timeType(type, settings) ?? geometryType(type.name) ?? otherType(type, settings)
 }
 
-function numberReader({ name, modifier }: PostgresType, settings: CdcSettings): FieldReader | undefined {
+function unknownType({ name }: ColumnType, settings: TypeSettings): FieldType | undefined {
+  if (!settings['include.unknown.datatypes']) return undefined
+  const withDoubles = (text: string) => text.replace(/-?\d[\d.]*(e[+-]\d+)?/g, (number) => formatDouble(Number(number)))
+  return binaryType(settings, (text: string) => Buffer.from(SHAPES.test(name) ? withDoubles(text) : text))
+}
+
+function numberType({ name, modifier }: ColumnType, settings: TypeSettings): FieldType | undefined {
   switch (name) {
     case 'int2':
-      return reader(schemas.int16(), Number)
+      return { schema: schemas.int16(), read: Number }
     case 'int4':
-      return reader(schemas.int32(), Number)
+      return { schema: schemas.int32(), read: Number }
     case 'int8':
     case 'oid':
-      return reader(schemas.int64(), readInt64)
+      return { schema: schemas.int64(), read: readInt64 }
     case 'float4':
-      return reader(schemas.float32(), (text) => Math.fround(Number(text)))
+      return { schema: schemas.float32(), read: (text) => Math.fround(Number(text)) }
     case 'float8':
-      return reader(schemas.float64(), Number)
+      return { schema: schemas.float64(), read: Number }
     case 'numeric':
-      return decimalReader(numericLimits(modifier), settings)
-    case 'money': {
-      const scale = settings['money.fraction.digits']
-      const { schema, read } = decimalReader({ scale }, settings)
-      // PostgreSQL formats `money` values with the symbols and separators of the server's locale.
-      const amount = (text: string) =>
-        new Decimal(BigInt(text.replace(/\D/g, '')) * (/[-(]/.test(text) ? -1n : 1n), scale)
-      return reader(schema, (text) => read(amount(text).toPlainString()))
-    }
+      return numericType(numericLimits(modifier), settings)
+    case 'money':
+      return moneyType(settings)
     default:
       return undefined
   }
 }
 
-function decimalReader(limits: { precision?: number; scale: number } | undefined, settings: CdcSettings): FieldReader {
+function numericType(limits: { precision: number; scale: number } | undefined, settings: TypeSettings): FieldType {
   const mode = settings['decimal.handling.mode']
-  if (mode === 'double') return reader(schemas.float64(), Number)
-  if (mode === 'string') return reader(schemas.string(), (text) => (text === 'NaN' ? 'NAN' : text))
-  if (limits !== undefined) {
-    const parameters = limits.precision === undefined ? {} : { 'connect.decimal.precision': String(limits.precision) }
-    return reader(schemas.decimal(limits.scale, { parameters }), (text) => readDecimal(text, limits.scale))
-  }
+  const type =
+    limits === undefined && mode === 'precise'
+      ? variableDecimalType(stripZeros)
+      : decimalType(settings, limits ?? { scale: 0 })
+  return mode === 'string' ? { ...type, read: (text) => SPECIAL_DECIMALS.get(text) ?? text } : type
+}
+
+/** Maps a `numeric` without a declared scale. `normalize` is applied to the number's digits first. */
+export function variableDecimalType(normalize: (text: string) => string): FieldType {
   const options = { name: 'io.debezium.data.VariableScaleDecimal', version: 1, doc: 'Variable scaled decimal' }
-  return reader(schemas.struct({ scale: schemas.int32(), value: schemas.bytes() }, options), (text) => {
-    const { scale, unscaled } = readDecimal(text)
-    const length = Math.floor((unscaled < 0n ? ~unscaled : unscaled).toString(2).length / 8) + 1
-    return { scale, value: bytesOf(BigInt.asUintN(length * 8, unscaled), length) }
-  })
-}
-
-function timeReader({ name, modifier }: PostgresType, settings: CdcSettings): FieldReader | undefined {
-  const mode = settings['time.precision.mode']
-  const digits = modifier < 0 ? 6 : modifier
-  const instant = (text: string) => parseTimestamp(text, TimeZone.utc)
-  const micros = (value: Instant) => int64(unitsOfInstant(value, 1000n))
-  const days = (text: string) => INFINITE_DAYS.get(text) ?? instant(text).ms / DAY_MS
-  const ms = (text: string) => INFINITIES.get(text) ?? instant(text).ms
-  switch (name) {
-    case 'date':
-      return mode === 'connect'
-        ? reader(schemas.date(), (text) => dateOf(days(text) * DAY_MS))
-        : reader(named('int32', 'time.Date'), days)
-    case 'time':
-      if (mode === 'connect') return reader(schemas.time(), (text) => new Date(parseTime(text).ms))
-      if (mode === 'adaptive' && digits <= 3) return reader(named('int32', 'time.Time'), (text) => parseTime(text).ms)
-      return reader(named('int64', 'time.MicroTime'), (text) => micros(parseTime(text)))
-    case 'timestamp':
-      if (mode === 'connect') return reader(schemas.timestamp(), (text) => dateOf(ms(text)))
-      if (digits <= 3) return reader(named('int64', 'time.Timestamp'), ms)
-      return reader(named('int64', 'time.MicroTimestamp'), (text) => INFINITIES.get(text) ?? micros(instant(text)))
-    case 'timestamptz':
-      return reader(named('string', 'time.ZonedTimestamp'), (text) =>
-        INFINITIES.has(text) ? text : `${formatIso(instant(text), digits)}Z`,
-      )
-    case 'timetz':
-      return reader(
-        named('string', 'time.ZonedTime'),
-        (text) =>
-          `${formatIso(parseTime(text), 6)
-            .slice(11)
-            .replace(/\.?0*$/, '')}Z`,
-      )
-    case 'interval':
-      return intervalReader(settings)
-    default:
-      return undefined
+  return {
+    schema: schemas.struct({ scale: schemas.int32(), value: schemas.bytes() }, options),
+    read: (text) => {
+      const { scale, unscaled } = readDecimal(normalize(text))
+      const length = Math.floor((unscaled < 0n ? ~unscaled : unscaled).toString(2).length / 8) + 1
+      return { scale, value: bytesOf(BigInt.asUintN(length * 8, unscaled), length) }
+    },
+    zero: { scale: 0, value: Buffer.alloc(1) },
   }
 }
 
-function intervalReader(settings: CdcSettings): FieldReader {
-  const partsOf = (text: string) => {
-    const parts = /^P(?:(.+?)Y)?(?:([^T]+?)M)?(?:(.+?)D)?(?:T(?:(.+?)H)?(?:(.+?)M)?(?:(.+?)S)?)?$/.exec(text) ?? []
-    return [1, 2, 3, 4, 5, 6].map((group) => Number(parts[group] ?? 0)) as [
-      number,
-      number,
-      number,
-      number,
-      number,
-      number,
-    ]
-  }
-  if (settings['interval.handling.mode'] === 'string') {
-    return reader(named('string', 'time.Interval'), (text) => {
-      const [years, months, days, hours, minutes, seconds] = partsOf(text)
-      return `P${years}Y${months}M${days}DT${hours}H${minutes}M${seconds}S`
-    })
-  }
-  return reader(named('int64', 'time.MicroDuration'), (text) => {
-    const [years, months, days, hours, minutes, seconds] = partsOf(text)
-    const wholeMinutes = (((years * 12 + months) * MONTH_DAYS + days) * 24 + hours) * 60 + minutes
-    return readInt64(BigInt(wholeMinutes) * 60_000_000n + BigInt(Math.round(seconds * 1e6)))
-  })
+function stripZeros(text: string): string {
+  let end = text.length
+  if (text.includes('.')) while (text[end - 1] === '0') end -= 1
+  return text.slice(0, text[end - 1] === '.' ? end - 1 : end)
 }
 
-function otherReader({ name, modifier }: PostgresType, settings: CdcSettings): FieldReader | undefined {
+function moneyType(settings: TypeSettings): FieldType {
+  const scale = settings['money.fraction.digits']
+  const type = decimalType(settings, { scale })
+  // PostgreSQL formats `money` values with the symbols and separators of the server's locale.
+  const amountOf = (text: string) =>
+    new Decimal(BigInt(text.replace(/\D/g, '')) * (/[-(]/.test(text) ? -1n : 1n), settings.moneyScale)
+  if (settings['decimal.handling.mode'] !== 'precise')
+    return { ...type, read: (text) => type.read(amountOf(text).toPlainString()) }
+  const divisor = 10n ** BigInt(Math.max(0, settings.moneyScale - scale))
+  const round = ({ unscaled }: Decimal) =>
+    new Decimal((unscaled + (unscaled < 0n ? -divisor : divisor) / 2n) / divisor, scale)
+  return { ...type, read: (text) => amountOf(text).withScale(scale) ?? round(amountOf(text)) }
+}
+
+function otherType({ name, modifier }: ColumnType, settings: TypeSettings): FieldType | undefined {
+  const placeholder = placeholderBytes(settings['unavailable.value.placeholder'])
   switch (name) {
     case 'bool':
-      return reader(schemas.boolean(), (text) => text === 't')
+      return { schema: schemas.boolean(), read: (text) => text === 't' }
     case 'bit':
-    case 'varbit': {
-      if (name === 'bit' && modifier === 1) return reader(schemas.boolean(), (text) => text === '1')
-      const schema = named('bytes', 'data.Bits', { length: String(modifier < 0 ? 2 ** 31 - 1 : modifier) })
-      return reader(schema, (text) => bytesOf(BigInt(`0b0${text}`), Math.ceil(text.length / 8)).reverse())
-    }
+    case 'varbit':
+      if (modifier === 1) return { schema: schemas.boolean(), read: (text) => text === '1' }
+      return bitsType(modifier, (text) => text.replace(/^0+/, ''))
     case 'bytea':
-      return binaryReader(parseBytes, settings)
-    case 'json':
-    case 'jsonb':
-      return reader(named('string', 'data.Json'))
-    case 'xml':
-      return reader(named('string', 'data.Xml'))
+      return binaryType(settings, parseBytes)
     case 'uuid':
-      return reader(named('string', 'data.Uuid'))
-    case 'ltree':
-      return reader(named('string', 'data.Ltree'))
+      return { schema: semanticSchema('string', 'data.Uuid'), read: String, unavailable: nameUuid(placeholder) }
     case 'hstore':
-      return settings['hstore.handling.mode'] === 'map'
-        ? reader(schemas.map(schemas.string(), schemas.string({ optional: true })), parseHstore)
-        : reader(named('string', 'data.Json'), (text) => JSON.stringify(parseHstore(text)))
+      return hstoreType(settings, inHashMapOrder)
     default:
       return undefined
   }
 }
 
-function binaryReader(read: (text: string) => Buffer, settings: CdcSettings): FieldReader {
-  const mode = settings['binary.handling.mode']
-  if (mode === 'bytes') return reader(schemas.bytes(), read)
-  if (mode !== 'base64-url-safe') return reader(schemas.string(), (text) => read(text).toString(mode))
-  // Node's base64url leaves out the padding that Java writes.
-  return reader(schemas.string(), (text) => read(text).toString('base64').replaceAll('+', '-').replaceAll('/', '_'))
+/** Maps a bit string to little-endian bytes. `normalize` is applied to its digits first. */
+export function bitsType(modifier: number, normalize: (text: string) => string): FieldType {
+  return {
+    schema: semanticSchema('bytes', 'data.Bits', { length: String(modifier < 0 ? 2 ** 31 - 1 : modifier) }),
+    read: (text) => {
+      const digits = normalize(text)
+      return bytesOf(BigInt(`0b0${digits}`), Math.ceil(digits.length / 8)).reverse()
+    },
+  }
 }
 
-function parseHstore(text: string): Record<string, string | null> {
+type Pair = readonly [string, string | null]
+
+export function hstoreType(settings: TypeSettings, order: (pairs: Pair[]) => Pair[]): FieldType {
   const plain = (quoted: string) => quoted.replace(/\\(.)/gs, '$1')
-  const pairs = [...text.matchAll(/"([^"\\]*(?:\\.[^"\\]*)*)"=>(?:NULL|"([^"\\]*(?:\\.[^"\\]*)*)")/gs)]
-  return Object.fromEntries(pairs.map(([, key, value]) => [plain(key!), value === undefined ? null : plain(value)]))
+  const pairsOf = (text: string) =>
+    order(
+      Array.from(
+        text.matchAll(/"([^"\\]*(?:\\.[^"\\]*)*)"=>(?:NULL|"([^"\\]*(?:\\.[^"\\]*)*)")/gs),
+        ([, key, value]) => [plain(key!), value === undefined ? null : plain(value)],
+      ),
+    )
+  if (settings['hstore.handling.mode'] === 'map') {
+    // A plain object would move keys that look like integers to the front.
+    const read = (text: string): ConnectValue => new Map(pairsOf(text))
+    return { schema: schemas.map(schemas.string(), schemas.string({ optional: true })), read }
+  }
+  const toJson = (pairs: readonly Pair[]) =>
+    `{${pairs.map(([key, value]) => `${quoteJson(key)}:${value === null ? 'null' : quoteJson(value)}`)}}`
+  const placeholder = placeholderBytes(settings['unavailable.value.placeholder']).toString()
+  return {
+    schema: semanticSchema('string', 'data.Json'),
+    read: (text) => toJson(pairsOf(text)),
+    zero: '{}',
+    unavailable: toJson([[placeholder, placeholder]]),
+  }
+}
+
+/** Derives a version 3 UUID from bytes, like Java's `UUID.nameUUIDFromBytes`. */
+function nameUuid(bytes: Buffer): string {
+  const hash = createHash('md5').update(bytes).digest()
+  hash[6] = (hash[6]! & 0x0f) | 0x30
+  hash[8] = (hash[8]! & 0x3f) | 0x80
+  return hash.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
 }
 
 /** Encodes an unsigned integer as big-endian bytes. */

@@ -22,7 +22,7 @@ export interface Relation {
   readonly columns: readonly RelationColumn[]
 }
 
-export interface RowChange {
+export interface LoggedChange {
   readonly kind: 'c' | 'u' | 'd'
   readonly lsn: bigint
   readonly oid: number
@@ -31,10 +31,17 @@ export interface RowChange {
 }
 
 export type Message =
-  | { readonly kind: 'begin'; readonly commitLsn: bigint; readonly commitUs: number; readonly id: number }
+  | {
+      readonly kind: 'begin'
+      readonly lsn: bigint
+      readonly commitLsn: bigint
+      readonly commitUs: number
+      readonly id: number
+    }
   | { readonly kind: 'commit'; readonly endLsn: bigint }
   | { readonly kind: 'relation'; readonly relation: Relation }
-  | RowChange
+  | LoggedChange
+  | { readonly kind: 'm'; readonly lsn: bigint; readonly prefix: string; readonly content: Buffer }
   | { readonly kind: 't'; readonly lsn: bigint; readonly oids: readonly number[] }
   /** The server has sent all transactions that committed before `lsn`. */
   | { readonly kind: 'keepalive'; readonly lsn: bigint; readonly wantsReply: boolean }
@@ -53,7 +60,13 @@ export function decodeMessage(bytes: Buffer): Message | undefined {
   const letter = input.skip(16).letter()
   switch (letter) {
     case 'B':
-      return { kind: 'begin', commitLsn: input.lsn(), commitUs: Number(input.lsn()) + EPOCH_US, id: input.uint32() }
+      return {
+        kind: 'begin',
+        lsn,
+        commitLsn: input.lsn(),
+        commitUs: Number(input.lsn()) + EPOCH_US,
+        id: input.uint32(),
+      }
     case 'C':
       return { kind: 'commit', endLsn: input.skip(9).lsn() }
     case 'R':
@@ -71,6 +84,8 @@ export function decodeMessage(bytes: Buffer): Message | undefined {
       const count = input.uint32()
       return { kind: 't', lsn, oids: input.skip(1).repeat(count, () => input.uint32()) }
     }
+    case 'M':
+      return { kind: 'm', lsn: input.skip(1).lsn(), prefix: input.name(), content: input.copy(input.uint32()) }
     case 'Y':
     case 'O':
       return undefined
@@ -80,12 +95,14 @@ export function decodeMessage(bytes: Buffer): Message | undefined {
 }
 
 /**
- * Encodes a standby status update, which lets the server discard WAL before `lsn`. `wantsReply` requests a keepalive.
+ * Encodes a standby status update. The server may discard WAL before `flushedLsn`, unless that is 0. `wantsReply`
+ * requests a keepalive.
  */
-export function encodeStatus(lsn: bigint, nowMs: number, wantsReply: boolean): Buffer {
+export function encodeStatus(receivedLsn: bigint, flushedLsn: bigint, nowMs: number, wantsReply: boolean): Buffer {
   const bytes = Buffer.alloc(34)
   bytes.write('r')
-  for (const position of [1, 9, 17]) bytes.writeBigUInt64BE(lsn, position)
+  bytes.writeBigUInt64BE(receivedLsn, 1)
+  for (const position of [9, 17]) bytes.writeBigUInt64BE(flushedLsn, position)
   bytes.writeBigInt64BE(BigInt(nowMs * 1000 - EPOCH_US), 25)
   bytes.writeUInt8(Number(wantsReply), 33)
   return bytes
@@ -150,6 +167,10 @@ class Input {
     const text = this.#text(this.#bytes.indexOf(0, this.#position) - this.#position)
     this.skip(1)
     return text
+  }
+
+  copy(length: number): Buffer {
+    return Buffer.from(this.#bytes.subarray(this.#take(length), this.#position))
   }
 
   tuple(): Tuple {

@@ -1,3 +1,6 @@
+import { chownSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import {
   converters,
   Decimal,
@@ -8,6 +11,7 @@ import {
   sourceContext,
   sourceRecord,
 } from '@ottla/connect'
+import { TestAuthority } from '@ottla/platform/testing'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { isMissing, openTestDatabase, type TestDatabase } from '../../testing/test-database.ts'
 import { postgresCdc } from './postgres-cdc.ts'
@@ -43,7 +47,10 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
   let testCount = 0
   const tasks: SourceTask[] = []
   const stopAll = () => Promise.all(tasks.splice(0).map((task) => task.stop?.()))
+  let stored: SourcePosition | null = null
   const sql = (text: string) => database.sql(text)
+  const slotValue = async (expression: string) =>
+    (await sql(`SELECT ${expression} FROM pg_replication_slots WHERE slot_name = 'slot_${testCount}'`))[0]
   beforeAll(async () => {
     database = await openTestDatabase('PostgreSQL')
   })
@@ -72,7 +79,8 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
       'retriable.restart.connector.wait.ms': '0',
       ...settings,
     }
-    tasks.push(await postgresCdc.startTask(properties, sourceContext({ properties, offsetOf: async () => offset })))
+    stored = offset
+    tasks.push(await postgresCdc.startTask(properties, sourceContext({ properties, offsetOf: async () => stored })))
     return tasks.at(-1)!
   }
 
@@ -84,7 +92,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
       BEGIN; DELETE FROM "My Users"; ROLLBACK; DELETE FROM "My Users" WHERE id = 2; UPDATE "My Users" SET id = 4 WHERE id = 3`)
     const records = await take(task, 9)
     expect(summaryOf(records)).toEqual(['r 1', 'r 2', 'c 3', 'u 1', 'd 2', '- 2', 'd 3', '- 3', 'c 4'])
-    expect(records.slice(0, 3).map((record) => eventOf(record).source.snapshot)).toEqual(['true', 'last', 'false'])
+    expect(records.slice(0, 3).map((record) => eventOf(record).source.snapshot)).toEqual(['first', 'last', null])
     expect(records[3]).toMatchObject({
       topic: 'db.public.My_Users',
       sourcePartition: { server: 'db' },
@@ -96,7 +104,9 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
         source: { connector: 'postgresql', db: 'shop', schema: 'public', table: 'My Users' },
       },
     })
-    expect(records[3]!.valueSchema).toEqual(records[0]!.valueSchema)
+    // As in Debezium, a generated column is only in the snapshot.
+    expect(eventOf(records[0]!).after).toEqual({ id: 1, Name: 'a', note: null, twice: 2 })
+    expect(records[3]!.valueSchema).toEqual(records[2]!.valueSchema)
     expect(eventOf(records[4]!)).toMatchObject({ before: { id: 2, Name: '', note: null }, after: null })
     expect(records[8]!.headers).toMatchObject([{ key: '__debezium.oldkey', value: { id: 3 } }])
     await sql('TRUNCATE "My Users"')
@@ -117,12 +127,12 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
       mood: ['sad', 'sad'],
       'text[]': ['{"a,b",NULL}', ['a,b', null]],
       hstore: ['a=>"b\\"", c=>NULL', '{"a":"b\\"","c":null}'],
-      point: ['(1,2)', '(1,2)'],
+      point: ['(1,2)', { x: 1, y: 2, wkb: Buffer.from('AQEAAAAAAAAAAADwPwAAAAAAAABA', 'base64'), srid: null }],
       date: ['1969-12-31', -1],
       time: ['15:13:16.945104', 54_796_945_104],
       timetz: ['15:13:10+02', '13:13:10Z'],
       timestamp: ['2018-06-20 15:13:16.945104', 1_529_507_596_945_104],
-      'timestamp(3)': ['infinity', 9223372036825200000n],
+      'timestamp(3)': ['infinity', 9223372036825200n],
       timestamptz: ['2018-06-20 15:13:16.9451+02', '2018-06-20T13:13:16.945100Z'],
       interval: ['1 year 2 months 3 days -04:05:06.78', 37_061_693_220_000],
     }
@@ -181,26 +191,201 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     ])
   })
 
-  it('moves the slot only past acknowledged records, and past changes to other tables', async () => {
+  it('moves the slot only to the stored offset, which also passes changes to other tables', async () => {
     await sql('CREATE TABLE watched (id int PRIMARY KEY); CREATE TABLE busy (id int)')
     const task = await start('watched', { 'status.update.interval.ms': '20' })
     const logEnd = async (text: string) => (await sql(`${text}; SELECT pg_current_wal_lsn()`))[0]!
-    const isConfirmed = async (lsn: string) =>
-      (
-        await sql(
-          `SELECT confirmed_flush_lsn >= '${lsn}' FROM pg_replication_slots WHERE slot_name = 'slot_${testCount}'`,
-        )
-      )[0] === 't'
+    const isConfirmed = async (lsn: string) => (await slotValue(`confirmed_flush_lsn >= '${lsn}'`)) === 't'
     const untilConfirmed = (lsn: string) =>
-      vi.waitFor(async () => expect(await task.poll().then(() => isConfirmed(lsn))).toBe(true), PATIENCE_MS)
+      vi.waitFor(async () => {
+        await task.poll()
+        stored = task.currentOffsets!()[0]?.offset ?? stored
+        await task.commit!()
+        expect(await isConfirmed(lsn)).toBe(true)
+      }, PATIENCE_MS)
     const ends = [await logEnd('INSERT INTO watched VALUES (1)'), await logEnd('INSERT INTO watched VALUES (2)')]
-    const records = await take(task, 2)
+    await take(task, 2)
     await task.poll()
     await task.commit!()
     expect(await isConfirmed(ends[0]!)).toBe(false)
-    for (const record of records) await task.commitRecord!(record)
     await untilConfirmed(ends[1]!)
     await untilConfirmed(await logEnd('INSERT INTO busy VALUES (1)'))
+  })
+
+  it('notices a slot that was created again, and fails, takes a snapshot or continues as configured', async () => {
+    await sql('CREATE TABLE gapped (id int PRIMARY KEY); INSERT INTO gapped VALUES (1)')
+    const [{ sourceOffset }] = (await take(await start('gapped'), 1)) as [SourceRecord]
+    await stopAll()
+    await sql(`SELECT pg_drop_replication_slot('slot_${testCount}'); INSERT INTO gapped VALUES (2);
+      SELECT pg_create_logical_replication_slot('slot_${testCount}', 'pgoutput'); INSERT INTO gapped VALUES (3)`)
+    await expect(start('gapped', {}, sourceOffset)).rejects.toThrow('the changes in between are lost')
+    const resumed = async (settings: Record<string, string>, count: number) =>
+      summaryOf(await take(await start('gapped', settings, sourceOffset), count).finally(stopAll))
+    expect(await resumed({ 'snapshot.mode': 'when_needed' }, 4)).toEqual(['r 1', 'r 2', 'r 3', 'c 3'])
+    expect(await resumed({ 'offset.mismatch.strategy': 'trust_slot' }, 1)).toEqual(['c 3'])
+  })
+
+  it('lets the server shut down while it is not polled, without giving up unwritten changes', async () => {
+    await sql('CREATE TABLE paused (id int PRIMARY KEY); INSERT INTO paused VALUES (1)')
+    const task = await start('paused')
+    await sql('INSERT INTO paused VALUES (2)')
+    const [, last] = await take(task, 2)
+    const [pid] = await sql(
+      `INSERT INTO paused VALUES (3); SELECT split_part(pg_read_file('postmaster.pid'), chr(10), 1)`,
+    )
+    // SIGINT requests a fast shutdown, and signal 0 fails once the process has ended.
+    process.kill(Number(pid), 'SIGINT')
+    await vi.waitFor(() => expect(() => process.kill(Number(pid), 0)).toThrow(), PATIENCE_MS)
+    await stopAll()
+    await database.server!.crash()
+    expect(summaryOf(await take(await start('paused', {}, last!.sourceOffset), 1))).toEqual(['c 3'])
+  })
+
+  it("resumes from Debezium's offset in the middle of a transaction", async () => {
+    await sql('CREATE TABLE moved (id int PRIMARY KEY)')
+    const task = await start('moved', { 'snapshot.mode': 'never' })
+    await sql('INSERT INTO moved VALUES (1); INSERT INTO moved VALUES (2), (3)')
+    const { lsn, txId, sequence } = eventOf((await take(task, 3))[1]!).source as Record<string, number>
+    await stopAll()
+    const previousEnd = Number(JSON.parse(String(sequence))[0])
+    const offset = { lsn, lsn_proc: lsn, lsn_commit: previousEnd, txId, ts_usec: 1, messageType: 'INSERT' }
+    const rest = await take(await start('moved', {}, offset), 1)
+    expect(rest).toMatchObject([{ key: { id: 3 }, sourceOffset: { record_format: 'debezium' } }])
+  })
+
+  it("keeps an earlier release's key bytes across restarts, until record.format is debezium", async () => {
+    await sql(`CREATE TABLE upgraded (id serial, price numeric(6,2), spot point, PRIMARY KEY (id, price));
+      CREATE TABLE upgraded_unique (id int UNIQUE)`)
+    await start('upgraded.*', { 'snapshot.mode': 'never' }).finally(stopAll)
+    await sql(`INSERT INTO upgraded (price, spot) VALUES (1, '(1,2)'); INSERT INTO upgraded_unique VALUES (1);
+      INSERT INTO upgraded (price) VALUES (2)`)
+    const lsn = Number(await slotValue(`confirmed_flush_lsn - '0/0'`))
+    const position = { lsn, lsn_commit: lsn }
+    const read = (offset: SourcePosition | null, count: number, settings = {}) =>
+      start('upgraded.*', settings, offset).then((task) => take(task, count).finally(stopAll))
+    const keyOf = async ({ topic, keySchema, key }: SourceRecord) =>
+      String(await json.fromConnectData(topic, keySchema, key))
+    const legacyKey = `{"schema":{"type":"struct","fields":[{"type":"int32","optional":false,"field":"id"},{"type":"bytes","optional":false,"name":"org.apache.kafka.connect.data.Decimal","version":1,"parameters":{"connect.decimal.precision":"6","scale":"2"},"field":"price"}],"optional":false,"name":"db.public.upgraded.Key"},"payload":{"id":1,"price":"ZA=="}}`
+    const earlierOffsets = [
+      position,
+      { ...position, lsn_records: 1, txId: 1, ts_usec: 1 },
+      { last_snapshot_record: true, lsn, ts_usec: 1, snapshot: true },
+    ]
+    for (const offset of earlierOffsets) {
+      const [first, unique] = await read(offset, 3)
+      expect([await keyOf(first!), unique!.key, eventOf(first!).after!.spot]).toEqual([legacyKey, null, '(1,2)'])
+    }
+    const [first, unique, last] = await read(position, 3)
+    expect((await read(unique!.sourceOffset, 1))[0]!.keySchema).toEqual(last!.keySchema)
+    const [switched] = await read(first!.sourceOffset, 2, { 'record.format': 'debezium' })
+    expect(switched!.key).toEqual({ id: 1 })
+    expect(await keyOf((await read(switched!.sourceOffset, 1))[0]!)).toContain('"default":0,"field":"id"')
+  })
+
+  describe('signals', () => {
+    const settings = {
+      'snapshot.mode': 'never',
+      'signal.data.collection': 'public.signals',
+      'incremental.snapshot.chunk.size': '3',
+    }
+    const signal = (type: string, data: object) =>
+      sql(`INSERT INTO signals VALUES (gen_random_uuid(), '${type}', '${JSON.stringify(data)}')`)
+    /** Polls until `isDone` accepts the records of the tables other than the signal table. */
+    async function takeUntil(task: SourceTask, isDone: (summary: string[]) => boolean): Promise<SourceRecord[]> {
+      const records: SourceRecord[] = []
+      for (const endMs = performance.now() + PATIENCE_MS; !isDone(summaryOf(records)) && performance.now() < endMs; )
+        records.push(...(await task.poll()).map(sourceRecord).filter(({ topic }) => !topic.endsWith('signals')))
+      return records
+    }
+    beforeAll(() => sql('CREATE TABLE signals (id text PRIMARY KEY, type text NOT NULL, data text)'))
+
+    it('drops the rows that change while their chunk is read, and resumes within a chunk', async () => {
+      // The trigger changes rows after the first chunk has been read, just before its closing marker.
+      await sql(`CREATE TABLE chunked (id text PRIMARY KEY, n int); INSERT INTO chunked SELECT chr(96 + g) || chr(39), 0 FROM generate_series(1, 7) g;
+        CREATE FUNCTION interfere() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          UPDATE chunked SET n = 1 WHERE id LIKE 'a%' AND n = 0; DELETE FROM chunked WHERE id LIKE 'c%'; RETURN NEW; END $$;
+        CREATE TRIGGER interfere BEFORE INSERT ON signals FOR EACH ROW WHEN (NEW.type = 'snapshot-window-close') EXECUTE FUNCTION interfere()`)
+      const task = await start('chunked', settings)
+      await signal('execute-snapshot', { 'data-collections': ['public.chunk.*'] })
+      const all = await takeUntil(task, (summary) => summary.includes("r g'"))
+      expect(summaryOf(all).join().replaceAll("'", '')).toBe('u a,d c,- c,r b,r d,r e,r f,r g')
+      await stopAll()
+      const rest = await takeUntil(
+        await start('chunked', settings, all[4]!.sourceOffset),
+        (summary) => summary.length >= 3,
+      )
+      expect(summaryOf(rest)).toEqual(summaryOf(all.slice(5)))
+    })
+
+    it('survives invalid signals, stops a snapshot, and reads signals from a file', async ({ onTestFinished }) => {
+      const folder = mkdtempSync(join(tmpdir(), 'ottla-signals-'))
+      onTestFinished(() => rmSync(folder, { recursive: true }))
+      const file = join(folder, 'signals.txt')
+      await sql(
+        'CREATE TABLE asked (id int PRIMARY KEY); CREATE TABLE asked_keyless (id int); INSERT INTO asked VALUES (1), (2)',
+      )
+      const channels = { 'signal.enabled.channels': 'source,file', 'signal.file': file, 'signal.poll.interval.ms': '1' }
+      const task = await start('asked.*', { ...settings, ...channels })
+      const tables = { 'data-collections': ['public.asked'] }
+      const filtered = (filter: string) => ({
+        ...tables,
+        'additional-conditions': [{ 'data-collection': '.*', filter }],
+      })
+      await sql(`INSERT INTO signals VALUES ('a', 'execute-snapshot', '${JSON.stringify(tables)}'), ('b', 'stop-snapshot', NULL),
+        ('c', 'execute-snapshot', 'no json'), ('d', 'dance', NULL)`)
+      await signal('execute-snapshot', { 'data-collections': ['public.asked_keyless', '('] })
+      await signal('execute-snapshot', filtered('nonsense'))
+      await signal('execute-snapshot', { ...filtered('nonsense'), type: 'blocking' })
+      await signal('execute-snapshot', filtered('id > 1'))
+      expect(summaryOf(await takeUntil(task, (summary) => summary.length > 0))).toEqual(['r 2'])
+      writeFileSync(file, `${JSON.stringify({ type: 'execute-snapshot', data: { ...tables, type: 'BLOCKING' } })}\n`)
+      const blocking = await takeUntil(task, (summary) => summary.length >= 2)
+      expect(blocking.map(({ sourceOffset }) => 'blocking_snapshot' in sourceOffset!)).toEqual([true, false])
+      expect(readFileSync(file, 'utf8')).toBe('')
+    })
+  })
+
+  it('verifies the name or address of the server against its certificate', async () => {
+    const authority = new TestAuthority()
+    const [folder] = await sql('CREATE TABLE secured (id int); SHOW data_directory')
+    const install = async (hosts: string[]) => {
+      const { certificate, key } = authority.issue({ name: 'server', hosts })
+      const owner = statSync(folder!)
+      for (const [name, text] of Object.entries({
+        'server.crt': certificate,
+        'server.key': key,
+        'ca.crt': authority.certificate,
+      })) {
+        writeFileSync(join(folder!, name), text, { mode: 0o600 })
+        chownSync(join(folder!, name), owner.uid, owner.gid)
+      }
+      await sql('ALTER SYSTEM SET ssl = on; SELECT pg_reload_conf()')
+    }
+    const connect = (host: string, sslmode: string, root = join(folder!, 'ca.crt')) =>
+      start('secured', {
+        'database.hostname': host,
+        'database.sslmode': sslmode,
+        'database.sslrootcert': root,
+      }).finally(stopAll)
+    await install(['localhost'])
+    await vi.waitUntil(() => connect('127.0.0.1', 'verify-ca').catch(() => false), PATIENCE_MS)
+    await connect('localhost', 'verify-full')
+    await expect(connect('127.0.0.1', 'verify-full')).rejects.toThrow('does not match')
+    await expect(connect('localhost', 'verify-ca', '')).rejects.toThrow('certificate')
+    await install(['127.0.0.1'])
+    await vi.waitUntil(() => connect('127.0.0.1', 'verify-full').catch(() => false), PATIENCE_MS)
+    await expect(connect('localhost', 'verify-full')).rejects.toThrow('does not match')
+  })
+
+  it('makes a new or an existing slot a failover slot on PostgreSQL 17', async ({ skip }) => {
+    skip(Number((await sql('SHOW server_version_num'))[0]) < 170_000, 'failover slots need PostgreSQL 17')
+    await start('none').finally(stopAll)
+    expect(await slotValue('failover')).toBe('f')
+    await start('none', { 'slot.failover': 'true' }).finally(stopAll)
+    expect(await slotValue('failover')).toBe('t')
+    await sql(`SELECT pg_drop_replication_slot('slot_${testCount}')`)
+    await start('none', { 'slot.failover': 'true' })
+    expect(await slotValue('failover')).toBe('t')
   })
 
   it('continues without gaps or duplicates when the server crashes within a large transaction', async () => {
@@ -263,19 +448,23 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     const records = await take(task, 3)
     const changes = records.filter(({ topic }) => topic !== '__debezium-heartbeat.db')
     expect(summaryOf(changes)).toEqual(['r m,1', 'c m,1'])
-    for (const change of changes) expect(eventOf(change).after).toEqual({ id: 1, mail: 'm', card: '***', bio: '😀😀' })
+    for (const change of changes) expect(eventOf(change).after).toEqual({ id: 1, mail: 'm', card: '***', bio: '😀' })
     expect(await sql(`SELECT tablename FROM pg_publication_tables WHERE pubname LIKE 'It%'`)).toEqual(['people'])
   })
 
-  it('reports the row and column of an unrepresentable value, and skips it only if configured to', async () => {
+  it('reports the row and column of an unrepresentable value, and writes null or skips the row as configured', async () => {
     await sql('CREATE TABLE unfit (id int PRIMARY KEY, sum numeric(5,2))')
-    const task = await start('unfit', { 'snapshot.mode': 'never' })
+    const strict = { 'snapshot.mode': 'never', 'event.converting.failure.handling.mode': 'fail' }
+    const task = await start('unfit', strict)
     await sql(`INSERT INTO unfit VALUES (1, 1), (2, 'NaN'), (3, 3)`)
     await expect(take(task, 3)).rejects.toThrow(
       'the row with id = "2" of public.unfit cannot be read: column sum: "NaN"',
     )
+    const lenient = await take(await start('unfit', { 'snapshot.mode': 'never' }), 3)
+    expect(eventOf(lenient[1]!).after).toEqual({ id: 2, sum: null })
+    await stopAll()
     const tolerant = await start('unfit', {
-      'snapshot.mode': 'never',
+      ...strict,
       'event.processing.failure.handling.mode': 'warn',
     })
     expect(summaryOf(await take(tolerant, 2))).toEqual(['c 1', 'c 3'])
@@ -288,7 +477,8 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     await expect(
       start('guarded', { 'publication.name': 'none', 'publication.autocreate.mode': 'disabled' }),
     ).rejects.toThrow('none does not exist')
-    await expect(start('guarded', { 'column.mask.hash.SHA-256.with.salt.x': '.*' })).rejects.toThrow('is not supported')
+    await expect(start('guarded', { converters: 'isbn' })).rejects.toThrow('is not supported')
+    await expect(start('guarded', { 'column.mask.hash.ROT13.with.salt.x': '.*' })).rejects.toThrow('not a known hash')
     const task = await start('guarded', { 'slot.drop.on.stop': 'true', 'snapshot.mode': 'never' })
     await expect(start('guarded', {}, { lsn: 1, lsn_commit: 2n ** 60n })).rejects.toThrow('beyond the end of the log')
     await sql('INSERT INTO guarded VALUES (1)')

@@ -1,7 +1,8 @@
 import { ConnectError, defineSource } from '@ottla/connect'
 import { throwIfProblems } from '../../sql/settings.ts'
+import { DEBEZIUM_VERSION } from '../events/capture-settings.ts'
 import { parseCdcOffset } from './cdc-offset.ts'
-import { cdcProblems, cdcSettings, DEBEZIUM_VERSION } from './cdc-settings.ts'
+import { cdcProblems, cdcSettings, debeziumForPostgres } from './cdc-settings.ts'
 import { CdcTask } from './cdc-task.ts'
 
 /**
@@ -13,6 +14,7 @@ export const postgresCdc = defineSource({
   taskClassName: 'io.debezium.connector.postgresql.PostgresConnectorTask',
   version: DEBEZIUM_VERSION,
   settings: cdcSettings,
+  original: debeziumForPostgres,
   validate: (settings, { properties }) => cdcProblems(settings, properties),
   supportsExactlyOnce: () => true,
   alterOffsets: (settings, offsets) => {

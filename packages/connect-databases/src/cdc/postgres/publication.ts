@@ -1,32 +1,53 @@
 import { ConfigError } from '@ottla/connect'
 import type { PostgresClient } from '../../postgres/postgres-client.ts'
+import { nameFilter } from '../../sql/settings.ts'
 import { doubleQuoted } from '../../sql/standard-sql.ts'
-import { captureFilter } from './captured-table.ts'
-import type { CdcSettings } from './cdc-settings.ts'
+import { nameOfTable, type TableId, tableFilter } from '../events/table-selection.ts'
+import { type CdcSettings, parseIdentityRule } from './cdc-settings.ts'
 
-export interface PublishedTable {
+interface CatalogTable extends TableId {
   readonly oid: number
-  readonly schema: string
-  readonly name: string
+}
+
+export interface PublishedTable extends CatalogTable {
   readonly isPartitioned: boolean
   /** The publication's column list for this table, if it has one. */
-  readonly columns: readonly string[] | undefined
-  readonly rowFilter: string | undefined
+  readonly columns?: readonly string[] | undefined
+  readonly rowFilter?: string | undefined
+  /**
+   * For a partitioned table whose changes PostgreSQL reports by partition: the partitions that are captured under the
+   * table's name, because the settings do not name them.
+   */
+  readonly partitionOids?: number[]
 }
+
+/** The partitioned tables above the table `c`, the nearest first. */
+const ANCESTORS = `(SELECT json_agg(json_build_object('oid', r.oid::int8, 'schema', s.nspname, 'name', r.relname) ORDER BY a.level)
+  FROM pg_partition_ancestors(c.oid) WITH ORDINALITY a (relid, level)
+  JOIN pg_class r ON r.oid = a.relid JOIN pg_namespace s ON s.oid = r.relnamespace WHERE r.oid <> c.oid)`
 
 /**
  * Lists a publication's tables. `attnames` and `rowfilter` are read through JSON because they exist only since
- * PostgreSQL 15.
+ * PostgreSQL 15. `attnames` counts only if the publication has a column list, because it never has generated columns.
  */
-const PUBLISHED = `SELECT c.oid, n.nspname, c.relname, c.relkind, to_jsonb(p)->>'attnames', to_jsonb(p)->>'rowfilter'
+const PUBLISHED = `SELECT c.oid, n.nspname, c.relname, c.relkind, ${ANCESTORS}, to_jsonb(p)->>'rowfilter',
+    (SELECT to_jsonb(p)->>'attnames' FROM pg_publication_rel r JOIN pg_publication u ON u.oid = r.prpubid
+      WHERE u.pubname = p.pubname AND r.prrelid = c.oid AND to_jsonb(r)->>'prattrs' IS NOT NULL)
   FROM pg_publication_tables p
   JOIN pg_namespace n ON n.nspname = p.schemaname JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = p.tablename
   WHERE p.pubname = $1 ORDER BY 2, 3`
 
-const ALL = `SELECT c.oid, n.nspname, c.relname, c.relkind, NULL, NULL FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+const ALL = `SELECT c.oid, n.nspname, c.relname, c.relkind, ${ANCESTORS} FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
   WHERE c.relkind IN ('r', 'p') AND c.relpersistence = 'p' AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema'
     AND CASE WHEN $1 THEN NOT c.relispartition ELSE c.relkind = 'r' END
   ORDER BY 2, 3`
+
+const IDENTITY = `SELECT c.relreplident, (SELECT r.relname FROM pg_index i JOIN pg_class r ON r.oid = i.indexrelid
+  WHERE i.indrelid = c.oid AND i.indisreplident) FROM pg_class c WHERE c.oid = $1`
+
+export function captureFilter(settings: CdcSettings): (table: TableId) => boolean {
+  return tableFilter(settings, nameFilter(settings['schema.include.list'], settings['schema.exclude.list']))
+}
 
 /** Returns the database's tables that match the settings, whether or not the publication includes them. */
 export function capturedTables(client: PostgresClient, settings: CdcSettings): Promise<PublishedTable[]> {
@@ -35,6 +56,17 @@ export function capturedTables(client: PostgresClient, settings: CdcSettings): P
 
 export function publishedTables(client: PostgresClient, settings: CdcSettings): Promise<PublishedTable[]> {
   return tablesOf(client, settings, PUBLISHED, settings['publication.name'])
+}
+
+/** Returns the partitioned table under whose name a partition is captured, if the settings name only that table. */
+export async function findCapturedAncestor(
+  client: PostgresClient,
+  settings: CdcSettings,
+  partition: CatalogTable,
+): Promise<CatalogTable | undefined> {
+  if (!mayBeCapturedThroughAncestor(settings, partition)) return undefined
+  const [row] = await client.rows(`SELECT ${ANCESTORS} FROM pg_class c WHERE c.oid = $1`, [partition.oid])
+  return (JSON.parse(row?.[0] ?? '[]') as CatalogTable[]).find(captureFilter(settings))
 }
 
 /**
@@ -52,7 +84,11 @@ export async function ensurePublication(client: PostgresClient, settings: CdcSet
     return client.query(`CREATE PUBLICATION ${doubleQuoted(name)} ${scope} ${options}`)
   }
   if (mode !== 'filtered') return void (await create(mode === 'all_tables' ? 'FOR ALL TABLES' : ''))
-  const tables = (await capturedTables(client, settings)).map(quotedTable).join(', ')
+  const captured = await capturedTables(client, settings)
+  const tables = captured
+    .filter(({ partitionOids }) => partitionOids?.length !== 0)
+    .map(quotedTable)
+    .join(', ')
   if (tables === '')
     throw new ConfigError('no table matches the settings, so the publication would be empty; check table.include.list')
   await (found === undefined
@@ -60,9 +96,32 @@ export async function ensurePublication(client: PostgresClient, settings: CdcSet
     : client.query(`ALTER PUBLICATION ${doubleQuoted(name)} SET TABLE ${tables}`))
 }
 
+/** Applies `replica.identity.autoset.values`. A table that already has its identity is left alone, because ALTER TABLE locks it. */
+export async function setReplicaIdentities(client: PostgresClient, settings: CdcSettings): Promise<void> {
+  const rules = settings['replica.identity.autoset.values'].map((entry) => parseIdentityRule(entry)!)
+  for (const table of rules.length === 0 ? [] : await capturedTables(client, settings)) {
+    const [rule, other] = rules.filter((one) => one.table.test(nameOfTable(table)))
+    if (other !== undefined)
+      throw new ConfigError(`several entries of replica.identity.autoset.values match ${nameOfTable(table)}`)
+    if (rule === undefined) continue
+    const [letter, index] = (await client.rows(IDENTITY, [table.oid]))[0] ?? []
+    if (letter === rule.identity[0]!.toLowerCase() && (index ?? undefined) === rule.index) continue
+    const identity = rule.index === undefined ? rule.identity : `USING INDEX ${doubleQuoted(rule.index)}`
+    await client.query(`ALTER TABLE ${quotedTable(table)} REPLICA IDENTITY ${identity}`)
+  }
+}
+
 /** Quotes a table name. ONLY excludes inheriting tables, which are captured under their own names. */
 export function quotedTable({ schema, name, isPartitioned }: PublishedTable): string {
   return `${isPartitioned ? '' : 'ONLY '}${doubleQuoted(schema)}.${doubleQuoted(name)}`
+}
+
+/** A partition that an exclude list names stays excluded. */
+function mayBeCapturedThroughAncestor(settings: CdcSettings, partition: TableId): boolean {
+  return (
+    nameFilter([], settings['table.exclude.list'])(nameOfTable(partition)) &&
+    nameFilter([], settings['schema.exclude.list'])(partition.schema)
+  )
 }
 
 async function tablesOf(
@@ -71,13 +130,24 @@ async function tablesOf(
   sql: string,
   value: string,
 ): Promise<PublishedTable[]> {
-  const tables = (await client.rows(sql, [value])).map(([oid, schema, name, kind, columns, rowFilter]) => ({
-    oid: Number(oid),
-    schema: schema!,
-    name: name!,
-    isPartitioned: kind === 'p',
-    columns: columns ? (JSON.parse(columns) as string[]) : undefined,
-    rowFilter: rowFilter ?? undefined,
-  }))
-  return tables.filter(captureFilter(settings))
+  const isCaptured = captureFilter(settings)
+  const tables = new Map<number, PublishedTable>()
+  for (const [oid, schema, name, kind, ancestorsJson, rowFilter, columns] of await client.rows(sql, [value])) {
+    const table = {
+      oid: Number(oid),
+      schema: schema!,
+      name: name!,
+      isPartitioned: kind === 'p',
+      columns: columns ? (JSON.parse(columns) as string[]) : undefined,
+      rowFilter: rowFilter ?? undefined,
+    }
+    const ancestors = (JSON.parse(ancestorsJson ?? '[]') as CatalogTable[]).filter(isCaptured)
+    for (const ancestor of ancestors) {
+      if (!tables.has(ancestor.oid)) tables.set(ancestor.oid, { ...ancestor, isPartitioned: true, partitionOids: [] })
+    }
+    if (isCaptured(table)) tables.set(table.oid, table)
+    else if (ancestors.length > 0 && mayBeCapturedThroughAncestor(settings, table))
+      tables.get(ancestors[0]!.oid)!.partitionOids?.push(table.oid)
+  }
+  return [...tables.values()]
 }

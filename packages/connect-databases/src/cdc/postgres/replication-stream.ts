@@ -1,50 +1,64 @@
-import { PostgresClient, postgresError } from '../../postgres/postgres-client.ts'
-import type { ConnectionOptions } from '../../sql/database.ts'
+import { type PostgresClient, postgresError } from '../../postgres/postgres-client.ts'
 import { SqlError } from '../../sql/sql-error.ts'
 import { doubleQuoted, singleQuoted } from '../../sql/standard-sql.ts'
-import type { SafePosition } from '../events/safe-position.ts'
-import type { CdcSettings } from './cdc-settings.ts'
 import { decodeMessage, encodeStatus, formatLsn, type Message } from './pgoutput.ts'
+import { openClient, type Session } from './session.ts'
 
 /** The socket is paused while the queued messages exceed this size. */
-const WAITING_BYTES_MAX = 4 * 2 ** 20
+const WAITING_BYTES_MAX = 2 ** 19
 /**
  * The server replies to each status update, so after this long without a message the connection is considered broken.
  */
 const SILENCE_MS_MAX = 180_000
+/**
+ * The connection is closed when its socket has been paused for this long. A server cannot shut down while it has changes
+ * to send, and it rejects all connections in the meantime.
+ */
+const PAUSE_MS_MAX = 15_000
+
+/** The stream has closed its connection because nobody read from it. This is not a failure. */
+export class StreamReleased extends Error {}
 
 /** A replication connection that receives the changes of a slot. */
 export class ReplicationStream {
+  /** The stream has the transactions that commit at or after this position. */
+  readonly startLsn: bigint
   readonly #client: PostgresClient
-  readonly #safe: SafePosition
   readonly #timer: NodeJS.Timeout
+  #pauseTimer: NodeJS.Timeout | undefined
+  #confirmedLsn: bigint
   #waiting: Message[] = []
   #waitingBytes = 0
   #silentMs = 0
   #failure: unknown
   #wake: (() => void) | undefined
 
-  /**
-   * Starts replication at the first transaction that commits at or after `from.lsn`, but not before the slot's
-   * position.
-   */
-  static async open(
-    options: ConnectionOptions,
-    settings: CdcSettings,
-    from: { readonly lsn: bigint; readonly safe: SafePosition },
-  ): Promise<ReplicationStream> {
-    const publication = singleQuoted(doubleQuoted(settings['publication.name']))
-    const slot = doubleQuoted(settings['slot.name'])
-    const command = `START_REPLICATION SLOT ${slot} LOGICAL ${formatLsn(from.lsn)} (proto_version '1', publication_names ${publication})`
-    const client = await PostgresClient.open(options, { isReplication: true })
-    return new ReplicationStream(client, command, from.safe, settings['status.update.interval.ms'])
+  /** Starts replication at `lsn`, or at the slot's position `slotLsn` if that is later. */
+  static async open(session: Session, lsn: bigint, slotLsn: bigint): Promise<ReplicationStream> {
+    const { settings, version, format } = session
+    const options = [
+      `proto_version '1'`,
+      `publication_names ${singleQuoted(doubleQuoted(settings['publication.name']))}`,
+      ...(version >= 14 && format !== 'legacy' ? [`messages 'true'`] : []),
+      ...(settings['slot.stream.params'].startsWith('origin=none') ? [`origin 'none'`] : []),
+    ]
+    const startLsn = lsn > slotLsn ? lsn : slotLsn
+    const command = `START_REPLICATION SLOT ${doubleQuoted(settings['slot.name'])} LOGICAL ${formatLsn(startLsn)} (${options})`
+    const client = await openClient(session, { isReplication: true })
+    return new ReplicationStream(client, command, { startLsn, slotLsn }, settings['status.update.interval.ms'])
   }
 
-  private constructor(client: PostgresClient, command: string, safe: SafePosition, statusIntervalMs: number) {
+  private constructor(
+    client: PostgresClient,
+    command: string,
+    from: Record<'startLsn' | 'slotLsn', bigint>,
+    statusIntervalMs: number,
+  ) {
     const { driver } = client
     const ended = () => this.#fail(new SqlError('PostgreSQL has ended the replication', { kind: 'transient' }))
+    this.startLsn = from.startLsn
+    this.#confirmedLsn = from.slotLsn
     this.#client = client
-    this.#safe = safe
     this.#timer = setInterval(() => this.#tick(statusIntervalMs), statusIntervalMs).unref()
     // The PostgreSQL driver accepts a query object with these handlers, and passes the server's messages to them, as it
     // does for COPY.
@@ -65,27 +79,35 @@ export class ReplicationStream {
       await new Promise<void>((resolve) => {
         this.#wake = resolve
       })
+      this.#wake = undefined
       clearTimeout(timer)
     }
     if (this.#waiting.length === 0 && this.#failure !== undefined) throw this.#failure
     const messages = this.#waiting
     this.#waiting = []
     this.#waitingBytes = 0
+    clearTimeout(this.#pauseTimer)
+    this.#pauseTimer = undefined
     this.#client.driver.connection.stream.resume()
     return messages
   }
 
-  /** Sends a status update, which lets the server discard WAL whose changes have been written to Kafka. */
-  sendStatus(wantsReply = false): void {
-    if (this.#failure !== undefined) return
-    const connection = this.#client.driver.connection as unknown as { sendCopyFromChunk(chunk: Buffer): void }
-    connection.sendCopyFromChunk(encodeStatus(this.#safe.lsn, Date.now(), wantsReply))
+  /** Advances the slot, which lets the server discard the WAL of transactions that committed before `lsn`. */
+  confirm(lsn: bigint): void {
+    if (lsn <= this.#confirmedLsn) return
+    this.#confirmedLsn = lsn
+    this.#sendStatus(lsn, lsn, false)
   }
 
   close(): Promise<void> {
-    this.sendStatus()
     this.#fail(new SqlError('the connection is closed', { kind: 'transient' }))
     return this.#client.close()
+  }
+
+  #sendStatus(receivedLsn: bigint, flushedLsn: bigint, wantsReply: boolean): void {
+    if (this.#failure !== undefined) return
+    const connection = this.#client.driver.connection as unknown as { sendCopyFromChunk(chunk: Buffer): void }
+    connection.sendCopyFromChunk(encodeStatus(receivedLsn, flushedLsn, Date.now(), wantsReply))
   }
 
   #receive(chunk: Buffer): void {
@@ -95,14 +117,24 @@ export class ReplicationStream {
       // The driver reuses the chunk's memory, so the message is decoded at once.
       const message = decodeMessage(chunk)
       if (message === undefined) return
-      if (message.kind === 'keepalive' && message.wantsReply) this.sendStatus()
+      // A server that shuts down asks for replies until its last position is confirmed. If a reply has no flushed
+      // position, the server accepts the received position instead, and the slot stays where it is.
+      if (message.kind === 'keepalive' && message.wantsReply) this.#sendStatus(message.lsn, 0n, false)
       this.#waiting.push(message)
       this.#waitingBytes += chunk.length
-      if (this.#waitingBytes > WAITING_BYTES_MAX) this.#client.driver.connection.stream.pause()
+      if (this.#waitingBytes > WAITING_BYTES_MAX && this.#pauseTimer === undefined) this.#pause()
       this.#wake?.()
     } catch (error) {
       this.#fail(error)
     }
+  }
+
+  #pause(): void {
+    this.#client.driver.connection.stream.pause()
+    this.#pauseTimer = setTimeout(() => {
+      this.#fail(new StreamReleased())
+      void this.#client.close()
+    }, PAUSE_MS_MAX).unref()
   }
 
   /**
@@ -110,16 +142,17 @@ export class ReplicationStream {
    * server would close the connection.
    */
   #tick(intervalMs: number): void {
-    const isListening = this.#waitingBytes <= WAITING_BYTES_MAX
+    const isListening = this.#pauseTimer === undefined
     if (this.#silentMs > SILENCE_MS_MAX)
       this.#fail(new SqlError('PostgreSQL has stopped answering', { kind: 'transient' }))
     if (isListening) this.#silentMs += intervalMs
-    this.sendStatus(isListening)
+    this.#sendStatus(this.#confirmedLsn, this.#confirmedLsn, isListening)
   }
 
   #fail(error: unknown): void {
     this.#failure ??= error
     clearInterval(this.#timer)
+    clearTimeout(this.#pauseTimer)
     this.#client.driver.connection.stream.pause()
     this.#wake?.()
   }

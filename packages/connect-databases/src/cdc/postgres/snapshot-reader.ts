@@ -1,114 +1,137 @@
-import { int64 } from '@ottla/connect'
-import type { PostgresClient } from '../../postgres/postgres-client.ts'
-import { qualifiedName } from '../../sql/database.ts'
-import { nameFilter } from '../../sql/settings.ts'
-import { doubleQuoted, singleQuoted } from '../../sql/standard-sql.ts'
-import { CapturedTable, type CaptureOptions } from './captured-table.ts'
-import type { ChangeEvent, ChangeEvents, Origin } from './change-events.ts'
+import { int64, type SourcePosition } from '@ottla/connect'
+import type { TextRow } from '../../postgres/postgres-client.ts'
+import { singleQuoted } from '../../sql/standard-sql.ts'
+import type { CapturedTable } from '../events/captured-table.ts'
+import type { ChangeEvent, Origin } from '../events/change-events.ts'
+import { SnapshotMarks } from '../events/snapshot-marks.ts'
+import type { Row } from '../events/struct-reader.ts'
 import { parseLsn } from './pgoutput.ts'
-import { capturedTables, type PublishedTable, publishedTables, quotedTable } from './publication.ts'
+import { type PublishedTable, quotedTable } from './publication.ts'
 import { LOG_END } from './replication-slot.ts'
+import type { Session } from './session.ts'
+import { type Moment, momentOf, sourceOf } from './source-info.ts'
 
-const MOMENT = `SELECT ${LOG_END}, floor(extract(epoch FROM now()) * 1000000)::int8`
+/** The transaction ID is the next one to be assigned. Taking an ID would delay the creation of other slots. */
+const MOMENT = `SELECT ${LOG_END}, floor(extract(epoch FROM now()) * 1000000)::int8, txid_snapshot_xmax(txid_current_snapshot())`
 const FETCH_SIZE_DEFAULT = 2000
 
-/** Reads all captured tables in one transaction. */
+export interface SnapshotTable extends PublishedTable {
+  /** The user's query, which replaces the usual one. */
+  readonly query: string | undefined
+}
+
+export interface SnapshotOptions {
+  /** The name of an exported snapshot. Without one, the reader sees the current state of the tables. */
+  readonly exported?: string | undefined
+  /** Lists the tables. It is called inside the snapshot's transaction. */
+  tables(): Promise<SnapshotTable[]>
+  /** Returns the offset of the snapshot's records. `position` says when the snapshot was taken. */
+  offsetOf(position: SourcePosition, isLast: boolean): SourcePosition
+}
+
+interface Cursor {
+  readonly table: CapturedTable
+  readonly origin: Origin
+  readonly hasOwnQuery: boolean
+  /** The next rows, which the server sends while the worker handles the previous ones. */
+  next: Promise<readonly Row[]>
+}
+
+/** Reads tables in one transaction. */
 export class SnapshotReader {
   isDone = false
-  readonly #client: PostgresClient
-  readonly #options: CaptureOptions
-  readonly #events: ChangeEvents
-  #origin!: Origin
-  #tables: PublishedTable[] = []
-  #current: CapturedTable | undefined
-  /**
-   * The most recently read change event. It is held back until the reader knows whether it is the last event of the
-   * snapshot.
-   */
-  #held: ChangeEvent | undefined
+  readonly #session: Session
+  readonly #options: SnapshotOptions
+  readonly #fetchSize: number
+  readonly #marks = new SnapshotMarks()
+  #moment!: Moment
+  #position!: { readonly lsn: number | bigint; readonly ts_usec: number; readonly txId: number }
+  #tables: SnapshotTable[] = []
+  #cursor: Cursor | undefined
 
-  constructor(client: PostgresClient, options: CaptureOptions, events: ChangeEvents) {
-    this.#client = client
-    this.#options = options
-    this.#events = events
-  }
-
-  /** Begins the snapshot transaction. Without an exported snapshot, it sees the current state of the tables. */
-  async begin(exported?: string): Promise<void> {
-    const client = this.#client
-    const { settings } = this.#options
+  static async begin(session: Session, options: SnapshotOptions): Promise<SnapshotReader> {
+    const reader = new SnapshotReader(session, options)
+    const { client } = session
     await client.query('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY')
-    if (exported !== undefined) await client.query(`SET TRANSACTION SNAPSHOT ${singleQuoted(exported)}`)
+    if (options.exported !== undefined) await client.query(`SET TRANSACTION SNAPSHOT ${singleQuoted(options.exported)}`)
     await client.query('SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0')
-    const [lsn, timeUs] = (await client.rows(MOMENT))[0]!
-    this.#origin = {
-      snapshot: 'true',
-      timeUs: Number(timeUs),
-      transactionId: null,
-      lsn: parseLsn(lsn!),
-      previousLsn: undefined,
-    }
-    const isWanted = nameFilter(settings['snapshot.include.collection.list'], [])
-    const all = await (settings['snapshot.mode'] === 'initial_only' ? capturedTables : publishedTables)(
-      client,
-      settings,
-    )
-    this.#tables = all.filter((table) => isWanted(qualifiedName(table)))
+    const [lsn, timeUs, id] = (await client.rows(MOMENT))[0]!
+    reader.#position = { lsn: int64(parseLsn(lsn!)), ts_usec: Number(timeUs), txId: Number(id) }
+    reader.#moment = momentOf('true', Number(timeUs), Number(id))
+    reader.#tables = await options.tables()
     // A table that is rewritten during the snapshot would appear empty. Reading from it now takes a lock that prevents
     // the rewrite.
-    for (const table of this.#tables) await client.query(`SELECT FROM ${quotedTable(table)} LIMIT 0`)
+    for (const table of reader.#tables.filter(hasRows)) await client.query(`SELECT FROM ${quotedTable(table)} LIMIT 0`)
+    return reader
+  }
+
+  private constructor(session: Session, options: SnapshotOptions) {
+    this.#session = session
+    this.#options = options
+    this.#fetchSize = session.settings['snapshot.fetch.size'] || FETCH_SIZE_DEFAULT
   }
 
   async read(): Promise<ChangeEvent[]> {
-    const events = this.#held === undefined ? [] : [this.#held]
-    while (events.length < 2 && !this.isDone) await this.#fetch(events)
-    this.#held = events.pop()
-    if (!this.isDone || this.#held === undefined) return events
-    const last = this.#held.value as { source: object }
-    const value = { ...last, source: { ...last.source, snapshot: 'last' } }
-    return [...events, { ...this.#held, value, sourceOffset: this.#offset(true) }]
+    const events: ChangeEvent[] = []
+    while (events.length === 0 && !this.isDone) {
+      this.#cursor ??= await this.#openNext()
+      await (this.#cursor === undefined ? this.#finish(events) : this.#readRows(this.#cursor, events))
+    }
+    return events
   }
 
-  async #fetch(events: ChangeEvent[]): Promise<void> {
-    const count = this.#options.settings['snapshot.fetch.size'] || FETCH_SIZE_DEFAULT
-    this.#current ??= await this.#openNext()
-    const table = this.#current
-    if (table === undefined) {
-      await this.#client.query('COMMIT')
-      this.isDone = true
-      return
+  async #readRows(cursor: Cursor, events: ChangeEvent[]): Promise<void> {
+    const rows = await cursor.next
+    if (rows.length === this.#fetchSize) cursor.next = this.#fetch(cursor)
+    else {
+      await this.#session.client.query('CLOSE ottla')
+      this.#cursor = undefined
     }
-    const rows = await this.#client.rows(`FETCH ${count} FROM ottla`)
-    const offset = this.#offset(false)
+    const offset = this.#options.offsetOf(this.#position, false)
     for (const row of rows) {
-      for (const event of this.#events.ofSnapshotRow(table, row, this.#origin)) {
-        event.sourceOffset = offset
-        events.push(event)
-      }
+      const event = this.#session.events.ofSnapshotRow(cursor.table, row, cursor.origin)
+      if (event === undefined) continue
+      event.sourceOffset = offset
+      const previous = this.#marks.add(event)
+      if (previous !== undefined) events.push(previous)
     }
-    if (rows.length === count) return
-    await this.#client.query('CLOSE ottla')
-    this.#current = undefined
   }
 
-  /**
-   * Opens a cursor on the next table. It selects the columns that the WAL would contain: published columns that are not
-   * generated.
-   */
-  async #openNext(): Promise<CapturedTable | undefined> {
-    const table = this.#tables.shift()
-    if (table === undefined) return undefined
-    const columns = (await this.#options.catalog.columns(table.oid))
-      .filter(({ name, isGenerated }) => !isGenerated && (table.columns?.includes(name) ?? true))
-      .map((column) => ({ ...column, isIdentity: true }))
-    const where = table.rowFilter === undefined ? '' : `WHERE ${table.rowFilter}`
-    const names = columns.map(({ name }) => doubleQuoted(name))
-    await this.#client.query(`DECLARE ottla NO SCROLL CURSOR FOR SELECT ${names} FROM ${quotedTable(table)} ${where}`)
-    return CapturedTable.of({ ...table, hasDefaultIdentity: false, columns }, this.#options)
+  async #finish(events: ChangeEvent[]): Promise<void> {
+    await this.#session.client.query('COMMIT')
+    this.isDone = true
+    const last = this.#marks.end()
+    if (last !== undefined) events.push({ ...last, sourceOffset: this.#options.offsetOf(this.#position, true) })
   }
 
-  /** Returns a snapshot offset. It has no `lsn_commit`, so streaming starts at the slot's position. */
-  #offset(isLast: boolean) {
-    return { last_snapshot_record: isLast, lsn: int64(this.#origin.lsn), ts_usec: this.#origin.timeUs, snapshot: true }
+  async #openNext(): Promise<Cursor | undefined> {
+    const { client, tables, settings } = this.#session
+    for (let next = this.#tables.shift(); next !== undefined; next = this.#tables.shift()) {
+      this.#marks.nextTable()
+      if (!hasRows(next)) continue
+      const { table, select, condition } = await tables.ofTable(next, { skipsUnused: true })
+      const query = next.query ?? (condition === undefined ? select : `${select} WHERE ${condition}`)
+      await client.query(`DECLARE ottla NO SCROLL CURSOR FOR ${query}`)
+      const origin = { source: sourceOf(settings, this.#moment, next, this.#position.lsn) }
+      const cursor = { table, origin, hasOwnQuery: next.query !== undefined }
+      return { ...cursor, next: this.#fetch(cursor) }
+    }
+    return undefined
   }
+
+  #fetch({ table, hasOwnQuery }: Omit<Cursor, 'next'>): Promise<readonly Row[]> {
+    const fetched = this.#session.client.query(`FETCH ${this.#fetchSize} FROM ottla`).then(({ rows, fields }) => {
+      if (!hasOwnQuery) return rows
+      const indexes = table.definition.columns.map((column) => fields.findIndex(({ name }) => name === column.name))
+      return rows.map((row: TextRow) => indexes.map((index) => row[index]))
+    })
+    // The task may stop before it awaits the result. A failure still reaches the next `read`.
+    fetched.catch(() => undefined)
+    return fetched
+  }
+}
+
+/** A partitioned table has no rows of its own if all of its partitions are captured under their names. */
+function hasRows({ partitionOids, query }: SnapshotTable): boolean {
+  return query !== undefined || partitionOids?.length !== 0
 }

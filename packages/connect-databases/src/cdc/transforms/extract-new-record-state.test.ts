@@ -1,10 +1,11 @@
 import { type ConnectRecord, type ConnectValue, schemas, sourceRecord } from '@ottla/connect'
 import { expect, it } from 'vitest'
-import { envelopeSchema } from '../postgres/envelope.ts'
+import { envelopeSchema } from '../events/envelope.ts'
+import { sourceSchema } from '../postgres/source-info.ts'
 import { extractNewRecordState } from './extract-new-record-state.ts'
 
 const row = schemas.struct({ id: schemas.int32(), to: schemas.string() }, { name: 'db.t.Value', optional: true })
-const valueSchema = envelopeSchema('db.t.Envelope', row)
+const valueSchema = envelopeSchema('db.t.Envelope', row, sourceSchema)
 const values = { id: 1, to: 'north' }
 
 function event(op: string, before: ConnectValue, after: ConnectValue): ConnectRecord {

@@ -1,25 +1,24 @@
 import {
-  ConfigError,
   type ConnectHeader,
   type ConnectRecord,
   type ConnectSchema,
-  type ConnectValue,
   DataError,
   defineTransform,
   type SettingsOf,
   schemas,
 } from '@ottla/connect'
 import { z } from 'zod'
-import { optional } from '../../sql/row-struct.ts'
 import { choice, list } from '../../sql/settings.ts'
-import { DEBEZIUM_VERSION } from '../postgres/cdc-settings.ts'
+import { DEBEZIUM_VERSION } from '../events/capture-settings.ts'
+import { fieldSchemaOf, isEnvelope, type Struct, valueAt } from './change-record.ts'
+import { SchemaCache } from './schema-cache.ts'
 
 const settings = {
   'delete.tombstone.handling.mode': choice(
     ['', 'drop', 'tombstone', 'delete-to-tombstone', 'rewrite', 'rewrite-with-tombstone'],
     '',
   ).describe(
-    'How to handle a delete event and its tombstone. Empty means tombstone, unless delete.handling.mode or drop.tombstones is set.',
+    'How to handle a delete event and its tombstone. Empty means one tombstone, unless delete.handling.mode or drop.tombstones is set.',
   ),
   'delete.handling.mode': choice(['', 'drop', 'none', 'rewrite'], '').describe(
     'The legacy setting for delete events. Empty means drop.',
@@ -30,11 +29,19 @@ const settings = {
   'add.headers': list().describe('Fields of the event to add as headers.'),
   'add.headers.prefix': z.string().default('__').describe('The prefix for the names of added headers.'),
   'route.by.field': z.string().default('').describe('A field of the row whose value becomes the topic name.'),
-  'drop.fields.header.name': z.string().default('').describe('Not supported. Use ReplaceField.'),
+  'drop.fields.header.name': z
+    .string()
+    .default('')
+    .describe('A header that lists the fields to remove from the value.'),
+  'drop.fields.from.key': z
+    .boolean()
+    .default(false)
+    .describe('Whether the listed fields are removed from the key too.'),
+  'drop.fields.keep.schema.compatible': z.boolean().default(true).describe('Whether only optional fields are removed.'),
+  'replace.null.with.default': z.boolean().default(false).describe("Whether a null becomes its field's default."),
 }
 
 type Settings = SettingsOf<typeof settings>
-type Struct = Readonly<Record<string, ConnectValue>>
 
 /** An event field to add to the result: its new name and its path in the event. */
 interface Addition {
@@ -47,21 +54,23 @@ export const extractNewRecordState = defineTransform({
   name: 'io.debezium.transforms.ExtractNewRecordState',
   version: DEBEZIUM_VERSION,
   settings,
+  original: { name: 'Debezium 2.7 to 3.3', settings: {} },
   create: (given) => {
-    if (given['drop.fields.header.name'] !== '')
-      throw new ConfigError('drop.fields.header.name is not supported; use ReplaceField')
     const unwrapper = new Unwrapper(given)
     return (record) => unwrapper.apply(record)
   },
 })
 
 class Unwrapper {
-  readonly #deletes: 'drop' | 'none' | 'rewrite'
+  readonly #settings: Settings
+  /** With `null`, a delete becomes a null that keeps the row's schema. JsonConverter does not write that as a tombstone. */
+  readonly #deletes: 'drop' | 'null' | 'tombstone' | 'rewrite'
   readonly #keepsTombstones: boolean
   readonly #fields: readonly Addition[]
   readonly #headers: readonly Addition[]
-  readonly #topicField: string
-  readonly #rowSchemas = new WeakMap<ConnectSchema, ConnectSchema>()
+  readonly #schemas = new SchemaCache()
+  /** The headers that were added to the previous record, if it was a delete. In Debezium, its tombstone shares them. */
+  #deleteHeaders: readonly ConnectHeader[] = []
 
   constructor(given: Settings) {
     const {
@@ -70,85 +79,107 @@ class Unwrapper {
       'drop.tombstones': drops,
     } = given
     const isOlder = mode === '' && (olderMode !== '' || drops !== undefined)
-    if (isOlder) this.#deletes = olderMode || 'drop'
-    else this.#deletes = mode.startsWith('rewrite') ? 'rewrite' : mode === 'drop' ? 'drop' : 'none'
+    const chosen = isOlder ? olderMode || 'drop' : mode
+    this.#settings = given
+    if (chosen === 'none' || chosen === 'tombstone') this.#deletes = 'null'
+    else this.#deletes = chosen.startsWith('rewrite') ? 'rewrite' : chosen === 'drop' ? 'drop' : 'tombstone'
     this.#keepsTombstones = isOlder ? drops === false : mode === 'rewrite-with-tombstone'
     this.#fields = given['add.fields'].map((entry) => additionOf(entry, given['add.fields.prefix']))
     this.#headers = given['add.headers'].map((entry) => additionOf(entry, given['add.headers.prefix']))
-    this.#topicField = given['route.by.field']
   }
 
   apply<R extends ConnectRecord>(record: R): R | null {
     const { value, valueSchema: schema } = record
-    if (value === null || value === undefined) return this.#keepsTombstones ? this.#tombstone(record) : null
+    const inherited = this.#deleteHeaders
+    this.#deleteHeaders = []
+    if (value === null || value === undefined) return this.#keepsTombstones ? this.#tombstone(record, inherited) : null
     if (!isEnvelope(record)) return record
     const event = value as Struct
     const isDelete = event.op === 'd'
     const row = (isDelete ? event.before : event.after) as Struct | null | undefined
+    const added = this.#headersOf(event, schema)
+    if (isDelete && 'kind' in record && record.kind === 'source') this.#deleteHeaders = added
     // A truncate event has no row.
     if (isDelete ? this.#deletes === 'drop' : !row) return null
-    const headers = this.#headers.length === 0 ? record.headers : [...record.headers, ...this.#headersOf(event, schema)]
-    const routed = { ...record, headers, topic: this.#topicOf(row) ?? record.topic }
-    if (isDelete && (this.#deletes === 'none' || !row)) return { ...routed, valueSchema: null, value: null }
-    return { ...routed, valueSchema: schema && this.#rowSchema(schema), value: this.#withAdditions(row!, event) }
+    const headers = added.length === 0 ? record.headers : [...record.headers, ...added]
+    const routed = { ...record, headers, topic: this.#topicOf(row) || record.topic }
+    if (isDelete && (this.#deletes !== 'rewrite' || !row)) {
+      const valueSchema = this.#deletes === 'null' ? (fieldSchemaOf(schema, 'after') ?? null) : null
+      return { ...routed, valueSchema, value: null }
+    }
+    const valueSchema = schema && this.#schemas.get(schema, '', () => this.#rowSchema(schema))
+    return this.#dropFields({ ...routed, valueSchema, value: this.#withAdditions(row!, event, schema) })
   }
 
-  #tombstone<R extends ConnectRecord>(record: R): R {
-    const added = this.#headers
+  #tombstone<R extends ConnectRecord>(record: R, inherited: readonly ConnectHeader[]): R {
+    const own = this.#headers
       .filter(({ path }) => path[0] === 'op')
       .map(({ name }) => ({ key: name, schema: schemas.string(), value: 'd' }))
-    return added.length === 0 ? record : { ...record, headers: [...record.headers, ...added] }
+    return { ...record, headers: [...record.headers, ...inherited, ...own] }
   }
 
   #topicOf(row: Struct | null | undefined): string | undefined {
-    if (this.#topicField === '' || !row) return undefined
-    if (!Object.hasOwn(row, this.#topicField))
-      throw new DataError(`route.by.field is ${this.#topicField}, which the row does not have`)
-    return row[this.#topicField]?.toString()
+    const field = this.#settings['route.by.field']
+    if (field === '' || !row) return undefined
+    if (!Object.hasOwn(row, field)) throw new DataError(`route.by.field is ${field}, which the row does not have`)
+    return row[field]?.toString().trim()
   }
 
   #headersOf(event: Struct, schema: ConnectSchema | null): ConnectHeader[] {
-    return this.#headers.map(({ name, path }) => ({
+    return applicable(this.#headers, schema).map(({ name, path }) => ({
       key: name,
-      schema: schema && schemaAt(schema, path),
-      value: valueAt(event, path),
+      schema: schema && this.#schemas.get(schema, `header ${name}`, () => schemaAt(schema, path)),
+      value: valueAt(event, ...path),
     }))
   }
 
-  #withAdditions(row: Struct, event: Struct): Struct {
-    if (this.#fields.length === 0 && this.#deletes !== 'rewrite') return row
-    const added = Object.fromEntries(this.#fields.map(({ name, path }) => [name, valueAt(event, path)]))
-    return { ...row, ...(this.#deletes === 'rewrite' && { __deleted: String(event.op === 'd') }), ...added }
+  #withAdditions(row: Struct, event: Struct, envelope: ConnectSchema | null): Struct {
+    const replacesNull = this.#settings['replace.null.with.default']
+    if (this.#fields.length === 0 && this.#deletes !== 'rewrite' && !replacesNull) return row
+    const defaults = (replacesNull ? (fieldSchemaOf(envelope, 'after')?.fields ?? []) : []).filter(
+      ({ name }) => valueAt(row, name) === null,
+    )
+    return {
+      ...row,
+      ...Object.fromEntries(defaults.map((field) => [field.name, field.schema.default ?? null])),
+      ...(this.#deletes === 'rewrite' && { __deleted: String(event.op === 'd') }),
+      ...Object.fromEntries(
+        applicable(this.#fields, envelope).map(({ name, path }) => [name, valueAt(event, ...path)]),
+      ),
+    }
   }
 
   #rowSchema(envelope: ConnectSchema): ConnectSchema {
-    const known = this.#rowSchemas.get(envelope)
-    if (known !== undefined) return known
     const row = schemaAt(envelope, ['after'])
     const fields = [...(row.fields ?? [])]
     if (this.#deletes === 'rewrite') fields.push({ name: '__deleted', schema: schemas.string({ optional: true }) })
-    for (const { name, path } of this.#fields) {
+    for (const { name, path } of applicable(this.#fields, envelope)) {
       if (fields.some((field) => field.name === name))
         throw new DataError(`add.fields would add ${name}, which the row already has`)
       fields.push({ name, schema: schemaAt(envelope, path) })
     }
-    const schema = { ...row, optional: false, fields }
-    this.#rowSchemas.set(envelope, schema)
-    return schema
+    return { ...row, optional: false, fields }
   }
-}
 
-/**
- * Whether a record is a change event. A schemaless value, as from JsonConverter with schemas.enable=false, is
- * recognized by its fields.
- */
-function isEnvelope({ value, valueSchema }: ConnectRecord): boolean {
-  if (valueSchema !== null) return valueSchema.name?.endsWith('.Envelope') ?? false
-  return (
-    typeof value === 'object' &&
-    ['op', 'source'].every((name) => Object.hasOwn(value!, name)) &&
-    ('after' in value! || 'before' in value!)
-  )
+  #dropFields<R extends ConnectRecord>(record: R): R {
+    const header = this.#settings['drop.fields.header.name']
+    const names = header === '' ? undefined : record.headers.find(({ key }) => key === header)?.value
+    if (!Array.isArray(names) || names.length === 0) return record
+    const [valueSchema, value] = this.#without(names, record.valueSchema, record.value as Struct)
+    if (!this.#settings['drop.fields.from.key'] || record.key === null) return { ...record, valueSchema, value }
+    const [keySchema, key] = this.#without(names, record.keySchema, record.key as Struct)
+    return { ...record, keySchema, key, valueSchema, value }
+  }
+
+  #without(names: readonly unknown[], schema: ConnectSchema | null, struct: Struct): [ConnectSchema | null, Struct] {
+    const keepsRequired = this.#settings['drop.fields.keep.schema.compatible'] && schema !== null
+    const isKept = (name: string) => !names.includes(name) || (keepsRequired && !fieldSchemaOf(schema, name)?.optional)
+    const derive = () => ({ ...schema!, fields: schema!.fields!.filter(({ name }) => isKept(name)) })
+    return [
+      schema && this.#schemas.get(schema, JSON.stringify(names), derive),
+      Object.fromEntries(Object.entries(struct).filter(([name]) => isKept(name))),
+    ]
+  }
 }
 
 /** Parses an entry of `add.fields` or `add.headers`, such as `op`, `lsn`, `source.ts_ms` or `source.ts_ms:changed`. */
@@ -161,18 +192,17 @@ function additionOf(entry: string, prefix: string): Addition {
   }
 }
 
-function valueAt(event: Struct, path: readonly string[]): ConnectValue {
-  return path.reduce<ConnectValue>(
-    (part, name) => (part && Object.hasOwn(part as Struct, name) ? (part as Struct)[name] : null),
-    event,
-  )
+/** Leaves out the additions that name a column which this table does not have. Any other unknown field is an error. */
+function applicable(additions: readonly Addition[], envelope: ConnectSchema | null): Addition[] {
+  const isAbsent = ([part, column]: readonly string[]) =>
+    (part === 'before' || part === 'after') && fieldSchemaOf(fieldSchemaOf(envelope, part), column!) === undefined
+  return additions.filter(({ path }) => envelope === null || !isAbsent(path))
 }
 
+/** Returns the schema of an event's field, made optional and without its default. */
 function schemaAt(envelope: ConnectSchema, path: readonly string[]): ConnectSchema {
-  const schema = path.reduce<ConnectSchema | undefined>(
-    (part, name) => part?.fields?.find((field) => field.name === name)?.schema,
-    envelope,
-  )
-  if (schema === undefined) throw new DataError(`the change event has no field ${path.join('.')}`)
-  return optional(schema)
+  const found = path.reduce<ConnectSchema | undefined>(fieldSchemaOf, envelope)
+  if (found === undefined) throw new DataError(`the change event has no field ${path.join('.')}`)
+  const { default: _, ...schema } = found
+  return { ...schema, optional: true }
 }

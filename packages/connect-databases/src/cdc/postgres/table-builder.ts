@@ -1,0 +1,115 @@
+import type { ConnectorContext } from '@ottla/connect'
+import type { PostgresClient } from '../../postgres/postgres-client.ts'
+import { nameFilter } from '../../sql/settings.ts'
+import { doubleQuoted } from '../../sql/standard-sql.ts'
+import { type CapturedColumn, CapturedTable } from '../events/captured-table.ts'
+import { nameOfTable } from '../events/table-selection.ts'
+import type { OpenTable } from '../signals/snapshot-database.ts'
+import type { RecordFormat } from './cdc-offset.ts'
+import { fieldTypeOf, type TypeSettings } from './change-types.ts'
+import { parseDefault } from './column-default.ts'
+import { describeJdbcType } from './jdbc-type.ts'
+import { legacyDefinition, legacyFieldTypeOf } from './legacy-format.ts'
+import type { Relation, RelationColumn } from './pgoutput.ts'
+import { type PublishedTable, quotedTable } from './publication.ts'
+import { sourceSchema } from './source-info.ts'
+import { TableCatalog, type TableColumn, type UniqueIndex } from './table-catalog.ts'
+
+/** Describes tables for the log and for snapshots. */
+export class TableBuilder {
+  readonly #catalog: TableCatalog
+  readonly #settings: TypeSettings
+  readonly #context: ConnectorContext
+  readonly #isLegacy: boolean
+  readonly #isIncluded: (column: string) => boolean
+  readonly #reportedColumns = new Set<string>()
+
+  constructor(client: PostgresClient, settings: TypeSettings, context: ConnectorContext, format: RecordFormat) {
+    this.#catalog = new TableCatalog(client)
+    this.#settings = settings
+    this.#context = context
+    this.#isLegacy = format === 'legacy'
+    this.#isIncluded = nameFilter(settings['column.include.list'], settings['column.exclude.list'])
+  }
+
+  /**
+   * Builds a table from a Relation message, which has only column names and types. Nullability, defaults and unique
+   * indexes come from the catalog, which may be newer than the WAL position being read.
+   */
+  async ofRelation(relation: Relation): Promise<CapturedTable> {
+    return this.#build(relation, await this.#catalog.columns(relation.oid), false)
+  }
+
+  /**
+   * Builds a table as it is now, with the query that reads it. With `skipsUnused`, the query has NULL in place of the
+   * columns that no record contains, so the user needs no permission to read them.
+   */
+  async ofTable(published: PublishedTable, { skipsUnused }: { skipsUnused: boolean }): Promise<OpenTable> {
+    const current = (await this.#catalog.columns(published.oid)).filter(({ name, isGenerated }) =>
+      isGenerated ? !this.#isLegacy && published.columns === undefined : (published.columns?.includes(name) ?? true),
+    )
+    const columns = current.map((column) => ({ ...column, isIdentity: true }))
+    const table = await this.#build({ ...published, hasDefaultIdentity: false, columns }, current, true)
+    const names = columns.map(({ name }, index) => {
+      const isUsed = this.#isIncluded(`${table.name}.${name}`) || table.key.indexes.includes(index)
+      return isUsed || !skipsUnused ? doubleQuoted(name) : 'NULL'
+    })
+    const { partitionOids, rowFilter } = published
+    const condition = partitionOids === undefined ? rowFilter : `tableoid = ANY ('{${partitionOids}}')`
+    return { table, select: `SELECT ${names} FROM ${quotedTable(published)}`, condition }
+  }
+
+  async #build(relation: Relation, current: readonly TableColumn[], isSnapshot: boolean): Promise<CapturedTable> {
+    const settings = this.#settings
+    const indexes = await this.#catalog.uniqueIndexes(relation.oid)
+    const keyNames = findKeyNames(relation, indexes)
+    const columns: CapturedColumn[] = []
+    for (const column of relation.columns) {
+      const now = current.find(({ name }) => name === column.name)
+      const isKey = keyNames.includes(column.name)
+      columns.push(await this.#column(`${nameOfTable(relation)}.${column.name}`, column, now, { isKey, isSnapshot }))
+    }
+    const legacy = this.#isLegacy && legacyDefinition(relation, columns, indexes, settings)
+    const definition = { schema: relation.schema, name: relation.name, columns, keyNames, ...legacy }
+    return new CapturedTable(definition, { settings, context: this.#context, sourceSchema, namespace: 'schema' })
+  }
+
+  async #column(
+    fullName: string,
+    { name, typeOid, modifier }: RelationColumn,
+    now: TableColumn | undefined,
+    { isKey, isSnapshot }: { isKey: boolean; isSnapshot: boolean },
+  ): Promise<CapturedColumn> {
+    const columnType = await this.#catalog.type(typeOid, modifier)
+    const type = (this.#isLegacy ? legacyFieldTypeOf : fieldTypeOf)(columnType, this.#settings)
+    const expression = now?.defaultExpression
+    const sqlType = describeJdbcType(columnType, expression, isSnapshot)
+    const isIncluded = this.#isIncluded(fullName)
+    if (type === undefined && isIncluded) this.#reportUnmapped(fullName, sqlType.name)
+    const defaultValue = type && expression !== undefined ? parseDefault(expression, columnType, type) : null
+    const isNullable = now?.isNullable ?? !isKey
+    // A converter writes a default in place of null, so the legacy format has defaults only where there are no nulls.
+    if (this.#isLegacy) return { name, type, sqlType, isNullable, default: isNullable ? null : defaultValue }
+    // Debezium does not look up an excluded column. If it is part of the key, its field is optional and has no default.
+    if (!isIncluded) return { name, type, sqlType, isNullable: true }
+    return { name, type, sqlType, isNullable: isNullable && !now?.isRequiredByDomain, default: defaultValue }
+  }
+
+  #reportUnmapped(column: string, type: string): void {
+    if (this.#reportedColumns.has(column)) return
+    this.#reportedColumns.add(column)
+    this.#context.logger.warn(
+      { column, type },
+      'left out a column whose type has no mapping; see include.unknown.datatypes',
+    )
+  }
+}
+
+/** The key is the primary key or else the first unique index, unless the log shows that the primary key has changed since. */
+function findKeyNames({ columns, hasDefaultIdentity }: Relation, [index]: readonly UniqueIndex[]): string[] {
+  const logged = hasDefaultIdentity ? columns.filter(({ isIdentity }) => isIdentity).map(({ name }) => name) : []
+  const current = index?.columns.slice(0, index.keyCount) ?? []
+  const isSame = logged.length === current.length && logged.every((name) => current.includes(name))
+  if (logged.length > 0 && !isSame) return logged
+  return index?.columns.filter((name) => columns.some((column) => column.name === name)) ?? []
+}

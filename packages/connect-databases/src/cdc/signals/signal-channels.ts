@@ -1,0 +1,108 @@
+import { readFile, truncate } from 'node:fs/promises'
+import { Client, type ClientOptions, settingsByOwner } from '@ottla/client'
+import type { ConnectorContext } from '@ottla/connect'
+import type { CaptureSettings } from '../events/capture-settings.ts'
+import { parseSignal, type Signal } from './signal.ts'
+
+const CONSUMER_PREFIX = 'signal.consumer.'
+
+/**
+ * Reads signals from a topic and from a file. It reads in the background, so that a channel that is unavailable does not
+ * delay changes.
+ */
+export class SignalChannels {
+  /** The offset in the signal topic after the signals that `take` has returned. */
+  topicOffset: number | undefined
+  readonly #settings: CaptureSettings
+  readonly #context: ConnectorContext
+  #client: Client | undefined
+  #received: Signal[] = []
+  #nextOffset: number | undefined
+  /** When to read next. It is infinite while a read is in progress, and if no channel is enabled. */
+  #readAtMs: number
+
+  constructor(settings: CaptureSettings, context: ConnectorContext, topicOffset: number | undefined) {
+    this.topicOffset = this.#nextOffset = topicOffset
+    this.#settings = settings
+    this.#context = context
+    this.#readAtMs = settings['signal.enabled.channels'].some((channel) => channel !== 'source') ? 0 : Infinity
+  }
+
+  /** Returns the signals that have arrived since the last call. */
+  take(): Signal[] {
+    if (this.#context.platform.clock.monotonicMs() >= this.#readAtMs) void this.#read()
+    this.topicOffset = this.#nextOffset
+    return this.#received.splice(0)
+  }
+
+  async close(): Promise<void> {
+    await this.#client?.close()
+  }
+
+  async #read(): Promise<void> {
+    const { logger, platform, signal } = this.#context
+    this.#readAtMs = Infinity
+    for (const channel of this.#settings['signal.enabled.channels']) {
+      try {
+        if (channel === 'file') await this.#readFile()
+        if (channel === 'kafka') await this.#readTopic()
+      } catch (error) {
+        if (!signal.aborted) logger.warn({ channel, error }, 'could not read signals; trying again later')
+      }
+    }
+    this.#readAtMs = platform.clock.monotonicMs() + this.#settings['signal.poll.interval.ms']
+  }
+
+  /** The file is emptied after it is read. A file without any signal is left alone, in case the path is wrong. */
+  async #readFile(): Promise<void> {
+    const path = this.#settings['signal.file']
+    const text = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ENOENT') throw error
+      return ''
+    })
+    const signals = text.split('\n').flatMap((line) => (line.trim() === '' ? [] : this.#parse(line, 'file')))
+    if (signals.length > 0) await truncate(path)
+    this.#received.push(...signals)
+  }
+
+  async #readTopic(): Promise<void> {
+    const prefix = this.#settings['topic.prefix']
+    const topic = this.#settings['signal.kafka.topic'] || `${prefix}-signal`
+    this.#client ??= this.#createClient()
+    const client = this.#client
+    if (!(await client.admin.topics.list()).some(({ name }) => name === topic)) return
+    const { earliest, latest } = await client.admin.partitions.bounds({ topic, partition: 0 })
+    const next = this.#nextOffset ?? (await this.#offsetOfGroup(client, topic))
+    // An offset beyond the end means that the topic was deleted and created again.
+    const from = next === undefined || next < earliest || next > latest ? earliest : next
+    for await (const { key, value, offset } of client.read({ topic, partition: 0, from, until: 'end' })) {
+      if (key !== null && value !== null && Buffer.from(key).toString() === prefix)
+        this.#received.push(...this.#parse(Buffer.from(value).toString(), 'kafka'))
+      this.#nextOffset = offset + 1
+    }
+    this.#nextOffset ??= from
+  }
+
+  async #offsetOfGroup(client: Client, topic: string): Promise<number | undefined> {
+    const offsets = await client.admin.groups.committed(this.#settings['signal.kafka.groupId'])
+    return offsets.find((one) => one.topic === topic && one.partition === 0)?.offset
+  }
+
+  #createClient(): Client {
+    const given = Object.entries(this.#context.properties).flatMap(([name, value]) =>
+      name.startsWith(CONSUMER_PREFIX) && value ? [[name.slice(CONSUMER_PREFIX.length), value] as const] : [],
+    )
+    const { client } = settingsByOwner([
+      ['bootstrap.servers', this.#settings['signal.kafka.bootstrap.servers']],
+      ...given,
+    ])
+    return new Client({ ...(client as ClientOptions), platform: this.#context.platform })
+  }
+
+  #parse(text: string, channel: string): Signal[] {
+    const signal = parseSignal(text)
+    if (signal === undefined)
+      this.#context.logger.warn({ channel }, 'ignored a signal that is not a JSON object with a type')
+    return signal === undefined ? [] : [signal]
+  }
+}

@@ -1,0 +1,81 @@
+/** Turns the JSON payload of an outbox event into a Connect value, with a schema that is inferred from the JSON. */
+import { type ConnectSchema, type ConnectValue, int64, schemas } from '@ottla/connect'
+import { InvalidJsonError, isJsonObject, type Json, JsonNumber, parseJson } from '@ottla/java-compat/json'
+
+export interface ExpansionOptions {
+  /** The name of the outermost struct. The names of inner structs add their paths to it. */
+  readonly name: string
+  /** Whether a null becomes an optional bytes field. Otherwise it is left out, because it has no type. */
+  readonly keepsNulls: boolean
+  readonly nameField: (key: string) => string
+}
+
+const optional = { optional: true }
+
+/** The items of an array have different types, which no Connect schema can describe. */
+class MixedItems extends Error {}
+
+/** Returns undefined if the payload is not a JSON object or array, or if no schema describes it. */
+export function expandJson(
+  text: string,
+  options: ExpansionOptions,
+): { schema: ConnectSchema; value: ConnectValue } | undefined {
+  if (!/^[{[]/.test(text)) return undefined
+  try {
+    const json = parseJson(text)
+    const schema = inferSchema(json, options.name, options)
+    return schema && { schema, value: convert(json, schema, options) }
+  } catch (error) {
+    if (error instanceof InvalidJsonError || error instanceof MixedItems) return undefined
+    throw error
+  }
+}
+
+function inferSchema(json: Json, name: string, options: ExpansionOptions): ConnectSchema | undefined {
+  if (json === null) return options.keepsNulls ? schemas.bytes(optional) : undefined
+  if (typeof json === 'string') return schemas.string(optional)
+  if (typeof json === 'boolean') return schemas.boolean(optional)
+  if (json instanceof JsonNumber) {
+    const fits = (bits: number) =>
+      json.isWhole && json.text.length <= 20 && BigInt.asIntN(bits, BigInt(json.text)) === BigInt(json.text)
+    return (fits(32) ? schemas.int32 : fits(64) ? schemas.int64 : schemas.float64)(optional)
+  }
+  if (!isJsonObject(json)) {
+    const item = json.map((one) => inferSchema(one, name, options)).reduce(merge, undefined)
+    return item && schemas.array(item, optional)
+  }
+  const fields = new Map<string, ConnectSchema>()
+  for (const [key, value] of json) {
+    const field = options.nameField(key)
+    const schema = inferSchema(value, `${name}.${field}`, options)
+    if (schema !== undefined && !fields.has(field)) fields.set(field, schema)
+  }
+  return { type: 'struct', name, ...optional, fields: [...fields].map(([field, schema]) => ({ name: field, schema })) }
+}
+
+/** Returns a schema for the values of both schemas. A bytes schema stands for null here, and so fits anything. */
+function merge(one: ConnectSchema | undefined, other: ConnectSchema | undefined): ConnectSchema | undefined {
+  if (one === undefined || one.type === 'bytes') return other ?? one
+  if (other === undefined || other.type === 'bytes') return one
+  const numbers = ['int32', 'int64', 'float64']
+  const [oneRank, otherRank] = [numbers.indexOf(one.type), numbers.indexOf(other.type)]
+  if (oneRank >= 0 && otherRank >= 0) return oneRank >= otherRank ? one : other
+  if (one.type !== other.type) throw new MixedItems()
+  if (one.type === 'array') return { ...one, valueSchema: merge(one.valueSchema!, other.valueSchema!)! }
+  if (one.type !== 'struct') return one
+  const fields = new Map<string, ConnectSchema>()
+  for (const { name, schema } of [...one.fields!, ...other.fields!]) fields.set(name, merge(fields.get(name), schema)!)
+  return { ...one, fields: [...fields].map(([name, schema]) => ({ name, schema })) }
+}
+
+function convert(json: Json, schema: ConnectSchema, options: ExpansionOptions): ConnectValue {
+  if (json === null || typeof json !== 'object') return json
+  if (json instanceof JsonNumber) return schema.type === 'int64' ? int64(BigInt(json.text)) : Number(json.text)
+  // An empty array has no type of its own, so another item may have given its field any type.
+  if (!isJsonObject(json))
+    return schema.type === 'array' ? json.map((item) => convert(item, schema.valueSchema!, options)) : null
+  const values = new Map([...json].reverse().map(([key, value]) => [options.nameField(key), value]))
+  return Object.fromEntries(
+    schema.fields!.map((field) => [field.name, convert(values.get(field.name) ?? null, field.schema, options)]),
+  )
+}

@@ -1,0 +1,47 @@
+import { type ConnectValue, schemas, sourceRecord } from '@ottla/connect'
+import { expect, it } from 'vitest'
+import { outboxEventRouter } from './outbox-router.ts'
+
+const text = schemas.string({ optional: true })
+const at = schemas.int64({ name: 'io.debezium.time.MicroTimestamp' })
+const row = schemas.struct({
+  id: text,
+  aggregatetype: text,
+  aggregateid: text,
+  payload: text,
+  at,
+  lane: schemas.int32(),
+})
+const valueSchema = schemas.struct({ after: row, op: text }, { name: 'db.outbox.Envelope' })
+
+function event(payload: string, op = 'c') {
+  const after = { id: 'e1', aggregatetype: 'order', aggregateid: '7', payload, at: 1_704_067_200_123_456, lane: 2 }
+  return sourceRecord({ topic: 'db.outbox', valueSchema, value: { op, after } })
+}
+
+it.each<[string, ConnectValue]>([
+  [
+    '[{"a": 1}, {"a": 9007199254740993, "b": [null, 1.5, 2]}]',
+    [
+      { a: 1, b: null },
+      { a: 9007199254740993n, b: [null, 1.5, 2] },
+    ],
+  ],
+  ['{"mixed": [1, "a"]}', '{"mixed": [1, "a"]}'],
+  ['{"cut": ', '{"cut": '],
+])('expands the payload %s, or keeps it if no schema describes it', (payload, value) => {
+  const router = outboxEventRouter.create({ 'table.expand.json.payload': 'true' })
+  const routed = router.apply(event(payload))!
+  expect(routed).toMatchObject({ topic: 'outbox.event.order', key: '7', value })
+  expect(router.apply(event(payload))!.valueSchema).toBe(routed.valueSchema)
+})
+
+it('takes the timestamp and the partition from columns, and reports updates and missing columns', () => {
+  const apply = (settings: Record<string, string>, op?: string) =>
+    outboxEventRouter.create(settings).apply(event('', op))
+  const placed = { 'table.field.event.timestamp': 'at', 'table.fields.additional.placement': 'lane:partition' }
+  expect(apply(placed)).toMatchObject({ timestamp: 1_704_067_200_123, partition: 2 })
+  expect(apply({}, 'u')).toBeNull()
+  expect(() => apply({ 'table.op.invalid.behavior': 'fatal' }, 'u')).toThrow('was updated')
+  expect(() => apply({ 'route.by.field': 'kind' })).toThrow('has no column kind')
+})
