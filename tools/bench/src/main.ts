@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { workspaceFolder } from '@ottla/rig'
 import { Command, Option } from 'commander'
+import { benchCdc, type CdcOptions, cdcColumns, cdcParts } from './cdc.ts'
 import { benchClient, type ClientOptions, clientColumns } from './client.ts'
 import { benchCluster, type ClusterOptions, clusterColumns } from './cluster/index.ts'
 import { benchConnect, type ConnectOptions, connectColumns } from './connect-worker.ts'
@@ -168,6 +169,13 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action((options: DatabasesOptions) =>
       report(options, databasesColumns, (onRound) => benchDatabases(options, onRound)),
     )
+  command(program, 'cdc', 'change data capture from PostgreSQL; the peer kafka is Debezium in Kafka Connect')
+    .option('--rows <count>', 'rows to capture per round', Number, 2_000_000)
+    .addOption(new Option('--only <part...>', 'run only these parts').choices(cdcParts))
+    .option('--debezium-version <version>', 'the Debezium version to use as the peer', '2.7.4.Final')
+    .option('--schemas', 'include the schema in each JSON record')
+    .option('--heap-mb <size>', "limit the heap of Ottla's worker", Number)
+    .action((options: CdcOptions) => report(options, cdcColumns, (onRound) => benchCdc(options, onRound)))
   command(program, 'connectors', 'the CSV source and the S3 sink compared with their underlying libraries').action(
     (options: CommonOptions) => report(options, connectorColumns, (onRound) => benchConnectors(options, onRound)),
   )
