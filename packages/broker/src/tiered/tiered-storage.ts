@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events'
 import type { BrokerConfig } from '@ottla/broker-config'
 import type { Controller } from '@ottla/controller'
 import type { ImageChanges, MetadataImage } from '@ottla/metadata'
@@ -112,6 +113,8 @@ export class TieredStorage implements RemoteRecords {
     const failureLogger = rateLimited(logger, clock, FAILURE_LOG_INTERVAL_MS)
     const others = new OtherBrokers({ ...platform, ...options })
     const access = { brokerId, replicas, others }
+    // Every request to the store listens to this signal.
+    setMaxListeners(0, this.#stop.signal)
     this.#options = options
     this.#others = others
     this.#context = {
@@ -318,7 +321,7 @@ export class TieredStorage implements RemoteRecords {
       const state = errors.has(number) ? undefined : metadata.stateAt(number)
       if (state !== undefined) this.#track(this.#expiry.deleteRemovedTopics(state, leader === brokerId))
     }
-    this.#track(this.#deleter.repeatDeletions())
+    this.#track(this.#deleter.resume())
     meter.keepOnly(image().topicsByName)
     await metadata.saveSnapshots(false)
     return errors.size === 0 && !isRestoring
