@@ -16,6 +16,7 @@ import type { RemoteRecords } from '../replica/remote-records.ts'
 import type { FetchFromReplicas, FetchResult, ListOffset } from '../replica/replicas.ts'
 import { ControllerChecks } from './controller-checks.ts'
 import { findFollowerBase } from './follower-base.ts'
+import { restoreLostEpochs } from './lost-epochs.ts'
 import { MetadataTopic } from './metadata-topic.ts'
 import { describeMetadataTopic } from './metadata-topic-settings.ts'
 import { PartitionRestorer } from './partition-restorer.ts'
@@ -313,6 +314,12 @@ export class TieredStorage implements RemoteRecords {
       remote.isTrusted ||= startedMs - this.#disabledMs.get(remote)! > DISTRUST_MS
       if (partition.awaitsRestore || partition.restoredFrom !== undefined) this.#track(this.#restorer.restore(remote))
       isRestoring ||= partition.awaitsRestore
+      if (remote.log.areRemoteEpochsLost) {
+        const fail = (error: unknown) =>
+          logFailure(this.#context, { ...remote.id }, error, 'cannot restore leader epochs; retrying')
+        this.#track(restoreLostEpochs(this.#context, remote).catch(fail))
+        return
+      }
       if (!remote.isLeader) return
       this.#track(this.#expiry.expire(remote))
       this.#track(this.#copier.copy(remote))

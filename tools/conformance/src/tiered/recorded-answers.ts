@@ -122,30 +122,45 @@ async function ask(client: Client, question: Question): Promise<Answer[]> {
       const topics = [question, ...(question.also ?? [])].map((target) => ({
         topic: target.topic,
         partitions: [
-          { partition: target.partition, fetchOffset: target.offset, partitionMaxBytes: target.partitionMaxBytes, lastFetchedEpoch: target.lastFetchedEpoch ?? -1 },
+          {
+            partition: target.partition,
+            fetchOffset: target.offset,
+            partitionMaxBytes: target.partitionMaxBytes,
+            lastFetchedEpoch: target.lastFetchedEpoch ?? -1,
+          },
         ],
       }))
       const request = { maxWaitMs: 0, minBytes: 1, maxBytes: question.maxBytes ?? 50 << 20, isolationLevel, topics }
       const { responses } = await leader.send(fetchApi, request, options)
       return responses
         .flatMap(({ partitions }) => partitions)
-        .map(({ records, abortedTransactions, divergingEpoch, errorCode, highWatermark, lastStableOffset, logStartOffset }) => {
-          const bytes = records ?? new Uint8Array(0)
-          const found = [...batches(bytes)]
-          return {
+        .map(
+          ({
+            records,
+            abortedTransactions,
+            divergingEpoch,
             errorCode,
             highWatermark,
             lastStableOffset,
             logStartOffset,
-            aborted: abortedTransactions?.map(({ producerId, firstOffset }) => [producerId, firstOffset]) ?? null,
-            divergingEpoch: divergingEpoch.epoch < 0 ? undefined : [divergingEpoch.epoch, divergingEpoch.endOffset],
-            firstOffset: found[0]?.baseOffset,
-            lastOffset: found.at(-1)?.lastOffset,
-            batches: found.length,
-            wholeBytes: bytes.length,
-            crc32c: crc32c(bytes) >>> 0,
-          }
-        })
+          }) => {
+            const bytes = records ?? new Uint8Array(0)
+            const found = [...batches(bytes)]
+            return {
+              errorCode,
+              highWatermark,
+              lastStableOffset,
+              logStartOffset,
+              aborted: abortedTransactions?.map(({ producerId, firstOffset }) => [producerId, firstOffset]) ?? null,
+              divergingEpoch: divergingEpoch.epoch < 0 ? undefined : [divergingEpoch.epoch, divergingEpoch.endOffset],
+              firstOffset: found[0]?.baseOffset,
+              lastOffset: found.at(-1)?.lastOffset,
+              batches: found.length,
+              wholeBytes: bytes.length,
+              crc32c: crc32c(bytes) >>> 0,
+            }
+          },
+        )
     }
   }
 }
