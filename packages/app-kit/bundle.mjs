@@ -78,6 +78,8 @@ export async function bundleApp(folderUrl, bundles) {
       external: Object.keys(manifest.dependencies),
       plugins: format === 'cachedScript' ? [separateS3Sdk, ...plugins] : plugins,
       define: {
+        // The AWS SDK warns that its future versions need a newer Node, which does not concern the bundled version.
+        'process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED': '"true"',
         OTTLA_VERSION: JSON.stringify(manifest.version),
         ...(page && { OTTLA_CONSOLE_FILES: JSON.stringify(JSON.stringify(page.files)) }),
         ...define,

@@ -376,8 +376,9 @@ function explain(error: unknown, command: string): string {
   const isKnown = [StorageError, MetadataError, DiskError, UsageError, TextFileError, FolderUnusableError].some(
     (type) => error instanceof type,
   )
-  // The error is recognized by its name, because its class is loaded only when TLS or SASL is configured.
-  if (isKnown || (error instanceof Error && error.name === 'SecurityConfigError')) return (error as Error).message
+  // These errors are recognized by name, because their classes are loaded only if security or tiered storage is configured.
+  if (isKnown || (error instanceof Error && ['SecurityConfigError', 'RemoteStorageError'].includes(error.name)))
+    return (error as Error).message
   return error instanceof Error ? (error.stack ?? error.message) : String(error)
 }
 

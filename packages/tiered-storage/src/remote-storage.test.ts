@@ -199,7 +199,7 @@ describe('reading', () => {
   })
 
   it('stays within its cache size under many readers, without downloading much twice', async () => {
-    const { storage, store, segment, data } = await stored(
+    const { storage, store, segment, data, log } = await stored(
       { 'fetch.chunk.cache.size': String(5 * MIB) },
       { valueBytes: 60_000 },
     )
@@ -212,7 +212,8 @@ describe('reading', () => {
       cachedBytesMax = Math.max(cachedBytesMax, storage.cachedBytes)
       return original(key, range)
     }
-    await Promise.all(segments.map((each) => readToEnd(storage, each)))
+    const reads = await Promise.all(segments.map((each, index) => readToEnd(storage, each, (index + 1) * 300_000)))
+    expect(reads.filter((bytes) => !bytes.equals(log))).toHaveLength(0)
     expect(cachedBytesMax).toBeLessThanOrEqual(5 * MIB)
     expect(downloadedBytes).toBeLessThan(segments.length * segment.sizeBytes * 1.3)
   })

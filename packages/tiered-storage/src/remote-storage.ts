@@ -94,7 +94,7 @@ export class RemoteStorage {
     return this.#reader.readBatches(segment, options)
   }
 
-  /** Reads a byte range of the segment's log file, without checking it. The bytes must not be modified. */
+  /** Reads a byte range of the segment's log file, without checking it. */
   read(segment: RemoteSegment, position: number, sizeBytes: number): Promise<Uint8Array> {
     return this.#reader.read(segment, position, sizeBytes)
   }

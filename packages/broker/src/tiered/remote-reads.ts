@@ -1,3 +1,4 @@
+import type { SharedMemory } from '@ottla/platform'
 import { joinBytes, KafkaError } from '@ottla/protocol'
 import { BatchCursor, readInt32 } from '@ottla/protocol/record'
 import {
@@ -36,8 +37,11 @@ export function requireSegment(remote: RemoteLog, offset: number): MatchingSegme
   return found
 }
 
-/** Reads batches from one remote segment. The result owns no pooled memory, so several fetches can share its bytes. */
-export async function readRemote(parts: ReadParts, remote: RemoteLog, options: ReadOptions): Promise<ReadResult> {
+/** The result of a remote read. It does not release `buffer` itself, so several fetches can share its bytes. */
+export type RemoteRead = ReadResult & { buffer?: SharedMemory | undefined }
+
+/** Reads batches from one remote segment. */
+export async function readRemote(parts: ReadParts, remote: RemoteLog, options: ReadOptions): Promise<RemoteRead> {
   const { log } = remote
   const { maxBytes, minOneBatch, upTo } = options
   let { offset } = options
@@ -51,7 +55,8 @@ export async function readRemote(parts: ReadParts, remote: RemoteLog, options: R
       const range = { fromOffset: baseOffset, nextOffset }
       const abortedTransactions = upTo === 'last-stable' ? await findAborted(parts.storage, remote, found, range) : []
       const chunk = hasLinkedBlocks ? await withoutLinkedBlocks(bytes, parts.codecs) : bytes
-      return new ReadResult(log, { chunks: [chunk], sizeBytes: chunk.length, abortedTransactions })
+      const result = new ReadResult(log, { chunks: [chunk], sizeBytes: chunk.length, abortedTransactions })
+      return Object.assign(result, { buffer: read.memory })
     }
     const isInGap = limit === found.endOffset && (read.isAtEnd || read.bytes.length > 0)
     if (!isInGap) return new ReadResult(log, {})

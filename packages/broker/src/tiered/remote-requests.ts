@@ -10,7 +10,7 @@ import type { FetchFromReplicas, FetchResult, ListOffset, PartitionId } from '..
 import { fetchedBytesOf } from '../replica/topic-meter.ts'
 import type { RemoteLog } from './remote-log.ts'
 import { findEarliestPending, findLatestTiered, findMaxTimestamp, findTimestamp } from './remote-lookups.ts'
-import { MissingSegment, type ReadParts, readRemote } from './remote-reads.ts'
+import { MissingSegment, type ReadParts, type RemoteRead, readRemote } from './remote-reads.ts'
 import { findFirstStoredOffset } from './remote-retention.ts'
 import { TaskPool } from './task-pool.ts'
 import { logFailure, type TieringContext } from './tiering-context.ts'
@@ -36,7 +36,7 @@ export class RemoteRequests {
   readonly #pool: TaskPool
   readonly #quota: TransferQuota
   /** The reads in flight. A consumer that retries after a timeout joins its earlier read instead of starting another. */
-  readonly #reads = new Map<string, Promise<ReadResult | ErrorName>>()
+  readonly #reads = new Map<string, Promise<RemoteRead | ErrorName>>()
   readonly #waiting = { RemoteFetch: 0, RemoteListOffsets: 0 }
   readonly #expiredFetches: Counter
   readonly #expiredLookups: Counter
@@ -144,7 +144,7 @@ export class RemoteRequests {
     const { clock, config, metadata } = this.#context
     const { memory } = this.#options
     const upTo = readLimitOf(request.reader)
-    const outcomes = new Map<number, { outcome: ReadResult | ErrorName; maxBytes: number }>()
+    const outcomes = new Map<number, { outcome: RemoteRead | ErrorName; maxBytes: number }>()
     const reads: Promise<unknown>[] = []
     let leftBytes = request.maxBytes
     let grantedBytes = 0
@@ -188,11 +188,16 @@ export class RemoteRequests {
     }
   }
 
-  #read(remote: RemoteLog, options: ReadOptions): Promise<ReadResult | ErrorName> {
+  #read(remote: RemoteLog, options: ReadOptions): Promise<RemoteRead | ErrorName> {
     const { topicId, partition, topic } = remote.id
     const key = `${topicId}/${partition}/${options.offset}/${options.maxBytes}/${options.minOneBatch}/${options.upTo}`
     const known = this.#reads.get(key)
-    if (known !== undefined) return known
+    if (known !== undefined) {
+      // Neither fetch knows when the other's response is sent, so the buffer of a shared read is not reused.
+      return known.then((outcome) =>
+        typeof outcome === 'string' ? outcome : Object.assign(outcome, { buffer: undefined }),
+      )
+    }
     const { clock, meter } = this.#context
     const startedMs = clock.monotonicMs()
     const counts = meter.of(topic)
@@ -268,14 +273,14 @@ export class RemoteRequests {
 
 function resultOf(
   { partition, log }: RemoteLog,
-  outcome: ReadResult | ErrorName,
+  outcome: RemoteRead | ErrorName,
   { reader }: FetchFromReplicas,
   fetchOffset: number,
 ): FetchResult {
   if (fetchOffset < log.servedStartOffset) return failedFetch('OFFSET_OUT_OF_RANGE')
   if (typeof outcome === 'string') return failedFetch(outcome)
   // Each fetch releases its own result, so a shared read is wrapped again.
-  const { chunks, sizeBytes, abortedTransactions } = outcome
-  const read = new ReadResult(log, { chunks, sizeBytes, abortedTransactions })
+  const { chunks, sizeBytes, abortedTransactions, buffer } = outcome
+  const read = new ReadResult(log, { chunks, sizeBytes, abortedTransactions, memory: buffer ? [buffer] : [] })
   return new FetchedRecords(read, partition.leaderEpoch, readLimitOf(reader), log.servedStartOffset)
 }

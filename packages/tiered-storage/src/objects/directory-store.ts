@@ -58,7 +58,7 @@ export class DirectoryObjectStore implements ObjectStore {
     try {
       const file = await this.#disk.open(this.#pathOf(key), 'read')
       try {
-        const target = allocate(range?.sizeBytes ?? (await file.sizeBytes()))
+        const target = range?.target ?? allocate(range?.sizeBytes ?? (await file.sizeBytes()))
         return target.subarray(0, await file.read(target, range?.position ?? 0))
       } finally {
         await file.close()

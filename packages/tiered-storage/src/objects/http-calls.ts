@@ -51,7 +51,7 @@ export async function readBody(
     const problem = sizeBytes === undefined ? 'sent no Content-Length' : 'ignored the requested range'
     throw new RemoteStorageError('settings', `cannot read ${key}: the server ${problem}`)
   }
-  const bytes = allocate(sizeBytes)
+  const bytes = range?.target ?? allocate(sizeBytes)
   let position = 0
   for await (const piece of body as AsyncIterable<Uint8Array>) {
     bytes.set(piece, position)

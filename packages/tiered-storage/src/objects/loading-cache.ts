@@ -28,10 +28,13 @@ export class LoadingCache<Value> {
   readonly #settings: CacheSettings
   /** The least recently used entry comes first. */
   readonly #entries = new Map<string, Entry<Value>>()
+  readonly #onDrop: ((value: Value) => void) | undefined
   #weight = 0
   #expiry: Timer | undefined
 
-  constructor(clock: Clock, settings: CacheSettings) {
+  /** `onDrop` receives a value that has left the cache, after all callbacks that its readers attached directly to `get`. */
+  constructor(clock: Clock, settings: CacheSettings, onDrop?: (value: Value) => void) {
+    this.#onDrop = onDrop
     this.#clock = clock
     this.#settings = settings
   }
@@ -78,8 +81,13 @@ export class LoadingCache<Value> {
   }
 
   delete(key: string): void {
-    this.#weight -= this.#entries.get(key)?.weight ?? 0
+    const entry = this.#entries.get(key)
+    if (entry === undefined) return
+    this.#weight -= entry.weight
     this.#entries.delete(key)
+    // `get` can drop the entry that it returns, so this waits until its caller has attached a callback. A failed load has
+    // no value, and its readers have the error.
+    if (this.#onDrop !== undefined) queueMicrotask(() => entry.value.then(this.#onDrop, () => undefined))
   }
 
   deletePrefix(prefix: string): void {

@@ -30,7 +30,10 @@ export class MemoryObjectStore implements ObjectStore {
   async get(key: string, range?: ByteRange): Promise<Uint8Array> {
     const bytes = this.objects.get(key)?.bytes
     if (bytes === undefined) throw missingObject(key)
-    return range === undefined ? bytes.slice() : bytes.slice(range.position, range.position + range.sizeBytes)
+    const found = range === undefined ? bytes : bytes.subarray(range.position, range.position + range.sizeBytes)
+    const target = range?.target ?? new Uint8Array(found.length)
+    target.set(found)
+    return target.subarray(0, found.length)
   }
 
   async delete(key: string): Promise<void> {

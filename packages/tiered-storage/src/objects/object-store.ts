@@ -27,6 +27,8 @@ export type ObjectContent = Uint8Array | AsyncIterable<Uint8Array>
 export interface ByteRange {
   readonly position: number
   readonly sizeBytes: number
+  /** A buffer of `sizeBytes` that the store may read into instead of allocating one. The result is then a view of it. */
+  readonly target?: Uint8Array
 }
 
 export interface ObjectEntry {

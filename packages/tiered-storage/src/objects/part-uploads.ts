@@ -1,3 +1,4 @@
+import { letGo } from '@ottla/platform'
 import { Slots } from '@ottla/storage'
 import { allocate } from './object-store.ts'
 
@@ -52,7 +53,7 @@ export class PartUploads {
     }
     await Promise.all(sending)
     this.#uploadCount -= 1
-    if (this.#uploadCount === 0) this.#free.length = 0
+    if (this.#uploadCount === 0) for (const { buffer } of this.#free.splice(0)) letGo(buffer as ArrayBuffer)
     if (errors.length > 0) throw errors[0]
   }
 

@@ -1,10 +1,17 @@
-import type { Clock } from '@ottla/platform'
+import { type Clock, MemoryPool } from '@ottla/platform'
 import type { RemoteLog } from '../layouts/layout.ts'
 import { type CacheSettings, LoadingCache, withDeadline } from '../objects/loading-cache.ts'
-import { concatenate } from '../objects/object-store.ts'
 
 /** A block is the unit of caching and prefetching, and costs one request. */
 const BLOCK_BYTES = 2 * 1024 * 1024
+
+const POOL_BYTES_MAX = 16 * 1024 * 1024
+
+/** `memory` is the pooled buffer that holds the bytes, if there is one. */
+interface Block {
+  readonly bytes: Uint8Array
+  readonly memory: Uint8Array | undefined
+}
 
 export interface BlockSettings extends CacheSettings {
   /** How far to read ahead of a sequential reader. */
@@ -16,42 +23,48 @@ export interface SizedLog extends RemoteLog {
   readonly sizeBytes: number
 }
 
-/** Reads byte ranges of remote log files through a bounded cache of blocks. */
+/**
+ * Reads byte ranges of remote log files through a bounded cache of blocks. Blocks and results use pooled buffers, because a
+ * fast reader would otherwise leave garbage of several times the cache's size, and pay a page fault for every 4 KiB.
+ */
 export class BlockReader {
+  readonly pool = new MemoryPool(POOL_BYTES_MAX)
   readonly #clock: Clock
   readonly #settings: BlockSettings
   readonly #isFileSystem: boolean
-  readonly #blocks: LoadingCache<Uint8Array>
+  readonly #blocks: LoadingCache<Block>
 
   constructor(clock: Clock, settings: BlockSettings, isFileSystem: boolean) {
     this.#clock = clock
     this.#settings = settings
     this.#isFileSystem = isFileSystem
-    this.#blocks = new LoadingCache(clock, settings)
+    this.#blocks = new LoadingCache(clock, settings, ({ memory }) => memory && this.pool.give(memory))
   }
 
   get cachedBytes(): number {
     return this.#blocks.weight
   }
 
-  /** Reads from `position` to `end`. The result may be a view of a cached block, and must not be modified. */
+  /** Reads from `position` to `end` into a buffer from `pool`. The caller may give that buffer back. */
   async read(log: SizedLog, position: number, end: number): Promise<Uint8Array> {
     if (end <= position) return new Uint8Array(0)
-    if (this.#bypassesCache(log)) return this.#readDirectly(log, position, end)
+    const result = this.pool.take(end - position).subarray(0, end - position)
+    if (this.#bypassesCache(log)) {
+      await this.#readDirectly(log, position, result)
+      return result
+    }
     const blockBytes = blockBytesOf(log)
-    const pieces: Promise<Uint8Array>[] = []
+    const copies: Promise<void>[] = []
     for (let start = position - (position % blockBytes); start < end; start += blockBytes) {
       const from = Math.max(position, start)
-      const to = Math.min(end, start + blockBytes)
+      const target = result.subarray(from - position, Math.min(end, start + blockBytes) - position)
       // If the cache is full of blocks that other readers need, this reader fetches only the bytes that it asked for.
       const isCached = this.#hasRoom(log, start) || log.chunkBytes > 1
-      pieces.push(
-        isCached
-          ? this.#block(log, start).then((block) => block.subarray(from - start, to - start))
-          : this.#readDirectly(log, from, to),
-      )
+      const copy = ({ bytes }: Block) => target.set(bytes.subarray(from - start, from - start + target.length))
+      copies.push(isCached ? this.#block(log, start).then(copy) : this.#readDirectly(log, from, target))
     }
-    return concatenate(await Promise.all(pieces))
+    await Promise.all(copies)
+    return result
   }
 
   /** Notes that a reader has consumed the bytes from `position` to `end`, so that their blocks can make room for others. */
@@ -93,14 +106,22 @@ export class BlockReader {
     )
   }
 
-  #block(log: SizedLog, position: number): Promise<Uint8Array> {
+  #block(log: SizedLog, position: number): Promise<Block> {
     const sizeBytes = Math.min(blockBytesOf(log), log.sizeBytes - position)
-    return this.#blocks.get(`${log.key}@${position}`, sizeBytes, (signal) => log.read({ position, sizeBytes }, signal))
+    return this.#blocks.get(`${log.key}@${position}`, sizeBytes, async (signal) => {
+      // Decompression and decryption allocate their own output.
+      const memory = log.chunkBytes === 1 ? this.pool.take(sizeBytes) : undefined
+      const range = { position, sizeBytes, ...(memory && { target: memory.subarray(0, sizeBytes) }) }
+      return { bytes: await log.read(range, signal), memory }
+    })
   }
 
-  #readDirectly(log: SizedLog, position: number, end: number): Promise<Uint8Array> {
-    const range = { position, sizeBytes: end - position }
-    return withDeadline(this.#clock, this.#settings.timeoutMs, log.key, (signal) => log.read(range, signal))
+  async #readDirectly(log: SizedLog, position: number, target: Uint8Array): Promise<void> {
+    const range = { position, sizeBytes: target.length, target }
+    const bytes = await withDeadline(this.#clock, this.#settings.timeoutMs, log.key, (signal) =>
+      log.read(range, signal),
+    )
+    if (bytes.buffer !== target.buffer) target.set(bytes)
   }
 }
 

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, RecentMap } from '@ottla/platform'
+import { type Clock, type Logger, RecentMap, SharedMemory } from '@ottla/platform'
 import { DECOMPRESSED_BYTES_MAX } from '@ottla/protocol/compression'
 import { BATCH_HEADER_BYTES, BatchView, batches, batchSizeAt, CorruptBatchError } from '@ottla/protocol/record'
 import type { TimestampedOffset } from '@ottla/storage'
@@ -19,8 +19,10 @@ export interface ReadBatchesOptions {
 }
 
 export interface RemoteBatches {
-  /** Whole batches with valid checksums. The bytes may be shared with a cache, and must not be modified. */
+  /** Whole batches with valid checksums. */
   readonly bytes: Uint8Array
+  /** The buffer of `bytes`. Releasing it is optional, and lets a later read reuse it. */
+  readonly memory?: SharedMemory
   /** The offset after the last batch, or the requested offset if there is no batch. */
   readonly nextOffset: number
   /** True if the segment has no batch after these. If `bytes` is empty too, the offset is in a gap at the segment's end. */
@@ -153,7 +155,8 @@ export class SegmentReader {
     const end = position + sizeBytes
     this.#blocks.release(log, from, end)
     this.#resumePositions.set(`${segment.id}:${nextOffset}`, end, this.#clock.monotonicMs())
-    return { bytes: bytes.subarray(0, sizeBytes), nextOffset, isAtEnd: end === log.sizeBytes }
+    const memory = new SharedMemory(this.#blocks.pool, bytes, 1)
+    return { bytes: bytes.subarray(0, sizeBytes), memory, nextOffset, isAtEnd: end === log.sizeBytes }
   }
 
   #prefetch(log: SizedLog, position: number, { following }: ReadBatchesOptions): void {

@@ -135,11 +135,10 @@ async function checkContent(storage: RemoteStorage, segment: RemoteSegment): Pro
       throw corruptObject(formatFileName(segment), `its producer snapshot is invalid: ${damage}`)
   }
   for (let offset = segment.startOffset, isAtEnd = false; !isAtEnd; ) {
-    ;({ nextOffset: offset, isAtEnd } = await storage.readBatches(segment, {
-      offset,
-      maxBytes: READ_BYTES,
-      minOneBatch: true,
-    }))
+    const read = await storage.readBatches(segment, { offset, maxBytes: READ_BYTES, minOneBatch: true })
+    read.memory?.release()
+    offset = read.nextOffset
+    isAtEnd = read.isAtEnd
   }
 }
 

@@ -120,8 +120,13 @@ export async function readToEnd(
 ): Promise<Buffer> {
   const pieces: Uint8Array[] = []
   for (let offset = segment.startOffset; ; ) {
-    const { bytes, nextOffset, isAtEnd } = await storage.readBatches(segment, { offset, maxBytes, minOneBatch: true })
-    pieces.push(bytes)
+    const { bytes, memory, nextOffset, isAtEnd } = await storage.readBatches(segment, {
+      offset,
+      maxBytes,
+      minOneBatch: true,
+    })
+    pieces.push(bytes.slice())
+    memory?.release()
     if (isAtEnd) return Buffer.concat(pieces)
     offset = nextOffset
   }
