@@ -24,7 +24,10 @@ const common: Settings = {
   'log.segment.delete.delay.ms': '0',
 }
 
-/** Both brokers use Aiven's layout in their working directory, and have the same cache size and prefetch distance. */
+/**
+ * Both brokers use Aiven's layout in their working directory. The cache is large enough for the plug-in to prefetch for all
+ * consumers. Ottla reads plain files through the page cache instead.
+ */
 export const directoryStore: Settings = {
   'remote.log.storage.manager.class.name': AIVEN_CLASS,
   'rsm.config.storage.backend.class': 'io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage',
@@ -32,7 +35,7 @@ export const directoryStore: Settings = {
   'rsm.config.key.prefix': 'store/',
   'rsm.config.chunk.size': String(4 * MIB),
   'rsm.config.fetch.chunk.cache.class': 'io.aiven.kafka.tieredstorage.fetch.cache.MemoryChunkCache',
-  'rsm.config.fetch.chunk.cache.size': String(64 * MIB),
+  'rsm.config.fetch.chunk.cache.size': String(256 * MIB),
   'rsm.config.fetch.chunk.cache.prefetch.max.size': String(16 * MIB),
 }
 
