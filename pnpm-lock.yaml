@@ -111,6 +111,9 @@ catalogs:
     hyparquet-writer:
       specifier: 0.17.0
       version: 0.17.0
+    iconv-lite:
+      specifier: 0.7.3
+      version: 0.7.3
     ioredis:
       specifier: 6.2.0
       version: 6.2.0
@@ -288,6 +291,9 @@ importers:
       hyparquet-writer:
         specifier: 0.17.0
         version: 0.17.0
+      iconv-lite:
+        specifier: 0.7.3
+        version: 0.7.3
       ioredis:
         specifier: 6.2.0
         version: 6.2.0
@@ -1040,6 +1046,15 @@ importers:
       '@ottla/java-compat':
         specifier: workspace:*
         version: link:../java-compat
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ottla/security':
+        specifier: workspace:*
+        version: link:../security
+      iconv-lite:
+        specifier: 'catalog:'
+        version: 0.7.3
       mysql2:
         specifier: 'catalog:'
         version: 3.27.0(@types/node@20.19.43)

@@ -42,6 +42,7 @@ catalog:
   fastify: 5.12.10
   hyparquet: 1.35.0
   hyparquet-writer: 0.17.0
+  iconv-lite: 0.7.3
   ioredis: 6.2.0
   jose: 6.3.1
   jsonata: 2.3.0

@@ -6,6 +6,8 @@ import {
   extractNewRecordState,
   jdbcSink,
   jdbcSource,
+  mariadbCdc,
+  mysqlCdc,
   outboxEventRouter,
   postgresCdc,
 } from '@ottla/connect-databases'
@@ -20,6 +22,8 @@ export const builtInPlugins = [
   // Both sinks have the short name JdbcSinkConnector, which selects the one that is listed first.
   debeziumSink,
   postgresCdc,
+  mysqlCdc,
+  mariadbCdc,
   extractNewRecordState,
   extractChangedRecordState,
   byLogicalTableRouter,

@@ -15,8 +15,8 @@ import {
 } from '@ottla/connect'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { debeziumSink, extractNewRecordState, jdbcSink, postgresCdc } from './index.ts'
-import { type ColumnCase, postgresColumns } from './testing/every-type.ts'
+import { debeziumSink, extractNewRecordState, jdbcSink, mariadbCdc, postgresCdc } from './index.ts'
+import { type ColumnCase, mariadbColumns, postgresColumns } from './testing/every-type.ts'
 import { isMissing, openTestDatabase, type TestDatabase } from './testing/test-database.ts'
 
 let kafka: DiskBroker
@@ -166,6 +166,36 @@ describe.skipIf(isMissing('PostgreSQL'))('a PostgreSQL table with every type', (
       )
       return `SELECT '${type.replaceAll("'", "''")}', id, ${wanted}, ${found} FROM source s FULL JOIN copy c USING (id)
         WHERE ${wanted} IS DISTINCT FROM ${found}`
+    })
+    expect(await database.sql(differences.join(' UNION ALL '))).toEqual([])
+    expect(await database.sql('SELECT id FROM copy ORDER BY id')).toEqual(['1', '2', '3', '4'])
+  })
+})
+
+describe.skipIf(isMissing('MariaDB'))('a MariaDB table with every type', () => {
+  let database: TestDatabase
+  let records: SourceRecord[]
+  beforeAll(async () => {
+    database = await openTestDatabase('MariaDB')
+    const own = {
+      'database.server.id': '7001',
+      'topic.prefix': 'maria',
+      'table.include.list': 'shop.source',
+      'bigint.unsigned.handling.mode': 'precise',
+      'schema.history.internal.kafka.topic': 'history',
+      'schema.history.internal.kafka.bootstrap.servers': kafka.bootstrap,
+    }
+    records = await capture(database, mariadbCdc, own, mariadbColumns)
+  })
+  afterAll(() => database.stop())
+
+  it.each(cases)('is copied unchanged with %s and %s sink', async (converter, _name, sink) => {
+    await database.sql('DROP TABLE IF EXISTS copy; CREATE TABLE copy LIKE source')
+    await write(sink, database, 'copy', await throughConverter(converter, records))
+    const differences = mariadbColumns.map(([type], index) => {
+      const [wanted, found] = ['s', 'c'].map((table) => `HEX(CAST(${table}.c${index} AS BINARY))`)
+      return `SELECT '${type.replaceAll("'", "''")}', id, ${wanted}, ${found} FROM source s JOIN copy c USING (id)
+        WHERE NOT ${wanted} <=> ${found}`
     })
     expect(await database.sql(differences.join(' UNION ALL '))).toEqual([])
     expect(await database.sql('SELECT id FROM copy ORDER BY id')).toEqual(['1', '2', '3', '4'])

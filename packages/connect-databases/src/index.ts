@@ -1,3 +1,4 @@
+export { mariadbCdc, mysqlCdc } from './cdc/mysql/binlog-cdc.ts'
 export { postgresCdc } from './cdc/postgres/postgres-cdc.ts'
 export { extractChangedRecordState } from './cdc/transforms/extract-changed-record-state.ts'
 export { extractNewRecordState } from './cdc/transforms/extract-new-record-state.ts'

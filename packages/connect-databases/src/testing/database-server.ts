@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
+import { openMysqlSession } from './mysql-session.ts'
 
 export interface DatabaseServer {
   readonly port: number
@@ -51,6 +52,21 @@ export function findPostgres(): string | undefined {
 export function findMariadb(): string | undefined {
   return findProgram('mariadb') && findProgram('mariadbd', ['/usr/sbin'])
 }
+
+/** Returns the path of the MySQL server. It is not searched for, because MariaDB installs a `mysqld` too. */
+export function findMysql(): string | undefined {
+  return process.env.OTTLA_MYSQLD || undefined
+}
+
+/** The options with which MySQL and MariaDB write a binlog for change data capture, without waiting for the disk. */
+export const BINLOG_FLAGS = [
+  '--log-bin=binlog',
+  '--binlog-format=ROW',
+  '--server-id=1',
+  '--sync-binlog=0',
+  '--innodb-flush-log-at-trx-commit=2',
+  '--default-time-zone=+00:00',
+] as const
 
 /** Starts PostgreSQL with logical replication enabled. `settings` are postgresql.conf parameters. */
 export async function startPostgres(settings: Readonly<Record<string, string>> = {}): Promise<DatabaseServer> {
@@ -112,7 +128,8 @@ export async function startPostgres(settings: Readonly<Record<string, string>> =
   )
 }
 
-export async function startMariadb(): Promise<DatabaseServer> {
+/** Starts MariaDB. `flags` are further options of the server, such as those in `BINLOG_FLAGS`. */
+export async function startMariadb(flags: readonly string[] = []): Promise<DatabaseServer> {
   const file = findMariadb()
   if (file === undefined) throw new Error('MariaDB is not installed')
   const server = new ServerProcess()
@@ -134,7 +151,7 @@ export async function startMariadb(): Promise<DatabaseServer> {
   ]
   await server.start({
     file,
-    args: (port) => [...common, ...own, `--port=${port}`],
+    args: (port) => [...common, ...own, ...flags, `--port=${port}`],
     ready: /ready for connections/,
     killSignal: 'SIGKILL',
   })
@@ -155,6 +172,44 @@ export async function startMariadb(): Promise<DatabaseServer> {
       MYSQL_PWD: PASSWORD,
     })
     return rows.map((row) => row.replaceAll('\t', '|'))
+  })
+}
+
+/** Starts MySQL, which writes a binlog by default. `flags` are further options of the server. */
+export async function startMysql(flags: readonly string[] = []): Promise<DatabaseServer> {
+  const file = findMysql()
+  if (file === undefined) throw new Error('MySQL is not installed; set OTTLA_MYSQLD to the path of its mysqld')
+  const server = new ServerProcess()
+  const common = ['--no-defaults', `--datadir=${join(server.folder, 'data')}`, '--innodb-use-native-aio=0']
+  await server.prepare(file, [...common, '--initialize-insecure'])
+  const account = `'${USER}'@'127.0.0.1'`
+  const init = server.write(
+    'init.sql',
+    `CREATE USER IF NOT EXISTS ${account} IDENTIFIED BY '${PASSWORD}';\nGRANT ALL ON *.* TO ${account} WITH GRANT OPTION;\n`,
+  )
+  const own = [
+    '--socket=socket',
+    '--mysqlx=0',
+    '--bind-address=127.0.0.1',
+    '--skip-name-resolve',
+    `--init-file=${init}`,
+  ]
+  await server.start({
+    file,
+    args: (port) => [
+      ...common,
+      ...own,
+      '--character-set-server=utf8mb4',
+      '--performance-schema=0',
+      ...flags,
+      `--port=${port}`,
+    ],
+    ready: /ready for connections/,
+    killSignal: 'SIGKILL',
+  })
+  return server.describe('mysql', async (database, text) => {
+    const session = await openMysqlSession({ port: server.port, user: USER, password: PASSWORD }, database)
+    return session.sql(`SET time_zone = '+00:00'; ${text}`).finally(session.close)
   })
 }
 

@@ -2,7 +2,14 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type DatabaseServer, findMariadb, findPostgres, startMariadb, startPostgres } from './database-server.ts'
+import {
+  BINLOG_FLAGS,
+  type DatabaseServer,
+  findMariadb,
+  findPostgres,
+  startMariadb,
+  startPostgres,
+} from './database-server.ts'
 
 export type DatabaseKind = 'PostgreSQL' | 'MariaDB' | 'SQLite'
 
@@ -37,7 +44,7 @@ export async function openTestDatabase(kind: DatabaseKind): Promise<TestDatabase
   // Use an unusual time zone and date style, so that the connectors cannot depend on the server's defaults.
   const server =
     kind === 'MariaDB'
-      ? await startMariadb()
+      ? await startMariadb(BINLOG_FLAGS)
       : await startPostgres({ timezone: 'Asia/Kolkata', datestyle: 'German', max_prepared_transactions: '1' })
   if (kind === 'MariaDB')
     await server.sql(

@@ -2,9 +2,12 @@
  * Sorts entries into the order in which a Java HashMap iterates over them after they were added one by one. Debezium's
  * records have maps and lists in this order.
  */
-export function inHashMapOrder<Value>(entries: Iterable<readonly [string, Value]>): (readonly [string, Value])[] {
+export function inHashMapOrder<Value>(
+  entries: Iterable<readonly [string, Value]>,
+  initialCapacity = 16,
+): (readonly [string, Value])[] {
   const all = [...entries]
-  let capacity = 16
+  let capacity = initialCapacity
   while (all.length > capacity * 0.75) capacity *= 2
   return all
     .map((entry) => ({ entry, bucket: spreadHash(entry[0]) & (capacity - 1) }))

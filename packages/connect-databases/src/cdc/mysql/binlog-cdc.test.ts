@@ -1,0 +1,360 @@
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import {
+  converters,
+  RetriableError,
+  type SourcePosition,
+  type SourceRecord,
+  type SourceTask,
+  sourceContext,
+  sourceRecord,
+} from '@ottla/connect'
+import { TestAuthority } from '@ottla/platform/testing'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import {
+  BINLOG_FLAGS,
+  type DatabaseServer,
+  findMysql,
+  startMariadb,
+  startMysql,
+} from '../../testing/database-server.ts'
+import { type MysqlSession, openMysqlSession } from '../../testing/mysql-session.ts'
+import { isMissing } from '../../testing/test-database.ts'
+import { mariadbCdc, mysqlCdc } from './binlog-cdc.ts'
+import { FILE_HISTORY } from './binlog-settings.ts'
+
+type Row = Record<string, unknown>
+type Envelope = { op?: string; ddl?: string; status?: string; before: Row | null; after: Row | null; source: Row }
+type Settings = Record<string, string>
+
+const PATIENCE_MS = 120_000
+const json = converters.get('org.apache.kafka.connect.json.JsonConverter')!.create({})
+const eventOf = ({ value }: SourceRecord) => value as unknown as Envelope
+
+/** Summarizes a record as its operation and key, such as `u 7`. A tombstone's operation is a dash. */
+function summarize(record: SourceRecord): string {
+  const { op = '-', ddl, status } = eventOf(record) ?? {}
+  return ddl ?? status ?? `${op} ${Object.values(record.key ?? {})}`.trim()
+}
+
+/** Polls until `count` records have arrived, and validates each against its schema with a converter. */
+async function take(task: SourceTask, count: number): Promise<SourceRecord[]> {
+  const records: SourceRecord[] = []
+  for (const endMs = performance.now() + PATIENCE_MS; records.length < count && performance.now() < endMs; ) {
+    records.push(...(await task.poll().catch(ignoreRetriable)).map(sourceRecord))
+  }
+  for (const { topic, valueSchema, value } of records) await json.fromConnectData(topic, valueSchema, value)
+  expect(records.map(summarize)).toHaveLength(count)
+  return records
+}
+
+function ignoreRetriable(error: unknown): [] {
+  if (error instanceof RetriableError) return []
+  throw error
+}
+
+if (findMysql() === undefined) process.stderr.write('OTTLA_MYSQLD is not set: the tests that need MySQL are skipped\n')
+
+describe.for([
+  { product: 'MariaDB', isSkipped: isMissing('MariaDB'), launch: startMariadb, flags: [] },
+  {
+    product: 'MySQL',
+    isSkipped: !findMysql(),
+    launch: startMysql,
+    flags: ['--gtid-mode=ON', '--enforce-gtid-consistency'],
+  },
+])('change data capture for $product', ({ product, isSkipped, launch, flags }) => {
+  const isMariadb = product === 'MariaDB'
+  const test = it.skipIf(isSkipped)
+  const tasks: SourceTask[] = []
+  const stopAll = () => Promise.all(tasks.splice(0).map((task) => task.stop?.()))
+  let server: DatabaseServer
+  let session: MysqlSession
+  let folder: string
+  let database = ''
+  let testCount = 0
+  const sql = (text: string) => session.sql(text)
+  const write = (name: string, text: string) => {
+    writeFileSync(join(folder, name), text, { mode: 0o644 })
+    return join(folder, name)
+  }
+
+  beforeAll(async () => {
+    if (isSkipped) return
+    // The server runs as another user, who has to read its certificate.
+    folder = mkdtempSync('/tmp/ottla-binlog-')
+    chmodSync(folder, 0o755)
+    const authority = new TestAuthority()
+    const { certificate, key } = authority.issue({ name: 'localhost', hosts: ['localhost'] })
+    write('ca.pem', authority.certificate)
+    const tls = ['--ssl', `--ssl-cert=${write('cert.pem', certificate)}`, `--ssl-key=${write('key.pem', key)}`]
+    const unusual = ['--default-time-zone=+05:30', '--max-allowed-packet=64M']
+    server = await launch([...BINLOG_FLAGS, ...flags, ...unusual, ...tls.slice(isMariadb ? 0 : 1)])
+  }, PATIENCE_MS)
+  beforeEach(async () => {
+    if (isSkipped) return
+    database = `shop${++testCount}`
+    session = await openMysqlSession(server, 'mysql')
+    await sql(`CREATE DATABASE ${database}; USE ${database}; SET time_zone = '+00:00';
+      CREATE TABLE t (id int PRIMARY KEY, name varchar(20)); INSERT INTO t VALUES (1, 'a')`)
+  })
+  afterEach(async () => {
+    await stopAll()
+    session?.close()
+  })
+  afterAll(async () => {
+    await server?.stop()
+    if (!isSkipped) rmSync(folder, { recursive: true })
+  })
+
+  /** Stops the running task, and starts another. All tasks of a test share one schema history. */
+  async function start(
+    settings: Settings = {},
+    offset: SourcePosition | null = null,
+    plugin = isMariadb ? mariadbCdc : mysqlCdc,
+  ) {
+    await stopAll()
+    const properties = {
+      'database.hostname': '127.0.0.1',
+      'database.port': String(server.port),
+      'database.user': server.user,
+      'database.password': server.password,
+      'database.server.id': '7001',
+      'database.include.list': database,
+      'topic.prefix': 'db',
+      'include.schema.changes': 'false',
+      'schema.history.internal': FILE_HISTORY,
+      'schema.history.internal.file.filename': join(folder, database),
+      'retriable.restart.connector.wait.ms': '0',
+      ...settings,
+    }
+    tasks.push(await plugin.startTask(properties, sourceContext({ properties, offsetOf: async () => offset })))
+    return tasks.at(-1)!
+  }
+
+  /** Takes the snapshot of the table `t`, and returns the offset after it. */
+  async function snapshot(settings: Settings = {}, plugin?: typeof mysqlCdc): Promise<SourcePosition> {
+    return (await take(await start(settings, null, plugin), 1))[0]!.sourceOffset!
+  }
+
+  test.for(isMariadb ? ['mariadb', 'mysql'] : ['mysql'])(
+    'resumes after any record with the class for %s',
+    async (name) => {
+      const plugin = name === 'mysql' ? mysqlCdc : mariadbCdc
+      const settings = {
+        'include.schema.changes': 'true',
+        'provide.transaction.metadata': 'true',
+        'skipped.operations': 'none',
+      }
+      const offset = await snapshot({}, plugin)
+      await sql(`BEGIN; INSERT INTO t VALUES (2, 'b'), (3, 'c'); SAVEPOINT s; UPDATE t SET name = 'z'; COMMIT;
+      ALTER TABLE t CHANGE name title varchar(20), ADD n int DEFAULT 5 FIRST; FLUSH BINARY LOGS; INSERT INTO t VALUES (6, 4, 'd');
+      CREATE TABLE u (PRIMARY KEY (id)) SELECT id FROM t WHERE id = 1; ALTER TABLE t DROP title; INSERT INTO t VALUES (7, 5)`)
+      const all = await take(await start(settings, offset, plugin), 19)
+      expect(
+        all
+          .map(summarize)
+          .join()
+          .replace(/(ALTER|CREATE) TABLE.*?(?=,(BEGIN|c 1))/gs, '$1'),
+      ).toBe('BEGIN,c 2,c 3,u 1,u 2,u 3,END,ALTER,BEGIN,c 4,END,BEGIN,CREATE,c 1,END,ALTER,BEGIN,c 5,END')
+      expect([all[9]!, all[17]!].map((record) => eventOf(record).after)).toEqual([
+        { n: 6, id: 4, title: 'd' },
+        { n: 7, id: 5 },
+      ])
+      expect('gtids' in all[1]!.sourceOffset!).toBe(!isMariadb || name === 'mariadb')
+      const contentOf = ({ value, sourceOffset }: SourceRecord) => {
+        const { ts_ms: _ms, ts_us: _us, ts_ns: _ns, ...content } = value as Row
+        // The `source.row` of DDL is that of the last row that the task has read.
+        return { content: content.ddl ?? content, sourceOffset }
+      }
+      for (const [index, { sourceOffset }] of all.slice(0, -1).entries()) {
+        const rest = all.slice(index + 1)
+        const resumed = await take(await start(settings, sourceOffset, plugin), rest.length)
+        expect(resumed.map(contentOf)).toEqual(rest.map(contentOf))
+      }
+    },
+  )
+
+  test('repeats a change of the key until its last record is written', async () => {
+    const offset = await snapshot()
+    await sql('UPDATE t SET id = 2')
+    const [, tombstone] = await take(await start({}, offset), 3)
+    expect((await take(await start({}, tombstone!.sourceOffset), 3)).map(summarize)).toEqual(['d 1', '- 1', 'c 2'])
+  })
+
+  it.skipIf(isSkipped || !isMariadb)("continues from Debezium's offsets inside a transaction of MariaDB", async () => {
+    const { file } = await snapshot({}, mysqlCdc)
+    await sql(`BEGIN; INSERT INTO t VALUES (2, 'b'), (3, 'c'); INSERT INTO t VALUES (4, 'd'); COMMIT`)
+    const events = (await sql(`SHOW BINLOG EVENTS IN '${file}'`)).map((line) => line.split('|'))
+    const pos = Number(events.filter((event) => event[2]!.startsWith('Write_rows')).at(-2)![4])
+    const after = async (fields: SourcePosition, count: number) =>
+      (await take(await start({}, { file, pos, server_id: 1, ...fields }, mysqlCdc), count)).map(summarize)
+    expect(await after({ row: 1 }, 2)).toEqual(['c 3', 'c 4'])
+    expect(await after({ row: 2 }, 1)).toEqual(['c 4'])
+    expect(await after({}, 1)).toEqual(['c 4'])
+  })
+
+  test('reads the same values from the snapshot and from the binlog', async () => {
+    const columns: [type: string, literal: string, value: unknown][] = [
+      ['bigint', '-9223372036854775808', -9223372036854775808n],
+      ['mediumint unsigned', '16777215', 16777215],
+      ['decimal(30,12)', '-123456789012345678.000000000001', '-123456789012345678.000000000001'],
+      ['decimal(8,3) zerofill', '0.5', '0.500'],
+      ['time(1)', "'-00:00:00.1'", -100_000],
+      ['datetime(6)', "'9999-12-31 23:59:59.999999'", 253402300799999999n],
+      ['timestamp(3) NULL', "'2024-02-29 13:14:15.123'", '2024-02-29T13:14:15.123Z'],
+      ["enum('a,b', 'it''s')", "'a,b'", 'a,b'],
+      ['varchar(9) CHARSET latin1', "x'8081e9'", '€\x81é'],
+      ['varchar(9) CHARSET sjis', "'日本'", '日本'],
+      ['char(100)', "'😀'", '😀'],
+      ['binary(3)', "x'0100'", Buffer.of(1, 0, 0)],
+      ['int INVISIBLE', '4', 4],
+    ]
+    const uuids = ['123e4567-e89b-12d3-a456-426655440000', '018f3c5e-7b1a-7c00-8000-000000000000']
+    const addresses = ['2001:db8::1', '::', '::ffff:10.0.0.1', '::10.0.0.1', '1::', '1::3:4:5:6:7:8', '1:0:0:2::3']
+    if (isMariadb) {
+      for (const [type, texts] of Object.entries({ uuid: uuids, inet4: ['10.0.0.0'], inet6: addresses }))
+        for (const text of texts) columns.push([type, `'${text}'`, text])
+      columns.push(['text COMPRESSED', "repeat('é', 500)", 'é'.repeat(500)], ['varchar(255) COMPRESSED', "'a'", 'a'])
+      columns.push(['text UNIQUE', 'UUID()', expect.any(String)])
+    }
+    const names = columns.map((_, index) => `c${index}`)
+    const insert = (id: number) =>
+      `INSERT INTO t (id, ${names}) VALUES (${id}, ${columns.map(([, literal]) => literal)})`
+    await sql(
+      `DROP TABLE t; CREATE TABLE t (id int PRIMARY KEY, ${columns.map(([type], index) => `c${index} ${type}`)}); ${insert(1)}`,
+    )
+    const task = await start({ 'decimal.handling.mode': 'string' })
+    const records = await take(task, 1)
+    await sql(insert(2))
+    for (const record of [...records, ...(await take(task, 1))])
+      expect(Object.values(eventOf(record).after!).slice(1)).toEqual(columns.map(([, , value]) => value))
+  })
+
+  test('follows a change of the character set, compressed events and a row that spans several packets', async () => {
+    const offset = await snapshot()
+    const compress = (value: number) =>
+      `SET ${isMariadb ? 'GLOBAL log_bin_compress' : 'binlog_transaction_compression'} = ${value}`
+    await sql(`${compress(1)}; ALTER TABLE t CONVERT TO CHARACTER SET latin1, ADD body longblob COMMENT '${'c'.repeat(300)}';
+      INSERT INTO t VALUES (2, 'é', repeat('x', 1000)); ${compress(0)}; INSERT INTO t VALUES (3, 'é', repeat('x', 17000000))`)
+    const rows = (await take(await start({}, offset), 2)).map((record) => eventOf(record).after!)
+    expect(rows.map(({ name, body }) => `${name} ${(body as Buffer).length}`)).toEqual(['é 1000', 'é 17000000'])
+  })
+
+  test('returns a large transaction in batches', async () => {
+    const offset = await snapshot()
+    await sql(`INSERT INTO t VALUES ${Array.from({ length: 5000 }, (_, index) => `(${index + 2}, 'a name')`)}`)
+    const task = await start({ 'max.batch.size': '10' }, offset)
+    const sizes: number[] = []
+    while (sizes.reduce((sum, size) => sum + size, 0) < 5000) sizes.push((await task.poll()).length)
+    expect(Math.max(...sizes)).toBeLessThan(1000)
+  })
+
+  test('moves its offset past changes that it does not capture', async () => {
+    const task = await start({ 'snapshot.mode': 'no_data', 'table.include.list': `${database}.t` })
+    expect(await task.poll()).toEqual([])
+    const before = task.currentOffsets!()[0]!.offset!
+    await sql('CREATE TABLE other (id int); FLUSH BINARY LOGS')
+    let offset = before
+    while (offset.file === before.file) {
+      await task.poll()
+      offset = task.currentOffsets!()[0]?.offset ?? offset
+    }
+    await sql("INSERT INTO t VALUES (2, 'b')")
+    expect((await take(await start({}, offset), 1)).map(summarize)).toEqual(['c 2'])
+  })
+
+  test('reports a purged binlog, or takes a new snapshot when needed', async () => {
+    const offset = await snapshot()
+    await stopAll()
+    await sql("INSERT INTO t VALUES (2, 'b'); FLUSH BINARY LOGS")
+    await expect
+      .poll(
+        async () => {
+          for (const id of await sql("SELECT id FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'"))
+            await sql(`KILL ${id}`).catch((error: Error) => expect(error.message).toContain('Unknown thread'))
+          await sql(`PURGE BINARY LOGS TO '${(await sql('SHOW BINARY LOGS')).at(-1)!.split('|')[0]}'`)
+          return sql('SHOW BINARY LOGS')
+        },
+        { timeout: PATIENCE_MS },
+      )
+      .toHaveLength(1)
+    const { gtids: _, ...withoutGtids } = offset
+    for (const stored of [offset, withoutGtids]) {
+      await expect(start({}, stored).then((task) => take(task, 1))).rejects.toThrow(/is not available.*when_needed/)
+      expect((await take(await start({ 'snapshot.mode': 'when_needed' }, stored), 2)).map(summarize)).toEqual([
+        'r 1',
+        'r 2',
+      ])
+    }
+  })
+
+  test('reports a missing history, and rebuilds it in recovery mode', async () => {
+    const offset = await snapshot()
+    rmSync(join(folder, database))
+    await sql("INSERT INTO t VALUES (2, 'b')")
+    await expect(start({}, offset)).rejects.toThrow('has no schema history')
+    for (const mode of ['recovery', 'initial'])
+      expect((await take(await start({ 'snapshot.mode': mode }, offset), 1)).map(summarize)).toEqual(['c 2'])
+  })
+
+  test.for([
+    ["SET binlog_format = STATEMENT; UPDATE t SET name = 'x'; SET binlog_format = ROW", 'without binlog_format=ROW'],
+    ["SET binlog_row_image = MINIMAL; UPDATE t SET name = 'x'; SET binlog_row_image = FULL", 'binlog_row_image=FULL'],
+    [
+      `SET sql_log_bin = 0; ALTER TABLE t ADD n int; SET sql_log_bin = 1; UPDATE t SET n = 1;
+       SET sql_log_bin = 0; ALTER TABLE t DROP n; SET sql_log_bin = 1`,
+      'the binlog has 3 columns, and the history has 2',
+    ],
+  ])('fails at a change that it cannot read, or skips it if told to: %s', async ([statements, message]) => {
+    const offset = await snapshot()
+    await sql(`${statements}; INSERT INTO t VALUES (2, 'b')`)
+    await expect(take(await start({}, offset), 1)).rejects.toThrow(message)
+    const lenient = { 'event.processing.failure.handling.mode': 'skip', 'inconsistent.schema.handling.mode': 'skip' }
+    expect((await take(await start(lenient, offset), 1)).map(summarize)).toEqual(['c 2'])
+  })
+
+  test.for(['incremental', 'blocking'])('takes a snapshot of the type %s on a signal', async (type) => {
+    await sql(`CREATE TABLE signals (id varchar(42) PRIMARY KEY, type varchar(32), data text);
+      CREATE TABLE k (e enum('z', 'a'), s varchar(9), d datetime(3), PRIMARY KEY (e, s, d));
+      INSERT INTO k VALUES ('z', 'it''s', '2024-01-01'), ('z', 'it''s', '2024-01-01 00:00:00.5'), ('a', '\\\\', '2020-01-01')`)
+    const settings = { 'signal.data.collection': `${database}.signals`, 'incremental.snapshot.chunk.size': '1' }
+    const task = await start({ ...settings, 'snapshot.mode': 'no_data' })
+    await task.poll()
+    await sql(
+      `INSERT INTO signals VALUES ('1', 'execute-snapshot', '{"data-collections":["${database}.k"],"type":"${type}"}')`,
+    )
+    const rows: string[] = []
+    while (rows.length < 3)
+      rows.push(
+        ...(await task.poll())
+          .map(sourceRecord)
+          .map(summarize)
+          .filter((one) => one[0] === 'r'),
+      )
+    expect(rows).toEqual(["r z,it's,1704067200000", "r z,it's,1704067200500", 'r a,\\,1577836800000'])
+  })
+
+  test('verifies the certificate against the host that it connects to', async () => {
+    const verifying = (mode: string) => ({
+      'database.ssl.mode': mode,
+      'database.ssl.truststore': join(folder, 'ca.pem'),
+    })
+    await expect(start(verifying('verify_identity'))).rejects.toThrow(/127\.0\.0\.1 is not in the cert/)
+    await expect(start({ 'database.ssl.mode': 'verify_ca' })).rejects.toThrow(/certificate/)
+    await snapshot(verifying('verify_ca'))
+    await snapshot({ ...verifying('verify_identity'), 'database.hostname': 'localhost' })
+    await expect(start({ 'database.password': 'wrong' })).rejects.toThrow('Access denied')
+  })
+
+  test('continues without a gap or a repetition after the server crashes', async () => {
+    const task = await start()
+    await take(task, 1)
+    await sql("INSERT INTO t VALUES (2, 'b')")
+    await take(task, 1)
+    await sql("ALTER TABLE t ADD n int; INSERT INTO t VALUES (3, 'c', 1)")
+    await server.crash()
+    await server.sql(database, "INSERT INTO t VALUES (4, 'd', 2)")
+    expect((await take(task, 2)).map((record) => eventOf(record).after!.n)).toEqual([1, 2])
+  })
+})

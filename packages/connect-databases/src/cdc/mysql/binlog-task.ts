@@ -1,0 +1,277 @@
+import {
+  ConnectError,
+  type PlaceOffset,
+  RetriableError,
+  type SourceContext,
+  type SourcePosition,
+  type SourceTask,
+} from '@ottla/connect'
+import { pause } from '../../sql/pause.ts'
+import type { RowValue } from '../../sql/row-struct.ts'
+import { isTransient } from '../../sql/sql-error.ts'
+import type { ChangeEvent } from '../events/change-events.ts'
+import { isSignalTable, nameOfTable, orderForSnapshot } from '../events/table-selection.ts'
+import { SignalChannels } from '../signals/signal-channels.ts'
+import { Signals } from '../signals/signals.ts'
+import { BinlogCapture, type ConnectorName } from './binlog-capture.ts'
+import { formatBinlogOffset, parseBinlogOffset } from './binlog-offset.ts'
+import { BinlogReader } from './binlog-reader.ts'
+import { BinlogSession } from './binlog-session.ts'
+import type { BinlogSettings } from './binlog-settings.ts'
+import { RequestedReads } from './requested-reads.ts'
+import { openHistoryStore } from './schema/history-store.ts'
+import { SchemaHistory } from './schema/schema-history.ts'
+import { recordSchemas, SnapshotReader, type TableToRead } from './snapshot-reader.ts'
+import { beginSnapshot, readSchemas } from './snapshot-schemas.ts'
+import { checkOffset, findEarliestOffset, PositionLostError } from './start-position.ts'
+import type { Cell } from './values/cell.ts'
+
+/** The readers of one session. */
+interface Work {
+  readonly session: BinlogSession
+  /** The initial snapshot, with the offset from which streaming continues after it. */
+  snapshot?: { readonly reader: SnapshotReader; readonly offset: SourcePosition } | undefined
+  stream?: Stream
+}
+
+interface Stream {
+  readonly reader: BinlogReader
+  readonly signals: Signals<Cell>
+  readonly reads: RequestedReads
+  /** The snapshot that a signal has requested, during which the binlog is not read. */
+  blocking?: SnapshotReader | undefined
+}
+
+/**
+ * Takes a snapshot if needed, then streams changes from the binlog. After a failure it resumes after the last record that
+ * `poll` returned.
+ */
+export class BinlogTask implements SourceTask {
+  readonly #capture: BinlogCapture
+  readonly #history: SchemaHistory
+  /** The offset after everything that `poll` has returned. It is undefined until the snapshot is complete. */
+  #offset: SourcePosition | undefined
+  #reportedOffset: SourcePosition | undefined
+  #work: Work | undefined
+  #closing: AbortController | undefined
+  #channels: SignalChannels | undefined
+  #failures = 0
+
+  /** Starts the task. A failure here is not retried, so that a wrong setting appears in the task's status. */
+  static async start(connector: ConnectorName, settings: BinlogSettings, context: SourceContext): Promise<BinlogTask> {
+    const task = new BinlogTask(new BinlogCapture(connector, settings, context))
+    context.signal.addEventListener('abort', () => task.#disconnect(), { once: true })
+    try {
+      const stored = await context.offsetOf(task.#capture.events.partition)
+      const isResuming = stored !== null && !parseBinlogOffset(stored).isInSnapshot
+      if (isResuming && settings['snapshot.mode'] !== 'always') task.#offset = task.#reportedOffset = stored
+      if (!task.#isFinished) await task.#connect()
+    } catch (error) {
+      if (context.signal.aborted) return task
+      await task.stop()
+      throw error
+    }
+    return task
+  }
+
+  private constructor(capture: BinlogCapture) {
+    this.#capture = capture
+    this.#history = new SchemaHistory(
+      openHistoryStore(capture.settings, capture.context),
+      capture.settings['topic.prefix'],
+    )
+  }
+
+  async poll(): Promise<ChangeEvent[]> {
+    if (this.#isFinished) return []
+    try {
+      const work = this.#work ?? (await this.#connect())
+      const events = await (this.#offset === undefined ? this.#readSnapshot(work) : this.#readChanges(work))
+      this.#failures = 0
+      return events
+    } catch (error) {
+      this.#disconnect()
+      if (this.#capture.context.signal.aborted || this.#startsAgainAfter(error)) return []
+      throw await this.#retryOrFail(error)
+    }
+  }
+
+  /** Moves the stored offset past changes that are not captured, so that it does not fall behind the retained binlog. */
+  currentOffsets(): PlaceOffset[] {
+    const offset = this.#offset
+    if (offset === undefined || offset === this.#reportedOffset) return []
+    this.#reportedOffset = offset
+    return [{ partition: this.#capture.events.partition, offset }]
+  }
+
+  async stop(): Promise<void> {
+    this.#disconnect()
+    await this.#channels?.close()
+    await this.#history.store.close()
+  }
+
+  get #mode(): BinlogSettings['snapshot.mode'] {
+    return this.#capture.settings['snapshot.mode']
+  }
+
+  get #isFinished(): boolean {
+    return this.#mode === 'initial_only' && this.#offset !== undefined
+  }
+
+  /** Opens a session, and rebuilds the table definitions at the task's offset. */
+  async #connect(): Promise<Work> {
+    this.#capture.context.signal.throwIfAborted()
+    this.#closing = new AbortController()
+    const session = await BinlogSession.open(this.#capture, this.#history, this.#closing.signal)
+    if (this.#mode === 'never') this.#offset ??= formatBinlogOffset(await findEarliestOffset(session), 0)
+    try {
+      if (this.#offset !== undefined) await checkOffset(session, parseBinlogOffset(this.#offset))
+    } catch (error) {
+      if (!this.#startsAgainAfter(error)) throw error
+    }
+    await this.#recoverSchemas(session)
+    this.#work = { session }
+    return this.#work
+  }
+
+  async #recoverSchemas(session: BinlogSession): Promise<void> {
+    const stored = this.#offset && parseBinlogOffset(this.#offset)
+    const position = stored && { ...stored, gtids: session.tracksGtids ? stored.gtids : undefined }
+    const isRecovery = this.#mode.endsWith('recovery')
+    if (isRecovery && position === undefined)
+      throw new ConnectError(`snapshot.mode=${this.#mode} needs a stored offset`)
+    const hasHistory = await this.#history.recover(session.catalog, position)
+    if (hasHistory || position === undefined || this.#mode === 'never') return
+    if (!isRecovery) {
+      throw new ConnectError(
+        `the connector has an offset, but ${this.#history.store.description} has no schema history. If no table has changed since the offset, set snapshot.mode=recovery. Otherwise reset the connector's offsets`,
+      )
+    }
+    await recordSchemas(session, { ...(await readSchemas(session, false)), position })
+  }
+
+  /** Discards an offset that the binlog no longer has, if the snapshot mode allows that. */
+  #startsAgainAfter(error: unknown): boolean {
+    if (!(error instanceof PositionLostError) || this.#mode !== 'when_needed') return false
+    this.#capture.context.logger.warn(
+      { reason: error.reason },
+      'the binlog no longer has the offset; taking a new snapshot',
+    )
+    this.#offset = undefined
+    return true
+  }
+
+  async #readSnapshot(work: Work): Promise<ChangeEvent[]> {
+    const { settings, context, events: builder } = this.#capture
+    const schemaEvents = work.snapshot === undefined ? await this.#beginSnapshot(work) : []
+    const { reader, offset } = work.snapshot!
+    const rows = await reader.read()
+    const events = schemaEvents.length > 0 ? [...schemaEvents, ...rows] : rows
+    const unfinished = { ...offset, snapshot: true }
+    for (const event of events) event.sourceOffset = unfinished
+    if (!reader.isDone) return events
+    await work.session.control.query('UNLOCK TABLES')
+    context.logger.info({ offset }, 'the snapshot is complete')
+    const last = events.at(-1)
+    if (last !== undefined) {
+      last.sourceOffset = offset
+      ;(last.value as { source: RowValue }).source.snapshot = 'last'
+    }
+    this.#offset = offset
+    if (this.#isFinished) this.#disconnect()
+    if (settings['heartbeat.interval.ms'] > 0) events.push(builder.heartbeat(offset))
+    return events
+  }
+
+  async #beginSnapshot(work: Work): Promise<ChangeEvent[]> {
+    const { session } = work
+    const { settings, context, hasTable } = this.#capture
+    await pause(context, settings['snapshot.delay.ms'])
+    const connection = await session.connectForRows()
+    const schemas = await beginSnapshot(session, connection)
+    const events = await recordSchemas(session, schemas)
+    const captured = schemas.tables.filter(hasTable).map((id) => session.catalog.find(id)!)
+    if (captured.length === 0) context.logger.warn({}, 'the settings capture no existing table')
+    const readsRows = this.#mode !== 'no_data' && this.#mode !== 'schema_only'
+    const tables = (readsRows ? orderForSnapshot(settings, captured) : [])
+      .filter((table) => !isSignalTable(settings, table))
+      .map((table) => ({ table }))
+    session.position = schemas.position
+    const offset = formatBinlogOffset(schemas.position, Math.floor(context.platform.clock.now() / 1000))
+    work.snapshot = { reader: new SnapshotReader(session, connection, tables), offset }
+    return events
+  }
+
+  async #readChanges(work: Work): Promise<ChangeEvent[]> {
+    const { settings, events: builder } = this.#capture
+    work.stream ??= await this.#openStream(work)
+    const { reader, signals } = work.stream
+    await signals.work()
+    const isBlocked = signals.blocking.length > 0 && !reader.isInTransaction
+    const events = await (isBlocked ? this.#readBlocking(work.session, work.stream) : reader.read())
+    const offset = reader.takeBoundaryOffset() ?? events.at(-1)?.sourceOffset ?? this.#offset!
+    if (builder.isHeartbeatDue) {
+      if (settings['heartbeat.action.query'] !== '') await work.stream.reads.query(settings['heartbeat.action.query'])
+      events.push(builder.heartbeat(offset))
+    }
+    this.#offset = offset
+    return events
+  }
+
+  async #openStream({ session, snapshot }: Work): Promise<Stream> {
+    const { settings, context, events } = this.#capture
+    if (snapshot !== undefined) await pause(context, settings['streaming.delay.ms'])
+    const stored = this.#offset!
+    const offset = await checkOffset(session, parseBinlogOffset(stored))
+    session.position = offset
+    this.#channels ??= new SignalChannels(
+      settings,
+      context,
+      typeof stored.signal_topic_offset === 'number' ? stored.signal_topic_offset : undefined,
+    )
+    const reads = new RequestedReads(session)
+    const signals = new Signals({ settings, context, events, database: reads, channels: this.#channels, stored })
+    context.logger.info({ offset: stored }, 'reading the binlog')
+    return { reader: await BinlogReader.open(session, offset, signals), signals, reads }
+  }
+
+  /** Reads the tables of a blocking snapshot. Streaming then continues where it stopped, and repeats newer changes. */
+  async #readBlocking(session: BinlogSession, stream: Stream): Promise<ChangeEvent[]> {
+    const { signals, reads } = stream
+    if (stream.blocking === undefined) {
+      const existing = await reads.tables()
+      const tables: TableToRead[] = []
+      for (const { table: name, query } of signals.blocking) {
+        const id = existing.find((one) => nameOfTable(one) === name)
+        const table = id && (await reads.describe(id))
+        if (table !== undefined) tables.push({ table, query })
+      }
+      stream.blocking = new SnapshotReader(session, await session.connectForRows(), tables)
+    }
+    const events = await stream.blocking.read()
+    const unfinished = { ...this.#offset, ...signals.offsetFields }
+    for (const event of events) event.sourceOffset = unfinished
+    if (stream.blocking.isDone) {
+      stream.blocking = undefined
+      signals.finishBlocking()
+      const { blocking_snapshot: _, ...finished } = unfinished as SourcePosition
+      this.#offset = finished
+      if (events.length > 0) events.at(-1)!.sourceOffset = finished
+    }
+    return events
+  }
+
+  async #retryOrFail(cause: unknown): Promise<unknown> {
+    if (!isTransient(cause)) return cause
+    const { 'errors.max.retries': retriesMax, 'retriable.restart.connector.wait.ms': waitMs } = this.#capture.settings
+    this.#failures += 1
+    if (retriesMax >= 0 && this.#failures > retriesMax) return cause
+    await pause(this.#capture.context, waitMs)
+    return new RetriableError(cause.message, { cause })
+  }
+
+  #disconnect(): void {
+    this.#work = undefined
+    this.#closing?.abort()
+  }
+}

@@ -1,0 +1,192 @@
+/** Parses the bodies of binlog events. MySQL and MariaDB share the types below 160, and the others are MariaDB's. */
+
+import { inflateSync } from 'node:zlib'
+import { ByteCursor } from '../server/byte-cursor.ts'
+import { type Gtid, GtidSet } from './gtid-set.ts'
+
+export const EventType = {
+  query: 2,
+  rotate: 4,
+  formatDescription: 15,
+  xid: 16,
+  executeLoadQuery: 18,
+  tableMap: 19,
+  incident: 26,
+  heartbeat: 27,
+  rowsQuery: 29,
+  gtid: 33,
+  anonymousGtid: 34,
+  previousGtids: 35,
+  xaPrepare: 38,
+  partialUpdateRows: 39,
+  transactionPayload: 40,
+  heartbeatV2: 41,
+  taggedGtid: 42,
+  annotateRows: 160,
+  mariadbGtid: 162,
+  compressedQuery: 165,
+} as const
+
+export interface BinlogEvent {
+  readonly type: number
+  readonly timestampSeconds: number
+  readonly serverId: number
+  /** The position of the event in its file. Events in a compressed transaction share the position of the whole. */
+  readonly start: number
+  readonly end: number
+  /** The bytes between the header and the checksum. */
+  readonly body: Buffer
+}
+
+export type RowOperation = 'c' | 'u' | 'd'
+
+/** The first type of each run of three types, which stand for inserted, updated and deleted rows. */
+const ROWS_TYPES = [
+  { first: 23, hasExtraData: false, isCompressed: false },
+  { first: 30, hasExtraData: true, isCompressed: false },
+  { first: 166, hasExtraData: false, isCompressed: true },
+  { first: 169, hasExtraData: true, isCompressed: true },
+]
+const rowsFormats = new Map(
+  ROWS_TYPES.flatMap(({ first, ...format }) =>
+    (['c', 'u', 'd'] as const).map((operation, index) => [first + index, { ...format, operation }] as const),
+  ),
+)
+
+export function isRowsEvent(type: number): boolean {
+  return rowsFormats.has(type)
+}
+
+/** Returns the number by which a table map and the rows events after it refer to a table. */
+export function tableNumberOf({ body }: BinlogEvent): number {
+  return body.readUIntLE(0, 6)
+}
+
+export interface Rows {
+  readonly operation: RowOperation
+  /** Whether the rows have all columns, as they do with `binlog_row_image=FULL`. */
+  readonly isComplete: boolean
+  /** The rows. An update has two for each change: before and after. */
+  readonly cursor: ByteCursor
+}
+
+export function parseRows({ type, body }: BinlogEvent): Rows {
+  const { operation, hasExtraData, isCompressed } = rowsFormats.get(type)!
+  const cursor = new ByteCursor(body, 8)
+  if (hasExtraData) cursor.skip(cursor.uint(2) - 2)
+  const columnCount = cursor.packed()
+  let isComplete = true
+  for (let image = operation === 'u' ? 2 : 1; image > 0; image -= 1) {
+    for (let left = columnCount; left > 0; left -= 8) {
+      const mask = left >= 8 ? 0xff : (1 << left) - 1
+      if ((cursor.byte() & mask) !== mask) isComplete = false
+    }
+  }
+  return { operation, isComplete, cursor: isCompressed ? new ByteCursor(inflate(cursor)) : cursor }
+}
+
+export interface TableMap {
+  readonly database: string
+  readonly table: string
+  /** The storage type of each column. */
+  readonly types: Buffer
+  /** The lengths and precisions of the columns, in zero to two bytes for each. */
+  readonly metadata: Buffer
+}
+
+export function parseTableMap(body: Buffer): TableMap {
+  const cursor = new ByteCursor(body, 8)
+  const name = () => cursor.string(cursor.byte() + 1).slice(0, -1)
+  return {
+    database: name(),
+    table: name(),
+    types: cursor.view(cursor.packed()),
+    metadata: cursor.view(cursor.packed()),
+  }
+}
+
+export interface Query {
+  readonly threadId: number
+  readonly database: string
+  /** The statement, in the character set of the client that sent it. */
+  readonly sql: Buffer
+  readonly clientCollationId: number | undefined
+}
+
+/** The sizes of the status variables that a server writes before the character sets. */
+const STATUS_BYTES: Readonly<Record<number, number>> = { 0: 4, 1: 8, 3: 4 }
+const STATUS_CHARSETS = 4
+const STATUS_CATALOG = 6
+
+export function parseQuery({ type, body }: BinlogEvent): Query {
+  const cursor = new ByteCursor(body)
+  const threadId = cursor.uint(4)
+  cursor.skip(4)
+  const databaseLength = cursor.byte()
+  cursor.skip(2)
+  const statusLength = cursor.uint(2)
+  if (type === EventType.executeLoadQuery) cursor.skip(13)
+  const status = new ByteCursor(cursor.view(statusLength))
+  const database = cursor.string(databaseLength + 1).slice(0, -1)
+  const sql = type === EventType.compressedQuery ? inflate(cursor) : cursor.rest()
+  return { threadId, database, sql, clientCollationId: findClientCollation(status) }
+}
+
+function findClientCollation(status: ByteCursor): number | undefined {
+  while (!status.isAtEnd) {
+    const code = status.byte()
+    if (code === STATUS_CHARSETS) return status.uint(2)
+    const length = code === STATUS_CATALOG ? status.byte() : STATUS_BYTES[code]
+    if (length === undefined) break
+    status.skip(length)
+  }
+  return undefined
+}
+
+/** Returns the GTID of a MySQL transaction, and the time of its commit on the original server if that is recorded. */
+export function parseMysqlGtid({ body }: BinlogEvent): { gtid: Gtid; commitMicros: number | undefined } {
+  const cursor = new ByteCursor(body, 1)
+  const source = readUuid(cursor)
+  const sequence = Number(cursor.int64(true))
+  const gtid = { source, sequence, text: `${source}:${sequence}` }
+  if (body.length < 49) return { gtid, commitMicros: undefined }
+  // The highest bit of the local commit time says that the original server's time follows.
+  const start = body[48]! & 0x80 ? 49 : 42
+  return { gtid, commitMicros: body.readUIntLE(start, 6) + body[start + 6]! * 2 ** 48 || undefined }
+}
+
+/** Returns the GTID of a MariaDB event group. A standalone group is one statement without a transaction. */
+export function parseMariadbGtid({ body, serverId }: BinlogEvent): { gtid: Gtid; isStandalone: boolean } {
+  const cursor = new ByteCursor(body)
+  const sequence = cursor.int64(true)
+  const source = String(cursor.uint(4))
+  const gtid = { source, sequence: Number(sequence), text: `${source}-${serverId}-${sequence}` }
+  return { gtid, isStandalone: (cursor.byte() & 1) === 1 }
+}
+
+/** Returns the transactions in all earlier files, which MySQL lists at the start of each file. */
+export function parsePreviousGtids({ body }: BinlogEvent): GtidSet {
+  const cursor = new ByteCursor(body)
+  const long = () => Number(cursor.int64(true))
+  const set = new GtidSet()
+  for (let sources = long(); sources > 0; sources -= 1) {
+    const source = readUuid(cursor)
+    for (let ranges = long(); ranges > 0; ranges -= 1) set.addRange(source, long(), long() - 1)
+  }
+  return set
+}
+
+function readUuid(cursor: ByteCursor): string {
+  return formatUuid(cursor.view(16))
+}
+
+export function formatUuid(bytes: Buffer): string {
+  const hex = bytes.toString('hex')
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`
+}
+
+/** Decompresses the rest of a MariaDB event. The low bits of the first byte are the size of the length after it. */
+function inflate(cursor: ByteCursor): Buffer {
+  const length = cursor.uintBigEndian(cursor.byte() & 7)
+  return inflateSync(cursor.rest(), { maxOutputLength: Math.min(Math.max(length, 1), 2 ** 30) })
+}

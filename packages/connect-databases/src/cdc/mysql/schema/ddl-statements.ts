@@ -1,0 +1,265 @@
+/** Applies the statements of the binlog and of the schema history to a catalog. */
+
+import { backQuoted } from '../../../mysql/mysql-text.ts'
+import type { TableId } from '../../events/table-selection.ts'
+import type { Catalog } from './catalog.ts'
+import { acceptCharset, charsetOfCollation } from './column-definition.ts'
+import { DdlError, Tokens } from './ddl-tokens.ts'
+import type { Table } from './table.ts'
+import { TableEditor } from './table-editor.ts'
+
+/** The effect of a statement on one table or database. It becomes one record in the history and one schema change. */
+export interface SchemaChange {
+  /** The statement. One that renames or drops several tables is split into a statement for each. */
+  readonly ddl: string
+  readonly database: string
+  readonly id?: TableId
+  readonly type?: 'CREATE' | 'ALTER' | 'DROP' | 'TRUNCATE'
+  /** The table's name before it was renamed. */
+  readonly previousId?: TableId
+  /** Whether the statement is RENAME TABLE, for which Debezium's history has the previous name. */
+  readonly isRename?: boolean
+}
+
+export interface StatementEffect {
+  readonly changes: readonly SchemaChange[]
+  /** The table whose rows the statement changes, if it was logged as a statement instead of as rows. */
+  readonly modified?: TableId
+  /** Set if the statement cannot be applied. The table's definition is then unknown. */
+  readonly failure?: { readonly id: TableId | undefined; readonly error: DdlError }
+}
+
+const DML_MODIFIERS = ['LOW_PRIORITY', 'HIGH_PRIORITY', 'DELAYED', 'QUICK', 'IGNORE', 'INTO', 'FROM']
+/** Statements about accounts may contain passwords, so they are not recorded. */
+const ACCOUNT_VERBS = ['GRANT', 'REVOKE']
+const ACCOUNT_OBJECTS = ['USER', 'ROLE', 'PASSWORD', 'SERVER']
+const PROGRAM_OBJECTS = ['TRIGGER', 'PROCEDURE', 'FUNCTION', 'EVENT', 'PACKAGE']
+
+/** Applies one statement, which ran with `database` as its default database. */
+export function applyStatement(catalog: Catalog, sql: string, database: string): StatementEffect {
+  const effect = new Statement(catalog, new Tokens(sql), database).apply()
+  if (effect.failure !== undefined && sql.includes('\\')) {
+    // The history does not record whether the SQL mode had NO_BACKSLASH_ESCAPES.
+    const literal = new Statement(catalog, new Tokens(sql, false), database).apply()
+    if (literal.failure === undefined) return literal
+  }
+  if (effect.failure?.id !== undefined) catalog.invalidate(effect.failure.id, effect.failure.error.message)
+  return effect
+}
+
+class Statement {
+  readonly #catalog: Catalog
+  readonly #tokens: Tokens
+  readonly #database: string
+  /** The first table that the statement names. */
+  #subject: TableId | undefined
+
+  constructor(catalog: Catalog, tokens: Tokens, database: string) {
+    this.#catalog = catalog
+    this.#tokens = tokens
+    this.#database = database
+  }
+
+  apply(): StatementEffect {
+    const tokens = this.#tokens
+    try {
+      if (tokens.accept('SET', 'STATEMENT')) while (!tokens.accept('FOR')) tokens.skip()
+      if (!tokens.acceptAny('INSERT', 'REPLACE', 'UPDATE', 'DELETE', 'LOAD')) return { changes: this.#applyDdl() }
+      if (tokens.acceptAny('DATA', 'XML')) while (!tokens.accept('TABLE')) tokens.next()
+      while (tokens.isAt(...DML_MODIFIERS)) tokens.next()
+      return { changes: [], modified: this.#tableId() }
+    } catch (error) {
+      if (!(error instanceof DdlError)) throw error
+      return { changes: [], failure: { id: this.#subject, error } }
+    }
+  }
+
+  #applyDdl(): SchemaChange[] {
+    const tokens = this.#tokens
+    if (tokens.isAtEnd || tokens.isAt(...ACCOUNT_VERBS) || tokens.accept('FLUSH', 'PRIVILEGES')) return []
+    const verb = tokens.next().key
+    const replaces = tokens.accept('OR', 'REPLACE')
+    while (tokens.isAt('ONLINE', 'OFFLINE', 'IGNORE')) tokens.next()
+    if (verb === 'USE') return this.#ofDatabase(tokens.name())
+    if (verb === 'TRUNCATE') {
+      tokens.accept('TABLE')
+      return this.#ofTable(this.#tableId(), 'TRUNCATE')
+    }
+    if (tokens.isAt(...ACCOUNT_OBJECTS, 'TEMPORARY')) return []
+    if (verb === 'SET' && tokens.accept('CHARACTER_SET_SERVER', '=')) this.#catalog.serverCharset = tokens.name()
+    if (!['CREATE', 'ALTER', 'DROP', 'RENAME'].includes(verb)) return this.#ofDatabase(this.#database)
+    if (tokens.acceptAny('DATABASE', 'SCHEMA')) return this.#changeDatabase(verb, replaces)
+    if (tokens.acceptAny('TABLE', 'TABLES')) {
+      if (verb === 'CREATE') return this.#createTable()
+      if (verb === 'ALTER') return this.#alterTable()
+      return verb === 'DROP' ? this.#dropTables() : this.#renameTables()
+    }
+    if (verb === 'CREATE' && tokens.accept('UNIQUE', 'INDEX')) return this.#createUniqueIndex()
+    if (verb === 'DROP') return tokens.accept('INDEX') ? this.#dropIndex() : this.#ofDatabase(this.#database)
+    while (!tokens.isAtEnd && !tokens.isAt('VIEW', ...PROGRAM_OBJECTS)) tokens.next()
+    if (tokens.accept('VIEW')) {
+      tokens.accept('IF', 'NOT', 'EXISTS')
+      return this.#ofTable(this.#tableId())
+    }
+    return tokens.isAtEnd ? this.#ofDatabase(this.#database) : [{ ddl: tokens.sql, database: this.#database }]
+  }
+
+  #changeDatabase(verb: string, replaces: boolean): SchemaChange[] {
+    const tokens = this.#tokens
+    const catalog = this.#catalog
+    const isConditional = tokens.accept('IF', 'NOT', 'EXISTS')
+    tokens.accept('IF', 'EXISTS')
+    const hasName = verb !== 'ALTER' || !tokens.isAt('DEFAULT', 'CHARACTER', 'CHARSET', 'COLLATE')
+    const database = hasName ? catalog.storedName(tokens.name()) : this.#database
+    let charset: string | undefined
+    while (!tokens.isAtEnd) {
+      const isCharset = acceptCharset(tokens)
+      if (isCharset || tokens.accept('COLLATE')) {
+        tokens.accept('=')
+        const name = tokens.accept('DEFAULT') ? catalog.serverCharset : tokens.name()
+        charset = isCharset ? name : (charset ?? charsetOfCollation(name))
+      } else {
+        tokens.skip()
+      }
+    }
+    if (verb === 'DROP' || replaces) catalog.removeDatabase(database)
+    if (verb !== 'DROP' && !(isConditional && catalog.hasDatabase(database)))
+      catalog.putDatabase(database, charset ?? catalog.charsetOf(database))
+    return this.#ofDatabase(database)
+  }
+
+  #createTable(): SchemaChange[] {
+    const tokens = this.#tokens
+    const isConditional = tokens.accept('IF', 'NOT', 'EXISTS')
+    const id = this.#tableId()
+    if (isConditional && this.#catalog.find(id) !== undefined) return this.#ofDatabase(id.schema)
+    if (tokens.accept('LIKE') || tokens.accept('(', 'LIKE')) {
+      const model = this.#catalog.find(this.#tableId())
+      if (model === undefined) throw new DdlError('the table after LIKE is not in the schema history')
+      this.#catalog.put({ ...model, ...id })
+      return this.#ofTable(id, 'CREATE')
+    }
+    const charsetName = this.#catalog.charsetOf(id.schema)
+    const empty = { ...id, columns: [], keyNames: [], mayHaveHashColumns: false, charsetName }
+    const editor = this.#edit(empty)
+    tokens.expect('(')
+    editor.readDefinitions()
+    while (!tokens.isAtEnd) {
+      if (tokens.isAt('SELECT')) throw new DdlError('the columns of a SELECT are unknown; log with binlog_format=ROW')
+      editor.readOption()
+    }
+    this.#catalog.put(editor.finish(id))
+    // MySQL logs CREATE TABLE ... SELECT as the table's definition with this suffix, followed by the rows.
+    return [{ ddl: tokens.statement().replace(/\s*START TRANSACTION$/, ''), database: id.schema, id, type: 'CREATE' }]
+  }
+
+  #alterTable(): SchemaChange[] {
+    const tokens = this.#tokens
+    tokens.accept('IF', 'EXISTS')
+    const previousId = this.#tableId()
+    const table = this.#catalog.find(previousId)
+    if (table === undefined) return this.#ofTable(previousId)
+    this.#skipLockWait()
+    const editor = this.#edit(table)
+    let id = previousId
+    do {
+      if (tokens.isAt('RENAME') && !['COLUMN', 'INDEX', 'KEY'].includes(tokens.peek(1).key)) {
+        tokens.next()
+        tokens.acceptAny('TO', 'AS', '=')
+        id = this.#tableId()
+      } else if (tokens.accept('ORDER', 'BY')) {
+        break
+      } else {
+        editor.readAlteration()
+      }
+    } while (tokens.accept(','))
+    const altered = editor.finish(id)
+    const ddl = tokens.statement()
+    this.#catalog.remove(previousId)
+    this.#catalog.put(altered)
+    return [{ ddl, database: id.schema, id, type: 'ALTER', previousId }]
+  }
+
+  #dropTables(): SchemaChange[] {
+    const tokens = this.#tokens
+    const prefix = tokens.accept('IF', 'EXISTS') ? 'DROP TABLE IF EXISTS' : 'DROP TABLE'
+    const ids = [this.#tableId()]
+    while (tokens.accept(',')) ids.push(this.#tableId())
+    return ids.map((id) => {
+      this.#catalog.remove(id)
+      return { ddl: `${prefix} ${quoteTable(id)}`, database: id.schema, id, type: 'DROP' }
+    })
+  }
+
+  #renameTables(): SchemaChange[] {
+    const tokens = this.#tokens
+    tokens.accept('IF', 'EXISTS')
+    const prefix = /\S+\s+TABLES?\s+(?=[^/])/iy
+    prefix.lastIndex = new Tokens(tokens.sql).peek().start
+    const verb = prefix.exec(tokens.sql)?.[0] ?? 'RENAME TABLE '
+    const changes: SchemaChange[] = []
+    do {
+      const first = tokens.peek()
+      const previousId = this.#tableId()
+      this.#skipLockWait()
+      tokens.expect('TO')
+      const id = this.#tableId()
+      const table = this.#catalog.find(previousId)
+      this.#catalog.remove(previousId)
+      if (table !== undefined) this.#catalog.put({ ...table, ...id })
+      const ddl = verb + tokens.textFrom(first)
+      changes.push({ ddl, database: id.schema, id, type: 'ALTER', previousId, isRename: true })
+    } while (tokens.accept(','))
+    return changes
+  }
+
+  #createUniqueIndex(): SchemaChange[] {
+    while (!this.#tokens.accept('ON')) this.#tokens.next()
+    const id = this.#tableId()
+    const table = this.#catalog.find(id)
+    if (table === undefined) return this.#ofDatabase(id.schema)
+    const editor = this.#edit(table)
+    editor.readKey('unique')
+    this.#catalog.put(editor.finish(id))
+    return table.keyNames.length === 0 ? this.#ofTable(id, 'ALTER') : this.#ofDatabase(this.#database)
+  }
+
+  #dropIndex(): SchemaChange[] {
+    const tokens = this.#tokens
+    tokens.accept('IF', 'EXISTS')
+    const isPrimary = tokens.name().toUpperCase() === 'PRIMARY'
+    const table = isPrimary && tokens.accept('ON') ? this.#catalog.find(this.#tableId()) : undefined
+    if (table === undefined) return this.#ofDatabase(this.#database)
+    this.#catalog.put({ ...table, keyNames: [] })
+    return this.#ofTable(table, 'ALTER')
+  }
+
+  #skipLockWait(): void {
+    if (this.#tokens.accept('WAIT')) this.#tokens.next()
+    else this.#tokens.accept('NOWAIT')
+  }
+
+  #edit(table: Table): TableEditor {
+    return new TableEditor(table, this.#tokens, this.#catalog.charsetOf(table.schema))
+  }
+
+  #tableId(): TableId {
+    const name = () => this.#catalog.storedName(this.#tokens.name())
+    const first = name()
+    const id = this.#tokens.accept('.') ? { schema: first, name: name() } : { schema: this.#database, name: first }
+    this.#subject ??= id
+    return id
+  }
+
+  #ofTable(id: TableId, type?: SchemaChange['type']): SchemaChange[] {
+    return [{ ddl: this.#tokens.statement(), database: id.schema, id, ...(type && { type }) }]
+  }
+
+  #ofDatabase(database: string): SchemaChange[] {
+    return [{ ddl: this.#tokens.statement(), database }]
+  }
+}
+
+export function quoteTable({ schema, name }: TableId): string {
+  return `${backQuoted(schema)}.${backQuoted(name)}`
+}

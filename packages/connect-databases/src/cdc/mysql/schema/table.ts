@@ -1,0 +1,66 @@
+import type { TableId } from '../../events/table-selection.ts'
+import { unquote } from './ddl-tokens.ts'
+
+/** The groups of column types whose values are decoded in the same way. */
+export type ColumnKind =
+  | 'boolean'
+  | 'integer'
+  | 'float'
+  | 'decimal'
+  | 'bit'
+  | 'year'
+  | 'date'
+  | 'time'
+  | 'datetime'
+  | 'timestamp'
+  | 'text'
+  | 'enum'
+  | 'set'
+  | 'json'
+  | 'binary'
+  | 'geometry'
+  | 'point'
+  /** MariaDB's UUID, INET4 and INET6, which are stored as bytes and shown as strings. */
+  | 'address'
+  | 'vector'
+
+/** A column as its DDL defines it. Schema change records show these attributes, so they follow Debezium's model. */
+export interface Column {
+  readonly name: string
+  readonly kind: ColumnKind
+  /** The type as it was written, in upper case and without its length, such as `INTEGER UNSIGNED`. */
+  readonly typeName: string
+  /** The constant of `java.sql.Types`. */
+  readonly jdbcType: number
+  readonly charsetName?: string | undefined
+  readonly length?: number | undefined
+  readonly scale?: number | undefined
+  readonly isOptional: boolean
+  /** Whether the column has AUTO_INCREMENT, or ON UPDATE without the current time as its default. */
+  readonly isAutomatic: boolean
+  readonly comment?: string | undefined
+  /** The default literal without its quotes. As in Debezium, escape sequences are not resolved. */
+  readonly defaultExpression?: string | undefined
+  /** The labels of an ENUM or SET as they were written, with their quotes. */
+  readonly enumValues?: readonly string[] | undefined
+}
+
+/** A table's definition. It is never changed: DDL replaces it with a new object. */
+export interface Table extends TableId {
+  readonly columns: readonly Column[]
+  /** The columns of the primary key. Without one, they are those of the first unique key that has no nulls. */
+  readonly keyNames: readonly string[]
+  /** Whether a unique key may be too long for an index, so that MariaDB keeps its hash in a hidden column. */
+  readonly mayHaveHashColumns: boolean
+  readonly charsetName: string
+  readonly comment?: string | undefined
+}
+
+/** Returns the labels of an ENUM or SET as the server stores them, which is without trailing spaces. */
+export function labelsOf({ enumValues = [] }: Column): string[] {
+  return enumValues.map((literal) => unquote(literal).replace(/ +$/, ''))
+}
+
+export function isSameName(one: string, other: string): boolean {
+  return one.toLowerCase() === other.toLowerCase()
+}
