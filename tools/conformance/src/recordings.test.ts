@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { findPostgres } from '@ottla/connect-databases/testing'
+import { findMariadb, findPostgres } from '@ottla/connect-databases/testing'
 import { runProgram } from '@ottla/rig'
 import { describe, expect, test } from 'vitest'
 import { runBatches } from './batches.ts'
 import { replayConnect } from './connect/replay.ts'
+import { mariadb } from './debezium/mysql.ts'
 import { postgres } from './debezium/postgres.ts'
 import { replayDebezium } from './debezium/replay.ts'
 import { runGolden } from './golden.ts'
@@ -79,5 +80,12 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
     )
     expect(problems).toEqual([])
     expect(results.reduce((sum, [, { equalCount }]) => sum + equalCount, 0)).toBe(652)
+  })
+
+  test("the MySQL CDC connector writes Debezium's bytes on MariaDB", async ({ expect, skip }) => {
+    skip(findMariadb() === undefined, 'MariaDB is not installed')
+    const results = [...(await replayDebezium(recording('debezium'), { databases: [mariadb], only: 'my_' })).values()]
+    expect(results.flatMap(({ notes, differences }) => [...notes, ...differences])).toEqual([])
+    expect(results.reduce((sum, { equalCount }) => sum + equalCount, 0)).toBe(133)
   })
 })

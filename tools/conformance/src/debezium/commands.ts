@@ -3,9 +3,12 @@ import { basename } from 'node:path'
 import { debeziumPluginPath, kafkaConnect, ToolError } from '@ottla/rig'
 import type { Command } from 'commander'
 import { readLines } from '../connect/recording.ts'
+import type { ReplayedDatabase } from './database.ts'
+import { mariadb, mysql } from './mysql.ts'
+import { runTakeover } from './mysql-takeover.ts'
 import { type Scenario, withRecords } from './records.ts'
 import { DATABASES, replayDebezium } from './replay.ts'
-import { runScenarios } from './run-scenarios.ts'
+import { runScenarios, type WorkerChoice } from './run-scenarios.ts'
 
 const print = (line: string) => void process.stdout.write(`${line}\n`)
 
@@ -25,6 +28,13 @@ export function addDebeziumCommands(program: Command, fromHere: (path: string) =
     .option('--kafka <version>', 'the release of Kafka Connect', '3.9.1')
     .description('record what Debezium writes for each scenario; needs Java and Maven')
     .action((file: string, options: RecordFlags) => record(fromHere(file), options))
+  program
+    .command('debezium-takeover')
+    .argument('<database>', 'mysql or mariadb')
+    .option('--debezium <version>', 'the release of Debezium', '2.7.4.Final')
+    .option('--kafka <version>', 'the release of Kafka Connect', '3.9.1')
+    .description('move a running connector from Debezium to Ottla and back; needs Java and Maven')
+    .action(takeOver)
 }
 
 interface ReplayFlags {
@@ -51,11 +61,21 @@ interface RecordFlags {
   readonly kafka: string
 }
 
-async function record(file: string, { debezium, kafka }: RecordFlags): Promise<void> {
+async function record(file: string, flags: RecordFlags): Promise<void> {
   const database = DATABASES.find(({ name }) => basename(file).startsWith(name))
   if (database === undefined) throw new ToolError(`the name of ${file} does not start with the name of a database`)
   const scenarios = readLines<Scenario>(file).map((scenario) => withRecords(scenario, []))
-  const outcomes = await runScenarios(database, scenarios, {
+  const outcomes = await runScenarios(database, scenarios, await debeziumWorker(database, flags))
+  for (const { scenario, records, failure } of outcomes)
+    print(`${scenario.name}: ${failure ?? `${records.length} records`}`)
+  writeFileSync(
+    file,
+    outcomes.map(({ scenario, records }) => `${JSON.stringify(withRecords(scenario, records))}\n`).join(''),
+  )
+}
+
+async function debeziumWorker(database: ReplayedDatabase, { debezium, kafka }: RecordFlags): Promise<WorkerChoice> {
+  return {
     program: await kafkaConnect(kafka, [
       '-Xmx1G',
       '-Duser.timezone=UTC',
@@ -63,11 +83,18 @@ async function record(file: string, { debezium, kafka }: RecordFlags): Promise<v
       '-XX:TieredStopAtLevel=1',
     ]),
     settings: { 'plugin.path': await debeziumPluginPath(database.debeziumConnector, debezium) },
-  })
-  for (const { scenario, records, failure } of outcomes)
-    print(`${scenario.name}: ${failure ?? `${records.length} records`}`)
-  writeFileSync(
-    file,
-    outcomes.map(({ scenario, records }) => `${JSON.stringify(withRecords(scenario, records))}\n`).join(''),
-  )
+  }
+}
+
+async function takeOver(name: string, flags: RecordFlags): Promise<void> {
+  const database = [mysql, mariadb].find((one) => one.name === name)
+  if (database === undefined) throw new ToolError(`the database is ${name}, but it has to be mysql or mariadb`)
+  const steps = await runTakeover(database, await debeziumWorker(database, flags))
+  for (const { worker, offset, missing, duplicates, wrong } of steps) {
+    print(
+      `${worker}, from ${JSON.stringify(offset ?? null)}: ${missing} missing, ${duplicates} repeated, ${wrong} wrong`,
+    )
+  }
+  const { missing, duplicates, wrong } = steps[1]!
+  if (missing + duplicates + wrong > 0) throw new ToolError('Ottla did not continue exactly where Debezium stopped')
 }

@@ -14,6 +14,8 @@ export interface ReplayedDatabase {
   readonly parallelCount: number
   /** The correction for each scenario that has a `doNotCopy`. */
   readonly corrections: Readonly<Record<string, Correction>>
+  /** The reason why the database's scenarios cannot run on this machine, if that is only a reason to skip them. */
+  readonly skipReason?: string | undefined
   start(): Promise<DatabaseServer>
   /** Creates a scenario's database, and runs its setup. */
   open(scenario: Scenario, server: DatabaseServer, bootstrap: string): Promise<ScenarioDatabase>

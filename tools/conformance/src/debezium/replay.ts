@@ -2,11 +2,12 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { readLines } from '../connect/recording.ts'
 import type { ReplayedDatabase } from './database.ts'
+import { mariadb, mysql } from './mysql.ts'
 import { postgres } from './postgres.ts'
 import { type Comparison, compareRecords, recordedRecords, type Scenario } from './records.ts'
 import { runScenarios } from './run-scenarios.ts'
 
-export const DATABASES: readonly ReplayedDatabase[] = [postgres]
+export const DATABASES: readonly ReplayedDatabase[] = [postgres, mariadb, mysql]
 
 export interface ReplayOptions {
   /** Selects the scenarios whose names contain one of these comma-separated strings. */
@@ -27,6 +28,10 @@ export async function replayDebezium(
       .map(withDefaultsOfItsRelease)
       .filter(({ name }) => only.split(',').some((part) => name.includes(part)))
     if (scenarios.length === 0) continue
+    if (database.skipReason !== undefined) {
+      process.stderr.write(`skipped the scenarios of ${database.name}: ${database.skipReason}\n`)
+      continue
+    }
     for (const { scenario, records, failure } of await runScenarios(database, scenarios)) {
       const correct = scenario.doNotCopy === undefined ? undefined : database.corrections[scenario.name]
       const recorded = recordedRecords(scenario)

@@ -106,18 +106,21 @@ async function capture(scenario: Scenario, database: ScenarioDatabase, rig: Rig)
   return failure && `the connector fails: ${failure}`
 }
 
-/** An incremental snapshot can continue after the last marker, so this check counts the scenario's records. */
+/** Records can arrive after the last marker, in a new topic or from an incremental snapshot, so this check counts them. */
 function hasAllRecords(scenario: Scenario, client: Client): () => Promise<boolean> {
   const isOwn = topicFilter(scenario)
   const isCounted = (topic: string) => isOwn(topic) && !topic.endsWith(MARKER_TABLE)
-  const hasLateRecords =
-    'signal.data.collection' in scenario.config || scenario.config['snapshot.mode'] === 'initial_only'
   let last = { count: -1, atMs: 0 }
   return async () => {
-    if (!hasLateRecords) return true
-    const count = (await readTopics(client, isCounted)).length
+    const records = await readTopics(client, isCounted)
+    const count = records.length
+    const topics = new Set(records.map(({ topic }) => topic))
     if (count !== last.count) last = { count, atMs: performance.now() }
-    return count > 0 && (count === scenario.records.length || performance.now() > last.atMs + QUIET_MS)
+    const isComplete =
+      scenario.records.length > 0 &&
+      count >= scenario.records.length &&
+      scenario.records.every(({ topic }) => topics.has(topic))
+    return isComplete || performance.now() > last.atMs + QUIET_MS
   }
 }
 
