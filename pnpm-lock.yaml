@@ -487,6 +487,9 @@ importers:
       '@ottla/serdes':
         specifier: workspace:*
         version: link:../../packages/serdes
+      '@ottla/sql':
+        specifier: workspace:*
+        version: link:../../packages/sql
       '@ottla/storage':
         specifier: workspace:*
         version: link:../../packages/storage
@@ -532,6 +535,9 @@ importers:
       ottla-schema-registry:
         specifier: workspace:*
         version: link:../schema-registry
+      ottla-sql:
+        specifier: workspace:*
+        version: link:../sql-server
       re2js:
         specifier: 'catalog:'
         version: 2.10.0
@@ -741,6 +747,50 @@ importers:
       '@ottla/schema-registry':
         specifier: workspace:*
         version: link:../../packages/schema-registry
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+    optionalDependencies:
+      koffi:
+        specifier: 'catalog:'
+        version: 3.3.4
+
+  apps/sql-server:
+    dependencies:
+      '@bokuweb/zstd-wasm':
+        specifier: 'catalog:'
+        version: 0.0.27
+      '@mongodb-js/zstd':
+        specifier: 'catalog:'
+        version: 1.2.2
+      '@node-rs/crc32':
+        specifier: 'catalog:'
+        version: 1.10.8
+      lz4-napi:
+        specifier: 'catalog:'
+        version: 2.10.0
+      lz4-wasm-nodejs:
+        specifier: 'catalog:'
+        version: 0.9.2
+      snappy:
+        specifier: 'catalog:'
+        version: 7.4.3
+      snappy-wasm:
+        specifier: 'catalog:'
+        version: 0.3.0
+    devDependencies:
+      '@ottla/app-kit':
+        specifier: workspace:*
+        version: link:../../packages/app-kit
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../../packages/platform
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../../packages/serdes
+      '@ottla/sql':
+        specifier: workspace:*
+        version: link:../../packages/sql
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
@@ -1837,6 +1887,12 @@ importers:
       '@ottla/schema-registry':
         specifier: workspace:*
         version: link:../schema-registry
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../serdes
+      '@ottla/sql':
+        specifier: workspace:*
+        version: link:../sql
       '@ottla/storage':
         specifier: workspace:*
         version: link:../storage

@@ -2,7 +2,7 @@
 #
 #   docker build -f deploy/Dockerfile --target broker -t ottla/broker .
 #
-# Targets: broker, connect, schema-registry, rest-proxy, console, and platform (all of them in one container; the default).
+# Targets: broker, connect, schema-registry, rest-proxy, sql, console, and platform (all of them in one container; the default).
 
 # Any Debian image with Node.js 20.19 or later, and npm.
 ARG NODE_IMAGE=node:22-bookworm-slim
@@ -14,11 +14,11 @@ RUN npm install --global "$(node -p "require('./package.json').packageManager")"
 COPY . .
 # Each app is packed as for a release, and then installed with only its own dependencies.
 RUN pnpm install --frozen-lockfile --filter ottla --filter '{./apps/*}...' \
- && for app in broker connect-worker schema-registry rest-proxy console cli; do \
+ && for app in broker connect-worker schema-registry rest-proxy sql-server console cli; do \
       pnpm --dir "apps/$app" pack --out "/packed/$app.tgz" || exit 1; \
     done \
  && npm install --prefix /installed/broker /packed/broker.tgz /packed/cli.tgz \
- && for app in connect-worker schema-registry rest-proxy console; do \
+ && for app in connect-worker schema-registry rest-proxy sql-server console; do \
       npm install --prefix "/installed/$app" "/packed/$app.tgz" || exit 1; \
     done
 
@@ -54,6 +54,12 @@ COPY --from=build /installed/rest-proxy /opt/ottla
 EXPOSE 8082
 HEALTHCHECK --interval=10s --timeout=10s --start-period=2m CMD ["ottla-rest-proxy", "health", "--ready"]
 CMD ["ottla-rest-proxy"]
+
+FROM runtime AS sql
+COPY --from=build /installed/sql-server /opt/ottla
+EXPOSE 8088
+HEALTHCHECK --interval=10s --timeout=10s --start-period=2m CMD ["ottla-sql", "health", "--ready"]
+CMD ["ottla-sql"]
 
 FROM runtime AS console
 COPY --from=build /installed/console /opt/ottla

@@ -10,6 +10,7 @@ const threads = {
   'ottla/rest-thread': 'src/rest-thread-main.ts',
   'ottla/connect-task': '../connect-worker/src/connect-task-main.ts',
   'ottla/connect-thread': 'src/connect-thread-main.ts',
+  'ottla/sql-thread': 'src/sql-thread-main.ts',
   'ottla/console-thread': 'src/console-thread-main.ts',
 }
 

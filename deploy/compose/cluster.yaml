@@ -105,6 +105,16 @@ services:
       KAFKA_REST_BOOTSTRAP_SERVERS: *bootstrap-servers
       KAFKA_REST_SCHEMA_REGISTRY_URL: http://schema-registry:8081
 
+  sql:
+    <<: *companion
+    image: ottla/sql
+    build: { <<: *build, target: sql }
+    ports: ["127.0.0.1:8088:8088"]
+    environment:
+      KSQL_BOOTSTRAP_SERVERS: *bootstrap-servers
+      KSQL_KSQL_SCHEMA_REGISTRY_URL: http://schema-registry:8081
+      KSQL_KSQL_CONNECT_URL: http://connect:8083
+
   console:
     <<: *companion
     image: ottla/console

@@ -7,7 +7,7 @@ const code = (text: string | null | undefined) => (text ? `\`${text}\`` : '')
 
 const escapeCell = (text: string) => text.replaceAll('|', '\\|').replaceAll('\n', '\\n')
 
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.map(escapeCell).join(' | ')} |`).join('\n')
 }
 

@@ -4,6 +4,7 @@ import { program } from '../src/program/all-commands.ts'
 import { cliPage } from './cli-page.ts'
 import { connectorsPage, connectPage, mirrorPage } from './connect-page.ts'
 import { remoteStoragePage } from './remote-storage-page.ts'
+import { sqlSettingsPage } from './sql-settings-page.ts'
 import { toolsPage } from './tools-page.ts'
 
 /** Writes the reference pages, or with `--check` verifies that they are current. Returns the exit code. */
@@ -15,6 +16,7 @@ export function main(root: string, args: readonly string[]): number {
     { path: 'docs/reference/kafka-tools.md', content: toolsPage() },
     { path: 'docs/reference/mirror-maker.md', content: mirrorPage() },
     { path: 'docs/reference/remote-storage.md', content: remoteStoragePage() },
+    { path: 'docs/reference/sql-settings.md', content: sqlSettingsPage() },
   ]
   return Math.max(...pages.map((page) => update(root, page, args)))
 }

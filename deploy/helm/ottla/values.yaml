@@ -151,6 +151,16 @@ connect:
   resources:
     requests: { cpu: 250m, memory: 512Mi }
 
+# With SASL, queries run as `user`, and callers log in as themselves.
+# A new pod restores the state of its queries from their changelog topics.
+sql:
+  enabled: false
+  replicas: 1
+  user: sql
+  config: {}
+  resources:
+    requests: { cpu: 250m, memory: 512Mi }
+
 # With SASL, callers of the REST proxy and of the console log in as themselves.
 # Both keep state in memory (consumer instances, sessions), so more replicas need sticky routing.
 restProxy:

@@ -6,7 +6,14 @@ export const OAUTH_URLS_PROPERTY = 'org.apache.kafka.sasl.oauthbearer.allowed.ur
 const KERBEROS_PROPERTY = 'java.security.krb5.conf'
 
 /** The variables from which the start scripts of Kafka and Confluent take JVM options. Later ones take precedence. */
-const OPTION_VARIABLES = ['JAVA_TOOL_OPTIONS', 'EXTRA_ARGS', 'KAFKA_OPTS', 'SCHEMA_REGISTRY_OPTS', 'KAFKAREST_OPTS']
+const OPTION_VARIABLES = [
+  'JAVA_TOOL_OPTIONS',
+  'EXTRA_ARGS',
+  'KAFKA_OPTS',
+  'SCHEMA_REGISTRY_OPTS',
+  'KAFKAREST_OPTS',
+  'KSQL_OPTS',
+]
 
 const levels: Readonly<Record<string, string>> = {
   ALL: 'trace',

@@ -31,5 +31,7 @@ export function isWholeScript(script: string): boolean {
     .filter((word) => !/^\w+=/.test(word))
     .map((word) => word.replace(/^(['"])(.*)\1$/, '$2'))
   const program = /(^|\/)node$/.test(first ?? '') ? second : first
-  return /(^|\/)(ottla(-(broker|connect|schema-registry|rest-proxy|console))?(\.js)?|start\.mjs)$/.test(program ?? '')
+  return /(^|\/)(ottla(-(broker|connect|schema-registry|rest-proxy|sql|console))?(\.js)?|start\.mjs)$/.test(
+    program ?? '',
+  )
 }

@@ -11,6 +11,7 @@ export type { RecordedRequest, RequestFilter } from './requests/recorded-request
 export type { Answer, Fault, FaultOptions } from './requests/request-faults.ts'
 export type { SecurityProtocol, TestCertificates } from './security.ts'
 export type { ConnectOptions, TestConnect, TestRegistry } from './services.ts'
+export type { SqlOptions, TestSql } from './sql-service.ts'
 export { type Hooks, startBroker, startCluster, startPlatform, useKafka } from './start.ts'
 export type { PlatformOptions, TestKafka } from './test-kafka.ts'
 export type { RecordPattern } from './topics/record-patterns.ts'

@@ -36,7 +36,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestKa
 }
 
 /**
- * Starts one or more brokers, optionally with a schema registry and a Connect worker.
+ * Starts one or more brokers, optionally with a schema registry, a Connect worker and a SQL server.
  *
  * @example
  * ```ts

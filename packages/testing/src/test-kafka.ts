@@ -20,6 +20,7 @@ import {
 } from './requests/recorded-requests.ts'
 import { type SecurityProtocol, type TestCertificates, TestSecurity } from './security.ts'
 import { type ConnectOptions, startConnect, startRegistry, type TestConnect, type TestRegistry } from './services.ts'
+import { type SqlOptions, startSql, type TestSql } from './sql-service.ts'
 import type { TestContext } from './test-context.ts'
 import { TestGroup } from './topics/test-group.ts'
 import { type NewRecord, TestTopic } from './topics/test-topic.ts'
@@ -32,6 +33,8 @@ export interface PlatformOptions extends ClusterOptions {
   readonly registry?: boolean
   /** Starts a Connect worker. */
   readonly connect?: boolean | ConnectOptions
+  /** Starts a SQL server, which uses the registry and the Connect worker if they are started too. */
+  readonly sql?: boolean | SqlOptions
 }
 
 /** A running test broker or cluster in this process, with helpers for topics, groups, requests and faults. */
@@ -46,7 +49,7 @@ export class TestKafka implements AsyncDisposable {
   readonly #security: TestSecurity
   readonly #nodes: Nodes
   readonly #context: TestContext
-  /** The functions that stop the registry and Connect. `close` calls them in reverse order. */
+  /** The functions that stop the registry, Connect and SQL. `close` calls them in reverse order. */
   readonly #stops: (() => Promise<void>)[] = []
   #state: 'new' | 'running' | 'closed' = 'new'
   #starting: Promise<void> | undefined
@@ -54,11 +57,12 @@ export class TestKafka implements AsyncDisposable {
   #client: Promise<Client> | undefined
   #registry: TestRegistry | undefined
   #connect: TestConnect | undefined
+  #sql: TestSql | undefined
   #mistake: { readonly cause: unknown } | undefined
 
   /** @internal */
   constructor(options: PlatformOptions) {
-    checkOptions(options, ['registry', 'connect'])
+    checkOptions(options, ['registry', 'connect', 'sql'])
     this.#options = options
     this.#security = new TestSecurity(options)
     this.#logBook = new LogBook(options.log)
@@ -126,6 +130,11 @@ export class TestKafka implements AsyncDisposable {
     return this.#connect
   }
 
+  get sql(): TestSql {
+    if (this.#sql === undefined) throw new Error('no SQL server runs: use startPlatform({ sql: true })')
+    return this.#sql
+  }
+
   /** Returns a broker by its id. Ids start at 1. */
   broker(id = 1): TestBroker {
     return this.#broker(id)
@@ -186,7 +195,7 @@ export class TestKafka implements AsyncDisposable {
   }
 
   async #start(): Promise<void> {
-    const { registry, connect } = this.#options
+    const { registry, connect, sql } = this.#options
     await this.#nodes.start()
     this.#state = 'running'
     const { length } = this.#nodes.brokers
@@ -208,6 +217,16 @@ export class TestKafka implements AsyncDisposable {
       })
       this.#stops.push(stop)
       this.#connect = started
+    }
+    if (sql) {
+      const { stop, ...started } = await startSql(sql === true ? {} : sql, {
+        bootstrap: this.#nodes.internalAddresses.join(),
+        platform: this.#platform('sql'),
+        registryUrl: this.#registry?.url,
+        connectUrl: this.#connect?.url,
+      })
+      this.#stops.push(stop)
+      this.#sql = started
     }
   }
 

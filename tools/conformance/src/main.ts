@@ -25,6 +25,7 @@ import { differenceCount, renderRound } from './folder/report.ts'
 import { type GoldenReport, runGolden } from './golden.ts'
 import { handOver } from './handover/index.ts'
 import { judgeRestProxy } from './http/index.ts'
+import { judgeSqlServer } from './http/sql-clients.ts'
 import { addOperatingCommands } from './operating/commands.ts'
 import { judgeQuorum } from './quorum/index.ts'
 import { judgeRegistry } from './registry/index.ts'
@@ -104,6 +105,14 @@ export async function main(argv: readonly string[]): Promise<number> {
       if (bootstrap !== undefined) throw new ToolError('this command starts its broker itself and takes no --bootstrap')
       const chosen = await (broker === 'ottla' ? ottla() : apacheKafka(kafkaVersion))
       exitCode = (await judgeRestProxy(chosen, (line) => process.stdout.write(`${line}\n`))) ? 0 : 1
+    })
+
+  withBroker('sql-clients', '4.3.1')
+    .description("test ottla-sql with ksqlDB's clients from npm and PyPI")
+    .action(async ({ broker, kafkaVersion, bootstrap }: BrokerChoice) => {
+      if (bootstrap !== undefined) throw new ToolError('this command starts its broker itself and takes no --bootstrap')
+      const chosen = await (broker === 'ottla' ? ottla() : apacheKafka(kafkaVersion))
+      exitCode = (await judgeSqlServer(chosen, (line) => process.stdout.write(`${line}\n`))) ? 0 : 1
     })
 
   withBroker('admin', '4.3.1')

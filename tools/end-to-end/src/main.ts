@@ -14,6 +14,7 @@ import { growFromOne } from './quorum/grow.ts'
 import { troubleNodes } from './quorum/index.ts'
 import { killRegistries } from './registry/index.ts'
 import { letFilesRot, type RotFinding } from './rot/index.ts'
+import { killSqlServers } from './sql/index.ts'
 import { killStreams } from './streams/index.ts'
 
 interface EosOptions {
@@ -83,6 +84,19 @@ export async function main(argv: readonly string[]): Promise<number> {
       const program = kafka === undefined ? {} : { program: await apacheKafka(kafka) }
       const { kills, pauses, registrations } = await killRegistries({ ...options, say, ...program })
       say(`${kills} kills, ${pauses} pauses; ${registrations} registrations are there, each id once`)
+    })
+
+  program
+    .command('sql')
+    .description('kill -9 one of two SQL servers under load, and check the results of their queries')
+    .option('--rounds <count>', 'number of kills', Number, 4)
+    .option('--kafka <version>', 'run on Apache Kafka; needs Java')
+    .action(async ({ rounds, kafka }: { rounds: number; kafka?: string }) => {
+      const program = kafka === undefined ? {} : { program: await apacheKafka(kafka) }
+      const { records, duplicates } = await killSqlServers({ rounds, say, ...program })
+      say(
+        `${rounds} kills, ${records} records: none lost; duplicates: 0 with exactly-once, ${duplicates} with at-least-once`,
+      )
     })
 
   program

@@ -15,7 +15,7 @@ export function brokerCommand(): Command {
     .option('--override <name=value>', 'a setting that takes precedence over the file; can be repeated', collectValues)
     .option(
       '--with <program>',
-      "also run console, rest, schema-registry or connect in the broker's process; append =host:port to set its address",
+      "also run console, rest, schema-registry, connect or sql in the broker's process; append =host:port to set its address",
       collectValues,
     )
     .option(

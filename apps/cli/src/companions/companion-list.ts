@@ -33,6 +33,15 @@ export const companionKinds: ReadonlyMap<string, CompanionKind> = new Map<string
     },
   ],
   [
+    'sql',
+    {
+      defaultAddress: '127.0.0.1:8088',
+      label: 'sql on',
+      hasOwnLogin: true,
+      start: async (context) => (await import('./sql-companion.ts')).startSqlCompanion(context),
+    },
+  ],
+  [
     'console',
     {
       defaultAddress: '127.0.0.1:8080',

@@ -159,6 +159,18 @@ value.converter: org.apache.kafka.connect.json.JsonConverter
 {{- range list "" "producer." "consumer." "admin." }}
 {{- include "ottla.clientSettings" (list $root . $values.connect.user) }}
 {{- end }}
+{{- else if eq (last .) "sql" }}
+bootstrap.servers: {{ $bootstrap }}
+host.name: '%{podIp}'
+ksql.internal.topic.replicas: {{ $replicas }}
+ksql.streams.replication.factor: {{ $replicas }}
+{{- include "ottla.clientSettings" (list $root "" $values.sql.user) }}
+{{- if $values.schemaRegistry.enabled }}
+ksql.schema.registry.url: {{ $registry }}
+{{- end }}
+{{- if $values.connect.enabled }}
+ksql.connect.url: http://{{ include "ottla.host" (list $root "connect") }}:8083
+{{- end }}
 {{- else if eq (last .) "rest-proxy" }}
 bootstrap.servers: {{ $bootstrap }}
 {{- include "ottla.clientSettings" (list $root "client." "") }}

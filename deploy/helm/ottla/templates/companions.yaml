@@ -1,8 +1,8 @@
 {{- if or .Values.restProxy.user .Values.console.user }}
 {{- fail "restProxy and console take no user: their callers log in as themselves" }}
 {{- end }}
-{{- $sections := dict "schema-registry" .Values.schemaRegistry "connect" .Values.connect "rest-proxy" .Values.restProxy "console" .Values.console }}
-{{- $ports := dict "console" 8080 "schema-registry" 8081 "rest-proxy" 8082 "connect" 8083 }}
+{{- $sections := dict "schema-registry" .Values.schemaRegistry "connect" .Values.connect "rest-proxy" .Values.restProxy "sql" .Values.sql "console" .Values.console }}
+{{- $ports := dict "console" 8080 "schema-registry" 8081 "rest-proxy" 8082 "connect" 8083 "sql" 8088 }}
 {{- range $component, $values := $sections }}{{ if $values.enabled }}
 {{- $port := get $ports $component }}
 {{- $settings := include "ottla.properties" (list (include "ottla.companionSettings" (list $ $component)) $values.config) }}

@@ -58,7 +58,7 @@ export function mountApi<User = undefined, R extends Operation = Operation>(
 ): void {
   const routes: readonly Operation[] = api.routes
   const urlsOf = (path: string) =>
-    (api.acceptsTrailingSlash && path !== '/' ? [path, `${path}/`] : [path]).map(toRouterPath)
+    (api.acceptsTrailingSlash && path !== '/' && !path.endsWith('*') ? [path, `${path}/`] : [path]).map(toRouterPath)
   void server.register(async (scope) => {
     setBodyFormat(scope, api.bodies)
     for (const route of routes) {

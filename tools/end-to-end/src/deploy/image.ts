@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { workspaceFolder } from '@ottla/rig'
 import { runTool } from './run-tool.ts'
 
-export const TARGETS = ['broker', 'connect', 'schema-registry', 'rest-proxy', 'console', 'platform']
+export const TARGETS = ['broker', 'connect', 'schema-registry', 'rest-proxy', 'sql', 'console', 'platform']
 
 /** The folder under apps/ for each command. */
 const APPS = {
@@ -13,6 +13,7 @@ const APPS = {
   'ottla-connect': 'connect-worker',
   'ottla-schema-registry': 'schema-registry',
   'ottla-rest-proxy': 'rest-proxy',
+  'ottla-sql': 'sql-server',
   'ottla-console': 'console',
 }
 

@@ -1,0 +1,92 @@
+import { type Client, type Operation, type Producer, succeeded } from '@ottla/client'
+import { RecentMap } from '@ottla/platform'
+import { ServiceError } from '../service-error.ts'
+import type { SqlSettings } from '../settings/sql-settings.ts'
+
+/** The user who sent a request. The brokers apply the user's ACLs to everything that `client` does. */
+export interface SqlCaller {
+  readonly client: Client
+  /** The `Authorization` header that is passed on to other servers and to Connect. */
+  readonly authorization: string | undefined
+  withProducer<T>(work: (producer: Producer) => Promise<T>): Promise<T>
+}
+
+interface Granted {
+  readonly operations: readonly Operation[]
+  readonly untilMs: number
+}
+
+const TOPICS_KEPT = { sizeMax: 1000, idleMsMax: 600_000 }
+
+/**
+ * Checks a user's ACLs before the server acts for the user with its own login, as it does to run a persistent query or
+ * to read a state store.
+ */
+export class Permissions {
+  readonly #isEnforced: boolean
+  readonly #validMs: number
+  readonly #readOnlyTopics: readonly RegExp[]
+  readonly #granted = new WeakMap<SqlCaller, RecentMap<Granted>>()
+
+  /** `isEnforced` is false if all callers share the server's login. */
+  constructor(settings: SqlSettings, isEnforced: boolean) {
+    this.#isEnforced = isEnforced
+    this.#validMs = settings.get('ksql.authorization.cache.expiry.time.secs') * 1000
+    this.#readOnlyTopics = compileTopicPatterns(settings, 'ksql.readonly.topics')
+  }
+
+  /** Throws unless the user may perform the operation on the topic. */
+  async require(
+    caller: SqlCaller,
+    operation: 'read' | 'write' | 'delete',
+    topic: string,
+    check: 'allows' | 'allowsOrIsMissing' = 'allows',
+  ): Promise<void> {
+    if (operation !== 'read') this.checkChangeable(topic)
+    if (await this[check](caller, operation, topic)) return
+    throw new ServiceError(
+      'deniedByKafka',
+      `The brokers' ACLs do not allow this user to ${operation} the topic ${topic}.`,
+    )
+  }
+
+  /** Throws if the operator has made a topic read-only. */
+  checkChangeable(topic: string): void {
+    if (!this.#readOnlyTopics.some((pattern) => pattern.test(topic))) return
+    throw new ServiceError('badStatement', `The topic ${topic} is read-only, because it matches ksql.readonly.topics.`)
+  }
+
+  async allows(caller: SqlCaller, operation: Operation, topic: string): Promise<boolean> {
+    if (!this.#isEnforced) return true
+    const nowMs = caller.client.clock.monotonicMs()
+    const known = this.#granted.get(caller) ?? new RecentMap<Granted>(TOPICS_KEPT)
+    this.#granted.set(caller, known)
+    const granted = known.get(topic, nowMs)
+    // Only a granted operation is taken from the cache, so that a new ACL applies at once.
+    if (granted !== undefined && nowMs < granted.untilMs && granted.operations.includes(operation)) return true
+    const operations = await fetchOperations(caller.client, topic)
+    known.set(topic, { operations, untilMs: nowMs + this.#validMs }, nowMs)
+    return operations.includes(operation)
+  }
+
+  /** Like `allows`, but also true if the user can see that the topic does not exist. Such a topic has no data to protect. */
+  async allowsOrIsMissing(caller: SqlCaller, operation: Operation, topic: string): Promise<boolean> {
+    if (await this.allows(caller, operation, topic)) return true
+    const [described] = await caller.client.admin.topics.describe([topic])
+    return described?.error?.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
+  }
+}
+
+async function fetchOperations(client: Client, topic: string): Promise<readonly Operation[]> {
+  const outcomes = await client.admin.topics.describe([topic], { includeAuthorizedOperations: true })
+  const errorName = outcomes[0]?.error?.errorName
+  if (errorName === 'TOPIC_AUTHORIZATION_FAILED' || errorName === 'UNKNOWN_TOPIC_OR_PARTITION') return []
+  return succeeded(outcomes)[0]?.authorizedOperations ?? []
+}
+
+export function compileTopicPatterns(
+  settings: SqlSettings,
+  name: 'ksql.readonly.topics' | 'ksql.hidden.topics',
+): RegExp[] {
+  return settings.get(name).map((pattern) => new RegExp(`^(?:${pattern})$`))
+}

@@ -1,0 +1,67 @@
+import { type Client, succeeded, type TopicDescription, type TopicToCreate } from '@ottla/client'
+import { KafkaError } from '@ottla/protocol'
+import type { RegistryClient } from '@ottla/serdes'
+import type { Cluster, NewTopic, TopicState } from '../../engine/cluster.ts'
+import { ServiceError } from '../service-error.ts'
+import type { SqlCaller } from './caller.ts'
+
+/** The topics of the cluster as one user sees them. The brokers apply that user's ACLs to every change. */
+export class KafkaCluster implements Cluster {
+  readonly registry: RegistryClient | undefined
+  readonly #own: Client
+  readonly #client: Client
+
+  constructor(
+    { client, registry }: { readonly client: Client; readonly registry?: RegistryClient | undefined },
+    caller: SqlCaller,
+  ) {
+    this.registry = registry
+    this.#own = client
+    this.#client = caller.client
+  }
+
+  async describeTopic(name: string): Promise<TopicState | undefined> {
+    const partitions = (await describeTopic(this.#client, name))?.partitions
+    if (partitions === undefined) return undefined
+    // A server that may not read the topic's settings leaves the retention of a new topic to the brokers.
+    const [configs] = await this.#own.admin.configs.describe([{ type: 'topic', name }], { names: ['retention.ms'] })
+    const retention = configs?.error === undefined ? configs?.settings[0]?.value : undefined
+    const retentionMs = retention == null ? undefined : Math.min(Number(retention), Number.MAX_SAFE_INTEGER)
+    return { partitions: partitions.length, replicas: partitions[0]?.replicas.length ?? 1, retentionMs }
+  }
+
+  async createTopic({ name, partitions, replicas = -1, configs }: NewTopic): Promise<void> {
+    await ensureTopic(this.#client, { name, partitions, replicationFactor: replicas, configs })
+  }
+
+  deleteTopic(name: string): Promise<void> {
+    return deleteTopic(this.#client, name)
+  }
+}
+
+/** Returns undefined if the topic does not exist. */
+export async function describeTopic(client: Client, name: string): Promise<TopicDescription | undefined> {
+  const outcomes = await client.admin.topics.describe([name])
+  const errorName = outcomes[0]?.error?.errorName
+  if (errorName === 'TOPIC_AUTHORIZATION_FAILED')
+    throw new ServiceError('deniedByKafka', `The brokers' ACLs do not allow access to the topic ${name}.`)
+  return errorName === 'UNKNOWN_TOPIC_OR_PARTITION' ? undefined : succeeded(outcomes)[0]
+}
+
+/** Creates a topic unless it exists, and waits until the brokers know it. An existing topic needs no permission to create. */
+export async function ensureTopic(client: Client, topic: TopicToCreate): Promise<TopicDescription> {
+  const existing = await client.retrying(() => describeTopic(client, topic.name))
+  if (existing !== undefined) return existing
+  const [created] = await client.admin.topics.create([topic])
+  if (created?.error !== undefined && created.error.errorName !== 'TOPIC_ALREADY_EXISTS') throw created.error
+  return client.retrying(async () => {
+    const described = await describeTopic(client, topic.name)
+    if (described === undefined) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', topic.name)
+    return described
+  })
+}
+
+export async function deleteTopic(client: Client, name: string): Promise<void> {
+  const [deleted] = await client.admin.topics.delete([name])
+  if (deleted?.error !== undefined && deleted.error.errorName !== 'UNKNOWN_TOPIC_OR_PARTITION') throw deleted.error
+}

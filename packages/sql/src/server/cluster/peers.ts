@@ -1,0 +1,55 @@
+import type { HostInfo } from '@ottla/streams'
+import type { ReadBounds } from '../../run/pull-evaluator.ts'
+import type { Row } from '../../types/value.ts'
+import type { SqlCaller } from './caller.ts'
+
+export type QueryState = 'RUNNING' | 'PAUSED' | 'ERROR' | 'UNRESPONSIVE'
+
+/** A failure of a persistent query, in the shape of ksqlDB's API. */
+export interface QueryFailure {
+  readonly timestamp: number
+  readonly errorMessage: string
+  readonly type: 'USER' | 'SYSTEM' | 'UNKNOWN'
+}
+
+/** The state of one persistent query on one server. */
+export interface QueryStatus {
+  readonly id: string
+  readonly state: QueryState
+  readonly errors: readonly QueryFailure[]
+  readonly tasks: readonly {
+    readonly taskId: string
+    readonly isActive: boolean
+    readonly stores: readonly string[]
+    readonly topicOffsets: readonly {
+      readonly topicPartitionEntity: { readonly topic: string; readonly partition: number }
+      readonly endOffset: number
+      readonly committedOffset: number
+    }[]
+  }[]
+  /** How far each store is behind its changelog, in the shape of `GET /clusterStatus`. */
+  readonly storeLags: Readonly<Record<string, { readonly lagByPartition: Record<number, object>; size: number }>>
+  readonly recordsPerSecond: number
+  /** The records that the query has skipped or only partly evaluated since the server started. */
+  readonly failedRecordCount: number
+}
+
+/** The rows of a table that a pull query needs from one server. */
+export interface TableRead extends Pick<ReadBounds, 'keys' | 'windowStart' | 'windowEnd'> {
+  /** The id of the query whose store holds the table. */
+  readonly table: string
+  readonly partitions: readonly number[]
+  /** Whether a standby may be read. */
+  readonly isStale: boolean
+}
+
+/** The transport between the servers of a service. Each request carries the login of the user who caused it. */
+export interface Peers {
+  /** Reads rows from the state stores of another server. Throws a retriable `QueryError` if they are not there. */
+  readTable(host: HostInfo, read: TableRead, caller: SqlCaller, signal: AbortSignal): AsyncIterable<readonly Row[]>
+  fetchStatus(host: HostInfo, caller: SqlCaller): Promise<readonly QueryStatus[]>
+}
+
+export function formatHost({ host, port }: HostInfo): string {
+  return `${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${port}`
+}

@@ -1,0 +1,95 @@
+import { Catalog } from '../../catalog/catalog.ts'
+import type { Command } from '../../catalog/command.ts'
+
+/** A command with the result that its author received. `GET /status` reports that result on every server. */
+export interface LoggedCommand extends Command {
+  readonly commandId: string
+  readonly message: string
+  readonly queryId?: string | undefined
+}
+
+/** The last record of a command topic, which `POST /ksql/terminate` writes. */
+export interface Termination {
+  readonly version: 1
+  readonly commandId: string
+  readonly isTermination: true
+}
+
+export type LogEntry = LoggedCommand | Termination
+
+export interface CommandStatus {
+  readonly status: 'SUCCESS'
+  readonly message: string
+  readonly queryId: string | null
+}
+
+/** The result of applying the commands of a service in order. Every server that has read as far has the same state. */
+export class CommandState {
+  catalog = Catalog.EMPTY
+  /** The offset of the last applied command, or -1. */
+  lastOffset = -1
+  isTerminated = false
+  /** The reason why the server has stopped applying commands. It keeps running the queries that it knows. */
+  problem: string | undefined
+  readonly statuses = new Map<string, CommandStatus>()
+  /** The queries that were terminated. Their topics and groups may be deleted. */
+  readonly endedQueryIds = new Set<string>()
+
+  apply(entry: LogEntry, offset: number): void {
+    if ('isTermination' in entry) this.isTerminated = true
+    else {
+      const before = this.catalog
+      const after: Catalog | undefined = before.apply(entry)
+      if (after === undefined) throw new TypeError('its change is of an unknown kind')
+      this.catalog = after
+      if (before.queries !== this.catalog.queries) {
+        for (const id of before.queries.keys()) this.endedQueryIds.add(id)
+        for (const id of this.catalog.queries.keys()) this.endedQueryIds.delete(id)
+      }
+      this.statuses.set(entry.commandId, { status: 'SUCCESS', message: entry.message, queryId: entry.queryId ?? null })
+    }
+    this.lastOffset = offset
+  }
+}
+
+/** The ordered commands of a service: its command topic, or in headless mode its file. */
+export interface CommandStore {
+  readonly state: CommandState
+  /** Resolves when all commands that were written before the call are applied. */
+  catchUp(): Promise<void>
+  /** Resolves to false if the command at this offset is not applied within the time. */
+  waitFor(offset: number, timeoutMs: number): Promise<boolean>
+  /**
+   * Calls `prepare` with all earlier commands applied, and appends its entry unless another command has come between.
+   * In that case it calls `prepare` again. Resolves when the entry is applied on this server.
+   */
+  append<T extends { readonly entry: LogEntry | undefined }>(
+    prepare: () => Promise<T>,
+  ): Promise<T & { readonly offset: number }>
+  close(): Promise<void>
+}
+
+/** The commands of a headless server, which reads them from its file at each start. */
+export class LocalCommands implements CommandStore {
+  readonly state = new CommandState()
+
+  async catchUp(): Promise<void> {
+    // There is no other writer.
+  }
+
+  async waitFor(offset: number): Promise<boolean> {
+    return offset <= this.state.lastOffset
+  }
+
+  async append<T extends { readonly entry: LogEntry | undefined }>(
+    prepare: () => Promise<T>,
+  ): Promise<T & { readonly offset: number }> {
+    const prepared = await prepare()
+    if (prepared.entry !== undefined) this.state.apply(prepared.entry, this.state.lastOffset + 1)
+    return { ...prepared, offset: this.state.lastOffset }
+  }
+
+  async close(): Promise<void> {
+    // Nothing is open.
+  }
+}

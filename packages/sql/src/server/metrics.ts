@@ -1,0 +1,69 @@
+import { counter, defineMetrics, gauge, type MetricDefinition, type Metrics } from '@ottla/platform'
+import type { QueryStatus } from './cluster/peers.ts'
+import type { PullQueries } from './queries/pull-queries.ts'
+import type { QueryRunner } from './queries/query-runner.ts'
+import type { StatementParts } from './statements/statement-runner.ts'
+
+/** The metrics of a SQL server. Each describes only the server that reports it. */
+export const sqlMetrics = defineMetrics({
+  queries: gauge('ottla_sql_persistent_queries', ['state'], 'The persistent queries in each state.'),
+  lag: gauge('ottla_sql_query_lag', ['query'], "The input records that a query's tasks have not committed yet."),
+  rate: gauge('ottla_sql_query_records_per_second', ['query'], 'The input records that a query processes per second.'),
+  restarts: counter('ottla_sql_query_restarts_total', ['query'], 'The restarts of a query after a failure.'),
+  failedRecords: counter(
+    'ottla_sql_query_failed_records_total',
+    ['query'],
+    'The records that a query could not read, evaluate or write.',
+  ),
+  pushQueries: gauge('ottla_sql_push_queries', [], 'The running push queries and PRINT statements.'),
+  runningPullQueries: gauge('ottla_sql_pull_queries', [], 'The running pull queries.'),
+  pullQueries: counter('ottla_sql_pull_queries_total', [], 'The pull queries since the start.'),
+  commandOffset: gauge(
+    'ottla_sql_command_offset',
+    [],
+    'The offset of the last applied command. It is equal on all servers that are up to date.',
+  ),
+  isDegraded: gauge('ottla_sql_degraded', [], '1 if the server has stopped applying commands, and otherwise 0.'),
+  droppedLogEntries: counter(
+    'ottla_sql_processing_log_dropped_total',
+    [],
+    'The entries that were not written to the topic of the processing log.',
+  ),
+})
+
+export function observeService(
+  metrics: Metrics,
+  { context, commands, persistent, push, pull }: StatementParts & { readonly pull: PullQueries },
+): void {
+  const runners = () => [...persistent.runners.values()]
+  const observe = (definition: MetricDefinition, read: () => number) =>
+    metrics.observeAll?.(definition, () => [{ labels: {}, value: read() }])
+  const observeQueries = (definition: MetricDefinition, read: (runner: QueryRunner) => number) =>
+    metrics.observeAll?.(definition, () =>
+      runners().map((runner) => ({ labels: { query: runner.query.id }, value: read(runner) })),
+    )
+  metrics.observeAll?.(sqlMetrics.queries, () =>
+    ['RUNNING', 'PAUSED', 'ERROR'].map((state) => ({
+      labels: { state },
+      value: runners().filter((runner) => runner.state === state).length,
+    })),
+  )
+  observeQueries(sqlMetrics.lag, (runner) => sumLag(runner.report()))
+  observeQueries(sqlMetrics.rate, (runner) => runner.report().recordsPerSecond)
+  observeQueries(sqlMetrics.restarts, (runner) => runner.restartCount)
+  observeQueries(sqlMetrics.failedRecords, (runner) => runner.log.failedRecordCount)
+  observe(sqlMetrics.pushQueries, () => push.running.size)
+  observe(sqlMetrics.runningPullQueries, () => pull.runningCount)
+  observe(sqlMetrics.pullQueries, () => pull.totalCount)
+  observe(sqlMetrics.commandOffset, () => commands.state.lastOffset)
+  observe(sqlMetrics.isDegraded, () => (commands.state.problem === undefined ? 0 : 1))
+  observe(sqlMetrics.droppedLogEntries, () => context.logs.droppedCount)
+}
+
+function sumLag({ tasks }: QueryStatus): number {
+  const inputs = tasks.flatMap(({ topicOffsets }) => topicOffsets)
+  return inputs.reduce(
+    (sum, { endOffset, committedOffset }) => sum + Math.max(0, endOffset - Math.max(0, committedOffset)),
+    0,
+  )
+}

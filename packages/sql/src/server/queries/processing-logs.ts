@@ -1,0 +1,190 @@
+import type { Client, Producer } from '@ottla/client'
+import { type Logger, rateLimited } from '@ottla/platform'
+import type { FailedRecord } from '@ottla/streams'
+import type { RunEnvironment } from '../../run/environment.ts'
+import { Decimal } from '../../types/decimal.ts'
+import type { Row } from '../../types/value.ts'
+import { ensureTopic } from '../cluster/kafka-cluster.ts'
+import { messageOf } from '../service-error.ts'
+import type { SqlSettings } from '../settings/sql-settings.ts'
+
+/** The columns of the stream over the processing log. */
+export const LOG_COLUMNS = [
+  'logger VARCHAR, level VARCHAR, `TIME` BIGINT, message STRUCT<type INT',
+  'deserializationError STRUCT<target VARCHAR, errorMessage VARCHAR, recordB64 VARCHAR, cause ARRAY<VARCHAR>, `topic` VARCHAR>',
+  'recordProcessingError STRUCT<errorMessage VARCHAR, record VARCHAR, cause ARRAY<VARCHAR>>',
+  'productionError STRUCT<errorMessage VARCHAR>',
+  'serializationError STRUCT<target VARCHAR, errorMessage VARCHAR, record VARCHAR, cause ARRAY<VARCHAR>, `topic` VARCHAR>',
+  'kafkaStreamsThreadError STRUCT<errorMessage VARCHAR, threadName VARCHAR, cause ARRAY<VARCHAR>>>',
+].join(', ')
+
+/** The kinds of entries. The position of a kind is its `type` in the log. */
+const KINDS = [
+  'deserializationError',
+  'recordProcessingError',
+  'productionError',
+  'serializationError',
+  'kafkaStreamsThreadError',
+] as const
+const ENTRIES_PER_SECOND_MAX = 1000
+const TEXT_LENGTH_MAX = 4096
+const ROW_LENGTH_MAX = 64 * 1024
+const LOG_LINE_EVERY_MS = 10_000
+
+interface LogOptions {
+  readonly client: Client
+  readonly settings: SqlSettings
+  readonly logger: Logger
+}
+
+/** The processing log of a server: the records that its queries could not read, evaluate or write. */
+export class ProcessingLogs {
+  /** The topic of the log, if it has one. */
+  readonly topic: string | undefined
+  readonly includesRows: boolean
+  /** The entries that were not written to the topic, because there were too many or the write failed. */
+  droppedCount = 0
+  readonly #options: LogOptions
+  readonly #logger: Logger
+  #producer: Producer | undefined
+  #second = 0
+  #countInSecond = 0
+
+  constructor(options: LogOptions) {
+    const { settings, logger, client } = options
+    const isCreated = settings.get('ksql.logging.processing.topic.auto.create')
+    this.topic =
+      settings.get('ksql.logging.processing.topic.name') ??
+      (isCreated ? `${settings.get('ksql.service.id')}ksql_processing_log` : undefined)
+    this.includesRows = settings.get('ksql.logging.processing.rows.include')
+    this.#options = options
+    this.#logger = rateLimited(logger, client.clock, LOG_LINE_EVERY_MS)
+  }
+
+  async start(): Promise<void> {
+    const { client, settings } = this.#options
+    if (this.topic === undefined) return
+    if (settings.get('ksql.logging.processing.topic.auto.create')) {
+      const partitions = settings.get('ksql.logging.processing.topic.partitions')
+      await ensureTopic(client, {
+        name: this.topic,
+        partitions,
+        replicationFactor: settings.get('ksql.logging.processing.topic.replication.factor'),
+      })
+    }
+    // A full buffer drops entries rather than holding them.
+    this.#producer = client.producer({ maxBlockMs: 1000, bufferMemory: 8 * 1024 * 1024 })
+  }
+
+  open(queryId: string): QueryLog {
+    return new QueryLog(this, queryId)
+  }
+
+  /** `describe` is called only if the entry is written to the topic. */
+  write(queryId: string, kind: (typeof KINDS)[number], error: unknown, describe: () => object): void {
+    const errorMessage = messageOf(error).slice(0, TEXT_LENGTH_MAX)
+    // The runner of a query logs a thread's failure itself.
+    if (kind !== 'kafkaStreamsThreadError')
+      this.#logger.warn({ queryId, kind, reason: errorMessage }, 'a query could not process a record')
+    if (this.#producer === undefined) return
+    const { clock } = this.#options.client
+    const second = Math.floor(clock.monotonicMs() / 1000)
+    this.#countInSecond = second === this.#second ? this.#countInSecond + 1 : 1
+    this.#second = second
+    if (this.#countInSecond > ENTRIES_PER_SECOND_MAX) {
+      this.droppedCount++
+      return
+    }
+    const details = { errorMessage, ...(kind !== 'productionError' && { cause: listCauses(error) }), ...describe() }
+    const message = {
+      type: KINDS.indexOf(kind),
+      ...Object.fromEntries(KINDS.map((one) => [one, one === kind ? details : null])),
+    }
+    const value = JSON.stringify({ level: 'ERROR', logger: `processing.${queryId}`, time: clock.now(), message })
+    this.#producer.send(this.topic!, { value }).catch((cause: unknown) => {
+      this.droppedCount++
+      this.#logger.warn({ topic: this.topic, error: cause }, 'could not write to the processing log')
+    })
+  }
+
+  async close(): Promise<void> {
+    await this.#producer?.close({ timeoutMs: 2000 })
+  }
+}
+
+/** The part of the processing log that belongs to one query. */
+export class QueryLog {
+  failedRecordCount = 0
+  readonly #logs: ProcessingLogs
+  readonly #queryId: string
+
+  constructor(logs: ProcessingLogs, queryId: string) {
+    this.#logs = logs
+    this.#queryId = queryId
+  }
+
+  deserializationError(record: Pick<FailedRecord, 'topic' | 'key' | 'value'>, error: unknown): void {
+    this.failedRecordCount++
+    this.#logs.write(this.#queryId, 'deserializationError', error, () => {
+      const target = (error as { part?: unknown } | undefined)?.part === 'key' ? 'key' : 'value'
+      const bytes = this.#logs.includesRows ? record[target]?.subarray(0, ROW_LENGTH_MAX) : undefined
+      return {
+        target,
+        topic: record.topic,
+        recordB64: bytes === undefined ? null : Buffer.from(bytes).toString('base64'),
+      }
+    })
+  }
+
+  processingError(error: unknown, row: Row): void {
+    this.failedRecordCount++
+    this.#logs.write(this.#queryId, 'recordProcessingError', error, () => ({
+      record: this.#logs.includesRows ? formatRow(row) : null,
+    }))
+  }
+
+  productionError(error: unknown): void {
+    this.failedRecordCount++
+    this.#logs.write(this.#queryId, 'productionError', error, () => ({}))
+  }
+
+  threadError(error: unknown): void {
+    this.#logs.write(this.#queryId, 'kafkaStreamsThreadError', error, () => ({ threadName: this.#queryId }))
+  }
+}
+
+export function toRunEnvironment(
+  { functions, registry, client }: Pick<RunEnvironment, 'functions' | 'registry'> & { readonly client: Client },
+  settings: SqlSettings,
+  log: QueryLog,
+): RunEnvironment {
+  return {
+    functions,
+    registry,
+    settings: settings.forPlans,
+    now: () => client.clock.now(),
+    random: () => client.random.float(),
+    onError: (error, row) => log.processingError(error, row),
+  }
+}
+
+function listCauses(error: unknown): string[] {
+  const causes: string[] = []
+  for (
+    let cause = (error as Error | undefined)?.cause;
+    cause != null && causes.length < 5;
+    cause = (cause as Error).cause
+  ) {
+    causes.push(messageOf(cause).slice(0, TEXT_LENGTH_MAX))
+  }
+  return causes
+}
+
+function formatRow(row: Row): string {
+  const toJson = (_name: string, value: unknown) => {
+    if (value instanceof Map) return [...value]
+    if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
+    return typeof value === 'bigint' || value instanceof Decimal ? String(value) : value
+  }
+  return JSON.stringify(row, toJson).slice(0, ROW_LENGTH_MAX)
+}

@@ -1,0 +1,126 @@
+import { KafkaError } from '@ottla/protocol'
+import type { FailureHandler, KafkaStreamsOptions, Topology } from '@ottla/streams'
+import type { PersistentQuery } from '../../catalog/command.ts'
+import { listSteps } from '../../catalog/query-plan.ts'
+import { formatHost } from '../cluster/peers.ts'
+import type { ServiceContext } from '../service-context.ts'
+import type { SqlSettings } from '../settings/sql-settings.ts'
+import type { QueryLog } from './processing-logs.ts'
+
+const COMMIT_INTERVAL_MS = 2000
+/** Records wake a query at once, so this only sets how often an idle query runs its timers. */
+const POLL_MS = 500
+/** The tasks of a server that was killed move after this time. Kafka's default is 45 seconds. */
+const SESSION_TIMEOUT_MS = 15_000
+
+/** Returns the start of the names of a service's groups and internal topics. */
+export function servicePrefixOf(settings: SqlSettings): string {
+  return `_confluent-ksql-${settings.get('ksql.service.id')}`
+}
+
+/** Returns the group of a persistent query, which is also the prefix of its internal topics. */
+export function applicationIdOf(settings: SqlSettings, queryId: string): string {
+  const name = queryId.replace(/[^\w.-]/g, (character) => `_${character.charCodeAt(0).toString(16)}_`)
+  return `${servicePrefixOf(settings)}query_${name}`
+}
+
+export function inputTopicsOf({ plan }: PersistentQuery): string[] {
+  return [...new Set(listSteps(plan.step).flatMap((step) => (step.kind === 'source' ? step.source.topic : [])))]
+}
+
+interface Application {
+  readonly applicationId: string
+  /** The server's settings with the query's overrides. */
+  readonly settings: SqlSettings
+  readonly log: QueryLog
+  /** A push query has no standbys, transactions or dead letters, because nothing of it outlives its connection. */
+  readonly isPersistent: boolean
+}
+
+/** Returns the options of the Streams application that runs a query. */
+export function toStreamsOptions(
+  { client, host, disk }: ServiceContext,
+  { applicationId, settings, log, isPersistent }: Application,
+): KafkaStreamsOptions {
+  const { kafka } = settings
+  const processingGuarantee = isPersistent ? settings.get('ksql.streams.processing.guarantee') : 'at_least_once'
+  const failsOnInput = settings.get('ksql.fail.on.deserialization.error')
+  const failsOnOutput = settings.get('ksql.fail.on.production.error')
+  const deserializationExceptionHandler: FailureHandler = (failed, error) => {
+    log.deserializationError(failed, error)
+    return failsOnInput ? 'fail' : 'continue'
+  }
+  const productionExceptionHandler: FailureHandler = (_failed, error) => {
+    log.productionError(error)
+    return failsOnOutput ? 'fail' : 'continue'
+  }
+  return {
+    'poll.ms': POLL_MS,
+    ...kafka.streams,
+    applicationId,
+    client,
+    processingGuarantee,
+    deserializationExceptionHandler,
+    productionExceptionHandler,
+    ...(disk !== undefined && { disk }),
+    ...(isPersistent && {
+      applicationServer: host && formatHost(host),
+      numStandbyReplicas: settings.get('ksql.streams.num.standby.replicas'),
+      numStreamThreads: settings.get('ksql.streams.num.stream.threads'),
+      deadLetterTopic: settings.get('ksql.streams.errors.dead.letter.queue.topic.name'),
+    }),
+    commitIntervalMs:
+      settings.get('ksql.streams.commit.interval.ms') ??
+      (processingGuarantee === 'at_least_once' ? COMMIT_INTERVAL_MS : undefined),
+    statestoreCacheMaxBytes: settings.get('ksql.streams.statestore.cache.max.bytes'),
+    maxTaskIdleMs: settings.get('ksql.streams.max.task.idle.ms'),
+    replicationFactor: settings.get('ksql.streams.replication.factor'),
+    emitIntervalMs: settings.get('ksql.streams.__emit.interval.ms.kstreams.windowed.aggregation__'),
+    topicConfig: kafka.topic,
+    clientTags: kafka.clientTags,
+    consumer: {
+      'session.timeout.ms': SESSION_TIMEOUT_MS,
+      ...kafka.consumer,
+      autoOffsetReset: settings.get('ksql.streams.auto.offset.reset'),
+      isolationLevel: settings.get('ksql.streams.consumer.isolation.level'),
+    },
+    producer: { ...kafka.producer, compressionType: settings.get('ksql.streams.producer.compression.type') },
+  }
+}
+
+/**
+ * Commits the current end offsets for a new query that starts at `latest`. Otherwise the query would look them up only
+ * when it gets its tasks, and again after a crash before its first commit, and would miss the records in between.
+ */
+export async function pinLatestOffsets(
+  { client }: ServiceContext,
+  topology: Topology,
+  { applicationId, settings }: Pick<Application, 'applicationId' | 'settings'>,
+): Promise<void> {
+  if (settings.get('ksql.streams.auto.offset.reset') !== 'latest') return
+  const topics = [...topology.nodes.values()]
+    .flatMap((node) =>
+      node.kind === 'source' && (node.reset ?? 'latest') === 'latest' && Array.isArray(node.topics)
+        ? (node.topics as string[])
+        : [],
+    )
+    .filter((topic) => !topology.internalTopics.has(topic))
+  if (topics.length === 0) return
+  const { groups, partitions } = client.admin
+  if ((await groups.committed(applicationId)).length > 0) return
+  const described = await client.retrying(() => client.admin.topics.metadata(topics))
+  const places = described.flatMap(({ name, partitions }) =>
+    partitions.map(({ partition }) => ({ topic: name, partition })),
+  )
+  const isCommittedOnly = settings.get('ksql.streams.consumer.isolation.level') === 'read_committed'
+  const ends = await partitions.offsetsAt(places, 'latest', isCommittedOnly ? 'read-committed' : 'read-uncommitted')
+  try {
+    await groups.commit(
+      applicationId,
+      places.map((place, index) => ({ ...place, offset: ends[index]! })),
+    )
+  } catch (error) {
+    // Another headless server has started the query in the meantime, and has pinned the offsets before it did.
+    if (!(error instanceof KafkaError && /MEMBER|GENERATION|REBALANCE/.test(error.errorName))) throw error
+  }
+}

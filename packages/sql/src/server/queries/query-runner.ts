@@ -1,0 +1,152 @@
+import { backoffAfter } from '@ottla/platform'
+import { KafkaError } from '@ottla/protocol'
+import { KafkaStreams, StreamsError, type Topology } from '@ottla/streams'
+import type { PersistentQuery } from '../../catalog/command.ts'
+import type { TableReader } from '../../run/streams/table-reader.ts'
+import { buildPersistentTopology } from '../../run/streams/topologies.ts'
+import type { QueryFailure, QueryStatus } from '../cluster/peers.ts'
+import type { ServiceContext } from '../service-context.ts'
+import { messageOf } from '../service-error.ts'
+import { type QueryLog, toRunEnvironment } from './processing-logs.ts'
+import { applicationIdOf, toStreamsOptions } from './query-application.ts'
+
+/** A query that has run this long without a failure restarts after the shortest delay again. */
+const STABLE_AFTER_MS = 300_000
+
+/** Builds the topology of a persistent query, and the options of its application. */
+export function buildQuery(context: ServiceContext, query: PersistentQuery, log = context.logs.open(query.id)) {
+  const settings = context.settings.withStored(query.settings)
+  const application = { applicationId: applicationIdOf(settings, query.id), settings, log, isPersistent: true }
+  return { ...buildPersistentTopology(query, toRunEnvironment(context, settings, log)), application }
+}
+
+/** Runs one version of a persistent query on this server, and restarts it with a growing delay when it fails. */
+export class QueryRunner {
+  /** The running application and its table. It is undefined while the query waits for a restart. */
+  current:
+    | { readonly app: KafkaStreams; readonly topology: Topology; readonly table: TableReader | undefined }
+    | undefined
+  restartCount = 0
+  readonly log: QueryLog
+  readonly #context: ServiceContext
+  readonly #stopping = new AbortController()
+  readonly #errors: QueryFailure[] = []
+  readonly #ended: Promise<void>
+  #query: PersistentQuery
+  #isFailed = false
+
+  /** The query starts when `after` has resolved. Two applications with the same id must not run in one process. */
+  constructor(context: ServiceContext, query: PersistentQuery, after: Promise<void> | undefined) {
+    this.#context = context
+    this.#query = query
+    this.log = context.logs.open(query.id)
+    this.#ended = this.#run(after)
+  }
+
+  get query(): PersistentQuery {
+    return this.#query
+  }
+
+  get state(): QueryStatus['state'] {
+    return this.#isFailed ? 'ERROR' : this.#query.isPaused ? 'PAUSED' : 'RUNNING'
+  }
+
+  /** Takes over a PAUSE or RESUME. The plan must be the same. */
+  update(query: PersistentQuery): void {
+    this.#query = query
+    if (query.isPaused) this.current?.app.pause()
+    else this.current?.app.resume()
+  }
+
+  /** Commits, leaves the group and closes the stores. */
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    await this.current?.app.close()
+    await this.#ended
+  }
+
+  report(): QueryStatus {
+    const tasks = this.current?.app.metadataForLocalThreads().flatMap((thread) => thread.tasks) ?? []
+    const storeLags: Record<string, QueryStatus['storeLags'][string]> = {}
+    for (const { store, partition, offset, endOffset, lag } of tasks.flatMap(({ stores }) => stores)) {
+      const name = `${applicationIdOf(this.#context.settings, this.#query.id)}#${store}`
+      const lags = storeLags[name] ?? { lagByPartition: {}, size: 0 }
+      lags.lagByPartition[partition] = { currentOffsetPosition: offset, endOffsetPosition: endOffset, offsetLag: lag }
+      lags.size++
+      storeLags[name] = lags
+    }
+    return {
+      storeLags,
+      id: this.#query.id,
+      state: this.state,
+      errors: [...this.#errors],
+      tasks: tasks.map(({ id, role, inputs, stores }) => ({
+        taskId: id,
+        isActive: role !== 'standby',
+        stores: stores.map(({ store }) => store),
+        topicOffsets: inputs.map(({ topic, partition, offset, committedOffset, lag }) => ({
+          topicPartitionEntity: { topic, partition },
+          endOffset: offset === null || lag === null ? -1 : offset + lag,
+          committedOffset: committedOffset ?? -1,
+        })),
+      })),
+      recordsPerSecond: tasks.reduce((sum, task) => sum + task.recordsPerSecond, 0),
+      failedRecordCount: this.log.failedRecordCount,
+    }
+  }
+
+  async #run(after: Promise<void> | undefined): Promise<void> {
+    const { client, settings } = this.#context
+    const { clock, random } = client
+    const { signal } = this.#stopping
+    const backoff = {
+      backoffMs: settings.get('ksql.query.retry.backoff.initial.ms'),
+      backoffMaxMs: settings.get('ksql.query.retry.backoff.max.ms'),
+      random,
+    }
+    await after
+    for (let failureCount = 0; !signal.aborted; this.restartCount++) {
+      const startMs = clock.monotonicMs()
+      try {
+        return await this.#runOnce()
+      } catch (error) {
+        failureCount = clock.monotonicMs() - startMs > STABLE_AFTER_MS ? 1 : failureCount + 1
+        const delayMs = Math.round(backoffAfter(failureCount, backoff))
+        this.#recordFailure(error, delayMs)
+        // The sleep rejects only when the query is stopped.
+        await Promise.allSettled([clock.sleep(delayMs, signal)])
+      }
+    }
+  }
+
+  async #runOnce(): Promise<void> {
+    const { topology, table, application } = buildQuery(this.#context, this.#query, this.log)
+    const onStateChange = (state: string) => {
+      if (state === 'running') this.#isFailed = false
+    }
+    const app = new KafkaStreams(topology, { ...toStreamsOptions(this.#context, application), onStateChange })
+    this.current = { app, topology, table }
+    this.update(this.#query)
+    await app.start()
+    await app.waitUntil('stopped')
+  }
+
+  #recordFailure(error: unknown, delayMs: number): void {
+    const { client, settings, logger } = this.#context
+    this.current = undefined
+    this.#isFailed = true
+    this.#errors.push({ timestamp: client.clock.now(), errorMessage: messageOf(error), type: classify(error) })
+    if (this.#errors.length > settings.get('ksql.query.error.max.queue.size')) this.#errors.shift()
+    this.log.threadError(error)
+    if (this.#stopping.signal.aborted)
+      logger.warn({ queryId: this.#query.id, error }, 'a query failed while it was stopping')
+    else logger.error({ queryId: this.#query.id, error, delayMs }, 'a query has failed and will restart')
+  }
+}
+
+/** `USER` means that a restart will not help until someone changes the data, the query, the topics or the ACLs. */
+function classify(error: unknown): QueryFailure['type'] {
+  if (error instanceof KafkaError) return error.retriable ? 'SYSTEM' : 'USER'
+  if (error instanceof StreamsError) return error.kind === 'timeout' || error.kind === 'state' ? 'SYSTEM' : 'USER'
+  return error instanceof Error && error.cause !== undefined ? classify(error.cause) : 'UNKNOWN'
+}

@@ -1,0 +1,55 @@
+import { type ConsumedRecord, isTransientFailure } from '@ottla/client'
+import { type Clock, nextTurn } from '@ottla/platform'
+import type { Source } from '../../catalog/source.ts'
+import type { RunEnvironment } from '../../run/environment.ts'
+import { createRecordDecoder } from '../../run/record-decoder.ts'
+import type { Row } from '../../types/value.ts'
+import { messageOf, ServiceError } from '../service-error.ts'
+import type { SqlSettings } from '../settings/sql-settings.ts'
+import type { QueryLog } from './processing-logs.ts'
+
+interface Decoding {
+  readonly environment: RunEnvironment
+  readonly settings: SqlSettings
+  readonly log: QueryLog
+  readonly clock: Clock
+}
+
+/** A query yields to the event loop after this many records, so that it cannot hold up other queries. */
+const RECORDS_PER_TURN = 512
+
+/** Converts batches of records to the rows of their stream. A record that cannot be read is logged and skipped. */
+export async function* decodeRecords(
+  batches: AsyncIterable<readonly ConsumedRecord[]>,
+  source: Source,
+  { environment, settings, log, clock }: Decoding,
+): AsyncGenerator<Row[]> {
+  const decode = createRecordDecoder(source, environment)
+  const isFatal = settings.get('ksql.fail.on.deserialization.error') || settings.get('ksql.timestamp.throw.on.invalid')
+  for await (const records of batches) {
+    for (let start = 0; start < records.length; start += RECORDS_PER_TURN) {
+      const rows: Row[] = []
+      for (const record of records.slice(start, start + RECORDS_PER_TURN)) {
+        const { topic, key, value, timestampMs: timestamp, partition, offset, headers } = record
+        try {
+          const decoded = decode({ key, value, timestamp, partition, offset, headers })
+          const row = (decoded instanceof Promise ? await decoded : decoded) as Row | undefined
+          if (row !== undefined) rows.push(row)
+        } catch (cause) {
+          // An outage of the registry says nothing about the record, so skipping it would lose data.
+          if (isTransientFailure(cause))
+            throw new ServiceError('badGateway', `The schema registry failed: ${messageOf(cause)}`, { cause })
+          log.deserializationError(record, cause)
+          if (isFatal)
+            throw new ServiceError(
+              'badStatement',
+              `The record at offset ${offset} of ${topic}-${partition} cannot be read: ${messageOf(cause)}`,
+              { cause },
+            )
+        }
+      }
+      yield rows
+      if (start > 0) await nextTurn(clock)
+    }
+  }
+}

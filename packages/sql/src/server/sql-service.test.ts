@@ -1,0 +1,200 @@
+import { type DiskBroker, listenerSettings, plainSettings } from '@ottla/broker/testing'
+import { type Client, connect, type NewAcl, succeeded } from '@ottla/client'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { PATIENCE, startSqlBroker, TestServer } from '../testing/test-server.ts'
+import { connectService, SqlService, SqlSettings } from './index.ts'
+
+const LOGIN = {
+  'security.protocol': 'SASL_PLAINTEXT',
+  'sasl.mechanism': 'PLAIN',
+  'sasl.jaas.config':
+    'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="admin-secret";',
+}
+const STREAM = "(id STRING KEY, n INT) WITH (VALUE_FORMAT='JSON', PARTITIONS=4, KAFKA_TOPIC="
+let broker: DiskBroker
+let client: Client
+
+beforeAll(async () => {
+  const settings = {
+    ...listenerSettings({ SECURE: 'SASL_PLAINTEXT' }),
+    ...plainSettings('SECURE', ['admin', 'ann']),
+    'sasl.enabled.mechanisms': 'PLAIN',
+    'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+    'connection.failed.authentication.delay.ms': '0',
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:admin;User:ANONYMOUS',
+  }
+  broker = await startSqlBroker({ settings })
+  client = await connect({ bootstrapServers: broker.bootstrap, ...LOGIN })
+}, 120_000)
+
+afterAll(async () => {
+  await client?.close()
+  await broker?.stop()
+})
+
+async function start(
+  serviceId: string,
+  settings: Record<string, string> = {},
+  sharesLogin = true,
+): Promise<TestServer> {
+  const server = await TestServer.start(
+    broker,
+    { ...LOGIN, 'ksql.service.id': serviceId, ...settings },
+    { sharesLogin },
+  )
+  onTestFinished(() => server.stop())
+  return server
+}
+
+const as = (user: string, password = `${user}-secret`) => ({ authorization: `Basic ${btoa(`${user}:${password}`)}` })
+const topicNames = async (part: string) =>
+  (await client.admin.topics.list()).map(({ name }) => name).filter((name) => name.includes(part))
+
+it('shares queries between two servers, routes lookups to the owner, and survives the loss of one', async () => {
+  const [a, b] = await Promise.all([start('pair_'), start('pair_')])
+  const create = (server: TestServer) => server.ask('/ksql', { ksql: `CREATE STREAM events ${STREAM}'events');` })
+  expect((await Promise.all([create(a), create(b)])).map((result) => result.code ?? 'created').sort()).toEqual([
+    'already-exists',
+    'created',
+  ])
+  await b.execute('CREATE TABLE sums AS SELECT id, SUM(n) AS n FROM events GROUP BY id;', {
+    'processing.guarantee': 'exactly_once_v2',
+  })
+  const ids = [...'abcdefgh']
+  await client.produce(
+    'events',
+    ids.map((key) => ({ key, value: '{"n":1}' })),
+  )
+  await vi.waitFor(async () => {
+    const servers = Object.values<{ activeStandbyPerQuery: object }>((await a.ask('/clusterStatus')).clusterStatus)
+    expect(
+      servers.map(({ activeStandbyPerQuery }) => Object.values(activeStandbyPerQuery)[0]?.activePartitions.length),
+    ).toEqual([2, 2])
+    expect((await a.rows('SELECT * FROM sums;')).sort()).toEqual(ids.map((id) => [id, 1]))
+  }, PATIENCE)
+  for (const id of ids) expect(await b.rows(`SELECT n FROM sums WHERE id = '${id}';`)).toEqual([[1]])
+  await a.stop()
+  expect(await b.rows('SELECT COUNT(*) FROM sums;')).toEqual([[8]])
+  const replayed = await start('pair_')
+  expect((await replayed.execute('SHOW TABLES;'))[0].tables).toMatchObject([{ name: 'SUMS' }])
+  expect(await b.ask('/ksql/terminate', { deleteTopicList: ['SUM.*'] })).toMatchObject([
+    { commandStatus: { status: 'SUCCESS' } },
+  ])
+  expect([...(await topicNames('pair_')), ...(await topicNames('SUMS'))]).toEqual([])
+}, 120_000)
+
+it.each([
+  ['newer_', '{"version":2,"commandId":"x"}', 'from a newer release'],
+  ['corrupt_', '{"version":1,', 'is corrupt'],
+])(
+  'stops at a command that it cannot apply in the service %s, until the operator skips it',
+  async (serviceId, value, problem) => {
+    const server = await start(serviceId)
+    await server.execute('CREATE TYPE known AS INT;')
+    const [written] = await client.produce(`_confluent-ksql-${serviceId}_command_topic`, [{ value }])
+    await expect(server.execute('CREATE TYPE later AS INT;')).rejects.toThrow(problem)
+    expect(Object.keys((await server.execute('SHOW TYPES;'))[0].types)).toEqual(['KNOWN'])
+    expect(await server.ask('/healthcheck')).toMatchObject({ isHealthy: false })
+    const skipping = await start(serviceId, { 'ksql.commands.skip.offsets': String(written!.offset) })
+    expect(await skipping.execute('CREATE TYPE later AS INT;')).toMatchObject([
+      { commandStatus: { status: 'SUCCESS' } },
+    ])
+  },
+)
+
+it('removes what the push query of a crashed server has left behind', async () => {
+  const old = '_confluent-ksql-swept_transient_ORDERS_1700000000000123456'
+  const young = `_confluent-ksql-swept_transient_ORDERS_${Date.now() + 600_000}123456`
+  succeeded(await client.admin.topics.create([old, young].map((id) => ({ name: `${id}-Aggregate-changelog` }))))
+  await start('swept_')
+  await vi.waitFor(
+    async () => expect(await topicNames('swept_transient')).toEqual([`${young}-Aggregate-changelog`]),
+    PATIENCE,
+  )
+})
+
+it('runs a file without a command topic in headless mode', async () => {
+  const settings = SqlSettings.parse(
+    Object.entries({ ...LOGIN, 'bootstrap.servers': broker.bootstrap, 'ksql.service.id': 'headless_' }),
+  )
+  const options = { client: await connectService(settings, broker.platform), settings, logger: broker.platform.logger }
+  onTestFinished(() => options.client.close())
+  await expect(SqlService.start(options, { statements: 'SHOW STREAMS;' })).rejects.toThrow(
+    'A headless server runs only',
+  )
+  const statements = `CREATE STREAM raw ${STREAM}'raw'); CREATE STREAM doubled WITH (PARTITIONS=1) AS SELECT id, n * 2 AS n FROM raw;`
+  const service = await SqlService.start(options, { statements })
+  await client.produce('raw', [{ key: 'a', value: '{"n":21}' }])
+  for await (const { value } of client.read({ topic: 'DOUBLED', partition: 0, from: 'earliest' })) {
+    expect(String(Buffer.from(value!))).toBe('{"N":42}')
+    break
+  }
+  await service.stop()
+  expect(await topicNames('headless_')).toEqual([])
+})
+
+it("lets a user read and write through SQL only what the broker's ACLs allow", async () => {
+  const server = await start('secured_', { 'ksql.authorization.cache.expiry.time.secs': '1' }, false)
+  const run = (user: string, ksql: string) =>
+    server.ask(/^(SELECT|PRINT)/.test(ksql) ? '/query' : '/ksql', { ksql }, as(user))
+  const created = await run(
+    'admin',
+    `CREATE STREAM open ${STREAM}'open'); CREATE STREAM secret ${STREAM}'secret'); CREATE TABLE totals AS SELECT id, SUM(n) FROM secret GROUP BY id;`,
+  )
+  const acl = (resourceName: string, operation: NewAcl['operation'], more = {}): NewAcl => ({
+    principal: 'User:ann',
+    permission: 'allow',
+    resourceType: 'topic',
+    resourceName,
+    operation,
+    ...more,
+  })
+  succeeded(
+    await client.admin.acls.create([
+      acl('open', 'read'),
+      acl('secret', 'describe'),
+      acl('TOTALS', 'describe'),
+      acl('ANN', 'all'),
+    ]),
+  )
+  await vi.waitFor(async () => expect(await run('ann', 'SELECT * FROM open;')).toHaveLength(2), PATIENCE)
+  for (const headers of [{}, as('ann', 'wrong')])
+    expect((await server.send('/info', undefined, headers)).status).toBe(401)
+  const { queryId } = created[2].commandStatus
+  for (const denied of [
+    'SELECT * FROM secret;',
+    'SELECT * FROM secret EMIT CHANGES;',
+    'SELECT id, COUNT(*) FROM secret GROUP BY id EMIT CHANGES;',
+    'SELECT * FROM open JOIN totals ON open.id = totals.id EMIT CHANGES;',
+    "SELECT * FROM totals WHERE id = 'a';",
+    "SELECT * FROM totals WHERE id = 'b';",
+    'PRINT secret FROM BEGINNING;',
+    "INSERT INTO open VALUES ('a', 1);",
+    'INSERT INTO secret SELECT * FROM open;',
+    'CREATE STREAM ann AS SELECT * FROM secret;',
+    'CREATE STREAM other AS SELECT * FROM open;',
+    `CREATE STREAM copy ${STREAM}'secret');`,
+    "SET 'errors.dead.letter.queue.topic.name' = 'secret'; CREATE STREAM ann AS SELECT * FROM open;",
+    'DROP TABLE totals;',
+    'DROP STREAM open DELETE TOPIC;',
+    `TERMINATE ${queryId};`,
+  ]) {
+    expect(await run('ann', denied), denied).toMatchObject({ error_code: 40301 })
+  }
+  const range = { min: 0, max: 0 }
+  const read = { table: queryId, partitions: [0], windowStart: range, windowEnd: range }
+  expect(await server.ask('/internal/v1/table-rows', read, as('ann'))).toMatchObject({ error_code: 40301 })
+  expect(await server.ask('/ksql/terminate', {}, as('ann'))).toMatchObject({ error_code: 40301 })
+  expect(JSON.stringify(await run('admin', 'SHOW PROPERTIES;'))).not.toContain('admin-secret')
+  expect(await run('ann', 'CREATE STREAM ann AS SELECT * FROM open;')).toMatchObject([
+    { commandStatus: { status: 'SUCCESS' } },
+  ])
+  const running = await server.send(
+    '/query',
+    { ksql: 'SELECT id, COUNT(*) FROM open GROUP BY id EMIT CHANGES;' },
+    as('ann'),
+  )
+  await client.admin.acls.delete([acl('open', 'read')])
+  expect(await running.text()).toContain('"error_code":40301')
+}, 120_000)

@@ -1,0 +1,325 @@
+import type { Producer } from '@ottla/client'
+import { endsWithin } from '@ottla/platform'
+import { KafkaStreams, Topology } from '@ottla/streams'
+import type { PersistentQuery } from '../catalog/command.ts'
+import { SqlError } from '../errors.ts'
+import { FunctionCatalog } from '../functions/catalog.ts'
+import type { Row } from '../types/value.ts'
+import { Permissions, type SqlCaller } from './cluster/caller.ts'
+import { formatHost, type QueryStatus, type TableRead } from './cluster/peers.ts'
+import { type CommandStatus, type CommandStore, LocalCommands } from './commands/command-state.ts'
+import { CommandTopic } from './commands/command-topic.ts'
+import { observeService } from './metrics.ts'
+import { LeftoverSweeper } from './queries/leftovers.ts'
+import { PersistentQueries, type ServerReport } from './queries/persistent-queries.ts'
+import { ProcessingLogs } from './queries/processing-logs.ts'
+import { PullQueries } from './queries/pull-queries.ts'
+import { PushQueries } from './queries/push-queries.ts'
+import { inputTopicsOf, toStreamsOptions } from './queries/query-application.ts'
+import type { QueryEnding, QuerySink } from './queries/query-sink.ts'
+import { findLocalTable, readLocalRows } from './queries/table-read.ts'
+import type { ServiceContext, SqlServiceOptions } from './service-context.ts'
+import { ServiceError } from './service-error.ts'
+import type { SqlSettings } from './settings/sql-settings.ts'
+import type { Entity } from './statements/entity.ts'
+import { QueryDispatcher } from './statements/query-dispatcher.ts'
+import { findInsertTarget, RowInserter } from './statements/row-inserter.ts'
+import { Session, type SqlRequest } from './statements/session.ts'
+import { createLogStream, runHeadless } from './statements/start-up.ts'
+import { catchUpBriefly, type StatementParts, StatementRunner } from './statements/statement-runner.ts'
+import { terminateService } from './statements/terminate-service.ts'
+
+/** The result of `GET /healthcheck`. */
+export interface Health {
+  readonly isHealthy: boolean
+  readonly details: Readonly<Record<'metastore' | 'kafka' | 'commandRunner', { readonly isHealthy: boolean }>>
+  readonly serverState: 'READY' | 'TERMINATING' | 'TERMINATED'
+}
+
+const HEALTH_CHECK_WITHIN_MS = 2000
+
+/**
+ * One server of a SQL service, without HTTP: the commands that the servers share, the queries that run on this one, and
+ * the statements of its users. It reaches the outside world only through its options.
+ */
+export class SqlService {
+  /** The caller that has the server's own login. */
+  readonly ownCaller: SqlCaller
+  readonly #context: ServiceContext
+  readonly #persistent: PersistentQueries
+  readonly #pull: PullQueries
+  readonly #push: PushQueries
+  readonly #stopping = new AbortController()
+  #parts!: StatementParts
+  #dispatcher!: QueryDispatcher
+  #sweeper: LeftoverSweeper | undefined
+  #producer: Producer | undefined
+  #kafkaCheck: Promise<boolean> | undefined
+
+  /**
+   * Replays the command topic and starts the persistent queries. With `headless`, it runs those statements instead, and
+   * needs no command topic.
+   */
+  static async start(options: SqlServiceOptions, headless?: { readonly statements: string }): Promise<SqlService> {
+    const service = new SqlService(options)
+    try {
+      await service.#open(headless?.statements)
+      return service
+    } catch (error) {
+      await service.stop()
+      throw error
+    }
+  }
+
+  private constructor(options: SqlServiceOptions) {
+    const { client, settings, hasLogins = false, functions = new FunctionCatalog() } = options
+    this.#context = {
+      ...options,
+      functions,
+      registry: options.registry,
+      permissions: new Permissions(settings, hasLogins),
+      logs: new ProcessingLogs(options),
+    }
+    this.#persistent = new PersistentQueries(this.#context)
+    this.#pull = new PullQueries(this.#context, this.#persistent)
+    this.#push = new PushQueries(this.#context)
+    this.ownCaller = {
+      client,
+      authorization: undefined,
+      withProducer: (work) => {
+        this.#producer ??= client.producer({ 'linger.ms': 0, ...settings.kafka.producer })
+        return work(this.#producer)
+      },
+    }
+  }
+
+  get settings(): SqlSettings {
+    return this.#context.settings
+  }
+
+  get serviceId(): string {
+    return this.settings.get('ksql.service.id')
+  }
+
+  get kafkaClusterId(): string | null {
+    return this.#context.client.metadata.clusterId ?? null
+  }
+
+  /** `DEGRADED` means that the server has stopped applying commands. `problem` then says why. */
+  get status(): 'RUNNING' | 'DEGRADED' {
+    return this.problem === undefined ? 'RUNNING' : 'DEGRADED'
+  }
+
+  get problem(): string | undefined {
+    return this.#parts.commands.state.problem
+  }
+
+  get commandStatuses(): ReadonlyMap<string, CommandStatus> {
+    return this.#parts.commands.state.statuses
+  }
+
+  /** Runs the statements of a request other than SELECT and PRINT. Rejects with a `StatementError` if one fails. */
+  async runStatements(
+    request: SqlRequest,
+    caller: SqlCaller,
+    signal: AbortSignal = this.#stopping.signal,
+  ): Promise<Entity[]> {
+    await this.#admit(request)
+    return new StatementRunner(this.#parts, request, caller, signal).run()
+  }
+
+  /** Runs one SELECT or PRINT until it ends, or until the sink's signal aborts. */
+  async runQuery(request: SqlRequest, caller: SqlCaller, sink: QuerySink): Promise<QueryEnding> {
+    const waiting = this.#admit(request)
+    if (waiting !== undefined) await waiting
+    return this.#dispatcher.run(request, caller, sink)
+  }
+
+  /** Ends a push query of this user. Returns false if there is none with this id on this server. */
+  closePushQuery(queryId: string, caller: SqlCaller): boolean {
+    return this.#push.close(queryId, caller)
+  }
+
+  /** Prepares to write rows to a stream or table. `target` is a name as a statement would write it. */
+  async openInserter(target: string, request: Omit<SqlRequest, 'text'>, caller: SqlCaller): Promise<RowInserter> {
+    await this.#admit(request)
+    await catchUpBriefly(this.#parts)
+    return RowInserter.open(findInsertTarget(target, this.#parts.commands.state.catalog), {
+      context: this.#context,
+      session: new Session(this.settings, caller, request),
+    })
+  }
+
+  /** Serves the part of a pull query that another server has routed to this one. */
+  async readLocalTable(read: TableRead, caller: SqlCaller): Promise<AsyncIterable<readonly Row[]>> {
+    const table = findLocalTable(this.#persistent, read.table)
+    const { plan } = this.#persistent.runners.get(read.table)!.query
+    await this.#context.permissions.require(caller, 'read', plan.target.topic)
+    if (!this.settings.get('ksql.pull.queries.enable'))
+      throw new ServiceError('badStatement', 'Pull queries are turned off by ksql.pull.queries.enable.')
+    return readLocalRows(table, read, this.#context.client.clock)
+  }
+
+  /** Returns the states of the persistent queries on this server. */
+  reportQueries(caller: SqlCaller): Promise<QueryStatus[]> {
+    const { permissions } = this.#context
+    const mayRead = async (query: PersistentQuery) => {
+      const allowed = await Promise.all(
+        inputTopicsOf(query).map((topic) => permissions.allowsOrIsMissing(caller, 'read', topic)),
+      )
+      return !allowed.includes(false)
+    }
+    return this.#persistent.report(mayRead)
+  }
+
+  /** Describes the servers of the service in the shape of `GET /clusterStatus`. */
+  async describeServers(caller: SqlCaller): Promise<object> {
+    const describeTasks = ({ id, tasks }: QueryStatus) => {
+      const storesOf = (isActive: boolean) => [
+        ...new Set(tasks.filter((task) => task.isActive === isActive).flatMap(({ stores }) => stores)),
+      ]
+      const partitionsOf = (isActive: boolean) =>
+        tasks
+          .filter((task) => task.isActive === isActive)
+          .flatMap(({ topicOffsets }) => topicOffsets.map((one) => one.topicPartitionEntity))
+      return [
+        id,
+        {
+          activeStores: storesOf(true),
+          activePartitions: partitionsOf(true),
+          standByStores: storesOf(false),
+          standByPartitions: partitionsOf(false),
+        },
+      ]
+    }
+    const entries = (await this.#reportServers(caller)).map(({ address, statuses, lastSeenMs }) => [
+      address,
+      {
+        hostAlive: statuses !== undefined,
+        lastStatusUpdateMs: lastSeenMs,
+        activeStandbyPerQuery: Object.fromEntries(statuses?.map(describeTasks) ?? []),
+        hostStoreLags: {
+          stateStoreLags: Object.assign({}, ...(statuses ?? []).map(({ storeLags }) => storeLags)),
+          updateTimeMs: lastSeenMs,
+        },
+      },
+    ])
+    return Object.fromEntries(entries)
+  }
+
+  async checkHealth(): Promise<Health> {
+    // The check needs no login, so concurrent requests share one request to Kafka.
+    this.#kafkaCheck ??= this.#checkKafka().finally(() => {
+      this.#kafkaCheck = undefined
+    })
+    const kafka = { isHealthy: await this.#kafkaCheck }
+    const commandRunner = { isHealthy: this.problem === undefined }
+    const serverState = this.#parts.commands.state.isTerminated
+      ? 'TERMINATED'
+      : this.#stopping.signal.aborted
+        ? 'TERMINATING'
+        : 'READY'
+    const isHealthy = kafka.isHealthy && commandRunner.isHealthy && serverState === 'READY'
+    return { isHealthy, details: { metastore: { isHealthy: true }, kafka, commandRunner }, serverState }
+  }
+
+  /** Ends the service on all servers, and deletes its command topic and the sink topics that match the patterns. */
+  terminate(topicPatterns: readonly string[], caller: SqlCaller): Promise<Entity> {
+    return terminateService(this.#parts, topicPatterns, caller)
+  }
+
+  /** Ends the push queries, and commits and stops the persistent ones. */
+  async stop(): Promise<void> {
+    const reason = new ServiceError('stopping', 'The server is stopping.')
+    this.#stopping.abort(reason)
+    await Promise.all([
+      this.#push.stop(reason),
+      this.#persistent.stop(),
+      this.#parts?.commands.close(),
+      this.#sweeper?.stop(),
+    ])
+    await Promise.all([this.#context.logs.close(), this.#producer?.close()])
+  }
+
+  async #open(statements: string | undefined): Promise<void> {
+    const context = this.#context
+    const { client, settings, logger, logs, metrics } = context
+    checkStreamsSettings(context)
+    let isReplayed = false
+    const onChange = () => isReplayed && this.#reconcile()
+    const commands: CommandStore =
+      statements === undefined ? await CommandTopic.open({ client, settings, logger, onChange }) : new LocalCommands()
+    this.#parts = {
+      context,
+      commands,
+      persistent: this.#persistent,
+      push: this.#push,
+      reportServers: (caller) => this.#reportServers(caller),
+    }
+    this.#dispatcher = new QueryDispatcher(this.#parts, this.#pull)
+    await logs.start()
+    await createLogStream(this.#parts, this.ownCaller)
+    if (statements !== undefined) await runHeadless(this.#parts, statements, this.ownCaller)
+    // Queries start only now, so that those that later commands replace or terminate never run.
+    isReplayed = true
+    this.#reconcile()
+    this.#sweeper = new LeftoverSweeper(context, commands, (id) => this.#push.running.has(id))
+    this.#sweeper.start(() => this.#persistent.learnServers())
+    if (metrics !== undefined) observeService(metrics, { ...this.#parts, pull: this.#pull })
+  }
+
+  #reconcile(): void {
+    const { catalog, isTerminated } = this.#parts.commands.state
+    this.#persistent.reconcile(isTerminated ? new Map() : catalog.queries)
+    this.#push.endOrphans((name) => !isTerminated && catalog.sources.has(name))
+  }
+
+  /** Throws if the server takes no requests. Returns a promise if the request must wait for a command. */
+  #admit({ commandSequenceNumber: offset = -1 }: Pick<SqlRequest, 'commandSequenceNumber'>): Promise<void> | undefined {
+    const { commands } = this.#parts
+    this.#stopping.signal.throwIfAborted()
+    if (commands.state.isTerminated) throw new ServiceError('stopping', 'The service was terminated.')
+    if (offset <= commands.state.lastOffset) return undefined
+    return commands.waitFor(offset, this.settings.get('ksql.server.command.response.timeout.ms')).then((isApplied) => {
+      if (!isApplied)
+        throw new ServiceError(
+          'behindOnCommands',
+          `The server has not applied command ${offset} yet. ${this.problem ?? 'Try again.'}`,
+        )
+    })
+  }
+
+  async #reportServers(caller: SqlCaller): Promise<ServerReport[]> {
+    const { host, client } = this.#context
+    const [statuses, others] = await Promise.all([this.reportQueries(caller), this.#persistent.askOtherServers(caller)])
+    return [
+      { address: host === undefined ? 'localhost' : formatHost(host), statuses, lastSeenMs: client.clock.now() },
+      ...others,
+    ]
+  }
+
+  async #checkKafka(): Promise<boolean> {
+    const { client, logger } = this.#context
+    try {
+      return await endsWithin(client.clock, HEALTH_CHECK_WITHIN_MS, client.admin.topics.metadata([]))
+    } catch (error) {
+      logger.debug({ error }, 'the health check could not reach Kafka')
+      return false
+    }
+  }
+}
+
+/** Rejects an invalid setting of Streams or its clients at the start, rather than in every query. */
+function checkStreamsSettings(context: ServiceContext): void {
+  const application = {
+    applicationId: 'settings',
+    settings: context.settings,
+    log: context.logs.open('settings'),
+    isPersistent: true,
+  }
+  try {
+    new KafkaStreams(new Topology(), toStreamsOptions(context, application))
+  } catch (cause) {
+    throw new SqlError('invalid-property', `A setting of Streams is not valid: ${(cause as Error).message}`, { cause })
+  }
+}

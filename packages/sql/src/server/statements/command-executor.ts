@@ -1,0 +1,206 @@
+import { endsWithin } from '@ottla/platform'
+import type { Catalog } from '../../catalog/catalog.ts'
+import type { CatalogChange, PersistentQuery } from '../../catalog/command.ts'
+import { type Cluster, ClusterSandbox } from '../../engine/cluster.ts'
+import { applyEffects, type Effect } from '../../engine/effects.ts'
+import { type CommandStatement, type PreparedCommand, prepareCommand } from '../../engine/prepare.ts'
+import { SqlError } from '../../errors.ts'
+import { quoteName } from '../../types/sql-type.ts'
+import type { SqlCaller } from '../cluster/caller.ts'
+import { describeTopic, KafkaCluster } from '../cluster/kafka-cluster.ts'
+import type { CommandStore, LoggedCommand } from '../commands/command-state.ts'
+import type { PersistentQueries } from '../queries/persistent-queries.ts'
+import { inputTopicsOf, pinLatestOffsets } from '../queries/query-application.ts'
+import { buildQuery } from '../queries/query-runner.ts'
+import type { ServiceContext } from '../service-context.ts'
+import { ServiceError } from '../service-error.ts'
+import type { Entity } from './entity.ts'
+import type { Session } from './session.ts'
+
+interface Parts {
+  readonly context: ServiceContext
+  readonly commands: CommandStore
+  readonly persistent: PersistentQueries
+}
+
+interface Planning {
+  readonly session: Session
+  readonly catalog: Catalog
+  readonly cluster: Cluster
+  readonly sequence: number
+}
+
+/** Runs the statements that change the catalog. */
+export class CommandExecutor {
+  readonly #parts: Parts
+
+  constructor(parts: Parts) {
+    this.#parts = parts
+  }
+
+  /** Checks a statement on a sandbox, and returns the catalog that it would leave. */
+  async rehearse(
+    statement: CommandStatement,
+    text: string,
+    planning: Planning & { readonly cluster: ClusterSandbox },
+  ): Promise<Catalog> {
+    const prepared = await this.#prepare(statement, text, planning)
+    await applyEffects(prepared, planning.cluster)
+    return prepared.command === undefined ? planning.catalog : planning.catalog.apply(prepared.command)
+  }
+
+  /** `sequence` replaces the number that ends the id of a new query. */
+  async execute(statement: CommandStatement, text: string, session: Session, sequence?: number): Promise<Entity> {
+    const { context, commands, persistent } = this.#parts
+    const { client, settings } = context
+    const cluster = new KafkaCluster(context, session.caller)
+    const commandId = toCommandId(statement)
+    const { entry, message, effects, offset, before } = await commands.append(async () => {
+      const { catalog, lastOffset, isTerminated } = commands.state
+      if (isTerminated) throw new ServiceError('stopping', 'The service was terminated.')
+      const prepared = await this.#prepare(statement, text, {
+        session,
+        catalog,
+        cluster,
+        sequence: sequence ?? lastOffset + 1,
+      })
+      const { command, message } = prepared
+      if (command !== undefined) await this.#provide(command.change, prepared.effects, { session, catalog, cluster })
+      const entry: LoggedCommand | undefined = command && {
+        ...command,
+        commandId,
+        message,
+        queryId: queryOf(command.change)?.id,
+      }
+      return { ...prepared, entry, before: catalog }
+    })
+    // A query that still wrote to a deleted topic would create it again.
+    const endedIds = [...before.queries.keys()].filter((id) => !commands.state.catalog.queries.has(id))
+    await endsWithin(
+      client.clock,
+      settings.get('ksql.server.command.response.timeout.ms'),
+      persistent.whenEnded(endedIds),
+    )
+    await applyEffects({ effects: effects.filter(({ kind }) => kind === 'deleteTopic') }, cluster)
+    if (entry === undefined && ['createSource', 'createAs'].includes(statement.kind))
+      return { '@type': 'warning_entity', message }
+    const commandStatus = { status: 'SUCCESS', message, queryId: entry?.queryId ?? null }
+    return { '@type': 'currentStatus', commandId, commandStatus, commandSequenceNumber: offset }
+  }
+
+  async #prepare(
+    statement: CommandStatement,
+    text: string,
+    { session, catalog, cluster, sequence }: Planning,
+  ): Promise<PreparedCommand> {
+    const { context } = this.#parts
+    const prepared = await prepareCommand(statement, text, session.toPlanContext(context, catalog, sequence), cluster)
+    if (prepared.command === undefined) return prepared
+    const { change } = prepared.command
+    const query = queryOf(change)
+    const limit = context.settings.get('ksql.query.persistent.active.limit') ?? Number.POSITIVE_INFINITY
+    if (query !== undefined && !catalog.queries.has(query.id) && catalog.queries.size >= limit) {
+      throw new SqlError('limit-exceeded', `The service has reached ksql.query.persistent.active.limit (${limit}).`, {
+        hint: 'TERMINATE a query first.',
+      })
+    }
+    // The topics that are still missing are checked again when they exist.
+    await this.#authorize(change, catalog, session.caller, 'allowsOrIsMissing')
+    for (const effect of prepared.effects) {
+      if (effect.kind === 'createTopic') context.permissions.checkChangeable(effect.topic.name)
+      if (effect.kind === 'deleteTopic')
+        await context.permissions.require(session.caller, 'delete', effect.topic, 'allowsOrIsMissing')
+    }
+    return prepared
+  }
+
+  /** Creates the topics, schemas and start offsets that must exist before any server applies the command. */
+  async #provide(
+    change: CatalogChange,
+    effects: readonly Effect[],
+    { session: { caller }, catalog, cluster }: Omit<Planning, 'sequence'>,
+  ): Promise<void> {
+    const { context } = this.#parts
+    const query = queryOf(change)
+    const built = query && buildQuery(context, query)
+    const deadLetterTopic = built?.application.settings.get('ksql.streams.errors.dead.letter.queue.topic.name')
+    if (deadLetterTopic !== undefined && (await describeTopic(context.client, deadLetterTopic)) === undefined) {
+      throw new SqlError('invalid-topic', `The dead-letter topic ${deadLetterTopic} does not exist.`)
+    }
+    const schemas = effects.filter((effect) => effect.kind === 'registerSchema')
+    const topics = effects.filter((effect) => effect.kind === 'createTopic')
+    if (topics.length > 0) {
+      await applyEffects({ effects: schemas }, new ClusterSandbox(cluster))
+      await applyEffects({ effects: topics }, cluster)
+    }
+    await this.#authorize(change, catalog, caller, 'allows')
+    for (const effect of schemas) {
+      // A user who may only read a topic can declare a stream on it, but must not decide the schema for its producers.
+      if (effect.replaces) await context.permissions.require(caller, 'write', effect.topic)
+      if (await context.permissions.allows(caller, 'write', effect.topic))
+        await applyEffects({ effects: [effect] }, cluster)
+    }
+    if (built !== undefined && !catalog.queries.has(query!.id))
+      await pinLatestOffsets(context, built.topology, built.application)
+  }
+
+  /**
+   * Queries run with the server's login, so a user may start, change or end one only if he could read its sources and
+   * write its results himself. He may declare or drop a stream or table if he can read or write its topic.
+   */
+  async #authorize(
+    change: CatalogChange,
+    catalog: Catalog,
+    caller: SqlCaller,
+    checkOfNew: 'allows' | 'allowsOrIsMissing',
+  ): Promise<void> {
+    const { permissions } = this.#parts.context
+    const requireQuery = async (query: PersistentQuery, check: typeof checkOfNew) => {
+      const { plan, settings } = query
+      const deadLetterTopic = settings['ksql.streams.errors.dead.letter.queue.topic.name']
+      for (const topic of inputTopicsOf(query)) await permissions.require(caller, 'read', topic, check)
+      if (plan.writesTopic) await permissions.require(caller, 'write', plan.target.topic, check)
+      if (deadLetterTopic !== undefined) await permissions.require(caller, 'write', deadLetterTopic, check)
+    }
+    const requireTopic = async (topic: string, check: typeof checkOfNew) => {
+      if (!(await permissions.allows(caller, 'write', topic))) await permissions.require(caller, 'read', topic, check)
+    }
+    const name =
+      change.kind === 'putSource' ? change.source.name : change.kind === 'dropSource' ? change.name : undefined
+    const oldSource = name === undefined ? undefined : catalog.sources.get(name)
+    const oldQueries =
+      change.kind === 'controlQueries'
+        ? change.ids.flatMap((id) => catalog.queries.get(id) ?? [])
+        : name === undefined
+          ? []
+          : catalog.writersOf(name)
+    if (oldSource !== undefined) await requireTopic(oldSource.topic, 'allowsOrIsMissing')
+    for (const query of oldQueries) await requireQuery(query, 'allowsOrIsMissing')
+    if (change.kind === 'putSource') await requireTopic(change.source.topic, checkOfNew)
+    const query = queryOf(change)
+    if (query !== undefined) await requireQuery(query, checkOfNew)
+  }
+}
+
+function queryOf(change: CatalogChange): PersistentQuery | undefined {
+  return change.kind === 'putSource' || change.kind === 'putQuery' ? change.query : undefined
+}
+
+/** Returns the id under which `GET /status` reports a statement, in ksqlDB's spelling. */
+function toCommandId(statement: CommandStatement): string {
+  switch (statement.kind) {
+    case 'createSource':
+    case 'createAs':
+      return `${statement.type.toLowerCase()}/${quoteName(statement.name)}/create`
+    case 'insertInto':
+      return `stream/${quoteName(statement.target)}/create`
+    case 'dropSource':
+    case 'alterSource':
+      return `${statement.type.toLowerCase()}/${statement.name}/${statement.kind === 'dropSource' ? 'drop' : 'alter'}`
+    case 'createType':
+    case 'dropType':
+      return `type/${statement.name}/${statement.kind === 'dropType' ? 'drop' : 'create'}`
+    case 'controlQuery':
+      return `${statement.action.toLowerCase()}/${statement.queryId ?? 'ALL'}/execute`
+  }
+}

@@ -1,0 +1,133 @@
+import type { Statement } from '../../syntax/statement.ts'
+import type { SqlCaller } from '../cluster/caller.ts'
+import type { ConnectApi } from '../service-context.ts'
+import { ServiceError } from '../service-error.ts'
+import type { Entity } from './entity.ts'
+
+interface ConnectorStatus {
+  readonly type: string
+  readonly connector: { readonly state: string }
+  readonly tasks: readonly { readonly state: string }[]
+}
+
+interface ConnectorInfo {
+  readonly config: Readonly<Record<string, string>>
+}
+
+type CreateConnector = Extract<Statement, { kind: 'createConnector' }>
+
+const KINDS_BY_STATUS: Readonly<Record<number, ServiceError['kind']>> = {
+  401: 'forbidden',
+  403: 'forbidden',
+  404: 'notFound',
+}
+
+/** The statements about connectors. They are passed to Connect with the user's login, and are not logged. */
+export class Connectors {
+  readonly #api: ConnectApi
+  readonly #caller: SqlCaller
+
+  constructor(api: ConnectApi | undefined, caller: SqlCaller) {
+    if (api === undefined)
+      throw new ServiceError('badStatement', 'The server has no Connect worker. Set ksql.connect.url.')
+    this.#api = api
+    this.#caller = caller
+  }
+
+  async create({ name, type, ifNotExists, properties }: CreateConnector): Promise<Entity> {
+    const config = { ...Object.fromEntries(properties.map((property) => [property.name, property.value])), name }
+    if (await this.#find(pathOf(name))) {
+      if (ifNotExists) return { '@type': 'warning_entity', message: `Connector ${name} already exists` }
+      throw new ServiceError('badStatement', `The connector ${name} already exists.`)
+    }
+    const className = (config as Record<string, string>)['connector.class']
+    const plugin = (await this.#listPlugins()).find(
+      (one) => one.className === className || one.className.endsWith(`.${className}`),
+    )
+    if (plugin !== undefined && plugin.type !== type.toLowerCase()) {
+      throw new ServiceError(
+        'badStatement',
+        `${className} is a ${plugin.type} connector. Use CREATE ${plugin.type.toUpperCase()} CONNECTOR.`,
+      )
+    }
+    return { '@type': 'connector_info', info: await this.#request('POST', '/connectors', { name, config }) }
+  }
+
+  async drop(name: string, ifExists: boolean): Promise<Entity> {
+    if (ifExists && !(await this.#find(pathOf(name))))
+      return { '@type': 'warning_entity', message: `Connector '${name}' does not exist.` }
+    await this.#request('DELETE', pathOf(name))
+    return { '@type': 'drop_connector', connectorName: name }
+  }
+
+  async list(type: 'SOURCE' | 'SINK' | undefined): Promise<Entity> {
+    type Expanded = Record<string, { readonly status: ConnectorStatus; readonly info: ConnectorInfo }>
+    const all = Object.entries(await this.#request<Expanded>('GET', '/connectors?expand=status&expand=info'))
+    const connectors = all
+      .filter(([, { status }]) => type === undefined || status.type.toUpperCase() === type)
+      .map(([name, { status, info }]) => ({
+        name,
+        type: status.type,
+        className: info.config['connector.class'],
+        state: summarize(status),
+      }))
+    return { '@type': 'connector_list', connectors }
+  }
+
+  async listPlugins(): Promise<Entity> {
+    return { '@type': 'connector_plugins_list', connectorsPlugins: await this.#listPlugins() }
+  }
+
+  /** `describeSources` returns the descriptions of the streams and tables on the connector's topics. */
+  async describe(name: string, describeSources: (topics: readonly string[]) => Promise<object[]>): Promise<Entity> {
+    const [status, { config }, used] = await Promise.all([
+      this.#request<ConnectorStatus>('GET', `${pathOf(name)}/status`),
+      this.#request<ConnectorInfo>('GET', pathOf(name)),
+      this.#request<Record<string, { readonly topics: readonly string[] }>>('GET', `${pathOf(name)}/topics`),
+    ])
+    const topics = used[name]?.topics ?? []
+    return {
+      '@type': 'connector_description',
+      connectorClass: config['connector.class'],
+      status,
+      sources: await describeSources(topics),
+      topics,
+    }
+  }
+
+  async #listPlugins(): Promise<{ className: string; type: string; version: string }[]> {
+    const plugins = await this.#request<{ class: string; type: string; version: string }[]>('GET', '/connector-plugins')
+    return plugins.map(({ class: className, type, version }) => ({ className, type, version }))
+  }
+
+  async #find(path: string): Promise<boolean> {
+    const response = await this.#api.request('GET', path, this.#caller)
+    if (response.status !== 404) checkStatus(response)
+    return response.status !== 404
+  }
+
+  async #request<T>(method: string, path: string, body?: object): Promise<T> {
+    return checkStatus(await this.#api.request(method, path, this.#caller, body)) as T
+  }
+}
+
+function checkStatus({ status, body }: { readonly status: number; readonly body: unknown }): unknown {
+  if (status >= 200 && status < 300) return body
+  const { message = `status ${status}` } = Object(body) as { message?: string }
+  throw new ServiceError(
+    KINDS_BY_STATUS[status] ?? (status >= 400 && status < 500 ? 'badStatement' : 'badGateway'),
+    `Connect rejected the request: ${message}`,
+  )
+}
+
+function pathOf(name: string): string {
+  // A URL parser would resolve these names as steps in the path, even if they are escaped.
+  if (/^\.{0,2}$/.test(name)) throw new ServiceError('badStatement', `"${name}" is not a valid name for a connector.`)
+  return `/connectors/${encodeURIComponent(name)}`
+}
+
+function summarize({ connector, tasks }: ConnectorStatus): string {
+  if (connector.state !== 'RUNNING') return connector.state
+  const runningCount = tasks.filter(({ state }) => state === 'RUNNING').length
+  return `${runningCount === 0 && tasks.length > 0 ? 'WARNING' : 'RUNNING'} (${runningCount}/${tasks.length} tasks RUNNING)`
+}

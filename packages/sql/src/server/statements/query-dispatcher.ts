@@ -1,0 +1,107 @@
+import type { Catalog } from '../../catalog/catalog.ts'
+import { preparePushQuery } from '../../engine/prepare.ts'
+import { SqlError } from '../../errors.ts'
+import { planPullQuery } from '../../plan/pull-query.ts'
+import type { Query } from '../../syntax/query.ts'
+import { type StatementText, splitStatements } from '../../syntax/split.ts'
+import type { SqlCaller } from '../cluster/caller.ts'
+import { KafkaCluster } from '../cluster/kafka-cluster.ts'
+import { isPlainLookup, LookupCache, type LookupRequest, toLookupRequest } from '../queries/key-lookups.ts'
+import { isReusable, type PreparedPull, type PullQueries } from '../queries/pull-queries.ts'
+import type { QueryEnding, QuerySink } from '../queries/query-sink.ts'
+import { ServiceError, StatementError } from '../service-error.ts'
+import { Session, type SqlRequest } from './session.ts'
+import { catchUpBriefly, type StatementParts } from './statement-runner.ts'
+
+/** Plans the SELECT or PRINT of a request, and passes it to the pull or push queries. */
+export class QueryDispatcher {
+  readonly #parts: StatementParts
+  readonly #pull: PullQueries
+  readonly #lookups = new LookupCache<PreparedPull>()
+
+  constructor(parts: StatementParts, pull: PullQueries) {
+    this.#parts = parts
+    this.#pull = pull
+  }
+
+  async run(request: SqlRequest, caller: SqlCaller, sink: QuerySink): Promise<QueryEnding> {
+    const { context, commands } = this.#parts
+    const lookup = toLookupRequest(request)
+    const prepared = lookup && this.#lookups.get(lookup, commands.state.catalog, context.client.clock.monotonicMs())
+    const session = prepared === undefined ? new Session(context.settings, caller, request) : undefined
+    try {
+      if (session === undefined) return await this.#pull.run(prepared!, caller, sink, [[lookup!.key]])
+      const source = this.#findQuery(request.text, session)
+      const plan = () => this.#plan(source, session, lookup)
+      const start = await plan().catch(async (error: unknown) => {
+        // The client may have created the source through another server a moment ago.
+        if (!(error instanceof SqlError && error.code === 'unknown-source')) throw error
+        await catchUpBriefly(this.#parts)
+        return plan()
+      })
+      return await start(sink)
+    } catch (error) {
+      throw new StatementError(error, request.text)
+    }
+  }
+
+  /** Applies the SET and DEFINE statements that may precede the query, and returns the query. */
+  #findQuery(text: string, session: Session): StatementText {
+    const { context, commands } = this.#parts
+    const sources = splitStatements(text)
+    const last = sources.pop()
+    const isValid =
+      sources.length < context.settings.get('ksql.server.request.max.statements') &&
+      sources.every((source) => session.apply(session.parse(source, commands.state.catalog)))
+    if (last !== undefined && isValid) return last
+    throw new ServiceError(
+      'badStatement',
+      'The request must have one SELECT or PRINT, after any SET and DEFINE statements.',
+    )
+  }
+
+  async #plan(
+    source: StatementText,
+    session: Session,
+    lookup: LookupRequest | undefined,
+  ): Promise<(sink: QuerySink) => Promise<QueryEnding>> {
+    const { context, commands, push } = this.#parts
+    const { catalog } = commands.state
+    const { settings, caller } = session
+    const statement = session.parse(source, catalog)
+    if (statement.kind === 'print') return (sink) => push.print(statement, source.text, session, sink)
+    if (statement.kind !== 'query')
+      throw new ServiceError(
+        'badStatement',
+        'This endpoint runs only SELECT and PRINT. Send other statements to /ksql.',
+      )
+    const { query } = statement
+    const planContext = session.toPlanContext(context, catalog)
+    if (query.emit === undefined) {
+      const plan = planPullQuery(query, planContext)
+      if (lookup !== undefined && isPlainLookup(lookup, query, plan) && isReusable(plan))
+        this.#remember(lookup, query, session, catalog)
+      return (sink) => this.#pull.run(this.#pull.prepare(plan, settings), caller, sink)
+    }
+    const plan = await preparePushQuery(query, planContext, new KafkaCluster(context, caller))
+    const isScalable =
+      settings.get('ksql.query.push.v2.enabled') &&
+      settings.get('ksql.streams.auto.offset.reset') === 'latest' &&
+      plan.sources.length === 1 &&
+      query.selects[0].groupBy.length === 0 &&
+      catalog.writersOf(plan.sources[0]!.name).length === 1
+    return (sink) => push.run(plan, { statement: source.text, session, isScalable }, sink)
+  }
+
+  /** Prepares the lookup without its WHERE clause, which the key replaces. */
+  #remember(lookup: LookupRequest, query: Query, session: Session, catalog: Catalog): void {
+    const { context } = this.#parts
+    const planContext = session.toPlanContext(context, catalog)
+    const settings = { ...planContext.settings, 'ksql.query.pull.table.scan.enabled': 'true' }
+    const plan = planPullQuery(
+      { ...query, selects: [{ ...query.selects[0], where: undefined }] },
+      { ...planContext, settings },
+    )
+    this.#lookups.set(lookup, catalog, this.#pull.prepare(plan, session.settings), context.client.clock.monotonicMs())
+  }
+}

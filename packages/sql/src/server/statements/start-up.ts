@@ -1,0 +1,59 @@
+import { isCommandStatement } from '../../engine/prepare.ts'
+import { SqlError } from '../../errors.ts'
+import { splitStatements } from '../../syntax/split.ts'
+import { quoteName } from '../../types/sql-type.ts'
+import type { SqlCaller } from '../cluster/caller.ts'
+import { LOG_COLUMNS } from '../queries/processing-logs.ts'
+import { StatementError } from '../service-error.ts'
+import { CommandExecutor } from './command-executor.ts'
+import { Session } from './session.ts'
+import type { StatementParts } from './statement-runner.ts'
+
+/** Creates the stream over the processing log in a new service. If a user drops it later, it stays dropped. */
+export async function createLogStream(parts: StatementParts, caller: SqlCaller): Promise<void> {
+  const { settings, logs } = parts.context
+  const { lastOffset, problem, catalog } = parts.commands.state
+  if (!settings.get('ksql.logging.processing.stream.auto.create') || lastOffset >= 0 || problem !== undefined) return
+  if (logs.topic === undefined) {
+    throw new SqlError('invalid-property', 'ksql.logging.processing.stream.auto.create needs a topic.', {
+      hint: 'Set ksql.logging.processing.topic.auto.create=true.',
+    })
+  }
+  const name = quoteName(settings.get('ksql.logging.processing.stream.name').toUpperCase())
+  const text = `CREATE STREAM IF NOT EXISTS ${name} (${LOG_COLUMNS}) WITH (KAFKA_TOPIC='${logs.topic}', VALUE_FORMAT='JSON', KEY_FORMAT='KAFKA');`
+  const session = new Session(settings, caller, {})
+  const statement = session.parse({ text, position: { line: 1, column: 1 } }, catalog)
+  if (isCommandStatement(statement)) await new CommandExecutor(parts).execute(statement, text, session)
+}
+
+/** Runs the file of a headless server. */
+export async function runHeadless(parts: StatementParts, text: string, caller: SqlCaller): Promise<void> {
+  const { context, commands } = parts
+  const session = new Session(context.settings, caller, {})
+  const executor = new CommandExecutor(parts)
+  let insertCount = 0
+  for (const source of splitStatements(text)) {
+    try {
+      const statement = session.parse(source, commands.state.catalog)
+      if (session.apply(statement)) continue
+      if (
+        !isCommandStatement(statement) ||
+        !['createSource', 'createAs', 'insertInto', 'createType'].includes(statement.kind)
+      ) {
+        throw new SqlError(
+          'unsupported',
+          'A headless server runs only SET, UNSET, DEFINE, CREATE and INSERT INTO ... SELECT.',
+          { position: statement.position },
+        )
+      }
+      // A query's id names its offsets and state, so it must not change when other statements are added to the file.
+      await executor.execute(statement, source.text, session, statement.kind === 'insertInto' ? insertCount++ : 0)
+    } catch (error) {
+      throw new StatementError(error instanceof SqlError ? error.at(source.position) : error, source.text)
+    }
+  }
+  if (session.ignored.size > 0)
+    context.logger.warn({ settings: [...session.ignored] }, 'some settings of the queries file have no effect')
+  if (commands.state.catalog.queries.size === 0)
+    throw new SqlError('unsupported', 'The queries file has no persistent query, so the server would do nothing.')
+}

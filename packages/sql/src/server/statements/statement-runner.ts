@@ -1,0 +1,299 @@
+import { endsWithin, nextTurn } from '@ottla/platform'
+import type { Catalog } from '../../catalog/catalog.ts'
+import type { Source } from '../../catalog/source.ts'
+import { ClusterSandbox } from '../../engine/cluster.ts'
+import { isCommandStatement, preparePushQuery } from '../../engine/prepare.ts'
+import { SqlError, suggestName } from '../../errors.ts'
+import { planPullQuery } from '../../plan/pull-query.ts'
+import { splitStatements } from '../../syntax/split.ts'
+import type { Statement, StatementOf } from '../../syntax/statement.ts'
+import type { SqlCaller } from '../cluster/caller.ts'
+import { KafkaCluster } from '../cluster/kafka-cluster.ts'
+import type { CommandStore } from '../commands/command-state.ts'
+import type { PersistentQueries, ServerReport } from '../queries/persistent-queries.ts'
+import type { PushQueries } from '../queries/push-queries.ts'
+import type { ServiceContext } from '../service-context.ts'
+import { ServiceError, StatementError } from '../service-error.ts'
+import { settingsWithoutEffect } from '../settings/setting-table.ts'
+import { assertSchema, assertTopic } from './assertions.ts'
+import { CommandExecutor } from './command-executor.ts'
+import { Connectors } from './connectors.ts'
+import { Descriptions } from './descriptions.ts'
+import type { Entity } from './entity.ts'
+import {
+  describeFunction,
+  listFunctions,
+  listProperties,
+  listSources,
+  listTopics,
+  listTypes,
+  sourcesOf,
+} from './listings.ts'
+import { insertValues, planValues } from './row-inserter.ts'
+import { Session, type SqlRequest } from './session.ts'
+
+export interface StatementParts {
+  readonly context: ServiceContext
+  readonly commands: CommandStore
+  readonly persistent: PersistentQueries
+  readonly push: PushQueries
+  /** Returns the states of the queries on this server and then on the others. */
+  reportServers(caller: SqlCaller): Promise<ServerReport[]>
+}
+
+/** How long a request waits for the latest commands. During an outage of Kafka, it then uses the known ones. */
+const CATCH_UP_WITHIN_MS = 2000
+
+/** Runs the statements of one request to `POST /ksql`. */
+export class StatementRunner {
+  readonly #parts: StatementParts
+  readonly #request: SqlRequest
+  readonly #session: Session
+  readonly #signal: AbortSignal
+  readonly #executor: CommandExecutor
+
+  constructor(parts: StatementParts, request: SqlRequest, caller: SqlCaller, signal: AbortSignal) {
+    this.#parts = parts
+    this.#request = request
+    this.#session = new Session(parts.context.settings, caller, request)
+    this.#signal = signal
+    this.#executor = new CommandExecutor(parts)
+  }
+
+  /** Runs the statements in order. If one would fail after the earlier ones, and that can be foreseen, none runs. */
+  async run(): Promise<Entity[]> {
+    const { settings, client } = this.#parts.context
+    const texts = splitStatements(this.#request.text)
+    const countMax = settings.get('ksql.server.request.max.statements')
+    if (texts.length > countMax)
+      throw new SqlError(
+        'limit-exceeded',
+        `The request has more than ksql.server.request.max.statements (${countMax}).`,
+      )
+    await catchUpBriefly(this.#parts)
+    if (texts.length > 1) await this.#tryAll()
+    const entities: Entity[] = []
+    for (const source of texts) {
+      try {
+        const statement = this.#session.parse(source, this.#catalog)
+        const entity = this.#session.apply(statement) ? undefined : await this.#execute(statement, source.text)
+        const warnings = [...this.#session.ignored].map((name) => ({
+          message: `${name} has no effect. ${settingsWithoutEffect.get(name)}`,
+        }))
+        if (entity !== undefined)
+          entities.push({ '@type': entity['@type'], statementText: source.text, ...(entity as object), warnings })
+      } catch (error) {
+        throw new StatementError(error, source.text, entities)
+      }
+      if (texts.length > 1) await nextTurn(client.clock)
+    }
+    return entities
+  }
+
+  get #catalog(): Catalog {
+    return this.#parts.commands.state.catalog
+  }
+
+  /** Tries the statements on a copy of the catalog, without changing the cluster. */
+  async #tryAll(): Promise<void> {
+    const { context, commands, push } = this.#parts
+    const session = new Session(context.settings, this.#session.caller, this.#request)
+    const cluster = new ClusterSandbox(new KafkaCluster(context, session.caller))
+    let { catalog, lastOffset: sequence } = commands.state
+    // A connector may create the topics of later statements, and ASSERT may wait for them, so these can only be parsed.
+    let isForeseeable = true
+    for (const source of splitStatements(this.#request.text)) {
+      try {
+        const statement = session.parse(source, catalog)
+        rejectQuery(statement)
+        if (['createConnector', 'assertTopic', 'assertSchema'].includes(statement.kind)) isForeseeable = false
+        const endsPush = statement.kind === 'controlQuery' && push.running.has(statement.queryId ?? '')
+        if (session.apply(statement) || endsPush || (!isForeseeable && statement.kind !== 'createType')) continue
+        if (statement.kind === 'insertValues') planValues(statement, { context, catalog, session })
+        if (isCommandStatement(statement))
+          catalog = await this.#executor.rehearse(statement, source.text, {
+            session,
+            catalog,
+            cluster,
+            sequence: ++sequence,
+          })
+      } catch (error) {
+        throw new StatementError(error, source.text)
+      }
+      await nextTurn(context.client.clock)
+    }
+  }
+
+  async #execute(statement: Statement, text: string): Promise<Entity | undefined> {
+    const { context, push } = this.#parts
+    const session = this.#session
+    const connectors = () => new Connectors(context.connect, session.caller)
+    rejectQuery(statement)
+    if (
+      statement.kind === 'controlQuery' &&
+      statement.action === 'TERMINATE' &&
+      push.close(statement.queryId ?? '', session.caller)
+    ) {
+      const commandStatus = { status: 'SUCCESS', message: 'Query terminated.', queryId: null }
+      return {
+        '@type': 'currentStatus',
+        commandId: `terminate/${statement.queryId}/execute`,
+        commandStatus,
+        commandSequenceNumber: -1,
+      }
+    }
+    if (isCommandStatement(statement)) return this.#executor.execute(statement, text, session)
+    switch (statement.kind) {
+      case 'insertValues':
+        await insertValues(statement, { context, catalog: this.#catalog, session })
+        return undefined
+      case 'showSources':
+        if (!statement.isExtended) return listSources(this.#catalog, statement.type)
+        return this.#describeSources(sourcesOf(this.#catalog, statement.type), true)
+      case 'describeSources':
+        return this.#describeSources(sourcesOf(this.#catalog, statement.type), statement.isExtended)
+      case 'describeSource': {
+        const source = this.#catalog.requireSource(statement.name, statement.position)
+        return {
+          '@type': 'sourceDescription',
+          sourceDescription: await (await this.#describe()).describeSource(source, statement.isExtended),
+        }
+      }
+      case 'showQueries':
+        return this.#listQueries(statement.isExtended)
+      case 'explainQuery':
+        return { '@type': 'queryDescription', queryDescription: await this.#explainQuery(statement) }
+      case 'explainStatement':
+        return { '@type': 'queryDescription', queryDescription: await this.#explainStatement(statement) }
+      case 'showTopics':
+        return listTopics(statement, session)
+      case 'describeFunction':
+        return describeFunction(context.functions, statement.name)
+      case 'show':
+        if (statement.subject === 'FUNCTIONS') return listFunctions(context.functions)
+        if (statement.subject === 'TYPES') return listTypes(this.#catalog)
+        if (statement.subject === 'PROPERTIES') return listProperties(session)
+        if (statement.subject === 'VARIABLES')
+          return { '@type': 'variables', variables: [...session.variables.values()] }
+        return connectors().listPlugins()
+      case 'showConnectors':
+        return connectors().list(statement.type)
+      case 'createConnector':
+        return connectors().create(statement)
+      case 'dropConnector':
+        return connectors().drop(statement.name, statement.ifExists)
+      case 'describeConnector':
+        return connectors().describe(statement.name, async (topics) => {
+          const sources = [...this.#catalog.sources.values()].filter(({ topic }) => topics.includes(topic))
+          return (await this.#describeSources(sources, false)).sourceDescriptions
+        })
+      case 'assertTopic':
+        return assertTopic(statement, session, this.#signal)
+      case 'assertSchema':
+        return assertSchema(statement, session, context.registry, this.#signal)
+      default:
+        throw new SqlError('unsupported', 'ALTER SYSTEM belongs to the hosted service of ksqlDB.', {
+          hint: "Use SET, or change the server's settings.",
+        })
+    }
+  }
+
+  async #describe(): Promise<Descriptions> {
+    const { caller } = this.#session
+    const servers = await this.#parts.reportServers(caller)
+    return new Descriptions(this.#parts.context, this.#catalog, caller, servers)
+  }
+
+  async #describeSources(sources: readonly Source[], isExtended: boolean) {
+    const descriptions = await this.#describe()
+    const sourceDescriptions = await Promise.all(
+      sources.map((source) => descriptions.describeSource(source, isExtended)),
+    )
+    return { '@type': 'source_descriptions', sourceDescriptions }
+  }
+
+  /** The statement of a push query may contain its user's data, so only that user sees it. */
+  get #ownPushQueries() {
+    return [...this.#parts.push.running.values()].filter(({ session }) => session.caller === this.#session.caller)
+  }
+
+  async #listQueries(isExtended: boolean): Promise<Entity> {
+    const descriptions = await this.#describe()
+    const persistent = [...this.#catalog.queries.values()]
+    if (!isExtended) {
+      const queries = [
+        ...persistent.map((query) => descriptions.summarizeQuery(query)),
+        ...this.#ownPushQueries.map((push) => descriptions.summarizePush(push)),
+      ]
+      return { '@type': 'queries', queries }
+    }
+    const queryDescriptions = [
+      ...persistent.map((query) => descriptions.describeQuery(query)),
+      ...this.#ownPushQueries.map((push) => descriptions.describePush(push, push.plan)),
+    ]
+    return { '@type': 'query_descriptions', queryDescriptions }
+  }
+
+  async #explainQuery({ queryId, position }: StatementOf<'explainQuery'>): Promise<object> {
+    const descriptions = await this.#describe()
+    const isWanted = ({ id }: { readonly id: string }) => id.toUpperCase() === queryId.toUpperCase()
+    const query = this.#catalog.queries.get(queryId) ?? [...this.#catalog.queries.values()].find(isWanted)
+    if (query !== undefined) return descriptions.describeQuery(query)
+    const push = this.#ownPushQueries.find(isWanted)
+    if (push !== undefined) return descriptions.describePush(push, push.plan)
+    const hint = suggestName(queryId, this.#catalog.queries.keys()) ?? 'SHOW QUERIES lists the running ones.'
+    throw new SqlError('unknown-query', `There is no query ${queryId}.`, { position, hint })
+  }
+
+  async #explainStatement({ statement, text }: StatementOf<'explainStatement'>): Promise<object> {
+    const { context, commands } = this.#parts
+    const session = this.#session
+    const descriptions = await this.#describe()
+    const catalog = this.#catalog
+    const cluster = new ClusterSandbox(new KafkaCluster(context, session.caller))
+    if (statement.kind === 'query') {
+      const planContext = session.toPlanContext(context, catalog)
+      const running = { id: '', statement: text, session, plan: undefined }
+      if (statement.query.emit !== undefined)
+        return descriptions.describePush(running, await preparePushQuery(statement.query, planContext, cluster))
+      const plan = planPullQuery(statement.query, planContext)
+      const step = { kind: 'project', input: plan.step, expressions: plan.expressions } as const
+      return {
+        ...descriptions.describePush(running, { step, columns: plan.columns, sources: [plan.source] }),
+        queryType: 'PULL',
+      }
+    }
+    if (statement.kind === 'createAs' || statement.kind === 'insertInto') {
+      const after = await this.#executor.rehearse(statement, text, {
+        session,
+        catalog,
+        cluster,
+        sequence: commands.state.lastOffset + 1,
+      })
+      const query = [...after.queries.values()].find((one) => catalog.queries.get(one.id) !== one)
+      if (query !== undefined) return descriptions.describeQuery(query)
+    }
+    throw new SqlError('unsupported', 'The statement starts no query, so EXPLAIN has nothing to show.', {
+      position: statement.position,
+    })
+  }
+}
+
+/** Lets a request see what its client has just done through another server. */
+export async function catchUpBriefly({
+  context: { client, logger },
+  commands,
+}: Pick<StatementParts, 'context' | 'commands'>): Promise<void> {
+  const catchingUp = commands
+    .catchUp()
+    .catch((error: unknown) => logger.warn({ error }, 'could not read the latest commands'))
+  await endsWithin(client.clock, CATCH_UP_WITHIN_MS, catchingUp)
+}
+
+function rejectQuery({ kind }: Statement): void {
+  if (kind !== 'query' && kind !== 'print') return
+  throw new ServiceError(
+    'queryEndpoint',
+    `Send ${kind === 'query' ? 'SELECT' : 'PRINT'} to /query, /query-stream or /ws/query, not to /ksql.`,
+  )
+}
