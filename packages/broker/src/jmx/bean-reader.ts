@@ -50,8 +50,12 @@ export class BeanReader {
   }
 
   #readingsOf({ definition, samples }: MetricFamily): Reading[] {
-    if (definition.kind === 'gauge') return samples.map((sample) => ({ ...sample, rates: [], meanRate: 0 }))
     const sumLabels = this.#viewsOf(definition).some(({ isSum }) => isSum) ? OF_SUM : undefined
+    if (definition.kind === 'gauge') {
+      const total = samples.reduce((sum, { value }) => sum + value, 0)
+      const sums = sumLabels === undefined ? [] : [{ name: definition.name, labels: sumLabels, value: total }]
+      return [...samples, ...sums].map((sample) => ({ ...sample, rates: [], meanRate: 0 }))
+    }
     const rated = this.#ratesOf(definition.name).update(samples, this.#clock.monotonicMs(), sumLabels)
     return definition.kind === 'histogram' ? histogramReadings(rated) : rated
   }

@@ -52,6 +52,7 @@ const SERVER = 'kafka.server:type='
 const SOCKETS = `${SERVER}socket-server-metrics`
 const CONTROLLER = 'kafka.controller:type=KafkaController,name='
 const GROUPS = 'kafka.coordinator.group:type=GroupMetadataManager,name=NumGroups'
+const READER_POOL = 'org.apache.kafka.storage.internals.log:type=RemoteStorageThreadPool,name='
 const CLASSIC_STATES = ['Empty', 'PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead']
 const RATE_ATTRIBUTES = {
   Produce: 'byte-rate',
@@ -83,6 +84,17 @@ const specialViews: Readonly<Record<string, Special>> = {
   kafka_server_ignored_static_voters: alsoAs(`${CONTROLLER}IgnoredStaticVoters`),
   kafka_server_raft_current_leader: alsoAs(`${SERVER}MetadataLoader,name=CurrentControllerId`),
   kafka_server_delayed_operations: alsoAs(`${SERVER}DelayedOperationPurgatory,name=PurgatorySize`),
+  kafka_server_remote_waiting_requests: alsoAs(`${SERVER}DelayedOperationPurgatory,name=NumDelayedOperations`),
+  kafka_log_remote_readers_idle_ratio: alsoAs(`${READER_POOL}RemoteLogReaderAvgIdlePercent`),
+  kafka_log_remote_queued_reads: alsoAs(`${READER_POOL}RemoteLogReaderTaskQueueSize`),
+  kafka_server_remote_copy_quota_bytes_per_second: () => [byteRateView('RLMCopy')],
+  kafka_server_remote_fetch_quota_bytes_per_second: () => [byteRateView('RLMFetch')],
+  kafka_server_remote_fetch_throttle_time_ms: () => [
+    {
+      object: `${SERVER}RemoteLogManager`,
+      attributes: (reading) => suffixedAttributes('remote-fetch-throttle-time-avg', reading),
+    },
+  ],
   kafka_server_linux_disk_read_bytes_total: alsoAs(`${SERVER}ControllerServer,name=linux-disk-read-bytes`),
   kafka_server_linux_disk_write_bytes_total: alsoAs(`${SERVER}ControllerServer,name=linux-disk-write-bytes`),
   kafka_server_raft_high_watermark: (plain) => [
@@ -97,16 +109,8 @@ const specialViews: Readonly<Record<string, Special>> = {
     { ...plain, attributes: (reading) => histogramAttributes(reading, 1_000) },
   ],
   kafka_server_fetcher_lag: (plain) => [{ ...plain, tags: (labels) => ({ ...labels, clientId: 'Replica' }) }],
-  kafka_log_flush_time_ms: (plain) => [
-    {
-      ...plain,
-      attributes: (reading) => ({
-        ...histogramAttributes(reading),
-        ...meterAttributes(reading, 'calls'),
-        LatencyUnit: 'MILLISECONDS',
-      }),
-    },
-  ],
+  kafka_log_flush_time_ms: timerViews,
+  kafka_log_remote_read_time_ms: timerViews,
   kafka_server_feature_finalized_level: (plain) => [
     { ...plain, tags: (labels) => ({ featureName: camelCased(labels.feature_name!) }) },
     oneSeriesView(`${SERVER}MetadataLoader,name=CurrentMetadataVersion`, 'feature_name', 'metadata.version'),
@@ -128,6 +132,19 @@ const specialViews: Readonly<Record<string, Special>> = {
 
 function valueView(object: string): View {
   return { object, attributes: ({ value }) => ({ Value: value }) }
+}
+
+function timerViews(plain: View): View[] {
+  const attributes: View['attributes'] = (reading) => ({
+    ...histogramAttributes(reading),
+    ...meterAttributes(reading, 'calls'),
+    LatencyUnit: 'MILLISECONDS',
+  })
+  return [{ ...plain, attributes }]
+}
+
+function byteRateView(type: string): View {
+  return { object: SERVER + type, attributes: ({ value }) => ({ 'byte-rate': value }) }
 }
 
 function alsoAs(object: string): Special {
