@@ -164,7 +164,12 @@ export class MetadataTopic {
 
   #shardOf(partition: PartitionId): Shard | undefined {
     const { topic } = this
-    return topic && this.#shardsOf(topic)[metadataPartitionOf(partition, topic.partitions.length)]
+    if (topic === undefined) return undefined
+    const shards = this.#shardsOf(topic)
+    const hashed = shards[metadataPartitionOf(partition, shards.length)]
+    // If someone has added partitions to the metadata topic, the hash has changed, but the records have not moved.
+    const hasRecords = (shard: Shard | undefined) => shard?.state?.partition(partition) !== undefined
+    return hasRecords(hashed) ? hashed : (shards.find(hasRecords) ?? hashed)
   }
 
   #locate(partition: PartitionId): { topic: TopicImage; shard: Shard } {

@@ -31,11 +31,11 @@ export class RemoteLog {
    */
   isTrusted = true
   readonly #metadata: MetadataTopic
-  readonly #condemned: ReadonlySet<Uuid>
+  readonly #condemned: Pick<ReadonlySet<Uuid>, 'has'>
   #lastCopiedOffset = -1
 
   /** `condemned` has the ids of the segments that this broker has decided to delete. */
-  constructor(partition: Partition, metadata: MetadataTopic, condemned: ReadonlySet<Uuid>) {
+  constructor(partition: Partition, metadata: MetadataTopic, condemned: Pick<ReadonlySet<Uuid>, 'has'>) {
     this.partition = partition
     this.id = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition }
     this.#metadata = metadata

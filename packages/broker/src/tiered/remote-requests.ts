@@ -25,7 +25,7 @@ export interface RemoteRequestsOptions {
 
 /** The same limit as for a local read. A single larger batch is still returned in full. */
 const READ_BYTES_MAX = 8 * 1024 * 1024
-/** A fetch that only has errors or is throttled takes at least this long, because clients retry at once. */
+/** A remote fetch that returns no records takes at least this long, because clients retry at once. */
 const RETRY_DELAY_MS = 100
 
 /** Serves the fetches and offset lookups of consumers from remote storage, within limits of time, rate and concurrency. */
@@ -91,10 +91,7 @@ export class RemoteRequests {
     }
     const startedMs = clock.monotonicMs()
     await this.#readAll(request, results, remotes)
-    const hasFailed = [...remotes.keys()].some(
-      (index) => results[index]!.errorName !== 'NONE' && results[index]!.errorName !== 'OFFSET_OUT_OF_RANGE',
-    )
-    if (hasFailed && results.every((result) => fetchedBytesOf(result) === 0)) {
+    if (results.every((result) => fetchedBytesOf(result) === 0)) {
       const delayMs = Math.min(RETRY_DELAY_MS, config().remoteFetchMaxWaitMs) - (clock.monotonicMs() - startedMs)
       if (delayMs > 0) await clock.sleep(delayMs)
     }
@@ -117,7 +114,14 @@ export class RemoteRequests {
     const isLocal =
       log.servedStartOffset === log.logStartOffset ||
       (!isMax && metadata.isLoaded(remote.id) && remote.matching({ fromTimestampMs: timestampMs }).next().done === true)
-    const lookup = isLocal ? find() : this.#guarded(remote, find)
+    const findRemotely = () => this.#guarded(remote, find)
+    // Local retention can still move the records to the store during a local lookup.
+    const lookup =
+      isLocal && !log.areRemoteEpochsLost
+        ? find().catch((error: unknown) =>
+            error instanceof RemoteStorageError ? findRemotely() : Promise.reject(error),
+          )
+        : findRemotely()
     const limitMs = timeoutMs > 0 ? timeoutMs : config().remoteListOffsetsRequestTimeoutMs
     this.#waiting.RemoteListOffsets += 1
     const isInTime = await endsWithin(clock, limitMs, lookup).finally(() => {
@@ -226,6 +230,7 @@ export class RemoteRequests {
    */
   async #guarded<Result>(remote: RemoteLog, work: () => Promise<Result>): Promise<Result> {
     const { config, metadata } = this.#context
+    if (remote.log.areRemoteEpochsLost) throw new KafkaError('REPLICA_NOT_AVAILABLE')
     if (!metadata.isLoaded(remote.id)) await this.#refresh(remote)
     if (this.#pool.waitingCount >= config().remoteLogReaderMaxPendingTasks)
       throw new KafkaError('REPLICA_NOT_AVAILABLE')
@@ -274,7 +279,6 @@ function resultOf(
 ): FetchResult {
   if (fetchOffset < log.servedStartOffset) return failedFetch('OFFSET_OUT_OF_RANGE')
   if (typeof outcome === 'string') return failedFetch(outcome)
-  if (outcome.sizeBytes === 0) return withoutRecordsOf(partition, reader)
   // Each fetch releases its own result, so a shared read is wrapped again.
   const { chunks, sizeBytes, abortedTransactions, buffer } = outcome
   const read = new ReadResult(log, { chunks, sizeBytes, abortedTransactions, memory: buffer ? [buffer] : [] })

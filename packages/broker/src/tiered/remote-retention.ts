@@ -1,6 +1,9 @@
 import type { RemoteSegment } from '@ottla/tiered-storage'
 import type { RemoteLog } from './remote-log.ts'
 
+/** The most segments of one partition that a round deletes, which bounds its memory. */
+export const DELETIONS_PER_ROUND = 10_000
+
 /**
  * Returns the first offset of which a remote or a local segment exists. It is above the log start offset if an earlier
  * leader deleted remote segments before this replica learned of the new start. The metadata must be up to date.
@@ -26,7 +29,10 @@ export function findRetainedStart(remote: RemoteLog, nowMs: number): number {
   const { config, servedStartOffset: fromOffset } = remote.log
   if (!config.isDeleted) return fromOffset
   let excessBytes = measureUncopiedBytes(remote) - config.retentionBytes
-  if (excessBytes + (remote.segments?.finishedBytes ?? 0) > 0) {
+  const [oldest] = remote.matching({ fromOffset })
+  // Add up the segments only if one could expire, because a partition may have a million of them.
+  const oldestBytes = oldest !== undefined && oldest.endOffset > oldest.segment.endOffset ? oldest.segment.sizeBytes : 0
+  if (excessBytes + (remote.segments?.finishedBytes ?? 0) >= oldestBytes) {
     for (const { segment, endOffset } of remote.matching({ fromOffset })) {
       if (endOffset > segment.endOffset) excessBytes += segment.sizeBytes
     }
@@ -61,6 +67,7 @@ export function findObsolete(remote: RemoteLog, nowMs: number): RemoteSegment[] 
       lastEpoch < remote.partition.leaderEpoch &&
       nowMs - segment.maxTimestampMs > config.retentionMs
     if (segment.endOffset < servedStartOffset || isOutlived || isExpired) obsolete.push(segment)
+    if (obsolete.length === DELETIONS_PER_ROUND) break
   }
   return obsolete
 }

@@ -10,24 +10,35 @@ const GRACE_MS = 60_000
 /** An aborted upload can still create objects after they were deleted, so they are deleted again after this time. */
 const SECOND_DELETE_MS = 60_000
 
+/** A deletion that this broker has begun. */
+interface Deletion {
+  readonly segment: RemoteSegment
+  /** The deletion is finished only by an attempt that starts at or after this time. */
+  readonly finalMs: number
+  /** Whether an earlier attempt has succeeded. */
+  isCleared: boolean
+}
+
 /**
  * Deletes remote segments: records `delete-started`, deletes the objects, and records `delete-finished`. A segment whose
  * deletion fails stays in the metadata, so that whichever broker is responsible for it next tries again.
  */
 export class SegmentDeleter {
-  /** The segments that this broker has decided to delete. They never count as copied, even before that is recorded. */
-  readonly condemned = new Set<Uuid>()
   /** The segments that this broker is uploading or deleting right now. */
   readonly busy = new Set<Uuid>()
   readonly #context: TieringContext
+  readonly #deletions = new Map<Uuid, Deletion>()
   /** The time at which each unfinished copy of another broker was first seen. */
   readonly #firstSeen = new Map<Uuid, { readonly segment: RemoteSegment; readonly atMs: number }>()
-  /** Aborted copies that are waiting for their second deletion. */
-  readonly #aborted = new Map<Uuid, { readonly segment: RemoteSegment; readonly dueMs: number; isHeld: boolean }>()
   #isRepeating = false
 
   constructor(context: TieringContext) {
     this.#context = context
+  }
+
+  /** The segments that this broker has decided to delete. They never count as copied, even before that is recorded. */
+  get condemned(): Pick<ReadonlySet<Uuid>, 'has'> {
+    return this.#deletions
   }
 
   /**
@@ -44,92 +55,98 @@ export class SegmentDeleter {
     return clock.monotonicMs() - seen.atMs >= (isAlive ? GRACE_MS : FENCED_GRACE_MS)
   }
 
-  /** Deletes segments of one partition. Rejects if any of them is left. */
-  async delete(all: readonly RemoteSegment[]): Promise<void> {
-    const { clock, brokerId } = this.#context
-    const segments = all.filter(({ id }) => !this.busy.has(id) && this.#aborted.get(id)?.isHeld !== true)
-    for (const segment of segments) {
-      this.busy.add(segment.id)
-      this.condemned.add(segment.id)
-    }
+  /** Deletes segments of one partition. Rejects if the objects of any of them are left. */
+  async delete(segments: readonly RemoteSegment[]): Promise<void> {
+    const nowMs = this.#context.clock.monotonicMs()
+    const due = segments
+      .filter(({ id }) => !this.busy.has(id))
+      .map((segment) => this.#deletions.get(segment.id) ?? this.#begin(segment, nowMs))
+      .filter(({ isCleared, finalMs }) => !isCleared || finalMs <= nowMs)
+    for (const { segment } of due) this.busy.add(segment.id)
     try {
-      for (let at = 0; at < segments.length; at += MARKS_PER_BATCH) {
-        await this.#record(segments.slice(at, at + MARKS_PER_BATCH), 'delete-started')
+      for (let at = 0; at < due.length; at += MARKS_PER_BATCH) {
+        await this.#record(due.slice(at, at + MARKS_PER_BATCH), 'delete-started')
       }
-      for (const segment of segments) {
-        if (segment.state !== 'copy-started' || segment.brokerId === brokerId || this.#aborted.has(segment.id)) continue
-        // The other broker may be cut off from the cluster and still uploading. Keep the segment in the metadata until
-        // the second deletion, so that it is not forgotten if this broker stops.
-        this.#aborted.set(segment.id, { segment, dueMs: clock.monotonicMs() + SECOND_DELETE_MS, isHeld: true })
-      }
-      await this.#deleteMarked(segments)
+      await this.#deleteMarked(due, nowMs)
     } finally {
-      for (const { id } of segments) this.busy.delete(id)
+      for (const { segment } of due) this.busy.delete(segment.id)
     }
   }
 
-  /** Removes the remains of this broker's failed copy. Never rejects: `repeatDeletions` tries again later. */
+  /** Removes the remains of this broker's failed copy. Never rejects: `resume` tries again later. */
   async discard(segment: RemoteSegment): Promise<void> {
-    const { clock } = this.#context
-    this.#aborted.set(segment.id, { segment, dueMs: clock.monotonicMs() + SECOND_DELETE_MS, isHeld: false })
     await this.delete([segment]).catch((error: unknown) => this.#logFailure(segment, error))
   }
 
-  /** Deletes the objects of aborted copies for the second time, and forgets the segments that have been settled. */
-  async repeatDeletions(): Promise<void> {
-    const { clock, metadata } = this.#context
-    for (const [id, { segment }] of this.#firstSeen) {
-      if (metadata.segmentsOf(segment.partition)?.get(id)?.state !== 'copy-started') this.#firstSeen.delete(id)
-    }
+  /** Continues the deletions of unfinished copies, also in partitions that this broker no longer leads. */
+  async resume(): Promise<void> {
+    const { metadata } = this.#context
+    const stateOf = ({ partition, id }: RemoteSegment) => metadata.segmentsOf(partition)?.get(id)?.state
+    for (const [id, { segment }] of this.#firstSeen) if (stateOf(segment) !== 'copy-started') this.#firstSeen.delete(id)
     if (this.#isRepeating) return
     this.#isRepeating = true
-    for (const [id, aborted] of this.#aborted) {
-      if (aborted.dueMs > clock.monotonicMs() || this.busy.has(id)) continue
-      aborted.isHeld = false
-      try {
-        await this.delete([aborted.segment])
-        this.#aborted.delete(id)
-      } catch (error) {
-        this.#logFailure(aborted.segment, error)
-        break
+    let hasFailed = false
+    for (const [id, { segment }] of this.#deletions) {
+      if (segment.state !== 'copy-started') {
+        // Another broker may have finished this deletion.
+        if (stateOf(segment) === undefined) this.#deletions.delete(id)
+      } else if (!hasFailed) {
+        await this.delete([segment]).catch((error: unknown) => {
+          hasFailed = true
+          this.#logFailure(segment, error)
+        })
       }
     }
     this.#isRepeating = false
   }
 
-  async #deleteMarked(segments: readonly RemoteSegment[]): Promise<void> {
+  /**
+   * An object of an unfinished copy can appear late: an object store may apply a request after its sender gave up, and
+   * a broker that is cut off from the cluster may go on uploading. Such a segment stays in the metadata until a second
+   * deletion. A deletion that another process has started may be of that kind too.
+   */
+  #begin(segment: RemoteSegment, nowMs: number): Deletion {
+    const { storage, brokerId } = this.#context
+    const isForeignCopy = segment.state === 'copy-started' && segment.brokerId !== brokerId
+    const mayAppearLate = isForeignCopy || (segment.state !== 'copy-finished' && storage.objects.isFileSystem !== true)
+    const deletion = { segment, finalMs: nowMs + (mayAppearLate ? SECOND_DELETE_MS : 0), isCleared: false }
+    this.#deletions.set(segment.id, deletion)
+    return deletion
+  }
+
+  async #deleteMarked(deletions: readonly Deletion[], startedMs: number): Promise<void> {
     const { storage, meter, signal } = this.#context
     const errors: unknown[] = []
-    for (let at = 0; at < segments.length; at += DELETES_TOGETHER) {
-      const some = segments.slice(at, at + DELETES_TOGETHER)
-      const counts = meter.of(some[0]!.partition.topic)
+    for (let at = 0; at < deletions.length; at += DELETES_TOGETHER) {
+      const some = deletions.slice(at, at + DELETES_TOGETHER)
+      const counts = meter.of(some[0]!.segment.partition.topic)
       counts.deleteRequests += some.length
-      const outcomes = await Promise.allSettled(some.map((segment) => storage.deleteSegment(segment, signal)))
-      const deleted = some.filter((_, index) => outcomes[index]!.status === 'fulfilled')
-      counts.deleteErrors += some.length - deleted.length
+      const outcomes = await Promise.allSettled(some.map(({ segment }) => storage.deleteSegment(segment, signal)))
+      const cleared = some.filter((_, index) => outcomes[index]!.status === 'fulfilled')
+      counts.deleteErrors += some.length - cleared.length
       for (const outcome of outcomes) if (outcome.status === 'rejected') errors.push(outcome.reason)
-      await this.#record(
-        deleted.filter(({ id }) => this.#aborted.get(id)?.isHeld !== true),
-        'delete-finished',
-      )
       // One segment that cannot be deleted must not keep the others, but there is no point in trying all in an outage.
-      if (deleted.length === 0) break
+      if (cleared.length === 0) break
+      for (const deletion of cleared) deletion.isCleared = true
+      const finished = cleared.filter(({ finalMs }) => finalMs <= startedMs)
+      await this.#record(finished, 'delete-finished')
+      for (const { segment } of finished) this.#deletions.delete(segment.id)
     }
     if (errors.length > 0) throw errors[0]
   }
 
   /** Records a state of those segments that the metadata still has in an earlier state. */
-  async #record(segments: readonly RemoteSegment[], state: SegmentState): Promise<void> {
+  async #record(deletions: readonly Deletion[], state: SegmentState): Promise<void> {
     const { metadata, brokerId, clock } = this.#context
-    const [first] = segments
-    if (first === undefined) return
-    const known = metadata.segmentsOf(first.partition)
-    const events = segments
-      .flatMap(({ id }) => known?.get(id) ?? [])
+    const partition = deletions[0]?.segment.partition
+    if (partition === undefined) return
+    if (!metadata.isLoaded(partition)) await metadata.refresh(partition)
+    const known = metadata.segmentsOf(partition)
+    const events = deletions
+      .flatMap(({ segment }) => known?.get(segment.id) ?? [])
       .filter((segment) => segment.state !== state)
       .map((segment) => changeState(segment, state, { brokerId, nowMs: clock.now() }))
-    await metadata.write(first.partition, events)
-    for (const { id } of segments) this.condemned.delete(id)
+    await metadata.write(partition, events)
   }
 
   #logFailure({ partition, id }: RemoteSegment, error: unknown): void {

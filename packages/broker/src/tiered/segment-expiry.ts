@@ -8,7 +8,7 @@ import {
 } from '@ottla/tiered-storage'
 import { topicConfigIn } from '../replica/log-config.ts'
 import type { RemoteLog } from './remote-log.ts'
-import { findFirstStoredOffset, findObsolete, findRetainedStart } from './remote-retention.ts'
+import { DELETIONS_PER_ROUND, findFirstStoredOffset, findObsolete, findRetainedStart } from './remote-retention.ts'
 import type { SegmentDeleter } from './segment-deleter.ts'
 import { TaskPool } from './task-pool.ts'
 import { logFailure, type TieringContext } from './tiering-context.ts'
@@ -37,7 +37,7 @@ export class SegmentExpiry {
     const { log, id } = remote
     if (log.config.tiering !== undefined) {
       this.#emptied.delete(remote)
-      this.advanceStart(remote)
+      this.#advanceStart(remote)
     }
     if (remote.segments === undefined || this.#emptied.has(remote)) return
     await this.#run(id, async () => {
@@ -47,7 +47,7 @@ export class SegmentExpiry {
   }
 
   /** Applies total retention to a leader's log start offset. That needs no store, so it does not wait for the pool. */
-  advanceStart(remote: RemoteLog): void {
+  #advanceStart(remote: RemoteLog): void {
     const { clock, logger } = this.#context
     const { log } = remote
     const before = log.servedStartOffset
@@ -55,8 +55,13 @@ export class SegmentExpiry {
     log.incrementLogStartOffset(findFirstStoredOffset(remote))
     log.incrementLogStartOffset(Math.min(findRetainedStart(remote, clock.now()), log.highWatermark))
     if (log.servedStartOffset === before) return
-    const { topic, partition } = remote.id
-    logger.info({ topic, partition, logStartOffset: log.servedStartOffset }, 'remote records expired')
+    const fields = { topic: remote.id.topic, partition: remote.id.partition, logStartOffset: log.servedStartOffset }
+    if (remote.segments !== undefined) logger.info(fields, 'remote records expired')
+    else
+      logger.warn(
+        fields,
+        '__remote_log_metadata lists no segment of a partition; its log now starts with the local records',
+      )
   }
 
   /** Cleans up after the deleted topics of one metadata partition. `isLeader` is whether this broker leads that. */
@@ -120,8 +125,12 @@ export class SegmentExpiry {
 
   /** Returns the segments except those that may still be uploading. */
   #settledOf(segments: RemotePartition, isUnfinished = false): RemoteSegment[] {
-    const all = [...segments.segments(isUnfinished ? { isUnfinished } : {})]
-    return all.filter((segment) => segment.state !== 'copy-started' || this.#deleter.isAbandoned(segment))
+    const settled: RemoteSegment[] = []
+    for (const segment of segments.segments(isUnfinished ? { isUnfinished } : {})) {
+      if (segment.state !== 'copy-started' || this.#deleter.isAbandoned(segment)) settled.push(segment)
+      if (settled.length === DELETIONS_PER_ROUND) break
+    }
+    return settled
   }
 
   /** A failure does not stop the deletions, because a store that is full accepts writes only after them. */

@@ -2,6 +2,7 @@ import { errorNameOf } from '@ottla/protocol'
 import {
   alterPartitionReassignmentsApi,
   alterReplicaLogDirsApi,
+  createPartitionsApi,
   describeLogDirsApi,
   fetchApi,
   findCoordinatorApi,
@@ -127,6 +128,31 @@ describe("a segment's life", () => {
     stage.bucket.fault = healthy
     await stage.settle()
     expect([...stage.bucket.objects.keys()].filter((key) => !key.includes('check'))).toEqual([])
+  })
+
+  story('survives the loss of the leader epoch checkpoint, and more metadata partitions', {}, async (stage) => {
+    await fill(stage, 7)
+    await stage.restart()
+    await fill(stage, 10)
+    await stage.ask(1, createPartitionsApi, {
+      topics: [{ name: '__remote_log_metadata', count: 7, assignments: null }],
+      timeoutMs: 5_000,
+    })
+    await stage.cluster.stop()
+    stage.cluster.node(1).node.disk.volume.remove(`/data/${TOPIC}-0/leader-epoch-checkpoint`)
+    stage.bucket.fault = on('get', FAIL, '.indexes')
+    await stage.cluster.start()
+    await stage.settle()
+    expect(await stage.fetchOffsets(0)).toBe('REPLICA_NOT_AVAILABLE')
+    stage.bucket.fault = healthy
+    for (const count of [22, 27]) {
+      await stage.restart()
+      await fill(stage, 5)
+      expect([stage.stored, await stage.readAll()]).toEqual([
+        range(0, (count - 2) / 5).map((at) => at * 5),
+        range(0, count),
+      ])
+    }
   })
 
   story('is found by ListOffsets -3 if it has the newest record', {}, async (stage) => {

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events'
 import type { BrokerConfig } from '@ottla/broker-config'
 import type { Controller } from '@ottla/controller'
 import type { ImageChanges, MetadataImage } from '@ottla/metadata'
@@ -15,6 +16,7 @@ import type { RemoteRecords } from '../replica/remote-records.ts'
 import type { FetchFromReplicas, FetchResult, ListOffset } from '../replica/replicas.ts'
 import { ControllerChecks } from './controller-checks.ts'
 import { findFollowerBase } from './follower-base.ts'
+import { restoreLostEpochs } from './lost-epochs.ts'
 import { MetadataTopic } from './metadata-topic.ts'
 import { describeMetadataTopic } from './metadata-topic-settings.ts'
 import { PartitionRestorer } from './partition-restorer.ts'
@@ -112,6 +114,8 @@ export class TieredStorage implements RemoteRecords {
     const failureLogger = rateLimited(logger, clock, FAILURE_LOG_INTERVAL_MS)
     const others = new OtherBrokers({ ...platform, ...options })
     const access = { brokerId, replicas, others }
+    // Every request to the store listens to this signal.
+    setMaxListeners(0, this.#stop.signal)
     this.#options = options
     this.#others = others
     this.#context = {
@@ -310,6 +314,12 @@ export class TieredStorage implements RemoteRecords {
       remote.isTrusted ||= startedMs - this.#disabledMs.get(remote)! > DISTRUST_MS
       if (partition.awaitsRestore || partition.restoredFrom !== undefined) this.#track(this.#restorer.restore(remote))
       isRestoring ||= partition.awaitsRestore
+      if (remote.log.areRemoteEpochsLost) {
+        const fail = (error: unknown) =>
+          logFailure(this.#context, { ...remote.id }, error, 'cannot restore leader epochs; retrying')
+        this.#track(restoreLostEpochs(this.#context, remote).catch(fail))
+        return
+      }
       if (!remote.isLeader) return
       this.#track(this.#expiry.expire(remote))
       this.#track(this.#copier.copy(remote))
@@ -318,7 +328,7 @@ export class TieredStorage implements RemoteRecords {
       const state = errors.has(number) ? undefined : metadata.stateAt(number)
       if (state !== undefined) this.#track(this.#expiry.deleteRemovedTopics(state, leader === brokerId))
     }
-    this.#track(this.#deleter.repeatDeletions())
+    this.#track(this.#deleter.resume())
     meter.keepOnly(image().topicsByName)
     await metadata.saveSnapshots(false)
     return errors.size === 0 && !isRestoring

@@ -161,7 +161,7 @@ export class LogFlusher {
 
   async #writeEpochs(): Promise<void> {
     const { epochs, environment, path } = this.#state
-    if (!epochs.isDirty) return
+    if (!epochs.isDirty || this.#state.areRemoteEpochsLost) return
     epochs.isDirty = false
     try {
       const text = formatEpochCheckpoint(epochs.entries)

@@ -43,6 +43,11 @@ export class LogState {
    * checkpoint and the log start offset checkpoint both extend back to this offset.
    */
   remoteStartOffset: number | undefined
+  /**
+   * Whether the leader epoch checkpoint was lost, so that the epochs do not reach back to `remoteStartOffset`. Until
+   * they are restored the checkpoint is not rewritten, because the next start would take it for the log's real start.
+   */
+  areRemoteEpochsLost: boolean
   highWatermark: number
   /** Records below this offset survive a machine crash. */
   recoveryPoint: number
@@ -80,6 +85,7 @@ export class LogState {
     this.unsyncedRolls = new UnsyncedRollsMark(environment, options.path, log.hasUnsyncedRolls)
     this.logStartOffset = log.logStartOffset
     this.remoteStartOffset = log.remoteStartOffset
+    this.areRemoteEpochsLost = log.areRemoteEpochsLost
     this.highWatermark = log.logStartOffset
     this.recoveryPoint = log.recoveryPoint
     this.indexedOffset = log.indexedOffset
@@ -164,6 +170,7 @@ export class LogState {
   moveStart(offset: number): void {
     if (offset <= this.retainedStartOffset) return
     this.remoteStartOffset = offset < this.logStartOffset ? offset : undefined
+    this.areRemoteEpochsLost &&= this.remoteStartOffset !== undefined
     this.logStartOffset = Math.max(this.logStartOffset, offset)
     this.epochs.truncateFromStart(offset)
   }

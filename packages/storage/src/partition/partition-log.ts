@@ -8,6 +8,7 @@ import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { StorageError, storageErrorOf } from '../errors.ts'
 import type { EpochEntry } from '../files/checkpoint.ts'
+import { LeaderEpochs } from '../indexes/leader-epochs.ts'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import type { ProducerEntry } from '../producers/producer-state.ts'
 import type { VerifiedProducer } from '../producers/verification-guards.ts'
@@ -356,6 +357,23 @@ export class PartitionLog {
     return this.#environment.onLogStartMoved(this.#state.directory)
   }
 
+  /** Whether the leader epochs of the remote part were lost, so that `restoreRemoteEpochs` must be called. */
+  get areRemoteEpochsLost(): boolean {
+    return this.#state.areRemoteEpochsLost
+  }
+
+  /** Puts the leader epochs of a remote segment's checkpoint before those that were rebuilt from the local batches. */
+  restoreRemoteEpochs(remote: readonly EpochEntry[]): void {
+    const state = this.#state
+    if (!state.areRemoteEpochsLost) return
+    const earlier = remote.filter(({ startOffset }) => startOffset < state.logStartOffset)
+    state.epochs.takeOver(new LeaderEpochs([...earlier, ...state.epochs.entries]))
+    state.epochs.truncateFromStart(state.retainedStartOffset)
+    state.epochs.isDirty = true
+    state.areRemoteEpochsLost = false
+    this.#flushInBackground()
+  }
+
   /** Lists the closed segments that have records at or after `offset`. */
   closedSegmentsFrom(offset: number): ClosedSegment[] {
     return closedSegmentsFrom(this.#state, offset)
@@ -608,6 +626,7 @@ export class PartitionLog {
         // records. The log start offset may also have advanced during the move.
         other.#state.producers.takeOver(old.producers)
         other.#state.epochs.takeOver(old.epochs)
+        other.#state.areRemoteEpochsLost = old.areRemoteEpochsLost
         other.#state.moveStart(old.retainedStartOffset)
         this.#state = other.#state
         this.#writer = other.#writer

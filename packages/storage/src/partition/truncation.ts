@@ -127,6 +127,7 @@ export async function restartAfterRemote(state: LogState, base: RemoteBase): Pro
   state.highWatermark = endOffset
   state.indexedOffset = endOffset
   setEnd(state, endOffset)
+  state.areRemoteEpochsLost = false
   epochs.takeOver(new LeaderEpochs(base.epochs))
   epochs.truncateFromEnd(endOffset)
   epochs.truncateFromStart(startOffset)

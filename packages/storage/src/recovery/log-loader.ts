@@ -52,6 +52,8 @@ export interface LoadedLog {
   readonly logStartOffset: number
   /** The first offset that exists only in remote storage. See `LogState`. */
   readonly remoteStartOffset: number | undefined
+  /** Whether the leader epochs of the remote part were lost with their checkpoint. */
+  readonly areRemoteEpochsLost: boolean
   readonly logEndOffset: number
   readonly recoveryPoint: number
   /** The segments below this offset have complete indexes on disk. */
@@ -121,6 +123,7 @@ class LogLoader {
     const { path } = this.#options
     await this.#readFolder()
     await this.#readEpochs()
+    const areRemoteEpochsLost = this.#areEpochsLost && this.#options.config.tiering !== undefined
     const checkpointedStart = await this.#findStart()
     this.#producers.advanceHighWatermark(this.#options.highWatermark)
     let logEndOffset = await this.#findEnd()
@@ -139,7 +142,10 @@ class LogLoader {
     if (this.#areEpochsLost) await this.#rebuildEpochs()
     const logStartOffset = Math.max(checkpointedStart, this.#segmentAt(0).baseOffset)
     this.#epochs.truncateFromEnd(logEndOffset)
-    const remoteStartOffset = this.#findRemoteStart(checkpointedStart, logStartOffset)
+    const remoteStartOffset =
+      areRemoteEpochsLost && checkpointedStart < logStartOffset
+        ? checkpointedStart
+        : this.#findRemoteStart(checkpointedStart, logStartOffset)
     this.#epochs.truncateFromStart(remoteStartOffset ?? logStartOffset)
     const snapshotOffset = await this.#removeStraySnapshots(logEndOffset)
     // Sync the directory, because a killed process may have left unsynced directory entries. If a power loss removed
@@ -156,6 +162,7 @@ class LogLoader {
       epochs: this.#epochs,
       logStartOffset,
       remoteStartOffset,
+      areRemoteEpochsLost: areRemoteEpochsLost && remoteStartOffset !== undefined,
       logEndOffset,
       recoveryPoint: Math.min(this.#options.recoveryPoint, logEndOffset),
       indexedOffset: this.#segments.find((segment) => !segment.areIndexesWritten)?.baseOffset ?? logEndOffset,

@@ -9,6 +9,7 @@ interface FetchTarget {
   readonly partition: number
   readonly offset: number
   readonly partitionMaxBytes: number
+  readonly lastFetchedEpoch?: number
 }
 
 type Answer = Readonly<Record<string, unknown>>
@@ -44,11 +45,17 @@ export async function compareAnswers(
     const found = await ask(client, question)
     for (const [index, recorded] of [answer].flat().entries()) {
       const accepted = [recorded, ...(await alternativesTo(client, question, recorded, { recordedEpoch, expectation }))]
-      if (accepted.some((one) => matches(one, found[index]!))) continue
+      if (accepted.some((one) => matches(withoutLaterAborts(one), withoutLaterAborts(found[index]!)))) continue
       problems.push(`${JSON.stringify(asked)}: ${JSON.stringify(found[index])}, not ${JSON.stringify(recorded)}`)
     }
   }
   return problems
+}
+
+/** Both brokers may list aborted transactions that start after the last whole batch, which no consumer looks at. */
+function withoutLaterAborts(answer: Answer): Answer {
+  const { aborted, lastOffset = -1 } = answer as { aborted?: [number, number][] | null; lastOffset?: number }
+  return aborted ? { ...answer, aborted: aborted.filter(([, firstOffset]) => firstOffset <= lastOffset) } : answer
 }
 
 function matches(expected: Answer, found: Answer): boolean {
@@ -115,29 +122,45 @@ async function ask(client: Client, question: Question): Promise<Answer[]> {
       const topics = [question, ...(question.also ?? [])].map((target) => ({
         topic: target.topic,
         partitions: [
-          { partition: target.partition, fetchOffset: target.offset, partitionMaxBytes: target.partitionMaxBytes },
+          {
+            partition: target.partition,
+            fetchOffset: target.offset,
+            partitionMaxBytes: target.partitionMaxBytes,
+            lastFetchedEpoch: target.lastFetchedEpoch ?? -1,
+          },
         ],
       }))
       const request = { maxWaitMs: 0, minBytes: 1, maxBytes: question.maxBytes ?? 50 << 20, isolationLevel, topics }
       const { responses } = await leader.send(fetchApi, request, options)
       return responses
         .flatMap(({ partitions }) => partitions)
-        .map(({ records, abortedTransactions, errorCode, highWatermark, lastStableOffset, logStartOffset }) => {
-          const bytes = records ?? new Uint8Array(0)
-          const found = [...batches(bytes)]
-          return {
+        .map(
+          ({
+            records,
+            abortedTransactions,
+            divergingEpoch,
             errorCode,
             highWatermark,
             lastStableOffset,
             logStartOffset,
-            aborted: abortedTransactions?.map(({ producerId, firstOffset }) => [producerId, firstOffset]) ?? null,
-            firstOffset: found[0]?.baseOffset,
-            lastOffset: found.at(-1)?.lastOffset,
-            batches: found.length,
-            wholeBytes: bytes.length,
-            crc32c: crc32c(bytes) >>> 0,
-          }
-        })
+          }) => {
+            const bytes = records ?? new Uint8Array(0)
+            const found = [...batches(bytes)]
+            return {
+              errorCode,
+              highWatermark,
+              lastStableOffset,
+              logStartOffset,
+              aborted: abortedTransactions?.map(({ producerId, firstOffset }) => [producerId, firstOffset]) ?? null,
+              divergingEpoch: divergingEpoch.epoch < 0 ? undefined : [divergingEpoch.epoch, divergingEpoch.endOffset],
+              firstOffset: found[0]?.baseOffset,
+              lastOffset: found.at(-1)?.lastOffset,
+              batches: found.length,
+              wholeBytes: bytes.length,
+              crc32c: crc32c(bytes) >>> 0,
+            }
+          },
+        )
     }
   }
 }
