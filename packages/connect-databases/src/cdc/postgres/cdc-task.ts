@@ -117,9 +117,12 @@ export class CdcTask implements SourceTask {
     const offset = changes.offsetBetweenTransactions
     const previous = this.#offset?.stored
     // A signal from a topic or a file has no record, so its effect is stored at once.
-    const hasNewSignal = ['signal_topic_offset', 'incremental_snapshot_collections', 'blocking_snapshot'].some(
-      (name) => offset?.[name] !== previous?.[name],
-    )
+    const hasNewSignal = [
+      'signal_topic_offset',
+      'incremental_snapshot_collections',
+      'incremental_snapshot_paused',
+      'blocking_snapshot',
+    ].some((name) => offset?.[name] !== previous?.[name])
     if (offset === undefined || (nowMs < this.#reportAtMs && !hasNewSignal) || isDeepStrictEqual(offset, previous))
       return []
     this.#reportAtMs = nowMs + this.#parts.settings['status.update.interval.ms']

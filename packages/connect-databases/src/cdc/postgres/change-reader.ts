@@ -68,9 +68,8 @@ export class ChangeReader {
    * delivered transaction has been read again.
    */
   get offsetBetweenTransactions(): SourcePosition | undefined {
-    const from = this.#from
-    const isBefore =
-      from?.partial !== undefined && (this.#readLsn <= from.commitLsn || this.#readLsn <= from.partial.lsn)
+    const { partial, commitLsn = 0n } = this.#from ?? {}
+    const isBefore = partial !== undefined && this.#readLsn <= (partial.id === undefined ? commitLsn : partial.lsn)
     return this.#transaction !== undefined || isBefore ? undefined : this.#offsetAt(this.#readLsn)
   }
 

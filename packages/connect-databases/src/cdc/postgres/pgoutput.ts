@@ -174,11 +174,12 @@ class Input {
   }
 
   tuple(): Tuple {
-    return this.repeat(this.uint16(), () => {
+    const tuple: Tuple = new Array(this.uint16())
+    for (let index = 0; index < tuple.length; index += 1) {
       const form = this.letter()
-      if (form === 't') return this.#text(this.uint32())
-      return form === 'n' ? null : undefined
-    })
+      tuple[index] = form === 't' ? this.#text(this.uint32()) : form === 'n' ? null : undefined
+    }
+    return tuple
   }
 
   repeat<T>(count: number, read: () => T): T[] {

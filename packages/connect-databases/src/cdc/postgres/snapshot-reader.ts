@@ -34,7 +34,9 @@ interface Cursor {
   readonly origin: Origin
   readonly hasOwnQuery: boolean
   /** The next rows, which the server sends while the worker handles the previous ones. */
-  next: Promise<readonly Row[]>
+  next: Promise<Row[]> | undefined
+  /** The fetched rows that have not been returned yet. */
+  rows: Row[]
 }
 
 /** Reads tables in one transaction. */
@@ -81,12 +83,16 @@ export class SnapshotReader {
   }
 
   async #readRows(cursor: Cursor, events: ChangeEvent[]): Promise<void> {
-    const rows = await cursor.next
-    if (rows.length === this.#fetchSize) cursor.next = this.#fetch(cursor)
-    else {
-      await this.#session.client.query('CLOSE ottla')
-      this.#cursor = undefined
+    if (cursor.rows.length === 0) {
+      if (cursor.next === undefined) {
+        await this.#session.client.query('CLOSE ottla')
+        this.#cursor = undefined
+        return
+      }
+      cursor.rows = await cursor.next
+      cursor.next = cursor.rows.length === this.#fetchSize ? this.#fetch(cursor) : undefined
     }
+    const rows = cursor.rows.splice(0, this.#session.settings['max.batch.size'])
     const offset = this.#options.offsetOf(this.#position, false)
     for (const row of rows) {
       const event = this.#session.events.ofSnapshotRow(cursor.table, row, cursor.origin)
@@ -114,12 +120,12 @@ export class SnapshotReader {
       await client.query(`DECLARE ottla NO SCROLL CURSOR FOR ${query}`)
       const origin = { source: sourceOf(settings, this.#moment, next, this.#position.lsn) }
       const cursor = { table, origin, hasOwnQuery: next.query !== undefined }
-      return { ...cursor, next: this.#fetch(cursor) }
+      return { ...cursor, rows: [], next: this.#fetch(cursor) }
     }
     return undefined
   }
 
-  #fetch({ table, hasOwnQuery }: Omit<Cursor, 'next'>): Promise<readonly Row[]> {
+  #fetch({ table, hasOwnQuery }: Pick<Cursor, 'table' | 'hasOwnQuery'>): Promise<Row[]> {
     const fetched = this.#session.client.query(`FETCH ${this.#fetchSize} FROM ottla`).then(({ rows, fields }) => {
       if (!hasOwnQuery) return rows
       const indexes = table.definition.columns.map((column) => fields.findIndex(({ name }) => name === column.name))

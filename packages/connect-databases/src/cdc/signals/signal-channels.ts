@@ -35,6 +35,11 @@ export class SignalChannels {
     return this.#received.splice(0)
   }
 
+  /** Makes the next `take` return these signals again. */
+  putBack(signals: readonly Signal[]): void {
+    this.#received.unshift(...signals)
+  }
+
   async close(): Promise<void> {
     await this.#client?.close()
   }

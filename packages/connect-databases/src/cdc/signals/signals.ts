@@ -57,8 +57,15 @@ export class Signals<Cell = string> {
     const { channels } = this.#options
     const signals = channels.take()
     const needsUpdate = signals.length > 0 || channels.topicOffset !== this.offsetFields.signal_topic_offset
-    for (const signal of signals) await this.#handle(signal)
-    if (this.#incremental.needsChunk) await this.#incremental.readChunk()
+    try {
+      for (const signal of signals) await this.#handle(signal)
+    } catch (error) {
+      // The connector reconnects and resumes from an offset that does not have the effect of these signals.
+      channels.putBack(signals)
+      throw error
+    }
+    // After new signals, the first chunk waits for the next call, so that an offset has the request if the chunk fails.
+    if (signals.length === 0 && this.#incremental.needsChunk) await this.#incremental.readChunk()
     else if (!needsUpdate) return
     this.#updateFields()
   }

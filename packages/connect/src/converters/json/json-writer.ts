@@ -28,6 +28,9 @@ export interface JsonWriterOptions {
 
 type WriteFields = (struct: Readonly<Record<string, ConnectValue>>) => string
 
+const NO_VALUE = Symbol('no value')
+const REMEMBERED_LENGTH_MAX = 128
+
 /** Serializes Connect values as JSON. A writer function is compiled once per schema and reused for each value. */
 export class JsonWriter {
   readonly #options: JsonWriterOptions
@@ -135,11 +138,24 @@ export class JsonWriter {
       isInherited: name in Object.prototype,
       prefix: `${index === 0 ? '' : ','}${quoteJsonUtf8(name)}:`,
       write: this.writerOf(field),
+      // Many fields have the same value in consecutive records, such as most fields of a change event's `source`.
+      lastValue: NO_VALUE as unknown,
+      lastText: '',
     }))
-    return (value) => {
+    return (struct) => {
       let text = '{'
-      for (const { name, isInherited, prefix, write } of fields) {
-        text += prefix + write(isInherited ? getOwn(value, name) : value[name])
+      for (const field of fields) {
+        const value = field.isInherited ? getOwn(struct, field.name) : struct[field.name]
+        if (Object.is(value, field.lastValue)) {
+          text += field.lastText
+          continue
+        }
+        const fieldText = field.prefix + field.write(value)
+        text += fieldText
+        // An object may have changed by the next record, and a long string should not stay in memory.
+        if ((typeof value === 'object' && value !== null) || fieldText.length > REMEMBERED_LENGTH_MAX) continue
+        field.lastValue = value
+        field.lastText = fieldText
       }
       return `${text}}`
     }

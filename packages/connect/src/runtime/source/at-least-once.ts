@@ -32,7 +32,7 @@ export class AtLeastOnce implements Delivery {
   async send(batch: SourceBatch): Promise<void> {
     if (isEmpty(batch)) return
     const offsets = lastOffsets(batch)
-    await this.#sender.send(batch, (written) => {
+    await this.#sender.send(batch, this.#task, (written) => {
       for (const [id, offset] of offsets) this.#acknowledged.set(id, offset)
       return commitRecords(this.#scope, this.#task, written)
     })

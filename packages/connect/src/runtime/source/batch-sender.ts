@@ -1,6 +1,6 @@
 import { PartialSendError, type Producer, type RecordOutcome, recoveryOf } from '@ottla/client'
 import type { Properties } from '../../config/config-def.ts'
-import type { RecordMetadata } from '../../define/connector.ts'
+import type { RecordMetadata, SourceTask } from '../../define/connector.ts'
 import { ConnectError } from '../../errors.ts'
 import type { SourceRecord } from '../../record.ts'
 import { ensureTopic } from '../../storage/ensure-topic.ts'
@@ -54,21 +54,29 @@ export class BatchSender {
     this.#requestBytesMax = Number(settings['max.request.size'] ?? REQUEST_BYTES_DEFAULT)
   }
 
-  /** Sends a batch to the producer, and resolves when there is room for the next batch. */
-  async send(batch: SourceBatch, onWritten: (written: WrittenBatch) => void | Promise<void>): Promise<void> {
+  /**
+   * Sends a batch to the producer, and resolves when there is room for the next batch. `onWritten` gets the batch's
+   * records only if `task` has `commitRecord`. Keeping them until then would move them to the old generation of the heap.
+   */
+  async send(
+    batch: SourceBatch,
+    task: SourceTask,
+    onWritten: (written: WrittenBatch) => void | Promise<void>,
+  ): Promise<void> {
     const { counters, changes, signal } = this.#scope
-    const { records } = batch
+    const count = batch.records.length
+    const records = task.commitRecord !== undefined || this.#tolerance?.isTolerant ? batch.records : []
     const { runs, sizeBytes } = this.#split(batch)
     for (const { topic } of runs) await this.#prepareTopic(topic)
-    const places = new Array<RecordMetadata | undefined>(records.length)
+    const places = new Array<RecordMetadata | undefined>(count)
     this.#inFlightBytes += sizeBytes
-    counters.add('active', records.length)
+    counters.add('active', count)
     counters.record('activeCount', counters.get('active'))
     const sent = runs.map((run) => this.#sendRun(run, records, places))
     this.#reported = Promise.all([this.#reported, ...sent]).then(async () => {
       await onWritten({ records, places })
       this.#inFlightBytes -= sizeBytes
-      counters.add('active', -records.length)
+      counters.add('active', -count)
       changes.notify()
     })
     this.#reported.catch((error: unknown) => this.#scope.fail(error))

@@ -136,7 +136,7 @@ export class ExactlyOnce implements Delivery {
     if (outcome === 'abort') {
       await this.#sender.drain()
       keep({ records: batch.records, places: [] })
-    } else if (batch.records.length > 0) await this.#sender.send(batch, keep)
+    } else if (batch.records.length > 0) await this.#sender.send(batch, this.#task, keep)
     if (outcome !== undefined) await this.#finish(outcome)
   }
 
