@@ -34,7 +34,7 @@ export function addClusterCommands(program: Command, say: Say, setExitCode: (cod
       wholeNumber,
       Date.now() % 1_000_000,
     )
-    .option('maximum duration of a fault', 'how long a fault lasts, at most', wholeNumber, 15_000)
+    .option('--hold <ms>', 'maximum duration of a fault', wholeNumber, 15_000)
     .option('--loopback', 'do not create namespaces, and skip the faults that need them')
     .option('--verbose', 'print every leader and ISR change', false)
     .action(async (flags: ClusterFlags) => setExitCode(await runCluster(flags, say)))
