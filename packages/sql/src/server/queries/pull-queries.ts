@@ -2,6 +2,7 @@ import { backoffAfter } from '@ottla/platform'
 import { QueryError, TopicScan, type TopicScanOptions } from '@ottla/streams'
 import { listSteps } from '../../catalog/query-plan.ts'
 import type { Column } from '../../catalog/source.ts'
+import { SqlError } from '../../errors.ts'
 import type { PullPlan } from '../../plan/pull-query.ts'
 import type { RunEnvironment } from '../../run/environment.ts'
 import { PullEvaluator, type ReadBounds, resolveReadBounds } from '../../run/pull-evaluator.ts'
@@ -91,7 +92,7 @@ export class PullQueries {
       for await (const rows of evaluator.isDone ? [] : batches) {
         if (!isStarted) await start()
         for (let index = 0; index < rows.length && !evaluator.isDone; index++) {
-          for (const result of evaluator.add(rows[index]!)) {
+          for (const result of evaluate(evaluator, rows[index])) {
             const waiting = sink.writeRow(result, false)
             if (waiting !== undefined) await waiting
           }
@@ -101,7 +102,7 @@ export class PullQueries {
       }
       const isLimited = evaluator.isDone
       if (!isStarted) await start()
-      for (const result of evaluator.finish()) {
+      for (const result of evaluate(evaluator, undefined)) {
         const waiting = sink.writeRow(result, false)
         if (waiting !== undefined) await waiting
       }
@@ -196,6 +197,16 @@ export class PullQueries {
         await clock.sleep(backoffAfter(attempt, ROUTING_BACKOFF), sink.signal)
       }
     }
+  }
+}
+
+/** Adds a row, or finishes the query if `row` is undefined. An aggregate that fails, as in an overflow, fails the query. */
+function evaluate(evaluator: PullEvaluator, row: Row | undefined): readonly Row[] {
+  try {
+    return row === undefined ? evaluator.finish() : evaluator.add(row)
+  } catch (cause) {
+    if (cause instanceof SqlError) throw cause
+    throw new ServiceError('badStatement', `The query has failed: ${messageOf(cause)}`, { cause })
   }
 }
 

@@ -16,6 +16,8 @@ interface ConnectorInfo {
 
 type CreateConnector = Extract<Statement, { kind: 'createConnector' }>
 
+const STATUS_ATTEMPTS = 50
+const STATUS_RETRY_MS = 100
 const KINDS_BY_STATUS: Readonly<Record<number, ServiceError['kind']>> = {
   401: 'forbidden',
   403: 'forbidden',
@@ -50,7 +52,12 @@ export class Connectors {
         `${className} is a ${plugin.type} connector. Use CREATE ${plugin.type.toUpperCase()} CONNECTOR.`,
       )
     }
-    return { '@type': 'connector_info', info: await this.#request('POST', '/connectors', { name, config }) }
+    const info = await this.#request('POST', '/connectors', { name, config })
+    // Connect reports no status until a worker has started the connector, so the next statement would not find it.
+    for (let attempt = 0; attempt < STATUS_ATTEMPTS && !(await this.#find(`${pathOf(name)}/status`)); attempt++) {
+      await this.#caller.client.clock.sleep(STATUS_RETRY_MS)
+    }
+    return { '@type': 'connector_info', info }
   }
 
   async drop(name: string, ifExists: boolean): Promise<Entity> {
