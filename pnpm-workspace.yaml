@@ -67,6 +67,7 @@ catalog:
   s3rver: 3.7.1
   snappy: 7.4.3
   snappy-wasm: 0.3.0
+  sucrase: 3.35.1
   turbo: 2.11.11
   typescript: 7.0.2
   uplot: 1.6.32

@@ -32,6 +32,7 @@ export {
   type UserFunction,
   type UserFunctionOptions,
 } from './functions/user/define.ts'
+export { loadUserFunctions } from './node/load-user-functions.ts'
 export type { PlanContext } from './plan/context.ts'
 export { explainPlan } from './plan/explain.ts'
 export { planInsertValues } from './plan/insert-values.ts'

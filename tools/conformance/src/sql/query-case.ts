@@ -6,6 +6,7 @@ import { compareOutputs } from './compare-outputs.ts'
 import { compareErrors, compareFailures } from './error-causes.ts'
 import { RecordCodec } from './records/record-codec.ts'
 import { listInitialTopics, registerSchemas } from './set-up-case.ts'
+import { createCaseFunctions } from './user-functions.ts'
 
 /** Runs a case without a broker. */
 export async function runQueryCase(sqlCase: SqlCase): Promise<CaseResult> {
@@ -13,7 +14,11 @@ export async function runQueryCase(sqlCase: SqlCase): Promise<CaseResult> {
   const cluster = new MemoryCluster()
   for (const topic of listInitialTopics(sqlCase)) await cluster.createTopic(topic)
   await registerSchemas(sqlCase, cluster.registry)
-  const runner = new StatementRunner(cluster, { settings: settingsOf(sqlCase), functions: [], nowMs: Date.now() })
+  const runner = new StatementRunner(cluster, {
+    settings: settingsOf(sqlCase),
+    functions: createCaseFunctions(),
+    nowMs: Date.now(),
+  })
   const written: TopicRecord[] = []
   const statements = splitStatements(sqlCase.statements.join('\n'))
   for (const source of statements) {

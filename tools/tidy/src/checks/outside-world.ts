@@ -24,8 +24,12 @@ export const outsideWorld: Check = {
     const findings: Finding[] = []
     for (const file of tree.handwritten()) {
       if (!file.path.startsWith('packages/') || isTest(file.path)) continue
-      // Test helpers and connectors may access the real system.
-      if (/^packages\/(platform\/src\/node|connect\/src\/(connectors|node)|[^/]+\/src\/testing)\//.test(file.path))
+      // Test helpers, connectors and the loaders of plug-ins may access the real system.
+      if (
+        /^packages\/(platform\/src\/node|connect\/src\/(connectors|node)|sql\/src\/node|[^/]+\/src\/testing)\//.test(
+          file.path,
+        )
+      )
         continue
       if (/^packages\/(app-kit|connectors|connect-databases|testing)\//.test(file.path)) continue
       // The console page runs in the browser.
