@@ -1812,6 +1812,9 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2

@@ -436,7 +436,7 @@ class Binder {
       throw reject('invalid-table-function', node, `The table function ${definition.name} is not allowed here.`, hint)
     }
     const { name, type, operands } = this.bindArguments(node, definition)
-    return { kind: 'call', name, type, operands }
+    return { kind: 'call', name, type, operands: name === 'CONCAT' ? flattenConcatenation(operands) : operands }
   }
 
   #bindLambdaBody(node: ExpressionOf<'lambda'>, types: readonly SqlType[]): BoundExpression {
@@ -449,6 +449,17 @@ class Binder {
     this.#variables.length = outerCount
     return body
   }
+}
+
+/** The kinds of arguments whose failure never reaches the call around them. */
+const SELF_CONTAINED = new Set(['literal', 'slot', 'variable', 'call', 'cast'])
+
+/** Turns `a || b || c`, which is a CONCAT inside a CONCAT, into one call. */
+function flattenConcatenation(operands: readonly BoundExpression[]): readonly BoundExpression[] {
+  const [first, ...others] = operands
+  if (first?.kind !== 'call' || first.name !== 'CONCAT') return operands
+  const flat = [...first.operands, ...others]
+  return flat.length <= MAX_ARGUMENTS && first.operands.every(({ kind }) => SELF_CONTAINED.has(kind)) ? flat : operands
 }
 
 const CAST_ALTERNATIVES: Readonly<Record<string, string>> = {

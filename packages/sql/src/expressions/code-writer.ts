@@ -55,11 +55,9 @@ export class CodeWriter {
     return `t${this.#liveTemporaries++}`
   }
 
-  /** Frees the temporaries that `write` takes, so that the stack frame grows with an expression's depth and not its size. */
-  scoped(write: () => void): void {
-    const live = this.#liveTemporaries
-    write()
-    this.#liveTemporaries = live
+  /** Frees the temporaries that were taken after one, so that the stack frame grows with an expression's depth and not its size. */
+  freeAfter(temporary: string): void {
+    this.#liveTemporaries = Number(temporary.slice(1)) + 1
   }
 
   /** Returns the source of a function that has its own temporaries. */

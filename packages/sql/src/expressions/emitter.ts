@@ -27,6 +27,7 @@ export interface ExpressionEnvironment extends FunctionEnvironment {
 interface Guard {
   readonly label: string
   readonly target: string
+  readonly outer: Guard | undefined
 }
 
 /** A function with more nodes than this counts the values that it reads, because it could repeat one of them very often. */
@@ -150,26 +151,41 @@ export class Emitter {
 
   /** Emits an expression whose result is null if it fails. */
   emitGuarded(node: BoundExpression): string {
-    const cannotFail = (node.kind === 'slot' || node.kind === 'literal') && !this.#isMetered()
-    return cannotFail ? this.#emit(node) : this.#guarding(() => this.#emit(node))
+    const cannotFail = node.kind === 'cast' || ((node.kind === 'slot' || node.kind === 'literal') && !this.#isMetered())
+    if (cannotFail) return this.#emit(node)
+    const guard = this.#openGuard()
+    return this.#closeGuard(guard, this.#emit(node))
   }
 
   /** Emits a call of a table function. The result is an array, or null. */
   emitTableFunction(definition: ScalarDefinition, call: Pick<BoundOf<'call'>, 'type' | 'operands'>): string {
-    return this.#guarding(() => this.#compute(() => this.#call(definition, call)))
+    const guard = this.#openGuard()
+    return this.#closeGuard(guard, this.#call(definition, call))
   }
 
-  #guarding(emit: () => string): string {
-    if (this.#report === undefined) return emit()
-    const { code } = this
-    const outer = this.#guard
-    const guard = { label: code.label(), target: code.temporary() }
+  // A guard is opened and closed by two calls, because a callback for each level would overflow the stack in the
+  // deepest expressions.
+  #openGuard(): Guard {
+    const guard = { label: this.code.label(), target: this.code.temporary(), outer: this.#guard }
+    if (this.#report === undefined) return guard
     this.#guard = guard
-    code.write(`${guard.label}: try {`)
-    code.scoped(() => code.write(`${guard.target} = ${emit()};`))
-    code.write(`} catch (error) { ${this.#report}(error, row); ${guard.target} = null; }`)
+    this.code.write(`${guard.label}: try {`)
+    return guard
+  }
+
+  #closeGuard({ target, outer }: Guard, result: string): string {
+    this.#assign(target, result)
+    if (this.#report !== undefined)
+      this.code.write(`} catch (error) { ${this.#report}(error, row); ${target} = null; }`)
     this.#guard = outer
-    return guard.target
+    return target
+  }
+
+  /** Assigns a JavaScript expression to a temporary, and frees the temporaries that the expression used. */
+  #assign(target: string, expression: string): string {
+    if (expression !== target) this.code.write(`${target} = ${expression};`)
+    this.code.freeAfter(target)
+    return target
   }
 
   /** Emits an operand that must not be null. Nulls are common in records, so this jumps to the guard and does not throw. */
@@ -209,18 +225,12 @@ export class Emitter {
     this.#nodeCount++
     if (constant !== undefined) return this.code.constant(constant)
     if (node.kind === 'variable') return `v${this.code.index(node.index)}`
-    if (node.kind === 'cast') return this.#guarding(() => this.#compute(() => this.#convert(node)))
-    return this.#compute((target) => this.#translate(node, target))
-  }
-
-  /** Assigns the JavaScript expression that `translate` returns to a new temporary. */
-  #compute(translate: (target: string) => string): string {
+    if (node.kind === 'cast') {
+      const guard = this.#openGuard()
+      return this.#closeGuard(guard, this.#convert(node))
+    }
     const target = this.code.temporary()
-    this.code.scoped(() => {
-      const expression = translate(target)
-      if (expression !== target) this.code.write(`${target} = ${expression};`)
-    })
-    return target
+    return this.#assign(target, this.#translate(node, target))
   }
 
   #translate(node: BoundExpression, target: string): string {
@@ -261,7 +271,7 @@ export class Emitter {
       case 'logical':
         return this.#logical(node, target)
       case 'in':
-        return this.#in(node, target)
+        return this.#in(node)
       case 'like': {
         const operands = node.operands.map((operand) => this.#emitRequired(operand, 'LIKE'))
         return `${code.constant(createLike(node.escape))}(${operands.join(', ')})`
@@ -275,7 +285,8 @@ export class Emitter {
         code.write(`${target} = [];`)
         for (let i = 0; i < node.operands.length; i += 2) {
           const entry = node.operands.slice(i, i + 2)
-          code.scoped(() => code.write(`${target}.push([${entry.map((part) => this.emitGuarded(part)).join(', ')}]);`))
+          code.write(`${target}.push([${entry.map((part) => this.emitGuarded(part)).join(', ')}]);`)
+          code.freeAfter(target)
         }
         return `${code.constant(createMap)}(${target})`
       case 'lambda':
@@ -298,7 +309,10 @@ export class Emitter {
     if (elements.length <= UNMETERED_NODES)
       return `[${elements.map((element) => this.emitGuarded(element)).join(', ')}]`
     code.write(`${target} = [];`)
-    for (const element of elements) code.scoped(() => code.write(`${target}.push(${this.emitGuarded(element)});`))
+    for (const element of elements) {
+      code.write(`${target}.push(${this.emitGuarded(element)});`)
+      code.freeAfter(target)
+    }
     return target
   }
 
@@ -363,14 +377,14 @@ export class Emitter {
     const { code } = this
     this.#block((label) => {
       for (const operand of operands) {
-        code.scoped(() => code.write(`${target} = ${this.#emitRequired(operand, operator)};`))
+        this.#assign(target, this.#emitRequired(operand, operator))
         code.write(`if (${operator === 'AND' ? '!' : ''}${target}) break ${label};`)
       }
     })
     return target
   }
 
-  #in({ literals, operands: [first, ...others] }: BoundOf<'in'>, target: string): string {
+  #in({ literals, operands: [first, ...others] }: BoundOf<'in'>): string {
     const { code } = this
     const type = typeOf(first)
     const set = new Set(literals.map((text) => identityOf(decodeLiteral(text, type))))
@@ -381,23 +395,25 @@ export class Emitter {
     })
     const value = this.#emit(first)
     const key = isObjectType(type) ? `${code.constant(identityOf)}(${value})` : value
-    code.write(`${target} = ${value} !== null && ${code.constant(set)}.has(${key});`)
-    if (computed.length === 0) return target
+    const isListed = `${value} !== null && ${code.constant(set)}.has(${key})`
+    if (computed.length === 0) return isListed
+    const matches = this.#assign(code.temporary(), isListed)
     this.#block((label) => {
       for (const item of computed) {
-        code.write(`if (${target} || ${value} === null) break ${label};`)
-        code.scoped(() => code.write(`${target} = ${this.#relate('=', value, this.#emit(item), type)};`))
+        code.write(`if (${matches} || ${value} === null) break ${label};`)
+        this.#assign(matches, this.#relate('=', value, this.#emit(item), type))
       }
     })
-    return target
+    return matches
   }
 
   #case(operands: readonly BoundExpression[], target: string): string {
     const { code } = this
     this.#block((label) => {
       for (let i = 0; i + 1 < operands.length; i += 2) {
-        code.scoped(() => code.write(`if (${this.#emitRequired(operands[i]!, 'WHEN')}) {`))
-        code.scoped(() => code.write(`${target} = ${this.#emit(operands[i + 1]!)}; break ${label}; }`))
+        code.write(`if (${this.#emitRequired(operands[i]!, 'WHEN')}) {`)
+        this.#assign(target, this.#emit(operands[i + 1]!))
+        code.write(`break ${label}; }`)
       }
       code.write(`${target} = ${this.#emit(operands.at(-1)!)};`)
     })
@@ -424,10 +440,11 @@ export class Emitter {
   #call(definition: ScalarDefinition, call: Pick<BoundOf<'call'>, 'type' | 'operands'>): string {
     const { code } = this
     const { overload, site, operands } = linkCall(definition, call, this.#environment)
-    const values = operands.map((operand) => {
+    const values: string[] = []
+    for (const operand of operands) {
       const isCall = (operand.kind === 'convert' ? operand.operands[0] : operand).kind === 'call'
-      return isCall ? this.emitGuarded(operand) : this.#emit(operand)
-    })
+      values.push(isCall ? this.emitGuarded(operand) : this.#emit(operand))
+    }
     if (this.#isMetered()) code.write(`${code.constant(spendSteps)}(1);`)
     const invocation = `${code.constant(overload.create(site))}(${values.join(', ')})`
     const tests = overload.acceptsNulls ? [] : this.#testNotNull(operands, values)
