@@ -43,8 +43,9 @@ export function checkingLiteral<T>(convert: () => T): T {
  * Returns the type that a list has once an item is added to it, or undefined if the item does not fit. The items of
  * IN, ARRAY and MAP form such lists.
  */
-export function extendListType(type: SqlType, item: BoundExpression): SqlType | undefined {
-  if (item.type === undefined) return type
+export function extendListType(type: SqlType, item: BoundExpression, isNested = false): SqlType | undefined {
+  // A null among converted elements, as in ARRAY['1', NULL], has the type of its neighbours and fits any other one too.
+  if (item.type === undefined || (item.kind === 'literal' && item.text === null && isNested)) return type
   if (item.kind === 'literal' && item.text !== null) {
     if (type.kind === 'STRING' && item.type.kind !== 'BYTES') return type
     if (item.type.kind === 'STRING' && isNumberType(type)) {
@@ -72,7 +73,7 @@ export function extendListType(type: SqlType, item: BoundExpression): SqlType | 
 }
 
 function extendByAll(type: SqlType, items: readonly BoundExpression[]): SqlType | undefined {
-  return items.reduce<SqlType | undefined>((current, item) => current && extendListType(current, item), type)
+  return items.reduce<SqlType | undefined>((current, item) => current && extendListType(current, item, true), type)
 }
 
 function parseNumberFor(text: string, type: SqlType): BoundExpression {
@@ -102,6 +103,7 @@ export function coerce(bound: BoundExpression, type: SqlType): BoundExpression {
     const operands = type.fields.map((field) => coerce(values.get(field.name) ?? NULL_LITERAL, field.type))
     return { kind: 'struct', type, operands }
   }
+  if (bound.kind === 'literal') return encodeLiteral(null, type)
   if (!convertsImplicitly(from, type)) throw mismatch(from, type)
   return { kind: 'convert', type, operands: [bound] }
 }

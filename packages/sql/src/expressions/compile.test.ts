@@ -55,13 +55,14 @@ describe('operators and casts', () => {
     missing IS NOT DISTINCT FROM missing ==> true
     quantity IN (NULL, '3.0', id) ==> true
     price IN (1, 19.99) ==> true
+    ARRAY[quantity, missing] IN (ARRAY['3', NULL]) ==> true
     '10' IN (10, TRUE) ==> true
     tags IN (ARRAY['a'], ARRAY['a', tags[2], 'c']) ==> true
     tags[-1] || tags[0] || tags[4] ==> c
     MAP(1.5 := 'x')[1.5] ==> x
     address->city ==> Oslo
     address ==> Struct{CITY=Oslo}
-    MAP('pear' := 1, 'fig' := 2, 'apple' := 3) ==> {apple=3, pear=1, fig=2}
+    MAP('pear' := 1, 'fig' := 2, 'apple' := 3) ==> {fig=2, pear=1, apple=3}
     CASE WHEN quantity > 5 THEN 1 / 0 WHEN quantity > 1 THEN price END ==> 19.99
     CASE WHEN missing > 1 THEN 1 END ==> null
     'a%b' LIKE 'a!%_' ESCAPE '!' ==> true

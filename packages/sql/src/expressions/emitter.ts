@@ -1,7 +1,7 @@
 /** Translates bound expressions to JavaScript statements. */
 import type { FunctionCatalog } from '../functions/catalog.ts'
 import type { FunctionEnvironment, ScalarDefinition } from '../functions/definition.ts'
-import { checkLength, spendOnValue, spendSteps } from '../functions/work-limit.ts'
+import { checkLength, spendOnFailure, spendOnValue, spendSteps } from '../functions/work-limit.ts'
 import type { ComparisonOperator } from '../syntax/expression.ts'
 import { findConverter, keepValue } from '../types/cast.ts'
 import { comparatorFor, identityOf, isEqualValue } from '../types/compare.ts'
@@ -144,8 +144,10 @@ export class Emitter {
 
   constructor(environment: ExpressionEnvironment, onFailure: 'log' | 'throw') {
     this.#environment = environment
-    const report = (error: unknown, row: Row) =>
+    const report = (error: unknown, row: Row) => {
+      spendOnFailure()
       environment.onError(error instanceof Error ? error : new Error(String(error)), row)
+    }
     this.#report = onFailure === 'log' ? this.code.constant(report) : undefined
   }
 

@@ -20,6 +20,7 @@ describe('scalar functions', () => {
     ARRAY[CEIL(-1.50), FLOOR(-1.50), ABS(-1.50)] ==> [-1.00, -2.00, 1.50]
     ABS(-2147483648) ==> -2147483648
     ARRAY[LOG(EXP(1)), LOG(2, 8), LOG(1, 8), POWER(2, 10)] ==> [1.0, 3.0, NaN, 1024.0]
+    ARRAY[LN(3), LN(1), LN(0), LN(0.1)] ==> [1.0986122886681098, 0.0, -Infinity, -2.3025850929940455]
     ROUND(GEO_DISTANCE(0, 0, 0, 1, 'MILES')) ==> 69
     GREATEST(1, NULL, 2.5E0) ==> 2.5
     LEAST(FROM_DAYS(400), '1970-02-01') ==> 1970-02-01

@@ -14,6 +14,8 @@ export const MAX_ELEMENTS = 1_000_000
 /** The most characters or bytes of a value that a function builds by repeating or joining its arguments. */
 export const MAX_LENGTH = 16 * 1024 * 1024
 
+const STEPS_PER_FAILURE = 1000
+
 let stepsLeft = MAX_STEPS_PER_ROW
 
 export function startRow(): void {
@@ -25,6 +27,11 @@ export function spendSteps(steps: number): void {
   if (stepsLeft >= 0) return
   stepsLeft = -1
   throw new EvaluationError(`The expressions need more than ${MAX_STEPS_PER_ROW} steps for this row.`)
+}
+
+/** Spends the steps for logging a failure, so that one row cannot flood the log. The next `spendSteps` throws. */
+export function spendOnFailure(): void {
+  stepsLeft -= STEPS_PER_FAILURE
 }
 
 /** Spends the steps for a value and for everything that is nested in it. */

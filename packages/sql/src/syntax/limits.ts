@@ -6,4 +6,4 @@ export const MAX_NESTING = 200
 export const MAX_EXPRESSION_HEIGHT = 500
 /** The most columns of a stream, a table or a result, and the most fields of a struct. */
 export const MAX_COLUMNS = 5000
-export const MAX_DECIMAL_PRECISION = 1000
+export { MAX_DECIMAL_PRECISION } from '../types/decimal-math.ts'

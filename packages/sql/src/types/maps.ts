@@ -31,12 +31,13 @@ export function lookUp(map: MapValue, key: Value): Value {
 }
 
 /**
- * Returns the entries in the order of Java's `HashMap`, because ksqlDB's results depend on that order. Keys other than
+ * Returns the entries in the order of Java's `HashMap`, because ksqlDB's results depend on that order. The
+ * hash table has the smallest size that holds the entries, as it has for a map that ksqlDB reads from JSON. Keys other than
  * strings and integers stay in the order of insertion.
  */
 export function listEntries(map: MapValue): Entry[] {
   if (map.size < 2) return [...map]
-  let capacity = 16
+  let capacity = 4
   while (map.size > 0.75 * capacity) capacity *= 2
   return Array.from(map, (entry) => {
     const hash = computeHashCode(entry[0])

@@ -15,6 +15,7 @@ import { decimalType, formatType } from '../../types/sql-type.ts'
 import { toBigintValue, type Value } from '../../types/value.ts'
 import { isNumberType } from '../../types/widening.ts'
 import { type ScalarOverload, scalar, strict } from '../definition.ts'
+import { logarithm } from './logarithm.ts'
 
 const toRadians = (degrees: number) => degrees * (Math.PI / 180)
 
@@ -36,7 +37,7 @@ export const MATH_FUNCTIONS = [
   ofDouble('CBRT', 'Returns the cube root.', Math.cbrt),
   ofDouble('SQRT', 'Returns the square root.', Math.sqrt),
   ofDouble('EXP', 'Returns e to the power of x.', Math.exp),
-  ofDouble('LN', 'Returns the natural logarithm.', Math.log),
+  ofDouble('LN', 'Returns the natural logarithm.', logarithm),
   ofDouble('DEGREES', 'Converts radians to degrees.', (x) => x * (180 / Math.PI)),
   ofDouble('RADIANS', 'Converts degrees to radians.', toRadians),
   scalar(
@@ -58,9 +59,9 @@ export const MATH_FUNCTIONS = [
   scalar(
     'LOG',
     'Returns the logarithm to a base. Without a base, it is the natural logarithm.',
-    strict('x DOUBLE', 'DOUBLE', Math.log),
+    strict('x DOUBLE', 'DOUBLE', logarithm),
     strict('base DOUBLE, x DOUBLE', 'DOUBLE', (base: number, x: number) =>
-      base <= 0 || base === 1 ? Number.NaN : Math.log(x) / Math.log(base),
+      base <= 0 || base === 1 ? Number.NaN : logarithm(x) / logarithm(base),
     ),
   ),
   scalar(

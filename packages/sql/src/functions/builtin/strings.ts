@@ -201,6 +201,8 @@ function takeSubstring(text: string, position: number, length = Infinity): strin
 function findOccurrence(text: string | null, part: string | null, start: number | null = 1, nth: number | null = 1) {
   if (start === null || nth === null) return null
   if (text === null || part === null || part === '' || start === 0 || nth < 1) return 0
+  // A backward search compares the part at every position, so it is slow if both strings are long.
+  if (start < 0) spendSteps(Math.floor((text.length * part.length) / 128))
   let index = start > 0 ? start - 2 : text.length + start + 1
   for (let found = 0; found < nth; found++) {
     if (start < 0 && index <= 0) return 0

@@ -17,8 +17,8 @@ const UNIT_MS: Readonly<Record<TimeUnit, number>> = {
   DAYS: DAY_MS,
 }
 
-/** The steps that are spent for using a time zone, whose offsets are slow to look up. */
-const ZONE_STEPS = 100
+/** The steps that are spent for using a pattern or a time zone, because the offsets of a zone are slow to look up. */
+const ZONE_STEPS = 200
 
 const IN_UTC = 'The zone is UTC unless one is given.'
 const IN_SERVER_ZONE = "The zone is the server's unless one is given."
@@ -175,13 +175,17 @@ function createZoneFinder(): (id: string) => TimeZone {
 
 /** @param only Rejects patterns with fields that a DATE or a TIME does not have. */
 function createPatternCompiler(only?: 'date' | 'time'): (pattern: string) => DateTimeFormatter {
-  return cacheByText((pattern) => {
+  const compile = cacheByText((pattern) => {
     const formatter = new DateTimeFormatter(pattern)
     if ((only === 'date' && formatter.needsTime) || (only === 'time' && formatter.needsDate)) {
       throw new EvaluationError(`The pattern ${quoteExcerpt(pattern)} has a field that a ${only} does not have.`)
     }
     return formatter
   })
+  return (pattern) => {
+    spendSteps(ZONE_STEPS)
+    return compile(pattern)
+  }
 }
 
 function formattingDate(parameter: string): ScalarOverload {
