@@ -330,6 +330,9 @@ importers:
       re2js:
         specifier: 2.10.0
         version: 2.10.0
+      sucrase:
+        specifier: 3.35.1
+        version: 3.35.1
       uplot:
         specifier: 1.6.32
         version: 1.6.32

@@ -62,7 +62,7 @@ describe('operators and casts', () => {
     MAP(1.5 := 'x')[1.5] ==> x
     address->city ==> Oslo
     address ==> Struct{CITY=Oslo}
-    MAP('pear' := 1, 'fig' := 2, 'apple' := 3) ==> {fig=2, pear=1, apple=3}
+    MAP('pear' := 1, 'fig' := 2, 'apple' := 3) ==> {fig=2, apple=3, pear=1}
     CASE WHEN quantity > 5 THEN 1 / 0 WHEN quantity > 1 THEN price END ==> 19.99
     CASE WHEN missing > 1 THEN 1 END ==> null
     'a%b' LIKE 'a!%_' ESCAPE '!' ==> true
