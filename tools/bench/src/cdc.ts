@@ -1,5 +1,5 @@
 import { type Client, connect, succeeded } from '@ottla/client'
-import { type DatabaseServer, findPostgres, startPostgres } from '@ottla/connect-databases/testing'
+import type { DatabaseServer } from '@ottla/connect-databases/testing'
 import {
   BrokerProcess,
   ConnectProcess,
@@ -12,14 +12,12 @@ import {
   ottlaConnect,
   ToolError,
 } from '@ottla/rig'
+import { cdcDatabases, cdcParts, type Part } from './cdc-databases.ts'
 import { type CommonOptions, inTurn } from './options.ts'
 import type { Column, Measures, Round } from './report.ts'
 
-export const cdcParts = ['snapshot', 'streaming', 'transaction'] as const
-
-type Part = (typeof cdcParts)[number]
-
 export interface CdcOptions extends CommonOptions {
+  readonly database: keyof typeof cdcDatabases
   readonly rows: number
   readonly only?: readonly Part[]
   readonly debeziumVersion: string
@@ -40,8 +38,6 @@ const TITLES: Readonly<Record<Part, string>> = {
   streaming: 'streaming, transactions of 10 rows',
   transaction: 'streaming, one transaction',
 }
-const TABLE = `orders (id bigserial PRIMARY KEY, customer text NOT NULL, status varchar(16) NOT NULL DEFAULT 'new', quantity int,
-  total numeric(12,2), reference uuid, placed timestamptz NOT NULL DEFAULT now(), note text)`
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
 /** The share of the rows that passes before the measurement starts, so that it leaves out start-up and compilation. */
 const WARM_UP_SHARE = 0.2
@@ -59,24 +55,19 @@ interface Stage {
   readonly client: Client
 }
 
-/** Benchmarks change data capture from PostgreSQL. With `--peer kafka`, Debezium runs in Kafka Connect on the same data. */
+/** Benchmarks change data capture. With `--peer kafka`, Debezium runs in Kafka Connect on the same data. */
 export async function benchCdc(options: CdcOptions, onRound: (round: Round) => void): Promise<void> {
   if (options.bootstrap !== undefined || (options.peer ?? 'kafka') !== 'kafka')
     throw new ToolError('cdc starts its own broker, and its only peer is kafka')
-  if (findPostgres() === undefined) throw new ToolError("cdc needs PostgreSQL: install Debian's package postgresql")
+  const database = cdcDatabases[options.database]
   const contenders = await contendersOf(options)
-  const server = await startPostgres({ autovacuum: 'off', max_wal_size: '8GB' })
+  const server = await database.start()
   await using _server = { [Symbol.asyncDispose]: server.stop }
   const broker = await BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })
   await using _broker = { [Symbol.asyncDispose]: () => broker.dispose() }
   await using client = await connect({ bootstrapServers: broker.bootstrap })
-  const sql = (text: string) => server.sql('postgres', text)
-  await sql(`CREATE TABLE ${TABLE}; CREATE PUBLICATION dbz_publication FOR TABLE orders`)
   for (const part of options.only ?? cdcParts) {
-    // Each run reads a copy of this slot, so all runs read the same log.
-    await sql(
-      `TRUNCATE orders; SELECT pg_create_logical_replication_slot('start', 'pgoutput'); ${fillingOf(part, options.rows)}; CHECKPOINT`,
-    )
+    await database.fill(server, part, options.rows)
     for (let round = 0; round < options.rounds; round += 1) {
       const measures = new Map<Contender, Measures>()
       for (const contender of inTurn(contenders, round)) {
@@ -86,25 +77,24 @@ export async function benchCdc(options: CdcOptions, onRound: (round: Round) => v
       for (const contender of contenders)
         onRound({ row: TITLES[part], broker: contender.name, measures: measures.get(contender)! })
     }
-    await sql(`SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active`)
   }
 }
 
-async function contendersOf({ peer, heapMb, kafkaVersion, debeziumVersion }: CdcOptions): Promise<Contender[]> {
+async function contendersOf({
+  database,
+  peer,
+  heapMb,
+  kafkaVersion,
+  debeziumVersion,
+}: CdcOptions): Promise<Contender[]> {
   const own = ottlaConnect()
   const limit = heapMb === undefined ? [] : [`--max-old-space-size=${heapMb}`]
   const first = { name: 'ottla', program: { ...own, args: [...limit, ...own.args] }, settings: {} }
   if (peer === undefined) return [first]
-  const settings = { 'plugin.path': await debeziumPluginPath('postgres', debeziumVersion) }
+  const settings = {
+    'plugin.path': await debeziumPluginPath(cdcDatabases[database].debeziumConnector, debeziumVersion),
+  }
   return [first, { name: `debezium ${debeziumVersion}`, program: await kafkaConnect(kafkaVersion), settings }]
-}
-
-function fillingOf(part: Part, rows: number): string {
-  const insert = (from: string, to: string) => `INSERT INTO orders (customer, quantity, total, reference, note)
-    SELECT 'customer ' || n % 9973, n % 17, n / 8.0, md5(n::text)::uuid, CASE WHEN n % 3 = 0 THEN 'leave it at the door' END
-    FROM generate_series(${from}, ${to}) n`
-  if (part !== 'streaming') return insert('1', String(rows))
-  return `DO $$ BEGIN FOR head IN 1..${rows} BY 10 LOOP ${insert('head', `least(head + 9, ${rows})`)}; COMMIT; END LOOP; END $$`
 }
 
 /** Each run has a new worker, so that its peak memory belongs to that run. */
@@ -115,9 +105,10 @@ async function measure(
   name: string,
 ): Promise<Measures> {
   const { rows } = options
-  const topic = `${name}.public.orders`
+  const database = cdcDatabases[options.database]
+  const topic = `${name}.${database.table}`
   succeeded(await client.admin.topics.create([{ name: topic, partitions: 1 }]))
-  if (part !== 'snapshot') await server.sql('postgres', `SELECT pg_copy_logical_replication_slot('start', '${name}')`)
+  const own = await database.prepareRun(server, { part, name, bootstrap: broker.bootstrap })
   const converters = ['key', 'value'].flatMap((side) => [
     [`${side}.converter`, JSON_CONVERTER],
     [`${side}.converter.schemas.enable`, String(options.schemas ?? false)],
@@ -131,16 +122,12 @@ async function measure(
   await using _worker = { [Symbol.asyncDispose]: () => worker.end('SIGKILL') }
   await worker.start()
   await worker.put(name, {
-    'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
-    'plugin.name': 'pgoutput',
+    ...own,
     'database.hostname': '127.0.0.1',
     'database.port': String(server.port),
     'database.user': server.user,
     'database.password': server.password,
-    'database.dbname': 'postgres',
     'topic.prefix': name,
-    'slot.name': name,
-    'snapshot.mode': part === 'snapshot' ? 'initial_only' : 'no_data',
   })
   const reach = async (wanted: number) => {
     let count = 0

@@ -2,7 +2,8 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { workspaceFolder } from '@ottla/rig'
 import { Command, Option } from 'commander'
-import { benchCdc, type CdcOptions, cdcColumns, cdcParts } from './cdc.ts'
+import { benchCdc, type CdcOptions, cdcColumns } from './cdc.ts'
+import { cdcDatabases, cdcParts } from './cdc-databases.ts'
 import { benchClient, type ClientOptions, clientColumns } from './client.ts'
 import { benchCluster, type ClusterOptions, clusterColumns } from './cluster/index.ts'
 import { benchConnect, type ConnectOptions, connectColumns } from './connect-worker.ts'
@@ -169,7 +170,10 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action((options: DatabasesOptions) =>
       report(options, databasesColumns, (onRound) => benchDatabases(options, onRound)),
     )
-  command(program, 'cdc', 'change data capture from PostgreSQL; the peer kafka is Debezium in Kafka Connect')
+  command(program, 'cdc', 'change data capture; the peer kafka is Debezium in Kafka Connect')
+    .addOption(
+      new Option('--database <name>', 'the database to capture').choices(Object.keys(cdcDatabases)).default('postgres'),
+    )
     .option('--rows <count>', 'rows to capture per round', Number, 2_000_000)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(cdcParts))
     .option('--debezium-version <version>', 'the Debezium version to use as the peer', '2.7.4.Final')
