@@ -23,8 +23,9 @@ describe('the setting definitions', () => {
 /** Returns the source code of a package, without the setting definitions. */
 function sourceText(folder: URL): string {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+  const isDefinition = (file: string) => new URL(file, folder).pathname.includes('/broker-config/src/settings/')
   return files
-    .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts') && !file.startsWith('settings/'))
+    .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts') && !isDefinition(file))
     .map((file) => readFileSync(new URL(file, folder), 'utf8'))
     .join('\n')
 }
