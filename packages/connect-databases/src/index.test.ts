@@ -137,6 +137,9 @@ const cases = Object.keys(converterSettings).flatMap((converter) => [
   [converter, "Debezium's", debeziumSink] as const,
 ])
 
+/** As in Debezium, columns of these types are not in change events, even with `include.unknown.datatypes`. */
+const LEFT_OUT = ['interval[]', 'money[]']
+
 describe.skipIf(isMissing('PostgreSQL'))('a PostgreSQL table with every type', () => {
   let database: TestDatabase
   let records: SourceRecord[]
@@ -159,6 +162,8 @@ describe.skipIf(isMissing('PostgreSQL'))('a PostgreSQL table with every type', (
     await database.sql('DROP TABLE IF EXISTS copy; CREATE TABLE copy (LIKE source INCLUDING ALL)')
     await write(sink, database, 'copy', await throughConverter(converter, records))
     const differences = postgresColumns.map(([type], index) => {
+      if (LEFT_OUT.includes(type))
+        return `SELECT '${type}', id, 'left out', c${index}::text FROM copy WHERE c${index} <> '{}'`
       // Protobuf encodes a null array and an empty array in the same way.
       const isAmbiguous = converter === 'ProtobufConverter' && type.endsWith('[]')
       const [wanted, found] = ['s', 'c'].map((table) =>
