@@ -78,9 +78,15 @@ export class LineReader {
     const base = this.#position - rest.length
     const lines: Line[] = []
     let start = 0
-    for (let end = 0; end < rest.length && lines.length < countMax; end += 1) {
+    // Each search resumes only after its last match was consumed, so a file without CR is searched for one only once.
+    let feedAt = rest.indexOf(LINE_FEED)
+    let returnAt = rest.indexOf(CARRIAGE_RETURN)
+    while (lines.length < countMax) {
+      if (feedAt >= 0 && feedAt < start) feedAt = rest.indexOf(LINE_FEED, start)
+      if (returnAt >= 0 && returnAt < start) returnAt = rest.indexOf(CARRIAGE_RETURN, start)
+      let end = returnAt >= 0 && (feedAt < 0 || returnAt < feedAt) ? returnAt : feedAt
+      if (end < 0) break
       const byte = rest[end]
-      if (byte !== LINE_FEED && byte !== CARRIAGE_RETURN) continue
       // A trailing CR may be the first half of a CRLF whose LF has not been written yet.
       if (byte === CARRIAGE_RETURN && end + 1 === rest.length) break
       const text = rest.toString('utf8', start, end)

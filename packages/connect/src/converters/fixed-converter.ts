@@ -40,7 +40,7 @@ export class FixedConverter extends DataAndHeaderConverter {
 
   toConnectData(_topic: string, bytes: Uint8Array | null): SchemaAndValue {
     if (bytes === null) return { schema: this.#schema, value: null }
-    return { schema: this.#schema, value: this.#form.read(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)) }
+    return { schema: this.#schema, value: this.#form.read(bytesOf(bytes)!) }
   }
 }
 

@@ -2,6 +2,7 @@ import { type ConfigDef, type Properties, parseConfig } from '../config/config-d
 import { javaText } from '../values/java-text.ts'
 import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
 import type { ConnectValue } from '../values/value.ts'
+import { bytesOf } from '../values/value-bytes.ts'
 import { DataAndHeaderConverter } from './data-and-header-converter.ts'
 import { type Encoding, encodingOf } from './string-encoding.ts'
 
@@ -32,7 +33,7 @@ export class StringConverter extends DataAndHeaderConverter {
 
   toConnectData(_topic: string, bytes: Uint8Array | null): SchemaAndValue {
     if (bytes === null) return { schema: optionalString, value: null }
-    const text = this.#encoding.decode(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
+    const text = this.#encoding.decode(bytesOf(bytes)!)
     return { schema: optionalString, value: text }
   }
 }

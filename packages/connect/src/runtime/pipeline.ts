@@ -101,33 +101,32 @@ export class Pipeline {
       value: converter.fromConnectHeader(topic, key, schema, value),
     }))
     const key = this.#enter(this.#key).fromConnectData(topic, record.keySchema, record.key, headers)
-    return andThen(key, (keyBytes) => {
-      const value = this.#enter(this.#value).fromConnectData(topic, record.valueSchema, record.value, headers)
-      const partition = record.partition ?? undefined
-      const timestampMs = record.timestamp ?? undefined
-      return andThen(value, (valueBytes) => ({
-        topic,
-        partition,
-        timestampMs,
-        key: keyBytes,
-        value: valueBytes,
-        headers,
-      }))
-    })
+    // The synchronous path has no closures, because it runs for every record.
+    if (key instanceof Promise) return key.then((bytes) => this.#encodeValue(record, bytes, headers))
+    return this.#encodeValue(record, key, headers)
   }
 
   /** Deserializes a consumed record and applies the transforms. */
   decode(raw: ConsumedRecord): Later<SinkRecord | null> {
     const key = this.#enter(this.#key).toConnectData(raw.topic, raw.key, raw.headers)
-    return andThen(key, (keyData) => {
-      const value = this.#enter(this.#value).toConnectData(raw.topic, raw.value, raw.headers)
-      return andThen(value, (valueData) => this.transform(this.#sinkRecord(raw, keyData, valueData)))
-    })
+    return key instanceof Promise ? key.then((data) => this.#decodeValue(raw, data)) : this.#decodeValue(raw, key)
   }
 
   close(): void {
     for (const { instance } of [this.#key, this.#value, this.#headers, ...this.#chain]) instance.close?.()
     for (const { predicate } of this.#chain) predicate?.close?.()
+  }
+
+  #encodeValue(record: ConnectRecord, key: Uint8Array | null, headers: RecordHeader[]): Later<EncodedRecord> {
+    const value = this.#enter(this.#value).fromConnectData(record.topic, record.valueSchema, record.value, headers)
+    if (value instanceof Promise) return value.then((bytes) => encodedRecord(record, key, bytes, headers))
+    return encodedRecord(record, key, value, headers)
+  }
+
+  #decodeValue(raw: ConsumedRecord, key: SchemaAndValue): Later<SinkRecord | null> {
+    const value = this.#enter(this.#value).toConnectData(raw.topic, raw.value, raw.headers)
+    if (value instanceof Promise) return value.then((data) => this.transform(this.#sinkRecord(raw, key, data)))
+    return this.transform(this.#sinkRecord(raw, key, value))
   }
 
   #enter<Instance>(step: Step<Instance>): Instance {
@@ -165,8 +164,13 @@ interface ConverterFactory<T> {
   create(properties: Properties, isKey: boolean): T
 }
 
-function andThen<T, U>(value: Later<T>, next: (value: T) => Later<U>): Later<U> {
-  return value instanceof Promise ? value.then(next) : next(value)
+function encodedRecord(
+  { topic, partition, timestamp }: ConnectRecord,
+  key: Uint8Array | null,
+  value: Uint8Array | null,
+  headers: readonly RecordHeader[],
+): EncodedRecord {
+  return { topic, partition: partition ?? undefined, timestampMs: timestamp ?? undefined, key, value, headers }
 }
 
 function linkOf(plugins: Plugins, connector: Properties, alias: string): Link {

@@ -2,6 +2,7 @@ import type { ConnectValue } from './value.ts'
 
 /** Returns a Buffer view of a bytes value, or undefined for any other value. */
 export function bytesOf(value: ConnectValue): Buffer | undefined {
+  if (value instanceof Buffer) return value
   if (value instanceof Uint8Array) return Buffer.from(value.buffer, value.byteOffset, value.length)
   if (value instanceof DataView) return Buffer.from(value.buffer, value.byteOffset, value.byteLength)
   return undefined
