@@ -1208,6 +1208,9 @@ importers:
       '@ottla/broker':
         specifier: workspace:*
         version: link:../broker
+      '@ottla/tiered-storage':
+        specifier: workspace:*
+        version: link:../tiered-storage
       avsc:
         specifier: 'catalog:'
         version: 5.7.9
