@@ -84,7 +84,7 @@ async function runQueries(
 }
 
 /** Returns the stream or table whose formats apply to a topic. If several use the topic, one in `preferred` wins. */
-function findSource({ sources }: Catalog, topic: string, preferred: readonly string[] = []): Source {
+export function findSource({ sources }: Catalog, topic: string, preferred: readonly string[] = []): Source {
   const candidates = [...sources.values()].filter((source) => source.topic === topic)
   const source = candidates.find(({ name }) => preferred.includes(name)) ?? candidates[0]
   if (source === undefined) throw new Error(`no stream or table uses the topic ${topic}`)

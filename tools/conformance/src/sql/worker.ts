@@ -16,6 +16,6 @@ export function serveCases(): void {
 
 async function run(line: string): Promise<CaseResult> {
   const sqlCase = parseCase(line)
-  if (sqlCase.kind === 'rest') return { outcome: 'differs', detail: 'the case needs a server' }
+  if (sqlCase.kind === 'rest') return (await import('./rest-case.ts')).runRestCase(sqlCase)
   return runQueryCase(sqlCase)
 }
