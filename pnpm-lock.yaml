@@ -2038,6 +2038,9 @@ importers:
       '@ottla/streams':
         specifier: workspace:*
         version: link:../../packages/streams
+      '@ottla/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
       avsc:
         specifier: 'catalog:'
         version: 5.7.9

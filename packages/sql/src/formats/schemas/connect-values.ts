@@ -13,6 +13,7 @@ import {
 import { DAY_MS } from '@ottla/java-compat/dates'
 import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
 import type { Decimal } from '../../types/decimal.ts'
+import { listEntries } from '../../types/maps.ts'
 import { type Field, formatType, type SqlType } from '../../types/sql-type.ts'
 import type { MapValue, Row, Value } from '../../types/value.ts'
 import { ColumnError, mismatchError } from '../column-error.ts'
@@ -151,7 +152,7 @@ function createContainerWriter(type: SqlType, schema: ConnectSchema): Write | un
     const write = createWriter(type.value, schema.valueSchema)
     return (value) => {
       const map = new Map<ConnectValue, ConnectValue>()
-      for (const [key, item] of value as MapValue) map.set(writeKey(key), write(item))
+      for (const [key, item] of listEntries(value as MapValue)) map.set(writeKey(key), write(item))
       return map
     }
   }
