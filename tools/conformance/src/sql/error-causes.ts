@@ -114,6 +114,13 @@ const ADDED_FEATURES = [
   /Syntax Error.*\b(ORDER BY|DISTINCT|UNION)\b/s,
 ]
 
+/** The rejections that come from limits of ksqlDB's implementation, which Ottla does not have. */
+const LIFTED_LIMITS = [
+  /intermediate type that the value format can not handle/,
+  /format does not yet support JOIN/,
+  /SELECT column 'WINDOW(START|END)' cannot be resolved/,
+]
+
 /** Why Ottla rejected a statement. */
 export interface Rejection {
   readonly code: SqlErrorCode | undefined
@@ -127,7 +134,10 @@ export function compareErrors({ message = '' }: ExpectedError, actual: Rejection
   const isSameCause = actual?.code !== undefined && (message === '' || codes.includes(actual.code))
   if (isSameCause) return { outcome: 'agrees' }
   if (ADDED_FEATURES.some((fragment) => fragment.test(message))) return { outcome: 'intended', detail: expectation }
-  if (actual === undefined) return { outcome: 'differs', detail: `the statement was accepted; ${expectation}` }
+  if (actual === undefined) {
+    const outcome = LIFTED_LIMITS.some((fragment) => fragment.test(message)) ? 'intended' : 'differs'
+    return { outcome, detail: `the statement was accepted; ${expectation}` }
+  }
   const detail = `${expectation} (${codes.join(' or ') || 'not classified'})\nactual   ${actual.message} (${actual.code})`
   return { outcome: 'other-cause', detail }
 }

@@ -94,11 +94,20 @@ class RestCaseRun {
     const topics = listInitialTopics(sqlCase).map(({ name, partitions }) => ({ name, partitions }))
     if (topics.length > 0) succeeded(await this.#client.admin.topics.create(topics))
     await registerSchemas(sqlCase, this.#registry)
-    const own = { 'bootstrap.servers': this.#kafka.bootstrapServers, 'ksql.service.id': this.#serviceId, 'state.dir': stateDir }
+    const own = {
+      'bootstrap.servers': this.#kafka.bootstrapServers,
+      'ksql.service.id': this.#serviceId,
+      'state.dir': stateDir,
+    }
     this.#server = await SqlServer.start({
       settings: SqlSettings.parse(Object.entries({ ...SERVER_SETTINGS, ...own })),
       listeners: [{ host: '127.0.0.1', port: 0 }],
-      platform: { clock: new NodeClock(), network: new NodeNetwork(), random: new NodeRandom(), logger: createLogger({ level: 'error' }) },
+      platform: {
+        clock: new NodeClock(),
+        network: new NodeNetwork(),
+        random: new NodeRandom(),
+        logger: createLogger({ level: 'error' }),
+      },
       registry: this.#registry,
     })
     const { catalog, rejection } = await planLocally(sqlCase)
@@ -157,19 +166,31 @@ class RestCaseRun {
   #judgeRejection({ status, message, body }: Rejected, local: SqlError | undefined): CaseResult {
     const { error: expected, statements } = this.#case
     if (expected === undefined) return { outcome: 'differs', detail: `rejected with ${status}: ${message}` }
-    if (status !== (expected.status ?? status)) return { outcome: 'differs', detail: `the status is ${status}: ${message}` }
-    if (expected.namesStatement && !(body['@type'] === 'statement_error' && body.statementText?.includes(statements.at(-1)!))) {
+    if (status !== (expected.status ?? status))
+      return { outcome: 'differs', detail: `the status is ${status}: ${message}` }
+    if (
+      expected.namesStatement &&
+      !(body['@type'] === 'statement_error' && body.statementText?.includes(statements.at(-1)!))
+    ) {
       return { outcome: 'differs', detail: `the error does not name the statement: ${JSON.stringify(body)}` }
     }
-    return compareErrors(expected, { message, code: local !== undefined && message.includes(local.problem) ? local.code : undefined })
+    return compareErrors(expected, {
+      message,
+      code: local !== undefined && message.includes(local.problem) ? local.code : undefined,
+    })
   }
 
   async #produceInputs(catalog: Catalog): Promise<void> {
     const { inputs = [] } = this.#case
     for (const topic of new Set(inputs.map((input) => input.topic))) {
       const source = findSource(catalog, topic)
-      const records = await Promise.all(inputs.filter((input) => input.topic === topic).map((input) => this.#codec.encode(input, source)))
-      await this.#client.produce(topic, records.map(({ key, value, headers, timestamp }) => ({ key, value, headers, timestampMs: timestamp })))
+      const records = await Promise.all(
+        inputs.filter((input) => input.topic === topic).map((input) => this.#codec.encode(input, source)),
+      )
+      await this.#client.produce(
+        topic,
+        records.map(({ key, value, headers, timestamp }) => ({ key, value, headers, timestampMs: timestamp })),
+      )
     }
   }
 
@@ -198,14 +219,18 @@ class RestCaseRun {
   }
 
   async #readTopic(topic: string, catalog: Catalog) {
-    const toBytes = (content: string | Uint8Array | null) => (typeof content === 'string' ? Buffer.from(content) : content)
+    const toBytes = (content: string | Uint8Array | null) =>
+      typeof content === 'string' ? Buffer.from(content) : content
     const records = await this.#kafka.topic(topic).records()
     const source = findSource(catalog, topic)
     return Promise.all(
       records
         .toSorted((a, b) => a.timestampMs - b.timestampMs)
         .map(({ key, value, timestampMs }) =>
-          this.#codec.decode({ topic, key: toBytes(key), value: toBytes(value), timestamp: timestampMs, headers: [] }, source),
+          this.#codec.decode(
+            { topic, key: toBytes(key), value: toBytes(value), timestamp: timestampMs, headers: [] },
+            source,
+          ),
         ),
     )
   }
