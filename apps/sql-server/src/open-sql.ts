@@ -10,7 +10,7 @@ import { InputError, UsageError } from '@ottla/app-kit/user-errors'
 import { MetricRegistry } from '@ottla/platform'
 import { exposeMetrics, NodeClock, NodeDisk, NodeNetwork, NodeRandom } from '@ottla/platform/node'
 import { type RegistryClient, serdeOptions } from '@ottla/serdes'
-import { FunctionCatalog, SqlError } from '@ottla/sql'
+import { FunctionCatalog, loadUserFunctions, SqlError } from '@ottla/sql'
 import {
   connectService,
   ServiceError,
@@ -94,8 +94,11 @@ async function runHeadless(
 }
 
 async function loadFunctions(modules: readonly string[]): Promise<FunctionCatalog> {
-  if (modules.length > 0) throw new UsageError('ksql.functions.modules is not supported')
-  return new FunctionCatalog()
+  try {
+    return new FunctionCatalog(await loadUserFunctions(modules))
+  } catch (cause) {
+    throw new UsageError(`ksql.functions.modules: ${(cause as Error).message}`, { cause })
+  }
 }
 
 function openRegistry(settings: ReadonlyMap<string, string>): RegistryClient | undefined {
