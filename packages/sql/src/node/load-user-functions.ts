@@ -57,7 +57,9 @@ function findFunctions(exported: { readonly default?: unknown }): UserFunction[]
 
 /** Node 20 cannot run TypeScript, so each file is translated to a CommonJS module. Types are not checked. */
 async function createTypeScriptLoader(): Promise<(file: string) => unknown> {
-  const { transform } = await import('sucrase')
+  const sucrase = await import('sucrase')
+  // In a bundle, the exports of a CommonJS module are only under `default`.
+  const { transform } = sucrase.default ?? sucrase
   const modules = new Map<string, { exports: unknown }>()
 
   function load(file: string): unknown {
