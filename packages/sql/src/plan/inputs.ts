@@ -17,7 +17,7 @@ export interface Input extends Pick<Relation, 'step' | 'type' | 'keyEncoding' | 
   readonly source: RowSource
 }
 
-/** Tells whether a query may use a column. */
+/** Returns whether a query may use a column. */
 export type ColumnUse = (source: string, column: Pick<RelationColumn, 'name' | 'role'>) => boolean
 
 /** Finds the columns that a SELECT may use from their names alone, so that rows can be narrowed before names are resolved. */
@@ -79,6 +79,7 @@ export function readInput(input: Input, alias: string, isUsed: ColumnUse, planni
     const declared = source.columns[field - SYSTEM_COLUMNS.length]
     const role = declared ? (declared.role === 'key' ? 'key' : 'value') : field < WINDOWSTART ? 'system' : 'window'
     if (role === 'window' && source.window === undefined) return []
+    if (declared === undefined && source.columns.some((column) => column.name === name)) return []
     const index = field === startField || isUsed(alias, { name, role }) ? fields.push(field) - 1 : -1
     return [{ source: alias, name, type, role, index }]
   })

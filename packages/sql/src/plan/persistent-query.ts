@@ -165,7 +165,7 @@ export function planInsertInto(
 /** Plans the query that keeps the rows of a SOURCE TABLE for pull queries. */
 export function planSourceTable(source: Source, context: PlanContext): PersistentQuery {
   const planning = new Planning(context, 'persistent')
-  planning.addSource(source)
+  planning.sources.set(source.name, source)
   const input = topicInput(source, undefined)
   // The store keeps full rows, which have the window bounds even if they are null.
   const { step } = readInput(

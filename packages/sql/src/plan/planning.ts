@@ -41,17 +41,17 @@ export class Planning {
     throw new SqlError('limit-exceeded', `A query may read at most ${MAX_INPUTS} streams, tables and subqueries.`)
   }
 
-  addSource(source: Source): void {
-    const other = [...this.sources.values()].find(({ name, topic }) => topic === source.topic && name !== source.name)
-    if (other !== undefined) {
-      throw new SqlError(
-        'invalid-join',
-        `${formatName(other.name)} and ${formatName(source.name)} are both on the topic ${source.topic}.`,
-        {
+  /** Rejects two sources on one topic, because a topology can deserialize a topic in only one way. */
+  checkTopics(): void {
+    const byTopic = new Map<string, string>()
+    for (const { name, topic } of this.sources.values()) {
+      const other = byTopic.get(topic)
+      if (other !== undefined) {
+        throw new SqlError('invalid-join', `${formatName(other)} and ${formatName(name)} are both on the topic ${topic}.`, {
           hint: 'A query can read a topic through only one stream or table.',
-        },
-      )
+        })
+      }
+      byTopic.set(topic, name)
     }
-    this.sources.set(source.name, source)
   }
 }

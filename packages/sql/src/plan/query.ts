@@ -48,6 +48,7 @@ export function planQuery(
     const targetColumns = destination.kind === 'topic' ? destination.targetColumns : undefined
     return projectForRecords(planned, { isSubquery: destination.kind === 'subquery', targetColumns }, planning)
   })
+  planning.checkTopics()
   return results.length === 1 ? results[0]! : unite(results, query)
 }
 
@@ -132,7 +133,7 @@ function planInput(relation: Select['from'], named: NamedQueries, planning: Plan
       },
     )
   }
-  planning.addSource(source)
+  planning.sources.set(source.name, source)
   return topicInput(source, relation.start && planStart(relation.start, source, planning))
 }
 

@@ -51,7 +51,8 @@ export interface RecordOptions {
 export function projectForRecords(planned: PlannedSelect, options: RecordOptions, planning: Planning): Result {
   const { items, relation, scope } = planned
   checkAliases(items)
-  const reserved = items.find(({ name }) => isSystemColumn(name))
+  // As in ksqlDB, SELECT * with PARTITION BY ROWTIME gives the result a key column of that name.
+  const reserved = items.find(({ name, isFromStar }) => isSystemColumn(name) && !isFromStar)
   if (reserved !== undefined) {
     const hint = `Give it another name, such as ${reserved.name} AS ${reserved.name.replace(/^ROW|^WINDOW/, '$&_')}.`
     throw new SqlError('reserved-name', `A stream or table cannot have a column named ${reserved.name}.`, {

@@ -14,6 +14,7 @@ export interface Item {
   readonly name: string
   readonly expression: Expression
   readonly hasAlias: boolean
+  readonly isFromStar: boolean
   readonly position: Position
 }
 
@@ -57,7 +58,7 @@ export function expandItems(select: Select, expansion: Expansion): Item[] {
     return expanded.map((one) => ({
       ...one,
       position,
-      hasAlias: item.kind === 'expression' && item.alias !== undefined,
+      hasAlias: item.kind === 'expression' && item.alias !== undefined, isFromStar: item.kind === 'allColumns',
     }))
   })
 }

@@ -1,4 +1,5 @@
 import { SqlError } from '../errors.ts'
+import { bindExpression } from '../expressions/bind.ts'
 import type { Scope } from '../expressions/scope.ts'
 import type { Expression } from '../syntax/expression.ts'
 import type { Ordering, Select } from '../syntax/query.ts'
@@ -83,11 +84,17 @@ export function planSelect(select: Select, input: Relation, options: SelectOptio
   rejectWindowBounds('HAVING', [having], columns)
   rejectSetFunctions('WHERE', [where], functions)
   if (where !== undefined) relation = filter(relation, bindCondition('WHERE', where, columns.scope, functions))
-  checkClauses(select, findCalls(outputs, 'aggregate', functions).length > 0, isFinal)
+  const hasAggregate = findCalls(outputs, 'aggregate', functions).length > 0
+checkClauses(select, hasAggregate, isFinal)
   if (partitionBy.length > 0) relation = planPartitionBy(relation, columns, partitionBy, planning)
   let scope: Scope
   ;[relation, scope] = planCalls(relation, outputs, planning)
   const isAggregated = relation.step.kind === 'aggregate'
+  if (isAggregated && !hasAggregate && planning.mode !== 'pull') {
+    // A misspelt aggregate is the likelier mistake, so it is reported first.
+    for (const { expression } of items) bindExpression(expression, columns.scope, functions)
+    throw new SqlError('invalid-aggregate', 'GROUP BY needs an aggregate in SELECT or HAVING.', { position: groupBy[0]!.position, hint: 'To remove duplicates, use SELECT DISTINCT.' })
+  }
   if (having !== undefined) relation = filter(relation, bindCondition('HAVING', having, scope, functions))
   if (qualify !== undefined)
     [relation, scope] = planRanking(isFinal && isAggregated ? asStream(relation) : relation, scope, qualify, planning)
@@ -99,8 +106,10 @@ export function planSelect(select: Select, input: Relation, options: SelectOptio
     orderBy,
     items: items.map((item) => ({ ...item, bound: bindTyped(item.expression, scope, functions) })),
   }
-  if (isAggregated) checkGrouping(select, findCalls(outputs, 'aggregate', functions).length > 0, options, planning)
-  return planned
+  if (isAggregated && groupBy.length === 0 && !options.isForClient) {
+ throw new SqlError('invalid-aggregate', 'An aggregate needs a GROUP BY here, because its result is a table with a key.', { position: select.position, hint: 'To aggregate all rows, select a constant and group by it.' })
+}
+return planned
 }
 
 function filter(relation: Relation, condition: ReturnType<typeof bindCondition>): Relation {
@@ -153,25 +162,3 @@ function checkClauses(select: Select, hasAggregate: boolean, isFinal: boolean): 
   }
 }
 
-function checkGrouping(
-  { groupBy, position }: Select,
-  hasAggregate: boolean,
-  { isForClient }: SelectOptions,
-  { mode }: Planning,
-): void {
-  if (groupBy.length === 0 && !isForClient) {
-    throw new SqlError(
-      'invalid-aggregate',
-      'An aggregate needs a GROUP BY here, because its result is a table with a key.',
-      {
-        position,
-        hint: 'To aggregate all rows, select a constant and group by it.',
-      },
-    )
-  }
-  if (hasAggregate || mode === 'pull') return
-  throw new SqlError('invalid-aggregate', 'GROUP BY needs an aggregate in SELECT or HAVING.', {
-    position: groupBy[0]!.position,
-    hint: 'To remove duplicates, use SELECT DISTINCT.',
-  })
-}

@@ -88,11 +88,11 @@ export function defineSource(
   const columns = applyKeyProperty(listed, properties)
   checkColumns(columns, position)
   const columnsOf = (part: 'key' | 'value') => columns.filter((column) => isStoredIn(column, part))
-  if (columnsOf('value').length === 0 && !columns.some(({ role }) => role === 'header')) {
+  if (columns.length === 0) {
     const hint = `List them after the name, such as CREATE ${type} ${formatName(name)} (id INT, ...).`
     throw new SqlError(
       'no-value-columns',
-      `${formatName(name)} has no value columns, and the format ${parts.value.format.name} has no schema to take them from.`,
+      `${formatName(name)} has no columns, and the format ${parts.value.format.name} has no schema to take them from.`,
       { position, hint },
     )
   }

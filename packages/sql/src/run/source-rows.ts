@@ -14,7 +14,7 @@ export interface DecodedRecord {
   readonly headers: readonly RecordHeader[]
 }
 
-/** Gives the partition and offset of the current record. Streams creates that object on demand, so it is read only if needed. */
+/** Provides the partition and offset of the current record. Streams creates that object on demand, so it is read only if needed. */
 export interface RecordOrigin {
   readonly recordMetadata: { readonly partition: number; readonly offset: number } | undefined
 }

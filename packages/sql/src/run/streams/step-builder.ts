@@ -7,6 +7,7 @@ import {
 } from '@ottla/streams'
 import type { Step, StepOf } from '../../catalog/query-plan.ts'
 import { compileExpression, compilePredicate, compileProjection } from '../../expressions/compile.ts'
+import { MAX_COLUMNS } from '../../syntax/limits.ts'
 import type { Row } from '../../types/value.ts'
 import type { RunEnvironment } from '../environment.ts'
 import { createTopicSerdes } from '../record-decoder.ts'
@@ -20,6 +21,9 @@ import { buildDeduplicate } from './deduplicate.ts'
 import type { RowStream, RowTable } from './flow.ts'
 import { buildJoin } from './join.ts'
 import { buildRank } from './rank.ts'
+
+/** The columns of a null key, however many it has. */
+const NULL_KEY: Row = new Array(MAX_COLUMNS).fill(null)
 
 /** Translates the steps of a plan into calls of the Streams DSL. */
 export class StepBuilder {
@@ -124,10 +128,10 @@ export class StepBuilder {
     const project = compileProjection(keys, this.#environment)
     const fromOldKey = keysWithoutValue?.map((bound) => bound && compileExpression(bound, this.#environment))
     return (key, row) => {
-      const oldColumns = row === null ? keyColumnsOf(key) : null
+      
       const columns =
         row === null
-          ? fromOldKey?.map((evaluate) => (evaluate && oldColumns ? evaluate(oldColumns) : null))
+          ? fromOldKey?.map((evaluate) => evaluate?.(keyColumnsOf(key) ?? NULL_KEY) ?? null)
           : project(row)
       return columns === undefined || ((isStrict || columns.length === 1) && columns.includes(null)) ? null : columns
     }
