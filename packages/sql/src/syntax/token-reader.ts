@@ -127,7 +127,7 @@ export class TokenReader {
     const { kind, text, value, position } = this.peek()
     const found =
       kind === 'end' || text === ';' ? 'the statement ends' : `found ${kind === 'symbol' ? `"${text}"` : shorten(text)}`
-    const suggestion = kind === 'word' ? suggestName(value, this.#tried) : undefined
+    const suggestion = kind === 'word' ? suggestName(value, ['SELECT', ...this.#tried]) : undefined
     throw new SqlError('syntax', `Expected ${expected}, but ${found}.`, { position, hint: hint ?? suggestion })
   }
 }
