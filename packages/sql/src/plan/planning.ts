@@ -47,9 +47,13 @@ export class Planning {
     for (const { name, topic } of this.sources.values()) {
       const other = byTopic.get(topic)
       if (other !== undefined) {
-        throw new SqlError('invalid-join', `${formatName(other)} and ${formatName(name)} are both on the topic ${topic}.`, {
-          hint: 'A query can read a topic through only one stream or table.',
-        })
+        throw new SqlError(
+          'invalid-join',
+          `${formatName(other)} and ${formatName(name)} are both on the topic ${topic}.`,
+          {
+            hint: 'A query can read a topic through only one stream or table.',
+          },
+        )
       }
       byTopic.set(topic, name)
     }

@@ -58,7 +58,8 @@ export function expandItems(select: Select, expansion: Expansion): Item[] {
     return expanded.map((one) => ({
       ...one,
       position,
-      hasAlias: item.kind === 'expression' && item.alias !== undefined, isFromStar: item.kind === 'allColumns',
+      hasAlias: item.kind === 'expression' && item.alias !== undefined,
+      isFromStar: item.kind === 'allColumns',
     }))
   })
 }

@@ -85,7 +85,7 @@ export function planSelect(select: Select, input: Relation, options: SelectOptio
   rejectSetFunctions('WHERE', [where], functions)
   if (where !== undefined) relation = filter(relation, bindCondition('WHERE', where, columns.scope, functions))
   const hasAggregate = findCalls(outputs, 'aggregate', functions).length > 0
-checkClauses(select, hasAggregate, isFinal)
+  checkClauses(select, hasAggregate, isFinal)
   if (partitionBy.length > 0) relation = planPartitionBy(relation, columns, partitionBy, planning)
   let scope: Scope
   ;[relation, scope] = planCalls(relation, outputs, planning)
@@ -93,7 +93,10 @@ checkClauses(select, hasAggregate, isFinal)
   if (isAggregated && !hasAggregate && planning.mode !== 'pull') {
     // A misspelt aggregate is the likelier mistake, so it is reported first.
     for (const { expression } of items) bindExpression(expression, columns.scope, functions)
-    throw new SqlError('invalid-aggregate', 'GROUP BY needs an aggregate in SELECT or HAVING.', { position: groupBy[0]!.position, hint: 'To remove duplicates, use SELECT DISTINCT.' })
+    throw new SqlError('invalid-aggregate', 'GROUP BY needs an aggregate in SELECT or HAVING.', {
+      position: groupBy[0]!.position,
+      hint: 'To remove duplicates, use SELECT DISTINCT.',
+    })
   }
   if (having !== undefined) relation = filter(relation, bindCondition('HAVING', having, scope, functions))
   if (qualify !== undefined)
@@ -107,9 +110,13 @@ checkClauses(select, hasAggregate, isFinal)
     items: items.map((item) => ({ ...item, bound: bindTyped(item.expression, scope, functions) })),
   }
   if (isAggregated && groupBy.length === 0 && !options.isForClient) {
- throw new SqlError('invalid-aggregate', 'An aggregate needs a GROUP BY here, because its result is a table with a key.', { position: select.position, hint: 'To aggregate all rows, select a constant and group by it.' })
-}
-return planned
+    throw new SqlError(
+      'invalid-aggregate',
+      'An aggregate needs a GROUP BY here, because its result is a table with a key.',
+      { position: select.position, hint: 'To aggregate all rows, select a constant and group by it.' },
+    )
+  }
+  return planned
 }
 
 function filter(relation: Relation, condition: ReturnType<typeof bindCondition>): Relation {
@@ -161,4 +168,3 @@ function checkClauses(select: Select, hasAggregate: boolean, isFinal: boolean): 
     )
   }
 }
-

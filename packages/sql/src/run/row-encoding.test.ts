@@ -10,7 +10,12 @@ import { encodeSortKey } from './streams/sort-bytes.ts'
 const scalars = [
   [BIGINT, fc.oneof(fc.integer(), fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n).map(toBigintValue))],
   [DOUBLE, fc.double()],
-  [STRING, fc.array(fc.oneof(fc.nat(127), fc.nat(0xffff)), { maxLength: 60, size: 'max' }).map((codes) => String.fromCharCode(...codes))],
+  [
+    STRING,
+    fc
+      .array(fc.oneof(fc.nat(127), fc.nat(0xffff)), { maxLength: 60, size: 'max' })
+      .map((codes) => String.fromCharCode(...codes)),
+  ],
   [BYTES, fc.uint8Array().map((bytes) => Buffer.from(bytes))],
   [decimalType(80, 2), fc.bigInt().map((unscaled) => new Decimal(unscaled, 2))],
 ]
@@ -25,14 +30,32 @@ const { value } = fc.letrec((tie) => ({
 }))
 
 test('decodes every row to the values that were encoded', () => {
-  fc.assert(fc.property(fc.array(value), (row) => void expect(decodeRow(encodeRow(row))).toEqual(row)), { seed: 1, numRuns: 200 })
+  fc.assert(
+    fc.property(fc.array(value), (row) => void expect(decodeRow(encodeRow(row))).toEqual(row)),
+    { seed: 1, numRuns: 200 },
+  )
   const large = ['é'.repeat(100_000), 7]
   expect(decodeRow(encodeRow(large))).toEqual(large)
 })
 
 test('keeps the bytes that existing stores and changelogs contain', () => {
-  const row = [null, false, true, 300, -2, 0.5, 2n ** 62n, 'é', Buffer.of(255), new Decimal(-1234n, 2), [1], new Map([['a', null]]), '\ud800']
-  const hex = '00 01 02 03ac02 0402 053fe0000000000000 064000000000000000 0702c3a9 0801ff 0902fb2e0302 0a010301 0b0107016100 0c0200d8'
+  const row = [
+    null,
+    false,
+    true,
+    300,
+    -2,
+    0.5,
+    2n ** 62n,
+    'é',
+    Buffer.of(255),
+    new Decimal(-1234n, 2),
+    [1],
+    new Map([['a', null]]),
+    '\ud800',
+  ]
+  const hex =
+    '00 01 02 03ac02 0402 053fe0000000000000 064000000000000000 0702c3a9 0801ff 0902fb2e0302 0a010301 0b0107016100 0c0200d8'
   expect(Buffer.from(encodeRow(row)).toString('hex')).toBe(hex.replaceAll(' ', ''))
 })
 

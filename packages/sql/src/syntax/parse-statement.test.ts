@@ -3,8 +3,10 @@ import { formatExpression } from './format-expression.ts'
 import { parseStatement } from './parse-statement.ts'
 import { isComplete, splitStatements } from './split.ts'
 
-const parse = (text, variables = {}) => parseStatement(splitStatements(text)[0], { variables: new Map(Object.entries(variables)) })
-const parseExpression = (text, variables) => formatExpression(parse(`SELECT ${text} FROM s;`, variables).query.selects[0].items[0].expression)
+const parse = (text, variables = {}) =>
+  parseStatement(splitStatements(text)[0], { variables: new Map(Object.entries(variables)) })
+const parseExpression = (text, variables) =>
+  formatExpression(parse(`SELECT ${text} FROM s;`, variables).query.selects[0].items[0].expression)
 const variable = (name) => `\${${name}}`
 
 describe('splitting', () => {
@@ -38,21 +40,43 @@ test.each([
 ])('parses the expression %s', (text, expected) => expect(parseExpression(text)).toBe(expected))
 
 test.each([
-  ['PRINT orders.eu-1 FROM BEGINNING SAMPLE 5 LIMIT 2;', { kind: 'print', topic: 'orders.eu-1', isFromBeginning: true, interval: 5, limit: 2 }],
+  [
+    'PRINT orders.eu-1 FROM BEGINNING SAMPLE 5 LIMIT 2;',
+    { kind: 'print', topic: 'orders.eu-1', isFromBeginning: true, interval: 5, limit: 2 },
+  ],
   ['DESCRIBE EXTENDED orders;', { kind: 'describeSource', name: 'ORDERS', isExtended: true }],
   ['DESCRIBE function EXTENDED;', { kind: 'describeSource', name: 'FUNCTION', isExtended: true }],
   ['terminate csas_a_1;', { kind: 'controlQuery', action: 'TERMINATE', queryId: 'CSAS_A_1' }],
   ['EXPLAIN SELECT a FROM s;', { kind: 'explainStatement', text: 'SELECT a FROM s;' }],
-  ["ASSERT NOT EXISTS SCHEMA SUBJECT 'a-value' TIMEOUT 2 SECONDS;", { exists: false, subject: 'a-value', timeoutMs: 2000 }],
-  ["CREATE SINK CONNECTOR c WITH ('tasks.max'=2, \"a.b\"=true);", { properties: [{ name: 'tasks.max', value: '2' }, { name: 'a.b', value: 'true' }] }],
-  ['CREATE STREAM a AS WITH b AS (SELECT * FROM c) SELECT * FROM b;', { properties: [], query: { with: [{ name: 'B' }] } }],
-  ['SELECT order, union, qualify starting FROM emit EMIT CHANGES;', { query: { emit: 'CHANGES', selects: [{ from: { name: 'EMIT' } }] } }],
+  [
+    "ASSERT NOT EXISTS SCHEMA SUBJECT 'a-value' TIMEOUT 2 SECONDS;",
+    { exists: false, subject: 'a-value', timeoutMs: 2000 },
+  ],
+  [
+    'CREATE SINK CONNECTOR c WITH (\'tasks.max\'=2, "a.b"=true);',
+    {
+      properties: [
+        { name: 'tasks.max', value: '2' },
+        { name: 'a.b', value: 'true' },
+      ],
+    },
+  ],
+  [
+    'CREATE STREAM a AS WITH b AS (SELECT * FROM c) SELECT * FROM b;',
+    { properties: [], query: { with: [{ name: 'B' }] } },
+  ],
+  [
+    'SELECT order, union, qualify starting FROM emit EMIT CHANGES;',
+    { query: { emit: 'CHANGES', selects: [{ from: { name: 'EMIT' } }] } },
+  ],
 ])('parses %s', (text, expected) => expect(parse(text)).toMatchObject(expected))
 
 describe('variables', () => {
   test('become names, numbers and parts of strings', () => {
     const text = `${variable('Env')}_total + ${variable('n')} || '${variable('s')} $${variable('s')}'`
-    expect(parseExpression(text, { env: 'eu', n: '-1.5', s: "it's" })).toBe(`CONCAT(EU_TOTAL + -1.5, 'it''s ${variable('s')}')`)
+    expect(parseExpression(text, { env: 'eu', n: '-1.5', s: "it's" })).toBe(
+      `CONCAT(EU_TOTAL + -1.5, 'it''s ${variable('s')}')`,
+    )
   })
 
   test('cannot add clauses to a statement', () => {
@@ -60,16 +84,21 @@ describe('variables', () => {
   })
 })
 
-test.each([
-  ['SELCT * FROM s;', 'Line 1, column 1: Expected a statement such as SELECT, CREATE or SHOW, but found SELCT. Did you mean SELECT?'],
-  ['CREATE STRAEM s (a INT);', 'Did you mean STREAM?'],
-  ['SELECT a,\n  from FROM s;', 'Line 2, column 3: Expected an expression, but found from. FROM is a reserved word.'],
-  ["SELECT 'a FROM s;", "The string that starts here has no closing '."],
-  ['SELECT a.b.c FROM s;', 'Use -> to read a field of a struct.'],
-  ['SELECT COUNT(DISTINCT a) FROM s;', 'Use COUNT_DISTINCT(x).'],
-  ['SELECT a FROM s WHERE a = ‘x’;', 'Use straight quotes.'],
-  ['SELECT ROW_NUMBER() OVER (ORDER BY a) FROM s;', 'needs a QUALIFY clause'],
-  [`SELECT ${'('.repeat(5000)}1${')'.repeat(5000)} FROM s;`, 'nested more than 200 levels'],
-  [`SELECT 1${' + 1'.repeat(5000)} FROM s;`, 'more than 500 operators deep'],
-  [`SELECT '${'x'.repeat(1 << 20)}' FROM s;`, 'longer than 1048576 characters'],
-].map(([text, message]) => ({ text, message })))('explains a mistake: $message', ({ text, message }) => expect(() => parse(text)).toThrow(message))
+test.each(
+  [
+    [
+      'SELCT * FROM s;',
+      'Line 1, column 1: Expected a statement such as SELECT, CREATE or SHOW, but found SELCT. Did you mean SELECT?',
+    ],
+    ['CREATE STRAEM s (a INT);', 'Did you mean STREAM?'],
+    ['SELECT a,\n  from FROM s;', 'Line 2, column 3: Expected an expression, but found from. FROM is a reserved word.'],
+    ["SELECT 'a FROM s;", "The string that starts here has no closing '."],
+    ['SELECT a.b.c FROM s;', 'Use -> to read a field of a struct.'],
+    ['SELECT COUNT(DISTINCT a) FROM s;', 'Use COUNT_DISTINCT(x).'],
+    ['SELECT a FROM s WHERE a = ‘x’;', 'Use straight quotes.'],
+    ['SELECT ROW_NUMBER() OVER (ORDER BY a) FROM s;', 'needs a QUALIFY clause'],
+    [`SELECT ${'('.repeat(5000)}1${')'.repeat(5000)} FROM s;`, 'nested more than 200 levels'],
+    [`SELECT 1${' + 1'.repeat(5000)} FROM s;`, 'more than 500 operators deep'],
+    [`SELECT '${'x'.repeat(1 << 20)}' FROM s;`, 'longer than 1048576 characters'],
+  ].map(([text, message]) => ({ text, message })),
+)('explains a mistake: $message', ({ text, message }) => expect(() => parse(text)).toThrow(message))

@@ -59,6 +59,34 @@ async function expectCounts({ counts }, wanted) {
 }
 
 describe('an application on a broker', () => {
+  test('starts each source at the offset or the time of its reset', async () => {
+    const nowMs = Date.now()
+    const resets = { offset: { offset: 2 }, timestamp: { timestamp: nowMs + 1 }, deleted: { offset: 0 } }
+    const builder = new StreamsBuilder()
+    const seen = { offset: [], timestamp: [], deleted: [] }
+    for (const [name, reset] of Object.entries(resets)) {
+      const lines = topic(`reset-${name}`, { key: string(), value: string() })
+      await client.admin.createTopic({ name: lines.name, partitions: 1 })
+      await client.producer().send(
+        lines,
+        ['a', 'b', 'c'].map((value, index) => ({ value, timestampMs: nowMs + index })),
+      )
+      builder.stream(lines, { reset }).foreach((line) => void seen[name].push(line))
+    }
+    await client.admin.topics.deleteRecords([{ topic: 'reset-deleted', partition: 0, offset: 1 }])
+    const app = new KafkaStreams(builder.build(), {
+      applicationId: 'resets',
+      bootstrapServers: broker.bootstrap,
+      stateDir,
+    })
+    await app.start()
+    await vi.waitFor(() => expect(Object.values(seen).map((lines) => lines.at(-1))).toEqual(['c', 'c', 'c']), {
+      timeout: 30_000,
+    })
+    await app.close()
+    expect(seen).toEqual({ offset: ['c'], timestamp: ['b', 'c'], deleted: ['b', 'c'] })
+  })
+
   test('counts words and keeps its counts after a restart', async () => {
     const program = wordCount('restarted')
     await makeTopics(program)

@@ -72,9 +72,8 @@ export function nameOf(options: Named | string | undefined): string | undefined 
 }
 
 /**
- * Whether a windowed aggregate emits every update, or one final result when the window closes. With an `emitIntervalMs`
- * of 0, `onWindowClose` loses the windows that a jump in time expires, as Kafka Streams does. `onWindowCloseOrExpiry`
- * emits those too.
+ * Whether a windowed aggregate emits every update, or one final result when the window closes. `onWindowClose` loses the
+ * windows that a jump in time expires, as Kafka Streams does. `onWindowCloseOrExpiry` emits those too.
  */
 export type EmitStrategy = 'onWindowUpdate' | 'onWindowClose' | 'onWindowCloseOrExpiry'
 

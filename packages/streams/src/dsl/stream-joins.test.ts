@@ -41,6 +41,20 @@ test('joins two streams within their window and emits unmatched records when it 
   expect(results()).toEqual(['l2+null'])
 })
 
+test('emits an unmatched record at once in an eager join, and again with its match', async () => {
+  const {
+    left: l,
+    right: r,
+    results,
+  } = run((builder) =>
+    builder.stream(left).outerJoin(builder.stream(right), join, JoinWindows.of(10).after(5), {}).to(joined),
+  )
+  await l.pipeInput('a', 'l1', 0)
+  await r.pipeInput('a', 'r1', 5)
+  await r.pipeInput('a', 'r2', 6)
+  expect(results()).toEqual(['l1+null', 'l1+r1', 'null+r2'])
+})
+
 test('joins a stream with the current value of a table', async () => {
   const {
     left: l,

@@ -14,6 +14,8 @@ interface Expiry {
   readonly clock: StreamClock
   /** The grace period. A window is closed once it has ended before the stream time minus this delay. */
   readonly closeDelayMs: number
+  /** True if windows that one record both closes and expires must be emitted too. */
+  readonly emitsExpired: boolean
 }
 
 /** Emits the result of each window once, after the window has closed. */
@@ -67,15 +69,17 @@ export class FinalResults<K, A> {
    */
   beforeExpiry<V>(
     process: (record: StreamRecord<K, V>) => MaybePromise<void>,
-    { store, clock, closeDelayMs }: Expiry,
+    { store, clock, closeDelayMs, emitsExpired }: Expiry,
   ): (record: StreamRecord<K, V>) => MaybePromise<void> {
-    if (this.#intervalMs === 0) return process
+    if (this.#intervalMs === 0 && !emitsExpired) return process
     return (record) => {
       if (!store.expiresSegment(clock.time, record.timestamp)) return process(record)
       // `emit` normally scans the store only once per emit interval. Allow another scan right after this record,
       // because the expiring store segment may also hold windows that only this record closes.
       this.#nextScanMs = 0
-      return whenReady(this.#emitUntil(clock.time - closeDelayMs, record.headers), () => process(record))
+      // The record cannot belong to a window that it closes, so such a window is final already.
+      const streamTime = emitsExpired ? record.timestamp : clock.time
+      return whenReady(this.#emitUntil(streamTime - closeDelayMs, record.headers), () => process(record))
     }
   }
 

@@ -42,7 +42,7 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
 
   make(): Processor<K, V, Windowed<K>, Change<A>> {
     const { gapMs, graceMs } = this.#windows
-    const { store: storeName, begin, add, isFinalOnly } = this.#options
+    const { store: storeName, begin, add, isFinalOnly, emitsExpired } = this.#options
     return operator((context) => {
       const store = context.getStateStore<SerdeSessionStore<K, A>>(storeName)
       const forwarder = new WindowForwarder<K, A>(context, {
@@ -94,7 +94,9 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
           isFinalOnly ? results.emit(closeTime, record.headers) : undefined,
         )
       }
-      return isFinalOnly ? results.beforeExpiry(process, { store, clock, closeDelayMs: graceMs + gapMs }) : process
+      return isFinalOnly
+        ? results.beforeExpiry(process, { store, clock, closeDelayMs: graceMs + gapMs, emitsExpired })
+        : process
     })
   }
 }

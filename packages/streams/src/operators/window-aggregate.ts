@@ -18,7 +18,7 @@ export interface WindowAggregateOptions<K, V, A> {
   readonly begin: Initializer<A>
   readonly add: Aggregator<K, V, A>
   readonly isFinalOnly: boolean
-  /** True if expired windows get their final result even when the emit interval is 0. */
+  /** True if a window gets its final result even when a jump in time expires it. */
   readonly emitsExpired: boolean
 }
 
@@ -45,7 +45,7 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
   make(): Processor<K, V, Windowed<K>, Change<A>> {
     return operator((context) => {
       const store = context.getStateStore<AggregateStore<K, A>>(this.options.store)
-      const { isFinalOnly } = this.options
+      const { isFinalOnly, emitsExpired } = this.options
       const isCached = store.isCached
       const forwarder = new WindowForwarder<K, A>(context, {
         isCached,
@@ -63,7 +63,7 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
           }),
         )
       // A window that expired while waiting for the emit interval must still be emitted.
-      const includesExpired = context.emitIntervalMs > 0 || this.options.emitsExpired
+      const includesExpired = context.emitIntervalMs > 0 || emitsExpired
       const results = new FinalResults<K, A>(context, store.name, (after, until) =>
         this.closed(store, after, until, includesExpired),
       )
@@ -73,7 +73,9 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
         isFinalOnly ? results : undefined,
         clock,
       )
-      return isFinalOnly ? results.beforeExpiry(process, { store, clock, closeDelayMs: this.graceMs }) : process
+      return isFinalOnly
+        ? results.beforeExpiry(process, { store, clock, closeDelayMs: this.graceMs, emitsExpired })
+        : process
     })
   }
 

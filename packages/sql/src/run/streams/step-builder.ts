@@ -128,11 +128,8 @@ export class StepBuilder {
     const project = compileProjection(keys, this.#environment)
     const fromOldKey = keysWithoutValue?.map((bound) => bound && compileExpression(bound, this.#environment))
     return (key, row) => {
-      
       const columns =
-        row === null
-          ? fromOldKey?.map((evaluate) => evaluate?.(keyColumnsOf(key) ?? NULL_KEY) ?? null)
-          : project(row)
+        row === null ? fromOldKey?.map((evaluate) => evaluate?.(keyColumnsOf(key) ?? NULL_KEY) ?? null) : project(row)
       return columns === undefined || ((isStrict || columns.length === 1) && columns.includes(null)) ? null : columns
     }
   }
