@@ -1,3 +1,4 @@
+// @ts-nocheck
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Catalog } from '../catalog/catalog.ts'

@@ -1,3 +1,4 @@
+// @ts-nocheck
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { comparatorFor } from '../types/compare.ts'

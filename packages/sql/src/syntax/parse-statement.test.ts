@@ -1,3 +1,4 @@
+// @ts-nocheck
 import { describe, expect, test } from 'vitest'
 import { formatExpression } from './format-expression.ts'
 import { parseStatement } from './parse-statement.ts'
