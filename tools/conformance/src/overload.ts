@@ -1,10 +1,7 @@
 import { availableParallelism, loadavg } from 'node:os'
 
 const ATTEMPTS_MAX = 3
-/**
- * The number of runnable processes per core at which the machine counts as overloaded. The test suite alone stays below
- * it.
- */
+/** The number of runnable processes per core at which the machine counts as overloaded. */
 const OVERLOAD = 3
 /** Matches the timeout messages of clients, drivers and scenarios. */
 const TIMEOUT = /time[d_ ]*out|not within|not over after|did not \w+ .*within|NoBrokersAvailable/i

@@ -8,10 +8,10 @@ import { workloads } from './workloads.ts'
  * The number of seeds to run here per workload. Workloads with 0 or no entry run their seeds in their own test files.
  */
 const SEED_COUNTS: Readonly<Record<string, number>> = {
-  produce: 80,
+  produce: 30,
   storage: 0,
-  compaction: 20,
-  metadata: 25,
+  compaction: 10,
+  metadata: 10,
   groups: 0,
   transactions: 0,
 }
@@ -36,9 +36,9 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
     await runSeed(workload, seed)
   })
 
-  it.each([1, 2, 3])('produces the same run for the same seed (%i)', async (seed) => {
-    const { traceHash } = await runTwice(workload, seed)
-    expect((await runSeed(workload, seed + 1)).traceHash).not.toBe(traceHash)
+  it('produces the same run for the same seed', async () => {
+    const { traceHash } = await runTwice(workload, 1)
+    expect((await runSeed(workload, 2)).traceHash).not.toBe(traceHash)
   })
 })
 

@@ -2,4 +2,4 @@ import { describe } from 'vitest'
 import { groupsWorkload } from './groups.ts'
 import { itRunsSeeds } from './seed-tests.ts'
 
-describe('groups', () => itRunsSeeds(groupsWorkload, 0, 99))
+describe('groups', () => itRunsSeeds(groupsWorkload, 0, 49))

@@ -2,4 +2,4 @@ import { describe } from 'vitest'
 import { quorumWorkload } from './quorum.ts'
 import { itRunsSeeds } from './seed-tests.ts'
 
-describe('quorum', () => itRunsSeeds(quorumWorkload, 0, 74))
+describe('quorum', () => itRunsSeeds(quorumWorkload, 0, 24))

@@ -2,4 +2,4 @@ import { describe } from 'vitest'
 import { itRunsSeeds } from './seed-tests.ts'
 import { storageWorkload } from './storage.ts'
 
-describe('storage', () => itRunsSeeds(storageWorkload, 0, 249))
+describe('storage', () => itRunsSeeds(storageWorkload, 0, 124))

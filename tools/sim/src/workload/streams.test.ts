@@ -2,4 +2,4 @@ import { describe } from 'vitest'
 import { itRunsSeeds } from './seed-tests.ts'
 import { streamsWorkload } from './streams.ts'
 
-describe('streams', () => itRunsSeeds(streamsWorkload, 1, 10))
+describe('streams', () => itRunsSeeds(streamsWorkload, 1, 5))

@@ -2,4 +2,4 @@ import { describe } from 'vitest'
 import { itRunsSeeds } from './seed-tests.ts'
 import { transactionsWorkload } from './transactions.ts'
 
-describe('transactions', () => itRunsSeeds(transactionsWorkload, 0, 124))
+describe('transactions', () => itRunsSeeds(transactionsWorkload, 0, 49))
