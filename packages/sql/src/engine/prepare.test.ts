@@ -184,6 +184,7 @@ test.each([
     "hourly WHERE customer = 'x' AND WINDOWSTART > '1970-01-01T01'",
     { keys: undefined, windowStart: { min: 3_600_001 } },
   ],
+  ["hourly WHERE WINDOWEND <= '1970-01-01T24'", { windowEnd: { max: 86_400_000 } }],
   ["spent WHERE customer = 'x' OR total > 1", { keys: undefined }],
   [
     'orders WHERE ROWPARTITION = 2 AND ROWOFFSET BETWEEN 5 AND 9',

@@ -177,7 +177,7 @@ async function prepareSource(
   if (old !== undefined) checkSourceReplacement(old, source, statement.position)
   const listed = (['key', 'value'] as const).filter((part) => parts[part].inferred.length === 0)
   const effects = [
-    ...planSchemas(source, source.isReadOnly ? [] : listed, old !== undefined),
+    ...planSchemas(source, listed, old !== undefined),
     ...(await planTopic(source, properties, {}, cluster)),
   ]
   const query = source.isReadOnly && source.type === 'TABLE' ? planSourceTable(source, context) : undefined

@@ -54,8 +54,7 @@ export function planPullQuery(query: Query, context: PlanContext): PullPlan {
   const planned = planSelect(select, input, { isFinal: false, isForClient: true, orderBy: query.orderBy }, planning)
   if (source.type === 'TABLE') rejectRecordColumns(planned)
   const { step, columns, keyIndexes } = projectForClient(planned, planning)
-  const isBound = ({ expression }: PlannedSelect['items'][number]) =>
-    expression.kind === 'column' && planned.columns.find(expression).role === 'window'
+
   const key = source.columns.filter(({ role }) => role === 'key')
   const lookups = owner && select.where && findKeyLookups(select.where, key, context.functions)
   if (owner !== undefined && lookups === undefined) checkScan(source, key, select.where, context)
@@ -69,7 +68,7 @@ export function planPullQuery(query: Query, context: PlanContext): PullPlan {
     columns: columns.map(({ name, type }, index) => ({
       name,
       type,
-      isKey: keyIndexes[index]! >= 0 || isBound(planned.items[index]!),
+      isKey: keyIndexes[index]! >= 0,
     })),
     step: lookups !== undefined && isOnlyLookup(select.where!, source, key) ? withoutWhere(step.input) : step.input,
     expressions: step.expressions,

@@ -11,8 +11,12 @@ export interface PushPlan {
   /** The rows of the last step have the selected columns. */
   readonly step: Step
   readonly columns: readonly Field[]
-  /** For each column, its position in the record key, or -1. A deleted row is reported with its key columns. */
+  /**
+   * For each column, its position in the record key, or -1. The bounds of the key's window follow its `keyWidth` columns.
+   * A deleted row is reported with these values.
+   */
   readonly keyIndexes: readonly number[]
+  readonly keyWidth: number
   readonly isTable: boolean
   readonly sources: readonly Source[]
   /** The pairs of sources whose topics must have the same number of partitions. */
@@ -26,12 +30,13 @@ const STATELESS_STEPS: readonly Step['kind'][] = ['source', 'read', 'filter', 'p
 
 export function planPushQuery(query: Query, context: PlanContext): PushPlan {
   const planning = new Planning(context, 'push')
-  const { step, columns, keyIndexes, type } = planQuery(query, { kind: 'client' }, planning)
+  const { step, columns, keyIndexes, keyWidth, type } = planQuery(query, { kind: 'client' }, planning)
   const steps = listSteps(step)
   return {
     step,
     columns: columns.map(({ name, type }) => ({ name, type })),
     keyIndexes,
+    keyWidth,
     isTable: type === 'TABLE',
     sources: [...planning.sources.values()],
     copartitioned: planning.copartitioned,

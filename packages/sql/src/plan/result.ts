@@ -16,8 +16,9 @@ type BoundItem = PlannedSelect['items'][number]
 /** The output of a SELECT. */
 export interface Result extends Pick<Relation, 'step' | 'type' | 'keyEncoding' | 'isPartitioned' | 'leftmost'> {
   readonly columns: readonly Column[]
-  /** For each column, its position in the record key, or -1. */
+  /** For each column, its position in the record key, or -1. The bounds of the key's window follow its columns. */
   readonly keyIndexes: readonly number[]
+  readonly keyWidth: number
 }
 
 /** Projects a SELECT for a client. Its rows have all selected columns, in their order. */
@@ -28,7 +29,11 @@ export function projectForClient(
   const { items, relation } = planned
   checkAliases(items)
   checkDuplicates(items)
-  const keyIndexes = items.map(({ expression }) => relation.key.findIndex((column) => isKeyColumn(column, expression)))
+  const keyIndexes = items.map(({ expression }) => {
+    const isBound = expression.kind === 'column' && planned.columns.find(expression).role === 'window'
+    if (isBound) return relation.key.length + (expression.name === 'WINDOWSTART' ? 0 : 1)
+    return relation.key.findIndex((column) => isKeyColumn(column, expression))
+  })
   const columns = items.map(({ name, bound }): Column => ({ name, type: bound.type, role: 'value' }))
   const { step, isPartitioned } = planDistinct(planned, planning)
   return {
@@ -37,6 +42,7 @@ export function projectForClient(
     isPartitioned,
     columns,
     keyIndexes,
+    keyWidth: relation.key.length,
   }
 }
 
@@ -89,6 +95,7 @@ export function projectForRecords(planned: PlannedSelect, options: RecordOptions
     ...(keyItems === undefined ? { keyEncoding: {}, isPartitioned: false } : { isPartitioned: distinct.isPartitioned }),
     columns,
     keyIndexes: columns.map(({ role }, index) => (role === 'key' ? index : -1)),
+    keyWidth: keyItems?.length ?? 0,
   }
 }
 

@@ -131,6 +131,9 @@ export function parseTime(text: string): number {
   return timeMs
 }
 
+/** ISO 8601 allows 24:00 for the end of a day. */
+const END_OF_DAY = /^24(:00(:00(\.0+)?)?)?$/
+
 /** Parses `2020-05-26T23:59:58.123`, or a prefix such as `2020-05`. The time is in UTC unless it ends in an offset. */
 export function parseTimestamp(text: string): number {
   const separator = text.indexOf('T')
@@ -138,7 +141,8 @@ export function parseTimestamp(text: string): number {
   const rest = separator < 0 ? '' : text.slice(separator + 1)
   const zoneStart = rest.search(/[Z+-]|$/)
   const zone = rest.slice(zoneStart)
-  const timeMs = zoneStart === 0 ? 0 : readTime(rest.slice(0, zoneStart))
+  const time = rest.slice(0, zoneStart)
+  const timeMs = time === '' ? 0 : END_OF_DAY.test(time) ? DAY_MS : readTime(time)
   const offsetMs = zone === '' || zone === 'Z' ? 0 : parseOffsetMs(zone)
   if (epochDay === undefined || timeMs === undefined || offsetMs === undefined) {
     throw invalid(text, 'TIMESTAMP', 'yyyy-MM-ddTHH:mm:ss.SSS, optionally with Z or an offset such as +0200')

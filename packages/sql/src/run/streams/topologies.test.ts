@@ -237,6 +237,14 @@ test.each([
   await fc.assert(property, { seed: 4, numRuns: 15 })
 })
 
+test('reports the key and the window of a row that a push query deletes', async () => {
+  const sql = await start()
+  await sql.insert('ORDERS', order(1, 'ann', '1.00'), order(2, 'ann', '-1.00'))
+  const query =
+    'SELECT SUM(total), WINDOWEND, customer FROM orders WINDOW TUMBLING (SIZE 1 HOUR) GROUP BY customer HAVING SUM(total) > 0 EMIT CHANGES'
+  expect((await rowsOf(sql, query)).at(-1)).toEqual([null, BigInt(T0 + 3_600_000), 'ann'])
+})
+
 test('starts at an offset or a time', async () => {
   const sql = await start('', { nowMs: T0 + 4000 })
   await sql.insert(

@@ -1,4 +1,4 @@
-import type { FixedKeyProcessorContext, MaybePromise, Topology } from '@ottla/streams'
+import { type FixedKeyProcessorContext, type MaybePromise, type Topology, Windowed } from '@ottla/streams'
 import type { PersistentQuery } from '../../catalog/command.ts'
 import { listSteps, type Step } from '../../catalog/query-plan.ts'
 import { isStoredIn, type Source } from '../../catalog/source.ts'
@@ -43,12 +43,13 @@ export function buildPushTopology(
   const builder = createBuilder(plan.step, environment)
   builder.stream(plan.step).foreach((row, key) => {
     if (row !== null) return emit(row, false)
-    const columns = keyColumnsOf(key)
-    if (plan.isTable)
-      return emit(
-        plan.keyIndexes.map((index) => columns?.[index] ?? null),
-        true,
-      )
+    if (!plan.isTable) return
+    const values = Array.from({ length: plan.keyWidth }, (_, index) => keyColumnsOf(key)?.[index] ?? null)
+    if (key instanceof Windowed) values.push(key.window.startMs, key.window.endMs)
+    return emit(
+      plan.keyIndexes.map((index) => values[index] ?? null),
+      true,
+    )
   })
   return builder.streams.build()
 }
