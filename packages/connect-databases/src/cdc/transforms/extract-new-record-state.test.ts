@@ -37,6 +37,17 @@ it.each([
   expect(kept.map(({ value }) => value)).toEqual(expected)
 })
 
+it.each([{ 'delete.tombstone.handling.mode': 'tombstone' }, { 'delete.handling.mode': 'none' }])(
+  "with %j, a delete keeps the row's schema only in Debezium's format",
+  (settings) => {
+    const schemaAfter = (more: object) =>
+      extractNewRecordState.create(settings).apply({ ...deleted, ...more })!.valueSchema
+    expect(schemaAfter({ sourceOffset: { record_format: 'debezium' } })).toEqual(row)
+    expect(schemaAfter({ sourceOffset: { record_format: 'legacy' } })).toBeNull()
+    expect(schemaAfter({ kind: 'sink' })).toBeNull()
+  },
+)
+
 it('adds fields and headers of the event, and routes by a field, with or without a schema', () => {
   const transform = extractNewRecordState.create({
     'add.fields': 'op,table,source.ts_ms,ts_ms:seen',

@@ -5,6 +5,7 @@ import {
   DataError,
   defineTransform,
   type SettingsOf,
+  type SourceRecord,
   schemas,
 } from '@ottla/connect'
 import { z } from 'zod'
@@ -63,7 +64,10 @@ export const extractNewRecordState = defineTransform({
 
 class Unwrapper {
   readonly #settings: Settings
-  /** With `null`, a delete becomes a null that keeps the row's schema. JsonConverter does not write that as a tombstone. */
+  /**
+   * With `null`, a delete in Debezium's format becomes a null that keeps the row's schema. JsonConverter does not write
+   * that as a tombstone.
+   */
   readonly #deletes: 'drop' | 'null' | 'tombstone' | 'rewrite'
   readonly #keepsTombstones: boolean
   readonly #fields: readonly Addition[]
@@ -98,13 +102,14 @@ class Unwrapper {
     const isDelete = event.op === 'd'
     const row = (isDelete ? event.before : event.after) as Struct | null | undefined
     const added = this.#headersOf(event, schema)
-    if (isDelete && 'kind' in record && record.kind === 'source') this.#deleteHeaders = added
+    const followsDebezium = isDelete && hasDebeziumFormat(record)
+    if (followsDebezium) this.#deleteHeaders = added
     // A truncate event has no row.
     if (isDelete ? this.#deletes === 'drop' : !row) return null
     const headers = added.length === 0 ? record.headers : [...record.headers, ...added]
     const routed = { ...record, headers, topic: this.#topicOf(row) || record.topic }
     if (isDelete && (this.#deletes !== 'rewrite' || !row)) {
-      const valueSchema = this.#deletes === 'null' ? (fieldSchemaOf(schema, 'after') ?? null) : null
+      const valueSchema = this.#deletes === 'null' && followsDebezium ? (fieldSchemaOf(schema, 'after') ?? null) : null
       return { ...routed, valueSchema, value: null }
     }
     const valueSchema = schema && this.#schemas.get(schema, '', () => this.#rowSchema(schema))
@@ -180,6 +185,15 @@ class Unwrapper {
       Object.fromEntries(Object.entries(struct).filter(([name]) => isKept(name))),
     ]
   }
+}
+
+/**
+ * Whether a record comes from a source connector that writes Debezium's bytes. The deletes of other records become plain
+ * tombstones, because the consumers of a connector with `record.format=legacy` and sink connectors rely on that.
+ */
+function hasDebeziumFormat(record: ConnectRecord): boolean {
+  const { kind, sourceOffset } = record as Partial<SourceRecord>
+  return kind === 'source' && sourceOffset?.record_format !== 'legacy'
 }
 
 /** Parses an entry of `add.fields` or `add.headers`, such as `op`, `lsn`, `source.ts_ms` or `source.ts_ms:changed`. */
