@@ -335,6 +335,20 @@ describe.for([
     expect(rows).toEqual(["r z,it's,1704067200000", "r z,it's,1704067200500", 'r a,\\,1577836800000'])
   })
 
+  test('goes on streaming after a blocking snapshot whose query is wrong', async () => {
+    await sql('CREATE TABLE signals (id varchar(42) PRIMARY KEY, type varchar(32), data text)')
+    const task = await start({ 'signal.data.collection': `${database}.signals`, 'snapshot.mode': 'no_data' })
+    await task.poll()
+    const table = `${database}.t`
+    const conditions = [{ 'data-collection': table, filter: 'id > 0' }]
+    const data = { type: 'blocking', 'data-collections': [table], 'additional-conditions': conditions }
+    await sql(`INSERT INTO signals VALUES ('1', 'execute-snapshot', '${JSON.stringify(data)}');
+      INSERT INTO t VALUES (2, 'b')`)
+    const records = await take(task, 2)
+    expect(records.map(summarize)).toEqual(['c 1', 'c 2'])
+    expect(records[1]!.sourceOffset).not.toHaveProperty('blocking_snapshot')
+  })
+
   test('verifies the certificate against the host that it connects to', async () => {
     const verifying = (mode: string) => ({
       'database.ssl.mode': mode,

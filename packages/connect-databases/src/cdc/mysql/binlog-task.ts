@@ -8,7 +8,7 @@ import {
 } from '@ottla/connect'
 import { pause } from '../../sql/pause.ts'
 import type { RowValue } from '../../sql/row-struct.ts'
-import { isTransient } from '../../sql/sql-error.ts'
+import { isTransient, SqlError } from '../../sql/sql-error.ts'
 import type { ChangeEvent } from '../events/change-events.ts'
 import { isSignalTable, nameOfTable, orderForSnapshot } from '../events/table-selection.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
@@ -248,10 +248,17 @@ export class BinlogTask implements SourceTask {
       }
       stream.blocking = new SnapshotReader(session, await session.connectForRows(), tables)
     }
-    const events = await stream.blocking.read()
+    const reader = stream.blocking
+    const events = await reader.read().catch((error: unknown) => {
+      // A mistake in the signal's query must not stop the task, which would run the same query after each restart.
+      if (!(error instanceof SqlError) || isTransient(error)) throw error
+      this.#capture.context.logger.error({ error }, 'gave up a blocking snapshot; correct the cause and signal again')
+      reader.close()
+      return []
+    })
     const unfinished = { ...this.#offset, ...signals.offsetFields }
     for (const event of events) event.sourceOffset = unfinished
-    if (stream.blocking.isDone) {
+    if (reader.isDone) {
       stream.blocking = undefined
       signals.finishBlocking()
       const { blocking_snapshot: _, ...finished } = unfinished as SourcePosition

@@ -47,8 +47,7 @@ export class SnapshotReader {
     while (events.length < settings['max.batch.size'] && (bytes < BATCH_BYTES_MAX || events.length === 0)) {
       const current = this.#current ?? (await this.#startNextTable())
       if (current === undefined) {
-        this.isDone = true
-        this.#connection.close()
+        this.close()
         add(this.#marks.end())
         break
       }
@@ -63,6 +62,11 @@ export class SnapshotReader {
       }
     }
     return events
+  }
+
+  close(): void {
+    this.isDone = true
+    this.#connection.close()
   }
 
   async #startNextTable() {
