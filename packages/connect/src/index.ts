@@ -26,7 +26,15 @@ export type { SinkDefinition, SourceDefinition, TransformDefinition } from './de
 export { defineSink, defineSource, defineTransform } from './define/define.ts'
 export type { SettingsOf, SettingsShape } from './define/settings.ts'
 export { ConfigError, ConnectError, DataError, RetriableError, SchemaError } from './errors.ts'
-export type { Converter, ConverterPlugin, HeaderConverter, Plugin, Predicate, Transformation } from './plugin.ts'
+export type {
+  Converter,
+  ConverterPlugin,
+  HeaderConverter,
+  Plugin,
+  Predicate,
+  Transformation,
+  TransformationPlugin,
+} from './plugin.ts'
 export { findPlugin } from './plugin-name.ts'
 export type {
   ConnectHeader,

@@ -1,3 +1,4 @@
+import type { Logger } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { ConfigDef, Properties } from './config/config-def.ts'
 import type { Original } from './config/original-settings.ts'
@@ -66,6 +67,12 @@ export interface Plugin<T> {
   readonly original?: Original
   /** Creates an instance. Throws a ConfigError if the settings are invalid. */
   create(properties: Properties): T
+}
+
+/** Describes a transform and creates instances of it. */
+export interface TransformationPlugin extends Plugin<Transformation> {
+  /** Creates a transform. The worker passes the logger of the task. */
+  create(properties: Properties, logger?: Logger): Transformation
 }
 
 /** Describes a converter and creates instances of it. */

@@ -1,6 +1,8 @@
+import { silentLogger } from '@ottla/client/parts'
+import type { Logger } from '@ottla/platform'
 import type { Properties } from '../config/config-def.ts'
 import { checkOriginalSettings, type Original, rejectUnsupportedSettings } from '../config/original-settings.ts'
-import type { Plugin, Transformation } from '../plugin.ts'
+import type { TransformationPlugin } from '../plugin.ts'
 import type { ConnectRecord } from '../record.ts'
 import type { ConnectValue } from '../values/value.ts'
 import type {
@@ -212,7 +214,7 @@ export interface TransformDefinition<Shape extends SettingsShape> {
   /** The Java transform that this one replaces, with those of its settings that `settings` does not declare. */
   readonly original?: Original
   /** Returns the function that transforms one record. That function returns null to drop the record. */
-  create(settings: SettingsOf<Shape>): <R extends ConnectRecord>(record: R) => R | null
+  create(settings: SettingsOf<Shape>, logger?: Logger): <R extends ConnectRecord>(record: R) => R | null
 }
 
 /**
@@ -232,7 +234,7 @@ export interface TransformDefinition<Shape extends SettingsShape> {
  */
 export function defineTransform<Shape extends SettingsShape>(
   definition: TransformDefinition<Shape>,
-): Plugin<Transformation> & { readonly kind: 'transformation' } {
+): TransformationPlugin & { readonly kind: 'transformation' } {
   const { name: className, aliases, version, settings, original, create } = definition
   const config = configOf(settings)
   return {
@@ -242,9 +244,9 @@ export function defineTransform<Shape extends SettingsShape>(
     ...(version !== undefined && { version }),
     config,
     ...(original !== undefined && { original }),
-    create: (properties) => {
+    create: (properties, logger = silentLogger) => {
       if (original !== undefined) rejectUnsupportedSettings(checkOriginalSettings(original, config, properties))
-      return { apply: create(parseSettings(settings, config, properties)) }
+      return { apply: create(parseSettings(settings, config, properties), logger) }
     },
   }
 }

@@ -18,7 +18,7 @@ export function launchTask(launch: TaskLaunch, environment: TaskEnvironment): Ta
 async function run(scope: TaskScope, { plugins }: TaskEnvironment): Promise<void> {
   try {
     const plugin = plugins.connectorOf(scope.spec.connector)
-    const pipeline = new Pipeline(plugins, scope.spec)
+    const pipeline = new Pipeline(plugins, scope.spec, scope.logger)
     scope.onClose(() => pipeline.close())
     if (Object.keys(pipeline.withoutEffect).length > 0)
       scope.logger.warn({ settings: pipeline.withoutEffect }, 'these settings have no effect in their plug-ins')

@@ -1,10 +1,11 @@
 import type { ConsumedRecord } from '@ottla/client'
+import type { Logger } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import { checkOriginalSettings } from '../config/original-settings.ts'
 import { listOf, withPrefix } from '../config/properties.ts'
 import { ConfigError } from '../errors.ts'
-import type { Converter, HeaderConverter, Plugin, Predicate, Transformation } from '../plugin.ts'
+import type { Converter, HeaderConverter, Plugin, Predicate, Transformation, TransformationPlugin } from '../plugin.ts'
 import type { ConnectRecord, SinkRecord } from '../record.ts'
 import { conditionSettings } from '../settings/connector-settings.ts'
 import { workerSettings } from '../settings/worker-settings.ts'
@@ -53,7 +54,7 @@ export class Pipeline {
   readonly #chain: readonly Link[]
 
   /** A converter that the connector does not configure is taken from the worker's settings. */
-  constructor(plugins: Plugins, { connector, worker }: Record<'connector' | 'worker', Properties>) {
+  constructor(plugins: Plugins, { connector, worker }: Record<'connector' | 'worker', Properties>, logger?: Logger) {
     const inherited = { 'header.converter': workerSettings['header.converter'].default, ...worker }
     const step = <T>(
       name: Stage['name'],
@@ -69,7 +70,7 @@ export class Pipeline {
     this.#key = step('KEY_CONVERTER', 'key.converter', plugins.converters)
     this.#value = step('VALUE_CONVERTER', 'value.converter', plugins.converters)
     this.#headers = step('HEADER_CONVERTER', 'header.converter', plugins.headerConverters)
-    this.#chain = listOf(connector.transforms).map((alias) => linkOf(plugins, connector, alias))
+    this.#chain = listOf(connector.transforms).map((alias) => linkOf(plugins, connector, alias, logger))
     for (const prefix of listOf(connector.transforms).map((alias) => `transforms.${alias}.`))
       this.#noteSettings(knownPlugin(plugins.transformations, prefix, connector[`${prefix}type`]), connector, prefix)
     this.stage = this.#key
@@ -173,14 +174,14 @@ function encodedRecord(
   return { topic, partition: partition ?? undefined, timestampMs: timestamp ?? undefined, key, value, headers }
 }
 
-function linkOf(plugins: Plugins, connector: Properties, alias: string): Link {
+function linkOf(plugins: Plugins, connector: Properties, alias: string, logger: Logger | undefined): Link {
   const { type, predicate, negate, ...properties } = withPrefix(connector, `transforms.${alias}.`)
-  const plugin = knownPlugin(plugins.transformations, `transforms.${alias}.type`, type)
+  const plugin: TransformationPlugin = knownPlugin(plugins.transformations, `transforms.${alias}.type`, type)
   const condition = parseConfig(conditionSettings, { predicate, negate })
   return {
     name: 'TRANSFORMATION',
     className: plugin.className,
-    instance: plugin.create(properties),
+    instance: plugin.create(properties, logger),
     predicate: condition.predicate ? predicateOf(plugins, connector, condition.predicate) : undefined,
     negate: condition.negate,
   }

@@ -1,5 +1,5 @@
-import { type ConnectValue, schemas, sourceRecord } from '@ottla/connect'
-import { expect, it } from 'vitest'
+import { type ConnectorContext, type ConnectValue, schemas, sourceRecord } from '@ottla/connect'
+import { expect, it, vi } from 'vitest'
 import { outboxEventRouter } from './outbox-router.ts'
 
 const text = schemas.string({ optional: true })
@@ -34,6 +34,14 @@ it.each<[string, ConnectValue]>([
   const routed = router.apply(event(payload))!
   expect(routed).toMatchObject({ topic: 'outbox.event.order', key: '7', value })
   expect(router.apply(event(payload))!.valueSchema).toBe(routed.valueSchema)
+})
+
+it.each(['warn', 'error'] as const)('logs the first dropped update at the level %s', (level) => {
+  const log = vi.fn()
+  const logger = { [level]: log } as unknown as ConnectorContext['logger']
+  const router = outboxEventRouter.create({ 'table.op.invalid.behavior': level }, logger)
+  expect([router.apply(event('', 'u')), router.apply(event('', 'u'))]).toEqual([null, null])
+  expect(log.mock.calls).toEqual([[{ topic: 'db.outbox' }, expect.stringContaining('dropped')]])
 })
 
 it('takes the timestamp and the partition from columns, and reports updates and missing columns', () => {

@@ -1,4 +1,5 @@
 import {
+  type ConnectorContext,
   type ConnectRecord,
   type ConnectSchema,
   type ConnectValue,
@@ -56,7 +57,7 @@ const settings = {
     'How to replace characters that Avro does not allow in the field names of an expanded payload.',
   ),
   'table.op.invalid.behavior': choice(['warn', 'error', 'fatal'], 'warn').describe(
-    'With fatal, an update of the outbox table fails the task. Otherwise it is dropped, without a log line.',
+    'With fatal, an update of the outbox table fails the task. Otherwise it is dropped, and the first one of each table is logged at this level.',
   ),
   'route.by.field': column('aggregatetype', 'The column that selects the topic.'),
   'route.topic.regex': z
@@ -91,8 +92,8 @@ export const outboxEventRouter = defineTransform({
       ),
     },
   },
-  create: (given) => {
-    const router = new OutboxRouter(given)
+  create: (given, logger) => {
+    const router = new OutboxRouter(given, logger)
     return (record) => router.apply(record)
   },
 })
@@ -113,9 +114,12 @@ class OutboxRouter {
   readonly #placements: readonly Placement[]
   readonly #pattern: JavaPattern
   readonly #schemas = new SchemaCache()
+  readonly #logger: ConnectorContext['logger'] | undefined
+  readonly #topicsWithUpdates = new Set<string>()
 
-  constructor(given: SettingsOf<typeof settings>) {
+  constructor(given: SettingsOf<typeof settings>, logger: ConnectorContext['logger'] | undefined) {
     this.#settings = given
+    this.#logger = logger
     this.#pattern = new JavaPattern(given['route.topic.regex'])
     this.#placements = given['table.fields.additional.placement'].map((entry) => {
       const [, column, place, name] = PLACEMENT.exec(entry)!
@@ -128,10 +132,7 @@ class OutboxRouter {
     if (record.value === null || record.value === undefined) return null
     if (!isEnvelope(record)) return record
     const event = record.value as Struct
-    if (event.op === 'u' && given['table.op.invalid.behavior'] === 'fatal')
-      throw new DataError(
-        `a row of the outbox table of ${record.topic} was updated; only inserts and deletes are allowed`,
-      )
+    if (event.op === 'u') this.#reportUpdate(record.topic)
     if (event.op === 'u' || !event.after) return null
     const row = new OutboxRow(event.after as Struct, fieldSchemaOf(record.valueSchema, 'after') ?? null)
     const route = row.get(given['route.by.field']).value
@@ -155,6 +156,15 @@ class OutboxRouter {
       timestamp: this.#timestampOf(row) ?? (event.ts_ms as number | null | undefined) ?? null,
       headers: [...record.headers, { key: 'id', ...row.get(given['table.field.event.id']) }, ...at('header')],
     }
+  }
+
+  #reportUpdate(topic: string): void {
+    const level = this.#settings['table.op.invalid.behavior']
+    if (level === 'fatal')
+      throw new DataError(`a row of the outbox table of ${topic} was updated; only inserts and deletes are allowed`)
+    if (this.#topicsWithUpdates.has(topic)) return
+    this.#topicsWithUpdates.add(topic)
+    this.#logger?.[level]({ topic }, 'rows of an outbox table are being updated; the updates are dropped')
   }
 
   #valueOf(row: OutboxRow, route: string, more: readonly (Typed & { key: string })[]): Typed {
