@@ -67,8 +67,14 @@ export class MetadataTopic {
     return this.#shardOf(partition)?.number ?? -1
   }
 
+  /**
+   * Whether this broker knows a partition's remote segments. It knows that there are none only after it has read all
+   * metadata partitions, because the records may be from a time when the metadata topic had fewer of them.
+   */
   isLoaded(partition: PartitionId): boolean {
-    return this.#shardOf(partition)?.isLoaded === true
+    const shard = this.#shardOf(partition)
+    if (shard?.isLoaded !== true) return false
+    return shard.state?.partition(partition) !== undefined || this.#shards.every(({ isLoaded }) => isLoaded)
   }
 
   /** Returns the remote segments of a partition, or undefined if it has none or its metadata is still loading. */

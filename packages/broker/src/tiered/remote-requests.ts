@@ -268,6 +268,9 @@ export class RemoteRequests {
       if (!(cause instanceof KafkaError)) throw cause
       throw new KafkaError('REPLICA_NOT_AVAILABLE', 'the remote log metadata cannot be read', { cause })
     })
+    if (!this.#context.metadata.isLoaded(id)) {
+      throw new KafkaError('REPLICA_NOT_AVAILABLE', 'the remote log metadata is still loading')
+    }
   }
 }
 

@@ -155,6 +155,27 @@ describe("a segment's life", () => {
     }
   })
 
+  story(
+    'is kept while its metadata partition is offline, after more of those were added',
+    { replicas: [2], spares: [3] },
+    async (stage) => {
+      const name = '__remote_log_metadata'
+      await fill(stage)
+      const moved = [{ name, partitions: [{ partitionIndex: 0, replicas: [3] }] }]
+      await stage.ask(1, alterPartitionReassignmentsApi, { topics: moved, timeoutMs: 5_000 })
+      await stage.settle()
+      const assignments = range(1, 7).map(() => ({ brokerIds: [1] }))
+      await stage.ask(1, createPartitionsApi, { topics: [{ name, count: 7, assignments }], timeoutMs: 5_000 })
+      await stage.cluster.stop([3])
+      await stage.restart(2)
+      await stage.settle()
+      expect(await stage.fetchOffsets(0)).toBe('REPLICA_NOT_AVAILABLE')
+      await stage.cluster.start([3])
+      await stage.settle()
+      expect([stage.stored, await stage.readAll()]).toEqual([[0, 5, 10, 15], range(0, 23)])
+    },
+  )
+
   story('is found by ListOffsets -3 if it has the newest record', {}, async (stage) => {
     await stage.write(1, { timestampMs: stage.timeOf(900) })
     await stage.write(1, { timestampMs: stage.timeOf(800) })
