@@ -112,7 +112,7 @@ export class Partition {
 
   /**
    * Whether this replica is elected, but does not lead until `finishRestore`. Its log is empty, so as a leader it would
-   * accept records at offset 0 and would take the old topic's remote segments for garbage.
+   * accept records at old offsets and would take the old topic's remote segments for garbage.
    */
   get awaitsRestore(): boolean {
     return this.#awaitsRestore && !this.#isGone
@@ -371,9 +371,11 @@ export class Partition {
       this.#awaitsRestore = false
       return
     }
-    const { logEndOffset, config } = this.log
-    this.#awaitsRestore ||=
-      !this.isLeader && logEndOffset === 0 && config.tiering !== undefined && this.restoredFrom !== undefined
+    const { logEndOffset, retainedStartOffset, epochs, config } = this.log
+    // A follower moves to its leader's log start offset before it learns of the remote records, and a crash during a
+    // restore leaves the same state. Such a log is as empty as one at offset 0.
+    const isBlank = logEndOffset === 0 || (logEndOffset === retainedStartOffset && epochs.length === 0)
+    this.#awaitsRestore ||= !this.isLeader && isBlank && config.tiering !== undefined && this.restoredFrom !== undefined
     if (this.#awaitsRestore) return
     if (this.#leading?.leaderEpoch === image.leaderEpoch) this.#leading.update(image)
     else this.#lead(image)

@@ -100,6 +100,31 @@ it('serves and deletes nothing while the store is down, and restores on the next
     expect([...stage.bucket.objects.keys()].sort()).toEqual([...objects.keys()].sort())
   }))
 
+it('restores again on a follower that is elected while it has only the log start offset', () =>
+  inNewCluster(async (stage) => {
+    const isRestored = () =>
+      stage.world.log.lines().some(({ message }) => message === 'restored a partition from remote storage')
+    stage.bucket.fault = () => (isRestored() ? { outcome: 'fail' } : undefined)
+    await create(stage, TOPIC)
+    await stage.settle()
+    await stage.cluster.stop([2])
+    stage.bucket.fault = () => undefined
+    await stage.settle()
+    expect([...stage.bucket.objects.keys()].sort()).toEqual([...objects.keys()].sort())
+    await expectRestored(stage)
+  }))
+
+it('does not abort a new transaction whose first records were deleted', () =>
+  inNewCluster(async (stage) => {
+    await create(stage, TOPIC)
+    await stage.settle()
+    await stage.write(3, { producerId: COMMITTED })
+    await stage.deleteRecords(endOffset + 2)
+    await stage.settle()
+    await stage.endTransaction(COMMITTED, true)
+    expect(await stage.readAll()).toEqual([1, 2])
+  }))
+
 it('rejects an invalid source, a topic that is not tiered and an id that is in use', () =>
   inNewCluster(async (stage) => {
     expect(await create(stage, TOPIC, { 'remote.log.restore.from': 'orders:1' })).toBe('INVALID_CONFIG')

@@ -88,7 +88,13 @@ export class PartitionRestorer {
   async #abortOldTransactions({ partition, log }: RemoteLog): Promise<void> {
     const firstEpoch = partition.restoredFrom?.leaderEpoch ?? 0
     const endOffset = log.epochs.find(({ epoch }) => epoch >= firstEpoch)?.startOffset ?? 0
-    const open = log.producers().filter(({ currentTxnFirstOffset: first }) => first >= 0 && first < endOffset)
+    // Once the old records are deleted, `endOffset` follows the log start offset, and a new transaction can begin below
+    // it too. Only the producers of new transactions have batches: see `readProducerSnapshot`.
+    const hasOldRecords = (log.epochs[0]?.epoch ?? firstEpoch) < firstEpoch
+    const open = log
+      .producers()
+      .filter(({ currentTxnFirstOffset: first }) => first >= 0 && first < endOffset)
+      .filter(({ batches }) => hasOldRecords || batches.length === 0)
     const timestampMs = this.#context.clock.now()
     // A marker that cannot be appended leaves its transaction open, and the next round finds it again.
     await Promise.all(
