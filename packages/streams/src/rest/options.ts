@@ -30,11 +30,15 @@ export interface QueryServerOptions {
         readonly headers: IncomingHttpHeaders
       }) => MaybePromise<boolean>)
     | undefined
-  /** The origins of the web pages that may call the server, such as `https://app.example`, or `*` for all. */
+  /**
+   * The origins of the web pages that may call the server, such as `https://app.example`, or `*` for all. If neither
+   * this nor `allowedHosts` is set, the server checks neither origins nor host names, and sends no CORS headers.
+   */
   readonly allowedOrigins?: readonly string[] | undefined
   /**
-   * The server's host names, besides `localhost`, IP addresses and the name in `applicationServer`. A server that
-   * listens on the loopback interface rejects other names, because a web page could point its own name at this machine.
+   * The server's host names, besides `localhost`, IP addresses and the name in `applicationServer`. The server rejects
+   * other names, because a web page could point its own name at this machine. With only `allowedOrigins`, it does so if
+   * it listens on the loopback interface.
    */
   readonly allowedHosts?: readonly string[] | undefined
   /** Receives unexpected errors. By default they are written to the console. */

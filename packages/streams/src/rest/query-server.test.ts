@@ -71,13 +71,21 @@ test('streams the changes of a key and reports why the stream ends', async () =>
   )
 })
 
-test('rejects web pages and host names that the application has not allowed', async () => {
+test('rejects other web pages and host names only if the application lists the allowed ones', async () => {
   const statusOf = (headers: Record<string, string>) =>
     new Promise((resolve) => {
       const options = { ...server.listener, path: '/stores', headers: { authorization: 'secret', ...headers } }
       httpGet(options, (response) => resolve(response.resume().statusCode))
     })
+  expect(await statusOf({ host: 'proxy.example', origin: 'https://proxy.example' })).toBe(200)
+  await server.close()
+  server = await QueryServer.start(driver, {
+    stores: ['last'],
+    listener: { host: '127.0.0.1', port: 0 },
+    allowedHosts: ['proxy.example'],
+  })
   expect(await statusOf({})).toBe(200)
+  expect(await statusOf({ host: 'proxy.example' })).toBe(200)
   expect(await statusOf({ origin: 'https://other.example' })).toBe(403)
   expect(await statusOf({ host: 'other.example' })).toBe(403)
 })

@@ -72,7 +72,8 @@ export class QueryServer {
       preflights: 'with-origin',
     })
     const routes = (http: FastifyInstance) => {
-      guard.protect(http)
+      // The guard is optional, because a reverse proxy passes on host names and origins that the application does not know.
+      if (options.allowedOrigins !== undefined || options.allowedHosts !== undefined) guard.protect(http)
       server.#addRoutes(http, monitored)
     }
     server.#http = await HttpServer.start({
