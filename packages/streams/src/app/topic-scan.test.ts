@@ -1,6 +1,6 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect, succeeded } from '@ottla/client'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { TopicScan, type TopicScanOptions } from '../index.ts'
 
 let broker: DiskBroker
@@ -52,6 +52,26 @@ test('follows a topic from the moment of opening until its signal aborts', async
   const waiting = batches.next()
   stop.abort(new Error('stopped'))
   await expect(waiting).rejects.toThrow('stopped')
+})
+
+test('follows a partition that is added while another one has records', async () => {
+  succeeded(await client.admin.topics.create([{ name: 'growing', partitions: 1 }]))
+  const scan = await TopicScan.open(client, { topic: 'growing', follows: true })
+  await client.produce('growing', [{ value: 'first' }])
+  const partitions: number[] = []
+  for await (const [record] of scan) {
+    if (partitions.push(record!.partition) === 2) break
+    succeeded(await client.admin.topics.createPartitions([{ topic: 'growing', count: 2 }]))
+    await vi.waitFor(
+      async () => expect((await client.topic('growing', { fresh: true })).partitions).toHaveLength(2),
+      30_000,
+    )
+    await client.produce('growing', [{ partition: 1, value: 'second' }])
+    const monotonicMs = client.clock.monotonicMs.bind(client.clock)
+    const skipped = vi.spyOn(client.clock, 'monotonicMs').mockImplementation(() => monotonicMs() + 10_000)
+    onTestFinished(() => skipped.mockRestore())
+  }
+  expect(partitions).toEqual([0, 1])
 })
 
 test('rejects a partition that does not exist', async () => {

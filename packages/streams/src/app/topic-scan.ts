@@ -6,7 +6,10 @@ import { Wakeup } from './wakeup.ts'
 /** The topic that a `TopicScan` reads, and its bounds. All bounds apply together. */
 export interface TopicScanOptions {
   readonly topic: string
-  /** The partitions to read. The default is all partitions that exist when the scan is opened. */
+  /**
+   * The partitions to read. The default is all partitions. With `follows`, that includes the partitions that are added
+   * later, which the scan finds within ten seconds and reads from their beginning.
+   */
   readonly partitions?: readonly number[] | undefined
   /** Starts at the beginning of each partition (the default), or at its current end. */
   readonly from?: 'earliest' | 'latest' | undefined
@@ -34,7 +37,7 @@ interface Range {
 
 /** The most bytes that a scan fetches ahead of its reader. */
 const BUFFER_BYTES = 2 * 1024 * 1024
-/** How long a scan waits for records before it checks that the topic still exists and was not truncated. */
+/** How often a scan checks whether its topic was deleted, was truncated or has new partitions. */
 const CHECK_AFTER_MS = 10_000
 
 /**
@@ -55,6 +58,7 @@ export class TopicScan implements AsyncIterable<readonly ConsumedRecord[]> {
   readonly #client: Client
   readonly #options: TopicScanOptions
   readonly #ranges: readonly Range[]
+  readonly #partitionCount: number
 
   /** Looks up the start and end offsets. The scan holds no resources until it is iterated. */
   static async open(client: Client, options: TopicScanOptions): Promise<TopicScan> {
@@ -78,10 +82,11 @@ export class TopicScan implements AsyncIterable<readonly ConsumedRecord[]> {
     const nonEmpty = ranges.filter(({ start, end }) => start < end)
     // A broker rejects a fetch beyond the end of the log, so the scan then starts at the end and skips records.
     const fetchable = nonEmpty.map(({ logEnd, ...range }) => ({ ...range, start: Math.min(range.start, logEnd) }))
-    return new TopicScan(client, options, fetchable)
+    return new TopicScan(client, options, fetchable, existing.length)
   }
 
-  private constructor(client: Client, options: TopicScanOptions, ranges: readonly Range[]) {
+  private constructor(client: Client, options: TopicScanOptions, ranges: readonly Range[], partitionCount: number) {
+    this.#partitionCount = partitionCount
     this.#client = client
     this.#options = options
     this.#ranges = ranges
@@ -89,7 +94,9 @@ export class TopicScan implements AsyncIterable<readonly ConsumedRecord[]> {
 
   async *[Symbol.asyncIterator](): AsyncGenerator<readonly ConsumedRecord[]> {
     const { clock } = this.#client
-    const { signal, fromOffset = 0 } = this.#options
+    const { topic, signal, follows, partitions, fromOffset = 0, toOffset = Number.POSITIVE_INFINITY } = this.#options
+    const takesNewPartitions = follows === true && partitions === undefined
+    let nextPartition = this.#partitionCount
     const wakeup = new Wakeup(clock)
     const feeds = this.#openFeeds(wakeup)
     const open = new Map<Range, PartitionFeed>(this.#ranges.map((range) => [range, feeds.open(range, range.start)]))
@@ -109,10 +116,16 @@ export class TopicScan implements AsyncIterable<readonly ConsumedRecord[]> {
           if (records.length > 0) yield records
         }
         if (open.size === 0) break
-        const isCheckDue = !hasProgress && clock.monotonicMs() >= checkAtMs
-        if (isCheckDue) await this.#checkEnds([...open.keys()])
-        if (isCheckDue || hasProgress) checkAtMs = clock.monotonicMs() + CHECK_AFTER_MS
-        await wakeup.rest(hasProgress || isCheckDue ? 0 : CHECK_AFTER_MS)
+        const isCheckDue = clock.monotonicMs() >= checkAtMs
+        if (isCheckDue) {
+          const partitionCount = await this.#checkTopic([...open.keys()])
+          while (takesNewPartitions && nextPartition < partitionCount) {
+            const range = { topic, partition: nextPartition++, start: 0, end: toOffset + 1 }
+            open.set(range, feeds.open(range, range.start))
+          }
+          checkAtMs = clock.monotonicMs() + CHECK_AFTER_MS
+        }
+        await wakeup.rest(hasProgress || isCheckDue ? 0 : Math.ceil(checkAtMs - clock.monotonicMs()))
       }
     } finally {
       signal?.removeEventListener('abort', wakeup.wake)
@@ -135,13 +148,17 @@ export class TopicScan implements AsyncIterable<readonly ConsumedRecord[]> {
     })
   }
 
-  /** Throws if the topic was deleted. If a log was truncated, its former end offset might never be reached. */
-  async #checkEnds(ranges: readonly Range[]): Promise<void> {
+  /**
+   * Returns the number of partitions, and throws if the topic was deleted. It also lowers the end of a range whose log
+   * was truncated, because the former end offset might never be reached.
+   */
+  async #checkTopic(ranges: readonly Range[]): Promise<number> {
     const { topic, follows } = this.#options
-    await this.#client.retrying(() => this.#client.topic(topic, { fresh: true }))
-    if (follows) return
+    const { partitions } = await this.#client.retrying(() => this.#client.topic(topic, { fresh: true }))
+    if (follows) return partitions.length
     const ends = await this.#client.admin.partitions.offsetsAt(ranges, 'latest', isolationOf(this.#options))
     for (const [index, range] of ranges.entries()) range.end = Math.min(range.end, ends[index]!)
+    return partitions.length
   }
 }
 
