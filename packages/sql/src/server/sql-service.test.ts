@@ -1,7 +1,11 @@
 import { type DiskBroker, listenerSettings, plainSettings } from '@ottla/broker/testing'
 import { type Client, connect, type NewAcl, succeeded } from '@ottla/client'
+import { KafkaError } from '@ottla/protocol'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { FunctionCatalog } from '../functions/catalog.ts'
+import { defineScalarFunction } from '../functions/user/define.ts'
 import { PATIENCE, startSqlBroker, TestServer } from '../testing/test-server.ts'
+import { Permissions } from './cluster/caller.ts'
 import { connectService, SqlService, SqlSettings } from './index.ts'
 
 const LOGIN = {
@@ -106,12 +110,53 @@ it.each([
 it('removes what the push query of a crashed server has left behind', async () => {
   const old = '_confluent-ksql-swept_transient_ORDERS_1700000000000123456'
   const young = `_confluent-ksql-swept_transient_ORDERS_${Date.now() + 600_000}123456`
-  succeeded(await client.admin.topics.create([old, young].map((id) => ({ name: `${id}-Aggregate-changelog` }))))
+  const scalable = old.replace('transient', 'SCALABLE_PUSH_QUERY')
+  succeeded(
+    await client.admin.topics.create([old, scalable, young].map((id) => ({ name: `${id}-Aggregate-changelog` }))),
+  )
   await start('swept_')
   await vi.waitFor(
-    async () => expect(await topicNames('swept_transient')).toEqual([`${young}-Aggregate-changelog`]),
+    async () =>
+      expect((await topicNames('swept_')).filter((name) => name.includes('ORDERS'))).toEqual([
+        `${young}-Aggregate-changelog`,
+      ]),
     PATIENCE,
   )
+})
+
+it('lets other work run between rows that take long to evaluate', async () => {
+  let hasYielded = true
+  const slow = defineScalarFunction({
+    name: 'SLOW',
+    parameters: ['n INT'],
+    returns: 'BOOLEAN',
+    run() {
+      const result = hasYielded
+      hasYielded = false
+      setImmediate(() => (hasYielded = true))
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30)
+      return result
+    },
+  })
+  const options = { sharesLogin: true, functions: new FunctionCatalog([slow]) }
+  const server = await TestServer.start(broker, { ...LOGIN, 'ksql.service.id': 'slow_' }, options)
+  onTestFinished(() => server.stop())
+  await server.execute(`CREATE STREAM heavy ${STREAM}'heavy');`)
+  await client.produce('heavy', Array(3).fill({ key: 'a', value: '{"n":1}' }))
+  for (const clause of ['', 'EMIT CHANGES LIMIT 3']) {
+    const rows = await server.rows(`SELECT SLOW(n) FROM heavy ${clause};`, { 'auto.offset.reset': 'earliest' })
+    expect(rows).toEqual([[true], [true], [true]])
+  }
+})
+
+it("ends a push query when its user's login is no longer valid", async () => {
+  const server = await start('expired_', { 'ksql.authorization.cache.expiry.time.secs': '1' })
+  await server.execute(`CREATE STREAM watched ${STREAM}'watched');`)
+  const running = await server.send('/query', { ksql: 'SELECT * FROM watched EMIT CHANGES;' })
+  const check = vi.spyOn(Permissions.prototype, 'allows')
+  onTestFinished(() => check.mockRestore())
+  check.mockRejectedValue(new KafkaError('SASL_AUTHENTICATION_FAILED', 'the token has expired'))
+  expect(await running.text()).toContain('SASL_AUTHENTICATION_FAILED')
 })
 
 it('runs a file without a command topic in headless mode', async () => {

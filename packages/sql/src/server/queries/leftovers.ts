@@ -9,7 +9,7 @@ import { applicationIdOf, servicePrefixOf } from './query-application.ts'
 const REMOVAL_ATTEMPTS = 8
 /** The time that a new push query has to join its group, before another server takes it for abandoned. */
 const PUSH_START_WITHIN_MS = 30_000
-const PUSH_ID = /^transient_\w*?_(\d{13})\d{6}(?=-|$)/
+const PUSH_ID = /^(?:transient|SCALABLE_PUSH_QUERY)_\w*?_(\d{13})\d{6}(?=-|$)/
 
 /** Returns the id of a new push query. It contains the current time, from which a sweep computes the query's age. */
 export function createPushId({ client }: ServiceContext, name: string): string {

@@ -18,6 +18,7 @@ import { type QueryLog, toRunEnvironment } from './processing-logs.ts'
 import type { QueryEnding, QuerySink } from './query-sink.ts'
 import { decodeRecords } from './source-records.ts'
 import { findLocalTable, readLocalRows } from './table-read.ts'
+import { TimeSlice } from './time-slice.ts'
 
 /** A pull query that is ready to run. */
 export interface PreparedPull {
@@ -89,9 +90,14 @@ export class PullQueries {
         return sink.start({ kind: 'pull', queryId: `query_${client.clock.now()}`, columns })
       }
       if (isScan) await start()
+      const slice = new TimeSlice(client.clock)
       for await (const rows of evaluator.isDone ? [] : batches) {
         if (!isStarted) await start()
         for (let index = 0; index < rows.length && !evaluator.isDone; index++) {
+          if (index > 0 && slice.isOver) {
+            await slice.renew()
+            sink.signal.throwIfAborted()
+          }
           for (const result of evaluate(evaluator, rows[index])) {
             const waiting = sink.writeRow(result, false)
             if (waiting !== undefined) await waiting

@@ -1,3 +1,4 @@
+import { recoveryOf } from '@ottla/client'
 import { KafkaStreams, TopicScan } from '@ottla/streams'
 import { listSteps } from '../../catalog/query-plan.ts'
 import type { Column } from '../../catalog/source.ts'
@@ -16,6 +17,7 @@ import { toRunEnvironment } from './processing-logs.ts'
 import { pinLatestOffsets, toStreamsOptions } from './query-application.ts'
 import type { QueryEnding, QuerySink } from './query-sink.ts'
 import { decodeRecords } from './source-records.ts'
+import { TimeSlice } from './time-slice.ts'
 
 /** A push query or a `PRINT` that is running on this server. */
 export interface RunningPush {
@@ -162,8 +164,11 @@ export class PushQueries {
       signal: abort.signal,
     })
     await start()
+    const slice = new TimeSlice(caller.client.clock)
     for await (const rows of decodeRecords(scan, source, { environment, settings, log, clock: caller.client.clock })) {
       for (const row of rows) {
+        if (slice.isOver) await slice.renew()
+        abort.signal.throwIfAborted()
         transform(row)
         for (const result of results) {
           const waiting = emit(result, false)
@@ -217,9 +222,10 @@ export class PushQueries {
     const checkLater = () =>
       client.clock.setTimer(periodMs, () => {
         if (abort.signal.aborted) return
+        // Only an outage lets the query continue. The check also fails if the user's login is no longer valid.
         check()
           .catch((error: unknown) =>
-            error instanceof ServiceError
+            recoveryOf(error) !== 'retriable'
               ? abort.abort(error)
               : logger.warn({ error }, "could not check a user's ACLs"),
           )
