@@ -123,6 +123,16 @@ test('rejects named subqueries that would double the plan at each level', async 
   ).rejects.toThrow('at most 64')
 })
 
+test.each([
+  [
+    'PARTITION BY may have at most 100',
+    `SELECT * FROM orders PARTITION BY ${Array.from({ length: 101 }, (_, n) => `id + ${n}`)} EMIT CHANGES;`,
+  ],
+  ['at most 500000 parts', `SELECT STRUCT(${Array.from({ length: 1000 }, (_, n) => `f${n} := id`)})->* FROM orders;`],
+])('rejects a query that is too large: %s', async (message, text) => {
+  await expect(plan(text, shop)).rejects.toThrow(message)
+})
+
 test('replaces a query under its id, with the same stores and internal topics', async () => {
   const { catalog } = await plan(
     'CREATE OR REPLACE TABLE spent AS SELECT customer, SUM(total) total, SUM(total) * 2 twice FROM orders GROUP BY customer;',

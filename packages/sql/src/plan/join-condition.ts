@@ -1,6 +1,7 @@
 import { SqlError } from '../errors.ts'
 import type { Expression } from '../syntax/expression.ts'
 import { formatExpression, formatName } from '../syntax/format-expression.ts'
+import { MAX_KEY_COLUMNS } from '../syntax/limits.ts'
 import type { Join } from '../syntax/query.ts'
 import { type Columns, findColumns, splitConjunction } from './columns.ts'
 
@@ -29,6 +30,11 @@ export function splitJoinCondition(join: Join, rightAlias: string, columns: Colu
     const [left, right] = ['left', 'right'].map((side) => operands.find((operand) => sideOf(operand) === side))
     if (left === undefined || right === undefined) others.push(part)
     else equalities.set(JSON.stringify([left, right].map(formatExpression)), { left, right })
+  }
+  if (equalities.size > MAX_KEY_COLUMNS) {
+    throw new SqlError('limit-exceeded', `A join may have at most ${MAX_KEY_COLUMNS} equalities.`, {
+      position: join.position,
+    })
   }
   if (equalities.size > 0) return { equalities: [...equalities.values()], others }
   const name = formatName(rightAlias)

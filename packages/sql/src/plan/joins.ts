@@ -36,6 +36,7 @@ export function planJoin(
     ...right.columns.map((column) => ({ ...column, index: column.index < 0 ? -1 : column.index + left.width })),
   ]
   const columns = new Columns(joined)
+  planning.countExpressions([join.on])
   const condition = planCondition(join, right, columns)
   const [leftSide, rightSide] = (
     [

@@ -1,5 +1,6 @@
 import type { Source } from '../catalog/source.ts'
 import { SqlError } from '../errors.ts'
+import { type Expression, mapChildren } from '../syntax/expression.ts'
 import { formatName } from '../syntax/format-expression.ts'
 import type { PlanContext } from './context.ts'
 
@@ -7,6 +8,7 @@ export type QueryMode = 'persistent' | 'push' | 'pull'
 
 /** A named subquery is planned once for each use, so a short statement could otherwise produce a huge plan. */
 const MAX_INPUTS = 64
+const MAX_EXPRESSION_NODES = 500_000
 
 /** The state that is shared while one query and its subqueries are planned. */
 export class Planning {
@@ -18,6 +20,7 @@ export class Planning {
   readonly copartitioned: [Source, Source][] = []
   readonly #nameCounts = new Map<string, number>()
   #inputCount = 0
+  #nodeCount = 0
 
   constructor(context: PlanContext, mode: QueryMode) {
     this.context = context
@@ -39,6 +42,18 @@ export class Planning {
   countInput(): void {
     if (++this.#inputCount <= MAX_INPUTS) return
     throw new SqlError('limit-exceeded', `A query may read at most ${MAX_INPUTS} streams, tables and subqueries.`)
+  }
+
+  /** Counts expressions against the limit. Named subqueries and `struct->*` repeat the same ones many times. */
+  countExpressions(nodes: readonly (Expression | undefined)[]): void {
+    const visit = (node: Expression): Expression => {
+      if (++this.#nodeCount <= MAX_EXPRESSION_NODES) return mapChildren(node, visit)
+      throw new SqlError(
+        'limit-exceeded',
+        `The expressions of a query may have at most ${MAX_EXPRESSION_NODES} parts in total.`,
+      )
+    }
+    for (const node of nodes) if (node !== undefined) visit(node)
   }
 
   /** Rejects two sources on one topic, because a topology can deserialize a topic in only one way. */

@@ -78,9 +78,12 @@ export function findKeyLookups(
     const values = constants.map((constant) => bindConstant(constant, key[index]!.type, functions))
     return values.includes(undefined) ? anyKey : values.map((value) => anyKey[0]!.with(index, value))
   }
+  // Ignoring one side of an AND only widens the lookup, so that is what happens once combining has cost too much.
+  let remainingWork = 10 * MAX_LOOKUPS
   const both = (left: PartialKey[], right: PartialKey[]): PartialKey[] => {
-    if (left.length * right.length > MAX_LOOKUPS || right === anyKey || left.every((one) => !one.includes(undefined)))
-      return left
+    if (right === anyKey || left.length * right.length > MAX_LOOKUPS) return left
+    remainingWork -= left.length * right.length
+    if (remainingWork < 0 || left.every((one) => !one.includes(undefined))) return left
     return left.flatMap((a) => right.map((b) => a.map((value, index) => value ?? b[index])))
   }
   const visit = (node: Expression): PartialKey[] => {

@@ -76,8 +76,7 @@ export function planRanking(input: Relation, scope: Scope, qualify: Qualify, pla
     width: input.width + 1,
     key,
     keyEncoding: {},
-    // The rows are partitioned without their rank.
-    isPartitioned: key.length === partitionBy.length,
+    isPartitioned: true,
   }
   return [relation, (node) => (isRowNumber(node) ? { index: input.width, type: BIGINT } : scope(node))]
 }

@@ -61,7 +61,12 @@ export function planSelect(select: Select, input: Relation, options: SelectOptio
       : [relation, columns.scope]
   }
 
-  const scopeFor = (struct: Expression) => planCalls(input, [struct], planning.draft())[1]
+  const scopeFor = (struct: Expression) => {
+    const hasCalls =
+      findCalls([struct], 'aggregate', functions).length + findCalls([struct], 'table', functions).length > 0
+    if (hasCalls) planning.countExpressions(groupBy)
+    return hasCalls ? planCalls(input, [struct], planning.draft())[1] : columns.scope
+  }
   const items = expandItems(select, { columns, planning, showsWindow: options.isForClient, partitionBy, scopeFor })
   const resolve = (ordering: Ordering) => ({
     ...ordering,
@@ -79,6 +84,7 @@ export function planSelect(select: Select, input: Relation, options: SelectOptio
     having,
   ]
 
+  planning.countExpressions([...outputs, where, ...groupBy, ...partitionBy])
   let relation = input
   rejectWindowBounds('WHERE', [where], columns)
   rejectWindowBounds('HAVING', [having], columns)

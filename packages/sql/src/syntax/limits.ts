@@ -7,3 +7,5 @@ export const MAX_EXPRESSION_HEIGHT = 500
 /** The most columns of a stream, a table or a result, and the most fields of a struct. */
 export const MAX_COLUMNS = 5000
 export { MAX_DECIMAL_PRECISION } from '../types/decimal-math.ts'
+/** The most expressions in GROUP BY, PARTITION BY or ORDER BY, and the most equalities of a join. */
+export const MAX_KEY_COLUMNS = 100

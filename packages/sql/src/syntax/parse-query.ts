@@ -2,6 +2,7 @@ import { SqlError } from '../errors.ts'
 import { parseDuration } from './duration.ts'
 import type { Expression } from './expression.ts'
 import { formatExpression } from './format-expression.ts'
+import { MAX_KEY_COLUMNS } from './limits.ts'
 import type { ExpressionParser } from './parse-expression.ts'
 import type {
   Join,
@@ -178,8 +179,19 @@ export class QueryParser {
     const tokens = this.#tokens
     if (!tokens.accept(keyword)) return []
     tokens.expect('BY')
-    const readKey = () => this.#expressions.predicate()
+    const readKey = this.#limited(`${keyword} BY`, () => this.#expressions.predicate())
     return this.#isAtParenthesizedList() && tokens.accept('(') ? tokens.listUntil(')', readKey) : tokens.list(readKey)
+  }
+
+  /** Wraps the reader of a list's expressions, so that it fails if the list is too long. */
+  #limited(clause: string, read: () => Expression): () => Expression {
+    let count = 0
+    return () => {
+      if (++count <= MAX_KEY_COLUMNS) return read()
+      throw new SqlError('limit-exceeded', `${clause} may have at most ${MAX_KEY_COLUMNS} expressions.`, {
+        position: this.#tokens.position,
+      })
+    }
   }
 
   #isAtParenthesizedList(): boolean {
@@ -196,8 +208,9 @@ export class QueryParser {
   #orderBy(): Ordering[] {
     const tokens = this.#tokens
     if (!tokens.accept('ORDER', 'BY')) return []
+    const readExpression = this.#limited('ORDER BY', () => this.#expressions.expression())
     return tokens.list(() => {
-      const expression = this.#expressions.expression()
+      const expression = readExpression()
       const isDescending = tokens.acceptOne('ASC', 'DESC') === 'DESC'
       return {
         expression,
