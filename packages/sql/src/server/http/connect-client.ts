@@ -9,6 +9,13 @@ export function createConnectClient(settings: SqlSettings): ConnectApi | undefin
   if (url === '') return undefined
   return {
     async request(method, path, { authorization }, body) {
+      // Whatever listens at the default address would get the user's password, and might not check that user's permissions.
+      if (authorization !== undefined && !settings.isGiven('ksql.connect.url')) {
+        throw new ServiceError(
+          'badStatement',
+          'A server with logins has no default Connect worker. Set ksql.connect.url.',
+        )
+      }
       try {
         const response = await fetch(url + path, {
           method,
