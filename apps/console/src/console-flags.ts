@@ -9,6 +9,7 @@ export interface ConsoleFlags {
   readonly mask?: string
   readonly registry?: string
   readonly connect?: string
+  readonly sql?: string
   readonly history?: string
   readonly tlsCertificate?: string
   readonly tlsKey?: string
@@ -34,6 +35,7 @@ const flags = [
   ['--mask <fields>', 'message fields to hide, separated by commas: FIELD or TOPIC:FIELD, where TOPIC may contain *'],
   ['--registry <url>', 'the URL of the schema registry'],
   ['--connect <url>', 'the URL of the Kafka Connect REST API'],
+  ['--sql <url>', 'the URL of the SQL server'],
   ['--history <file>', 'save the chart history in this file, so that it survives restarts'],
   ['--tls-certificate <file>', 'serve HTTPS with this PEM certificate'],
   ['--tls-key <file>', "the certificate's private key, in PEM format"],

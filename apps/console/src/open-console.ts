@@ -44,6 +44,7 @@ export async function openConsole(place: ConsolePlace, flags: ConsoleFlags): Pro
     masks: flags.mask?.split(',').filter((rule) => rule.trim() !== ''),
     openRegistry: registryUrl === undefined ? undefined : registryOpener(registryUrl, settings),
     connectUrl: flags.connect,
+    sqlUrl: flags.sql,
     historyFile: flags.history,
     files: JSON.parse(OTTLA_CONSOLE_FILES),
     platform: { clock: new NodeClock(), random: new NodeRandom(), disk: new NodeDisk(), logger },
@@ -61,8 +62,13 @@ export async function openConsole(place: ConsolePlace, flags: ConsoleFlags): Pro
   return { url: `http${tls ? 's' : ''}://${reachableAddressOf(running.listener)}`, stop: running.stop }
 }
 
-function checkUrls({ publicUrl, registry, connect, oidcIssuer }: ConsoleFlags): void {
-  for (const [flag, url] of Object.entries({ 'public-url': publicUrl, registry: registry?.split(',')[0], connect })) {
+function checkUrls({ publicUrl, registry, connect, sql, oidcIssuer }: ConsoleFlags): void {
+  for (const [flag, url] of Object.entries({
+    'public-url': publicUrl,
+    registry: registry?.split(',')[0],
+    connect,
+    sql,
+  })) {
     if (url !== undefined && !(/^https?:\/\//.test(url) && URL.canParse(url))) {
       throw new UsageError(`--${flag}: '${url}' is not a valid address with http:// or https://`)
     }

@@ -20,6 +20,7 @@ import { Replication } from './views/replication.tsx'
 import { Subject, Subjects } from './views/schemas.tsx'
 import { Security } from './views/security.tsx'
 import { SignIn } from './views/sign-in.tsx'
+import { Sql, SqlQuery } from './views/sql.tsx'
 import { Topic } from './views/topic.tsx'
 import { Topics } from './views/topics.tsx'
 import { Transactions } from './views/transactions.tsx'
@@ -41,6 +42,7 @@ const sections: readonly Section[] = [
   { title: 'Transactions', key: 'x', views: { '/transactions': Transactions } },
   { title: 'Schemas', key: 's', views: { '/schemas': Subjects, '/subject': Subject } },
   { title: 'Connectors', key: 'c', views: { '/connectors': Connectors, '/connector': Connector } },
+  { title: 'SQL', key: 'q', views: { '/sql': Sql, '/sql-query': SqlQuery } },
   { title: 'Access', key: 'a', views: { '/access': Security } },
   { title: 'Audit', key: 'u', views: { '/audit': Audit } },
 ]

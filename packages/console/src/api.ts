@@ -8,6 +8,8 @@ export type { SearchEvent } from './messages/search.ts'
 export type { FirstView } from './routes/first-view.ts'
 export type { SessionInfo } from './routes/sign-in-routes.ts'
 export type { LiveEvent } from './routes/sockets.ts'
+export type { SqlEvent, SqlRow } from './sql/query-results.ts'
+export type { SqlEntity } from './sql/sql-requests.ts'
 
 type Calls = typeof reads & typeof changes
 

@@ -2,7 +2,7 @@ import type { ClientOptions } from '@ottla/client'
 import type { Endpoint, Platform, TlsIdentity } from '@ottla/platform'
 import type { RegistryClient } from '@ottla/serdes'
 
-/** A user's sign-in credentials, which are also passed to the registry and Connect. */
+/** A user's sign-in credentials, which are also passed to the registry, Connect and the SQL server. */
 export type Credentials = { readonly username: string; readonly password: string } | { readonly token: string }
 
 export interface OidcOptions {
@@ -40,6 +40,8 @@ export interface ConsoleOptions {
   readonly masks?: readonly string[] | undefined
   readonly openRegistry?: ((credentials: Credentials | undefined) => RegistryClient) | undefined
   readonly connectUrl?: string | undefined
+  /** The URL of the SQL server. A console with `masks` rejects all SQL. */
+  readonly sqlUrl?: string | undefined
   /** A file in which chart history persists across restarts. */
   readonly historyFile?: string | undefined
   readonly sampleEveryMs?: number | undefined

@@ -47,6 +47,7 @@ it('parses the companions and their addresses from --with', () => {
   expect(addressOf()).toBeUndefined()
   expect(addressOf('--with', 'schema-registry')).toEqual({ host: '127.0.0.1', port: 8081 })
   expect(addressOf('--with=schema-registry=:18081')).toEqual({ host: '', port: 18081 })
+  expect([...parseBrokerArguments(['--with', 'sql,console=:18080']).companions.keys()]).toEqual(['sql', 'console'])
   const both = parseBrokerArguments(['--with', 'connect', '--with', 'schema-registry', '--with-config=own.properties'])
   expect(Object.fromEntries(both.companions)).toMatchObject({
     connect: { port: 8083 },

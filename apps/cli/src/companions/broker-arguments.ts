@@ -20,7 +20,12 @@ export function parseBrokerArguments(args: readonly string[]): BrokerArguments {
   const { file, overrides, options } = parseServerArguments('broker start', rest, companionOptions)
   const companionConfig = options.get('--with-config')?.at(-1)
   if (companionConfig === '') throw new UsageError('--with-config takes a file')
-  const companions = new Map(options.get('--with')?.map(parseCompanion))
+  const companions = new Map(
+    options
+      .get('--with')
+      ?.flatMap((list) => list.split(','))
+      .map(parseCompanion),
+  )
   return { file, overrides, companions, companionConfig, hasCompanionAuth: options.has('--with-auth') }
 }
 

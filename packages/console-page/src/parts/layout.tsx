@@ -93,7 +93,7 @@ export function Tabs({ of, keep }: { of: Readonly<Record<string, string>>; keep?
 
 const tones: readonly [RegExp, string][] = [
   [/^(stable|running|up|in sync|leader|allow|done|completecommit)$/i, 'good'],
-  [/^(failed|down|dead|offline|deny)/i, 'bad'],
+  [/^(failed|error|unresponsive|down|dead|offline|deny)/i, 'bad'],
   [/rebalance|assigning|reconciling|notready|ongoing|prepare|restarting|unassigned|under-/i, 'warn'],
 ]
 

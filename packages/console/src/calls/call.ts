@@ -11,6 +11,7 @@ export interface CallContext extends Session {
   readonly masks: Masks
   readonly audit: Audit
   readonly connectUrl: string | undefined
+  readonly sqlUrl: string | undefined
   /**
    * The cluster sampler that records chart history with the console's own credentials. It may have more permissions
    * than the user.

@@ -1,5 +1,6 @@
 import { HttpError } from '@ottla/http-server'
 import { z } from 'zod'
+import { loginHeaders } from '../access/authorization.ts'
 import { fetchJson } from '../fetch-json.ts'
 import { type CallContext, call, listing, pageOf, pathName, whole } from './call.ts'
 import { clusterPermissions } from './cluster-permissions.ts'
@@ -30,13 +31,7 @@ async function connectFor(
   if (!(await clusterPermissions(client)).includes(needed)) {
     throw new HttpError(403, `This needs the right ${needed} on the cluster`)
   }
-  const headers: Record<string, string> = {}
-  if (credentials !== undefined) {
-    headers.authorization =
-      'token' in credentials
-        ? `Bearer ${credentials.token}`
-        : `Basic ${Buffer.from(`${credentials.username}:${credentials.password}`).toString('base64')}`
-  }
+  const headers = loginHeaders(credentials)
   return <T>(method: string, path: string, body?: object) =>
     fetchJson<T>('Kafka Connect', connectUrl.replace(/\/$/, '') + path, {
       method,

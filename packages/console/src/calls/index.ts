@@ -5,6 +5,7 @@ import { groupChanges, groupReads } from './groups.ts'
 import { messageChanges, messageReads } from './messages.ts'
 import { schemaChanges, schemaReads } from './schemas.ts'
 import { securityChanges, securityReads } from './security.ts'
+import { sqlChanges, sqlReads } from './sql.ts'
 import { topicChanges, topicReads } from './topics.ts'
 import { transactionChanges, transactionReads } from './transactions.ts'
 
@@ -19,6 +20,7 @@ export const reads = {
   ...securityReads,
   ...schemaReads,
   ...connectorReads,
+  ...sqlReads,
 }
 
 /**
@@ -34,4 +36,5 @@ export const changes = {
   ...securityChanges,
   ...schemaChanges,
   ...connectorChanges,
+  ...sqlChanges,
 }

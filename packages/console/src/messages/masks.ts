@@ -33,6 +33,10 @@ export class Masks {
     })
   }
 
+  get hasRules(): boolean {
+    return this.#rules.length > 0
+  }
+
   /** Returns the normalized names of a topic's masked fields. */
   fieldsOf(topic: string): ReadonlySet<string> {
     return new Set(this.#rules.filter((rule) => rule.topic.test(topic)).map(({ field }) => field))

@@ -68,8 +68,8 @@ export class Gate {
   contextOf(headers: IncomingHttpHeaders): CallContext {
     const session = this.sessions.of(this.sessionId(headers))
     if (session === undefined) throw new HttpError(401, 'Sign in first')
-    const { connectUrl } = this.options
-    return { ...session, masks: this.#masks, audit: this.audit, connectUrl, recorder: this.sessions.own?.watch }
+    const { connectUrl, sqlUrl } = this.options
+    return { ...session, masks: this.#masks, audit: this.audit, connectUrl, sqlUrl, recorder: this.sessions.own?.watch }
   }
 
   requireToken({ token }: CallContext, given: unknown): void {

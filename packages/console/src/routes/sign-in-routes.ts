@@ -18,13 +18,14 @@ export interface SessionInfo {
   readonly isReadOnly: boolean
   readonly hasRegistry: boolean
   readonly hasConnect: boolean
+  readonly hasSql: boolean
 }
 
 const login = z.object({ username: z.string().min(1).max(1_000), password: z.string().min(1).max(4_000) })
 const OIDC_WITHIN_MS = 600_000
 
 export function sessionInfo(gate: Gate, headers: IncomingHttpHeaders): SessionInfo {
-  const { signIn, openRegistry, connectUrl } = gate.options
+  const { signIn, openRegistry, connectUrl, sqlUrl } = gate.options
   const session = gate.sessions.of(gate.sessionId(headers))
   return {
     token: session?.token,
@@ -34,6 +35,7 @@ export function sessionInfo(gate: Gate, headers: IncomingHttpHeaders): SessionIn
     isReadOnly: gate.isReadOnly,
     hasRegistry: openRegistry !== undefined,
     hasConnect: connectUrl !== undefined,
+    hasSql: sqlUrl !== undefined,
   }
 }
 

@@ -6,6 +6,8 @@ import type { CallContext } from '../calls/call.ts'
 import { toHttpError } from '../errors.ts'
 import { type SearchEvent, searchPage, tail } from '../messages/search.ts'
 import { messageQuery, Selection } from '../messages/selection.ts'
+import { type SqlEvent, streamResults } from '../sql/query-results.ts'
+import { sqlInput } from '../sql/sql-requests.ts'
 import type { Gate } from './gate.ts'
 
 /**
@@ -25,17 +27,18 @@ const offset = z.number().int().min(0)
 
 /**
  * The schema of the only message that the browser sends on a WebSocket. With `query`, the message starts a search.
- * Without it, the message subscribes to notifications of new cluster snapshots.
+ * With `sql`, it runs a SQL query. Otherwise it subscribes to notifications of new cluster snapshots.
  */
 const opening = z.object({
   token: z.string(),
   query: messageQuery.optional(),
+  sql: sqlInput.optional(),
   rest: z.array(z.object({ partition: offset, start: offset, end: offset })).optional(),
 })
 
 /**
  * The WebSockets at `/api/socket`. Each browser tab opens one for notifications of new cluster snapshots, and one for
- * each message search.
+ * each message search or SQL query.
  */
 export class Sockets {
   readonly #gate: Gate
@@ -85,13 +88,17 @@ export class Sockets {
   }
 
   async #answer(socket: WebSocket, context: CallContext, text: string, signal: AbortSignal): Promise<void> {
-    const { token, query, rest } = opening.parse(JSON.parse(text))
+    const { token, query, rest, sql } = opening.parse(JSON.parse(text))
     this.#gate.requireToken(context, token)
-    if (query === undefined) return sendLiveEvents(socket, context)
-    const emit = (event: SearchEvent) =>
+    const emit = (event: SearchEvent | SqlEvent) =>
       new Promise<void>((resolve, reject) => {
         socket.send(JSON.stringify(event), (error) => (error ? reject(error) : resolve()))
       })
+    if (sql !== undefined) {
+      await this.#gate.scanning(false, () => streamResults(context, sql, signal, emit))
+      return socket.close()
+    }
+    if (query === undefined) return sendLiveEvents(socket, context)
     await this.#gate.scanning(Boolean(query.filter), async () => {
       const search = {
         client: context.client,

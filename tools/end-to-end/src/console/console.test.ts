@@ -82,6 +82,59 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
     rmSync(folder, { recursive: true })
   })
 
+  test('runs SQL, shows exact live results, and honours read-only mode and masks', async () => {
+    const { broker, urlOf } = await launchWithConsole(['sql'])
+    onTestFinished(() => broker.dispose())
+    const run = async (text: string) => {
+      await page.getByLabel('SQL statements').fill(text)
+      await press('Run')
+    }
+    const insert = (id: string) => `INSERT INTO orders VALUES (${id}, 12345678901234567.80, '<img src=x>');`
+    await page.goto(`${urlOf('console')}/sql`)
+    await run(`CREATE STREAM orders (id BIGINT KEY, total DECIMAL(19, 2), note STRING)
+      WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON', PARTITIONS=1);
+      CREATE STREAM large AS SELECT * FROM orders WHERE total > 100; ${insert('9007199254740993')}`)
+    await sees('Created query with ID')
+
+    await run('SELECT id,\n  totl FROM orders EMIT CHANGES;')
+    await sees('Line 2, column 3')
+    expect(await textOf('mark')).toBe('totl')
+
+    await run('SELECT * FROM large EMIT CHANGES')
+    await expectRows('9007199254740993\t12345678901234567.80\t<img src=x>')
+    await postJson(`${urlOf('sql')}/ksql`, { ksql: insert('7') })
+    await expectRows('7\t', '9007199254740993')
+    await press('Stop')
+    await sees('Stopped · 2 rows')
+    await run("PRINT 'orders' FROM BEGINNING LIMIT 1;")
+    await sees(/rowtime.*img src/)
+
+    await follow('Streams and tables')
+    await expectRows('TOTAL DECIMAL(19, 2)', 'ORDERS')
+    await follow('Queries')
+    await expectRows('Persistent\t')
+    await page.getByRole('link', { name: /^CSAS_LARGE/ }).click()
+    await expect.poll(() => textOf('[aria-label=Plan] pre'), WITHIN).toMatch(/ORDERS/i)
+    await follow('Audit')
+    await sees('VALUES (?, ?, ?)')
+
+    const openWith = async (...flags: string[]) => {
+      const served = await ConsoleProcess.start(broker.bootstrap, '--sql', urlOf('sql'), ...flags)
+      onTestFinished(() => served.stop())
+      await page.goto(`${served.url}/sql`)
+    }
+    await openWith('--read-only')
+    await run('SHOW STREAMS;')
+    await expectRows('LARGE', 'ORDERS')
+    await run('SHOW STREAMS; DROP STREAM large;')
+    await sees('This console is read-only')
+    await run('SELECT id FROM orders;')
+    await expectRows('9007199254740993', '7')
+    await openWith('--mask', 'note')
+    await run('SELECT note AS other FROM orders;')
+    await sees('SQL is disabled because this console masks fields')
+  })
+
   describe('an operator', () => {
     let cluster: Awaited<ReturnType<typeof launchWithConsole>>
     let client: Client
