@@ -108,7 +108,7 @@ export async function install() {
       stdio: ['ignore', 'ignore', 'inherit'],
     },
   )
-  if (code !== 0) giveUp(code, 'the packages could not be installed; what pnpm said stands above')
+  if (code !== 0) giveUp(code, 'the packages could not be installed; see the output of pnpm above')
   writeStamp('install', stamp)
 }
 
@@ -117,7 +117,7 @@ export async function bundleProgram(stamp = sourceStamp()) {
   if (existsSync(program) && readStamp('bundle') === stamp) return
   console.error('Building ottla ...')
   const code = await run(process.execPath, [join('apps', 'cli', 'build.mjs')])
-  if (code !== 0) giveUp(code, 'ottla could not be built; what is wrong stands above')
+  if (code !== 0) giveUp(code, 'ottla could not be built; see the errors above')
   writeStamp('bundle', stamp)
 }
 
@@ -128,7 +128,7 @@ export async function buildProgram() {
   await bundleProgram(stamp)
   // The examples and users' own scripts import the client's compiled modules.
   const types = await run(join(root, 'node_modules', '.bin', 'tsc'), ['-b', join('packages', 'client')])
-  if (types !== 0) giveUp(types, 'packages/client could not be built; what is wrong stands above')
+  if (types !== 0) giveUp(types, 'packages/client could not be built; see the errors above')
   writeStamp('program', stamp)
 }
 

@@ -10,7 +10,7 @@ export async function fetchText(address: string): Promise<string> {
   let size = 0
   for await (const chunk of response.body ?? []) {
     size += chunk.length
-    if (size > SIZE_MAX) throw new Error(`the answer has more than ${SIZE_MAX} bytes`)
+    if (size > SIZE_MAX) throw new Error(`the response has more than ${SIZE_MAX} bytes`)
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString('utf8')

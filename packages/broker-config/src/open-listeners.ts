@@ -5,7 +5,7 @@ import { UNSECURED_VALIDATOR } from './security-classes.ts'
 
 const REMEDY = 'require SASL or client certificates there, or bind them to 127.0.0.1'
 
-export const OPEN_LISTENERS_WARNING = `other machines can use these listeners without authentication: ${REMEDY}; allow.insecure.listeners=true silences this warning, and false refuses the start`
+export const OPEN_LISTENERS_WARNING = `other machines can use these listeners without authentication: ${REMEDY}; allow.insecure.listeners=true silences this warning, and false prevents the start`
 
 /** Lists the listeners that other machines can use without authentication, as `NAME://host:port`. */
 export function openListeners(listeners: readonly ListenerAddress[], texts: SettingTexts): string[] {

@@ -22,7 +22,7 @@ export async function fetchJson<T>(service: string, url: string, request: Reques
   const said = Object(body) as Record<string, unknown>
   const reason = String(said.message ?? said.error_description ?? said.error ?? `status ${status}`)
   // Map 401 to 403, because the page treats a 401 as the end of its session.
-  throw new HttpError(status === 401 ? 403 : status < 500 ? status : 502, `${service} refused: ${reason}`)
+  throw new HttpError(status === 401 ? 403 : status < 500 ? status : 502, `${service} rejected the request: ${reason}`)
 }
 
 async function textOf({ body }: Response): Promise<string> {
@@ -30,7 +30,7 @@ async function textOf({ body }: Response): Promise<string> {
   let size = 0
   for await (const chunk of body ?? []) {
     size += chunk.length
-    if (size > RESPONSE_BYTES_MAX) throw new Error(`the answer has more than ${RESPONSE_BYTES_MAX} bytes`)
+    if (size > RESPONSE_BYTES_MAX) throw new Error(`the response has more than ${RESPONSE_BYTES_MAX} bytes`)
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString()

@@ -111,7 +111,7 @@ export class SchemasWriter {
     const versionMax = topicId === undefined ? BY_ID_FROM - 1 : produceApi.latestStable
     const { responses } = await connection.send(produceApi, request, { versionMax })
     const result = responses[0]?.partitionResponses[0]
-    if (result === undefined) throw new KafkaError('UNKNOWN_SERVER_ERROR', `the broker gave no answer for ${topic}`)
+    if (result === undefined) throw new KafkaError('UNKNOWN_SERVER_ERROR', `the broker sent no response for ${topic}`)
     if (result.errorCode !== 0) throw KafkaError.fromCode(result.errorCode)
     return result.baseOffset
   }

@@ -89,7 +89,7 @@ describe('request faults', () => {
     kafka.faults.answer('ListGroups', { groups: 7 as never })
     const response = await (await connectionTo(kafka)).send(listGroupsApi, {})
     expect(response.errorCode).toBe(errorCodes.UNKNOWN_SERVER_ERROR)
-    await expect(kafka.close()).rejects.toThrow('an answer of a fault failed')
+    await expect(kafka.close()).rejects.toThrow('a response function of a fault failed')
   })
 
   test('misspelt names are rejected', async () => {

@@ -246,7 +246,10 @@ export class TestKafka implements AsyncDisposable {
       await this.#nodes.close()
     }
     if (this.#mistake !== undefined) {
-      throw new Error(`a callback or an answer of a fault failed: ${String(this.#mistake.cause)}`, this.#mistake)
+      throw new Error(
+        `a callback or a response function of a fault failed: ${String(this.#mistake.cause)}`,
+        this.#mistake,
+      )
     }
   }
 

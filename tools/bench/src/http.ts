@@ -154,7 +154,7 @@ async function readAll(client: Client, total: number): Promise<number> {
 
 async function requireCount(response: IncomingMessage, mark: string, expected: number): Promise<void> {
   const count = await countIn(response, mark)
-  if (count !== expected) throw new Error(`the proxy's answer has ${mark} ${count} times, not ${expected}`)
+  if (count !== expected) throw new Error(`the proxy's response has ${mark} ${count} times, not ${expected}`)
 }
 
 async function countIn(response: IncomingMessage, mark: string): Promise<number> {

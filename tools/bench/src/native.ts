@@ -51,7 +51,7 @@ function systemLz4(): (frame: Uint8Array, room: Uint8Array) => void {
     let [from, to] = [FRAME_HEADER_BYTES, 0]
     for (let length = bytes.readInt32LE(from); length !== 0; length = bytes.readInt32LE(from)) {
       const count = decompress(bytes.subarray(from + 4), room.subarray(to), length, room.length - to)
-      if (count < 0) throw new Error(`liblz4 refuses the block at ${from}`)
+      if (count < 0) throw new Error(`liblz4 rejected the block at ${from}`)
       to += count
       from += 4 + length
     }

@@ -36,6 +36,6 @@ async function bringConfluent(): Promise<string> {
   if (existsSync(join(folder, 'node_modules/@confluentinc/schemaregistry'))) return folder
   const args = ['install', '--no-audit', '--no-fund', '--ignore-scripts', '--loglevel=error', CONFLUENT]
   const { code, stderr } = await runProgram('npm', args, { cwd: folder, timeoutMs: 300_000 })
-  if (code !== 0) throw new Error(`npm does not bring ${CONFLUENT}: ${lastLines(stderr, 5)}`)
+  if (code !== 0) throw new Error(`npm could not install ${CONFLUENT}: ${lastLines(stderr, 5)}`)
   return folder
 }

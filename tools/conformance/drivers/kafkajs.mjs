@@ -259,7 +259,7 @@ await serve(
     cannot: {
       'auto-create': 'switched off, so that an unknown topic is an error',
       'consumer protocol': 'KafkaJS does not speak it',
-      'lost place': 'KafkaJS begins anew by itself where an offset is out of range',
+      'lost place': 'KafkaJS resets its position automatically if an offset is out of range',
       'static member': 'KafkaJS has no static members',
       cooperative: 'KafkaJS has no cooperative assignor',
       ...(!isDouble && {

@@ -219,7 +219,7 @@ await serve(
     cannot: {
       'auto-create': 'switched off, so that an unknown topic is an error',
       cooperative: 'it has no cooperative assignor',
-      'read committed': 'it leaves it to its caller to tell aborted records',
+      'read committed': 'it leaves the filtering of aborted records to its caller',
       'static member': 'its close takes a static member out of the group',
       'transactional twin': 'it asks to go on as producer 0 with epoch 0, which is right for the first producer alone',
       'read once': 'what it holds in its buffers when a group moves it gives out and reads again',

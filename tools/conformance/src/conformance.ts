@@ -162,7 +162,7 @@ async function leave({ client, administrator, witnesses }: Company): Promise<voi
 async function inTime(run: Promise<void>): Promise<void> {
   let timer: NodeJS.Timeout | undefined
   const tooLate = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`not over after ${scenarioWithinMs / 1000} s`)), scenarioWithinMs)
+    timer = setTimeout(() => reject(new Error(`timed out after ${scenarioWithinMs / 1000} s`)), scenarioWithinMs)
   })
   try {
     await Promise.race([run, tooLate])

@@ -128,7 +128,8 @@ export class FailoverCluster implements BrokerTarget {
     const notYet = (error: unknown) => (recoveryOf(error) === 'retriable' ? false : Promise.reject(error))
     for (const id of NODE_IDS.filter((one) => this.nodes.node(one).isRunning)) {
       while (!(await holds(id).catch(notYet))) {
-        if (performance.now() > deadlineMs) throw new Error(`not within ${WITHIN_MS / 1000} s at node ${id}: ${what}`)
+        if (performance.now() > deadlineMs)
+          throw new Error(`timed out after ${WITHIN_MS / 1000} s at node ${id}: ${what}`)
         await delay(50)
       }
     }

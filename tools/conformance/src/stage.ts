@@ -166,6 +166,6 @@ export function isAble(client: ForeignClient, needs: readonly Ability[]): boolea
 export async function until(what: string, isSo: () => Promise<boolean>, withinMs = 120_000): Promise<void> {
   const deadline = performance.now() + withinMs
   while (!(await isSo())) {
-    assert.ok(performance.now() < deadline, `not within ${withinMs} ms: ${what}`)
+    assert.ok(performance.now() < deadline, `timed out after ${withinMs} ms: ${what}`)
   }
 }

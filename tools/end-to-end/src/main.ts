@@ -56,8 +56,10 @@ export async function main(argv: readonly string[]): Promise<number> {
       say(`seed ${seed}`)
       const report = await troubleNodes({ rounds, seed, say, withRollingRestart: true })
       const { controllerMishaps, brokerMishaps, answered, unknown } = report
-      say(`${controllerMishaps} times a controller was hit, ${brokerMishaps} times a broker`)
-      say(`${answered} topics were answered and are there; ${unknown} creations ended with an error`)
+      say(`${controllerMishaps} controller faults, ${brokerMishaps} broker faults`)
+      say(
+        `${answered} topic creations were acknowledged and the topics exist; ${unknown} creations ended with an error`,
+      )
       await fillController(say)
     })
 
@@ -83,7 +85,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action(async ({ kafka, ...options }: { rounds: number; kafka?: string; otherBuild?: string }) => {
       const program = kafka === undefined ? {} : { program: await apacheKafka(kafka) }
       const { kills, pauses, registrations } = await killRegistries({ ...options, say, ...program })
-      say(`${kills} kills, ${pauses} pauses; ${registrations} registrations are there, each id once`)
+      say(`${kills} kills, ${pauses} pauses; ${registrations} registrations are present, with unique ids`)
     })
 
   program
@@ -153,7 +155,7 @@ export async function main(argv: readonly string[]): Promise<number> {
         return
       }
       const { broker, processor, frozen } = report.kills
-      say(`${broker} times the broker was killed, ${processor} times a processor, ${frozen} times one stood still`)
+      say(`${broker} broker kills, ${processor} processor kills, ${frozen} processor pauses`)
       say(`${report.records} records, each once, in ${report.committedTransactions} transactions`)
     })
 
@@ -189,7 +191,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action(async ({ only }: { only?: string }) => {
       const findings = await letFilesRot((finding) => say(lineOf(finding)), only)
       const failures = findings.filter(({ isFailure }) => isFailure)
-      say(`${findings.length} files damaged, ${failures.length} times not as it should be`)
+      say(`${findings.length} files damaged, ${failures.length} failures`)
       if (failures.length > 0) exitCode = 1
     })
 

@@ -20,13 +20,13 @@ interface MutateOptions {
 export async function main(argv: readonly string[]): Promise<number> {
   const program = new Command('mutate')
     .description('Mutate source files one place at a time and print the mutations that no test detects')
-    .argument('<path...>', 'sources, or folders of them; the files stay as they are')
-    .option('--sample <n>', 'try only so many changes of each source, drawn by --seed', parseCount)
-    .option('--seed <n>', 'which ones --sample draws', parseCount, 1)
-    .option('--minutes <n>', 'stop after so long', parseCount, 60)
-    .option('--tests <path...>', 'run these tests, in place of those that stand on the source')
-    .option('--steps <n>', 'how many sources may stand between a test and the source', parseCount, 0)
-    .option('--verbose', 'print the changes that a test noticed as well')
+    .argument('<path...>', 'source files or folders; the files are not modified')
+    .option('--sample <n>', 'try only this many mutations per file, chosen by --seed', parseCount)
+    .option('--seed <n>', 'seed for --sample', parseCount, 1)
+    .option('--minutes <n>', 'time limit in minutes', parseCount, 60)
+    .option('--tests <path...>', 'run these tests, instead of those that import the file')
+    .option('--steps <n>', 'maximum number of imports between a test and the file', parseCount, 0)
+    .option('--verbose', 'also print the mutations that a test detected')
     .action(async (paths: string[], options: MutateOptions) => {
       const deadlineMs = performance.now() + options.minutes * 60_000
       for (const path of paths.flatMap(sourcesAt)) await mutate(path, options, deadlineMs)
@@ -59,7 +59,7 @@ async function mutate(path: string, options: MutateOptions, deadlineMs: number):
     }
     if (await run.notices(undefined)) throw new ToolError(`${name}: now the tests fail without any change too`)
     const left = changes.length - tried
-    const rest = left > 0 ? `; time was over before ${left} others` : ''
+    const rest = left > 0 ? `; ${left} more were not tried within the time limit` : ''
     print(`${name}: ${tried} changes tried with ${run.testCount} test files, ${noticed} noticed${rest}`)
   } finally {
     await run?.close()
@@ -105,7 +105,7 @@ function sourcesAt(path: string): string[] {
   const full = resolve(path)
   if (!existsSync(full)) throw new ToolError(`there is no ${path}`)
   if (!statSync(full).isDirectory()) {
-    if (!full.endsWith('.ts') || isTest(full)) throw new ToolError(`${path} is not a source in TypeScript`)
+    if (!full.endsWith('.ts') || isTest(full)) throw new ToolError(`${path} is not a TypeScript source file`)
     return [full]
   }
   const names = readdirSync(full).filter((name) => name.endsWith('.ts') && !isTest(name))

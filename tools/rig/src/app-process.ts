@@ -40,7 +40,7 @@ export class AppProcess {
   }
 
   requireAlive(): void {
-    if (this.#hasExited) throw new Error(`${this.name} has ended by itself:\n${lastLines(this.output, 30)}`)
+    if (this.#hasExited) throw new Error(`${this.name} exited unexpectedly:\n${lastLines(this.output, 30)}`)
   }
 
   /** Waits until the process's output matches the pattern. */

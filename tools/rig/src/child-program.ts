@@ -19,7 +19,7 @@ export function runProgram(
     let stderr = ''
     const timer = setTimeout(() => {
       child.kill('SIGKILL')
-      reject(new Error(`${file} was not done after ${timeoutMs} ms; it had said: ${lastLines(stderr, 3)}`))
+      reject(new Error(`${file} was not done after ${timeoutMs} ms; its last output: ${lastLines(stderr, 3)}`))
     }, timeoutMs)
     child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk))
     child.stderr.on('data', (chunk: Buffer) => {

@@ -36,6 +36,6 @@ export function parsePsTime(text: string): number {
 
 async function ps(pid: number, column: string): Promise<string> {
   const result = await runProgram('ps', ['-o', column, '-p', String(pid)])
-  if (result.code !== 0) throw new Error(`ps knows no process ${pid}`)
+  if (result.code !== 0) throw new Error(`ps found no process ${pid}`)
   return result.stdout.toString()
 }

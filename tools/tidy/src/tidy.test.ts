@@ -66,8 +66,8 @@ describe('tidy', () => {
     ]
     expect(failures(treeOf({ 'ARCHITECTURE.md': page.join('\n') }))).toEqual({
       'what the docs name is there': [
-        'links to docs/none.md, which is not there',
-        'names the file b.ts, which is not there',
+        'links to docs/none.md, which does not exist',
+        'names the file b.ts, which does not exist',
         'names PartitionLog, which no source has',
       ],
     })
@@ -181,7 +181,7 @@ describe('reading sources', () => {
         'packages/storage/src/log/deep/a.ts': 'export const a = 1\n',
       }),
     )
-    expect(found['README file map equals src']).toEqual(['lists src/gone/, which is not there'])
+    expect(found['README file map equals src']).toEqual(['lists src/gone/, which does not exist'])
   })
 
   it('enforces the import order of an ordered file map, except for tests and test-only files', () => {
@@ -199,7 +199,7 @@ describe('reading sources', () => {
       })
     expect(failures(treeWith(rows))).toEqual({
       'folders import in the order of their file map': [
-        'imports ../top/a.ts, which stands above it in packages/storage/README.md',
+        'imports ../top/a.ts, which is listed above it in packages/storage/README.md',
       ],
     })
     expect(failures(treeWith(rows.replace('only from rows below', 'what it likes')))).toEqual({})

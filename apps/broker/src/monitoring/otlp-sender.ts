@@ -37,7 +37,7 @@ export class OtlpSender {
     }
     const abort = new AbortController()
     const timer = this.#platform.clock.setTimer(TIMEOUT_MS, () =>
-      abort.abort(new Error(`no answer within ${TIMEOUT_MS} ms`)),
+      abort.abort(new Error(`no response within ${TIMEOUT_MS} ms`)),
     )
     const posted = this.#post(signal, body, abort.signal).catch((error: Error) =>
       this.#fail(signal, String(error.cause ?? error.message)),

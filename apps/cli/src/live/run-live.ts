@@ -118,7 +118,7 @@ async function showFrames(
     if (sample instanceof Error) {
       const problem = printable(explain(sample).text ?? '')
       if (screen === undefined) printNotice(`ottla: ${problem}`)
-      else screen.show(`${clock}  NO ANSWER, figures are old: ${problem}`)
+      else screen.show(`${clock}  NO RESPONSE, figures are stale: ${problem}`)
       if (options.count !== undefined) process.exitCode = exitCode.failed
     } else {
       while (recent.length > 1 && sample.atMs - recent[0]!.atMs > RATE_WINDOW_MS) recent.shift()

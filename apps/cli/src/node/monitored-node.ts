@@ -12,7 +12,7 @@ export function monitoredNode(processes: BrokerProcesses, isStarted: () => boole
     if (!isStarted()) return { isReady: false, reasons: ['the node is starting'] }
     const ofEach = processes.states.map(async ({ id, state }) => {
       const health = (await processes.ask(id, { subject })) as Health | undefined
-      return (health?.reasons ?? [`no answer; its state is ${state}`]).map((reason) => `broker ${id}: ${reason}`)
+      return (health?.reasons ?? [`no response; its state is ${state}`]).map((reason) => `broker ${id}: ${reason}`)
     })
     const reasons = (await Promise.all(ofEach)).flat()
     return { isReady: reasons.length === 0, reasons }

@@ -11,7 +11,7 @@ export const socketsSettings = {
   'advertised.listeners': setting(
     list().unset(),
     'read-only',
-    'The addresses that clients are told to connect to, if they differ from listeners.',
+    'The addresses that are advertised to clients, if they differ from listeners.',
     { importance: 'high' },
   ),
   'listener.security.protocol.map': setting(

@@ -527,7 +527,7 @@ export class BrokerRole {
   #onDirectoryReportTimeout(id: Uuid): void {
     const path = this.#logs.directories.find((directory) => directory.id === id)?.path
     const { logDirFailureTimeoutMs } = this.#config
-    const message = `the controller could not be told within ${logDirFailureTimeoutMs} ms that ${path} has failed`
+    const message = `the controller could not be notified within ${logDirFailureTimeoutMs} ms that ${path} has failed`
     this.#parts.options.onFatal?.(new Error(message))
   }
 

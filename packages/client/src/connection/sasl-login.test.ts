@@ -73,7 +73,7 @@ describe('SASL authentication', () => {
     token.answer(saslAuthenticateApi, { errorCode: 58, errorMessage: 'Authentication failed: Invalid username.' })
     await expect(opening).rejects.toMatchObject({
       errorName: 'SASL_AUTHENTICATION_FAILED',
-      message: `${where} refuses the login by PLAIN: Authentication failed: Invalid username; check the password`,
+      message: `${where} rejected the login with PLAIN: Authentication failed: Invalid username; check the password`,
     })
   })
 

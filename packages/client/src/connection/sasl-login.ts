@@ -71,6 +71,6 @@ function authenticationError({ mechanism, advice }: SaslMechanism, where: string
     return new ConnectionError('login', `cannot log in to ${where} by ${mechanism}: ${message}`, { cause: error })
   }
   const hint = advice === undefined ? '' : `; ${advice}`
-  const text = `${where} refuses the login by ${mechanism}: ${message.replace(/\.$/, '')}${hint}`
+  const text = `${where} rejected the login with ${mechanism}: ${message.replace(/\.$/, '')}${hint}`
   return new KafkaError(error.errorName, text, { cause: error })
 }

@@ -73,7 +73,9 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
     // JavaScript callers may omit these, and would otherwise wait forever for partition `undefined`.
     if (typeof topic !== 'string') throw new TypeError(`read: topic is ${topic}, not the name of one`)
     if (!Number.isInteger(partition) || partition < 0) {
-      throw new TypeError(`read: partition of ${topic} is ${partition}, not a number from 0 on; each is read by itself`)
+      throw new TypeError(
+        `read: partition of ${topic} is ${partition}, not a non-negative integer; read each partition separately`,
+      )
     }
     this.#router = router
     this.#options = options
@@ -234,7 +236,7 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
 
   #throwIfFailed(errorCode: number | undefined): void {
     const { topic, partition } = this.#options
-    if (errorCode === undefined) throw new KafkaError('UNKNOWN_SERVER_ERROR', `no answer for ${topic}-${partition}`)
+    if (errorCode === undefined) throw new KafkaError('UNKNOWN_SERVER_ERROR', `no response for ${topic}-${partition}`)
     if (errorCode !== 0) throw partitionError(errorCode, topic, partition)
   }
 }

@@ -113,7 +113,7 @@ export class TransactionManager implements SendGate {
   async begin(): Promise<void> {
     if (this.#state === 'fenced') throw this.#error
     if (this.#state !== 'idle') {
-      throw new ClientError('invalid-state', 'a transaction has begun already: a producer has one at a time')
+      throw new ClientError('invalid-state', 'a transaction has already begun: a producer has one at a time')
     }
     this.#state = 'open'
     try {

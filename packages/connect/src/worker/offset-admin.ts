@@ -61,7 +61,10 @@ export class OffsetAdmin {
     try {
       return await callConnector(this.#parts, this.#resolved, async (context) => ask(context) ?? false)
     } catch (error) {
-      throw new HttpError(400, `The connector refuses the offsets: ${redact(messageOf(error), this.#resolved.secrets)}`)
+      throw new HttpError(
+        400,
+        `The connector rejected the offsets: ${redact(messageOf(error), this.#resolved.secrets)}`,
+      )
     }
   }
 

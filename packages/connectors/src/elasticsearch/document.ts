@@ -33,7 +33,9 @@ export function bulkLines(record: SinkRecord, settings: ElasticsearchSettings): 
   const version = ignoresKey || isUpsert ? '' : `,"version_type":"external","version":${versionOf(record, settings)}`
   if (value === null) return `{"delete":{${target}${version}}}\n`
   if (!isPlainObject(value))
-    throw new DataError(`the value is ${described(value)}; a document needs a struct or a map, as JsonConverter gives`)
+    throw new DataError(
+      `the value is ${described(value)}; a document needs a struct or a map, as JsonConverter returns`,
+    )
   return isUpsert
     ? `{"update":{${target},"retry_on_conflict":5}}\n{"doc":${jsonOf(value)},"doc_as_upsert":true}\n`
     : `{"index":{${target}${version}}}\n${jsonOf(value)}\n`

@@ -63,10 +63,10 @@ export class OidcFlow {
 
   async finish(answer: Readonly<Record<string, unknown>>, verifier: string | undefined, redirectUri: string) {
     if (verifier === undefined || !isSecret(answer.state, stateOf(verifier))) {
-      throw new HttpError(400, 'This sign-in was not begun in this browser, or has expired')
+      throw new HttpError(400, 'This sign-in was not started in this browser, or has expired')
     }
     if (typeof answer.code !== 'string') {
-      throw new HttpError(403, `${SERVICE} refused: ${answer.error_description ?? answer.error}`)
+      throw new HttpError(403, `${SERVICE} rejected the request: ${answer.error_description ?? answer.error}`)
     }
     const proof = { code: answer.code, redirect_uri: redirectUri, code_verifier: verifier }
     return this.#grant({ grant_type: 'authorization_code', ...proof })

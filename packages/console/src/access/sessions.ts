@@ -126,7 +126,7 @@ export class Sessions {
       }
     }
     await this.#options.platform.clock.sleep(FAILED_SIGN_IN_DELAY_MS)
-    throw new HttpError(403, `The cluster refused ${'token' in credentials ? 'the token' : 'this name and password'}`)
+    throw new HttpError(403, `The cluster rejected ${'token' in credentials ? 'the token' : 'this name and password'}`)
   }
 
   #entryOf(client: Client, given: { history?: History; user?: string; credentials?: Credentials; expiry?: Timer }) {

@@ -147,7 +147,7 @@ export class QuorumMember implements MetadataQuorum {
   }
 }
 
-const IGNORED_VOTERS = 'controller.quorum.voters has no effect any more: the voters are stored in the metadata log'
+const IGNORED_VOTERS = 'controller.quorum.voters no longer has an effect: the voters are stored in the metadata log'
 
 /** How long a stopping leader waits for a successor to be elected. */
 const HAND_OVER_MS = 5_000

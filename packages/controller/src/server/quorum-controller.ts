@@ -157,7 +157,7 @@ async function loadAsOneOfSeveral({ log, quorum, logger }: ControllerOptions): P
     return { found, bootstrap: firstRecords(await log.readBootstrap()) }
   } catch (error) {
     if (!(error instanceof MetadataError) || log.endOffset === 0) throw error
-    logger.warn({ error }, 'bootstrap.checkpoint cannot be read, and is not needed any more')
+    logger.warn({ error }, 'bootstrap.checkpoint cannot be read, but is no longer needed')
     return { found, bootstrap: firstRecords(undefined) }
   }
 }

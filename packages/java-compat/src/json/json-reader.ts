@@ -114,7 +114,7 @@ export class JsonReader {
     const map = this.#createNumber === undefined ? new Map<string, unknown>() : undefined
     const object: Record<string, unknown> = {}
     for (let hasMore = this.#open(CLOSING_BRACE); hasMore; hasMore = this.#continues(CLOSING_BRACE)) {
-      if (this.#peek() !== QUOTE) this.#fail('a key in double quotes has to stand here')
+      if (this.#peek() !== QUOTE) this.#fail('expected a key in double quotes')
       const key = this.#string()
       if (this.#options.rejectsDuplicates && (map?.has(key) ?? Object.hasOwn(object, key))) {
         this.#fail(`the key ${JSON.stringify(key)} occurs twice`)
@@ -151,7 +151,7 @@ export class JsonReader {
 
   #continues(closing: number): boolean {
     const code = this.#peek()
-    if (code !== COMMA && code !== closing) this.#fail(`a comma or ${String.fromCharCode(closing)} has to stand here`)
+    if (code !== COMMA && code !== closing) this.#fail(`expected a comma or ${String.fromCharCode(closing)}`)
     this.#position++
     return code === COMMA
   }
@@ -241,7 +241,7 @@ export class JsonReader {
 
   #failWord(): never {
     const word = this.#wordAt(this.#position).slice(0, 100)
-    this.#fail(word === '' ? 'a value has to stand here' : `${word} is not JSON`)
+    this.#fail(word === '' ? 'expected a value' : `${word} is not JSON`)
   }
 
   #fail(problem: string): never {

@@ -322,7 +322,7 @@ export class MetadataDelta {
     }
     const topic = this.#topicsByName.get(topicName)
     if (topic === undefined)
-      throw new MetadataError('inconsistent', `topic ${topicName} has its ELR cleared but is not there`)
+      throw new MetadataError('inconsistent', `topic ${topicName} has its ELR cleared but does not exist`)
     this.#clearElrOf(topic.id)
   }
 

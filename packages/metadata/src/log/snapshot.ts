@@ -114,7 +114,7 @@ function readCheckpoint(bytes: Uint8Array, reader: CheckpointReader): { lastCont
   let lastContainedLogTimestampMs: number | undefined
   let hasFooter = false
   for (const { records, control } of decodeBatches(bytes)) {
-    if (hasFooter) throw new MetadataError('damaged', 'the checkpoint goes on after its footer')
+    if (hasFooter) throw new MetadataError('damaged', 'the checkpoint has data after its footer')
     for (const each of control) {
       if (each.type === ControlType.SNAPSHOT_HEADER) lastContainedLogTimestampMs = timestampIn(each.value)
       else if (each.type === ControlType.SNAPSHOT_FOOTER) hasFooter = true

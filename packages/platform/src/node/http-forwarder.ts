@@ -91,7 +91,7 @@ export class HttpForwarder {
         if (!socket.connecting) isSent = true
         else socket.once('connect', () => (isSent = true))
       })
-      request.on('timeout', () => request.destroy(new Error(`no answer within ${timeoutMs} ms`)))
+      request.on('timeout', () => request.destroy(new Error(`no response within ${timeoutMs} ms`)))
       request.on('error', fail)
       request.end(body)
     })

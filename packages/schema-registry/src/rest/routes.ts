@@ -90,7 +90,8 @@ async function serve(
 async function logIn({ headers, ip }: FastifyRequest, access: Pick<Access, 'rightsOf'>): Promise<Rights> {
   const rights = await access.rightsOf(headers.authorization, ip).catch((cause: Error) => {
     if (cause instanceof HttpError) throw cause
-    if (cause instanceof BrokerAclsError) throw new HttpError(503, `Rights are unknown: ${cause.message}`, { cause })
+    if (cause instanceof BrokerAclsError)
+      throw new HttpError(503, `Permissions could not be checked: ${cause.message}`, { cause })
     if (cause instanceof InvalidTokenError)
       throw unauthorized(`The token is not valid here: ${cause.message}`, 'Bearer error="invalid_token"', cause)
     throw new HttpError(503, `The keys of the identity provider cannot be fetched: ${cause.message}`, { cause })

@@ -74,7 +74,7 @@ it('distinguishes a rejection from a provider outage, and retries after both', a
   const tokens = clientCredentialsTokens({ ...login, tokenEndpointUrl }, { clock: new NodeClock(), fetch })
   await expect(tokens()).rejects.toMatchObject({
     errorName: 'SASL_AUTHENTICATION_FAILED',
-    message: expect.stringContaining('gives no token to shop/a: 401 invalid_client; check'),
+    message: expect.stringContaining('issued no token to shop/a: 401 invalid_client; check'),
   })
   status = 503
   await expect(tokens()).rejects.toThrow('503 invalid_client')
@@ -88,7 +88,7 @@ it('names the provider that does not respond', async () => {
   const tokenEndpointUrl = await provider(() => undefined)
   const world = { clock: new NodeClock(), fetch }
   const slow = clientCredentialsTokens({ ...login, tokenEndpointUrl, timeoutMs: 1 }, world)
-  await expect(slow()).rejects.toThrow(`no token from ${tokenEndpointUrl}: no answer within 1 ms`)
+  await expect(slow()).rejects.toThrow(`no token from ${tokenEndpointUrl}: no response within 1 ms`)
   await close()
   const gone = clientCredentialsTokens({ ...login, tokenEndpointUrl }, world)
   await expect(gone()).rejects.toThrow('ECONNREFUSED')

@@ -97,7 +97,7 @@ function providerTokens(credentials: ProviderLogin, world: SaslWorld): TokenProv
   const { assertion, clientAssertion, clientId, clientSecret } = credentials
   if (!credentials.tokenEndpointUrl || !(assertion || clientAssertion || (clientId && clientSecret))) {
     throw new SecurityConfigError(
-      'OAUTHBEARER needs a token, a function that gives one, or tokenEndpointUrl, clientId and clientSecret; ' +
+      'OAUTHBEARER needs a token, a function that returns one, or tokenEndpointUrl, clientId and clientSecret; ' +
         'a clientAssertion can replace the secret',
     )
   }

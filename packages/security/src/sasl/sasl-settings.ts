@@ -115,7 +115,7 @@ function tokenOptions(
     throw new SecurityConfigError(
       `${isForeign ? `${handler} is a Java class, which this client cannot run. ` : ''}` +
         'OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url with the id and the secret of a client; ' +
-        'a program can give tokens itself: sasl: { mechanism, token }',
+        'an application can supply its own tokens: sasl: { mechanism, token }',
     )
   }
   const retriever = retrieverOf(settings)

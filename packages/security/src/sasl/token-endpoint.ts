@@ -38,7 +38,7 @@ async function requestToken(
 ): Promise<{ token: string; expiresAtMs: number }> {
   const { authorization, form } = await request()
   const attempt = new AbortController()
-  const timer = clock.setTimer(timeoutMs, () => attempt.abort(new Error(`no answer within ${timeoutMs} ms`)))
+  const timer = clock.setTimer(timeoutMs, () => attempt.abort(new Error(`no response within ${timeoutMs} ms`)))
   let status: number
   let text: string
   try {
@@ -70,7 +70,7 @@ async function requestToken(
     return { token, expiresAtMs: typeof exp === 'number' ? exp * 1_000 : clock.now() + (lifeMs || 0) }
   }
   const reasons = [answer.error, answer.error_description].filter((reason) => typeof reason === 'string')
-  const why = `${maskUrlPasswords(url)} gives no token to ${asker}: ${[status, ...reasons].join(' ')}`
+  const why = `${maskUrlPasswords(url)} issued no token to ${asker}: ${[status, ...reasons].join(' ')}`
   // An outage of the identity provider is retriable, but a rejection is not. A success status without a token or an
   // error usually comes from a proxy or a maintenance page.
   if (status < 300 && reasons.length === 0) throw new Error(`${why}, but the response has no access_token`)
@@ -84,7 +84,7 @@ export async function textOf(response: Response): Promise<string> {
   let sizeBytes = 0
   for await (const chunk of response.body ?? []) {
     sizeBytes += chunk.length
-    if (sizeBytes > ANSWER_BYTES_MAX) throw new Error(`its answer is longer than ${ANSWER_BYTES_MAX} bytes`)
+    if (sizeBytes > ANSWER_BYTES_MAX) throw new Error(`its response is longer than ${ANSWER_BYTES_MAX} bytes`)
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString()

@@ -155,7 +155,7 @@ export class TokenVerifier {
 
   async #load(): Promise<void> {
     const { keys } = (JSON.parse(await this.#rules.keySet()) ?? {}) as { readonly keys?: unknown }
-    if (!Array.isArray(keys)) throw new Error('the answer is not a JSON Web Key Set')
+    if (!Array.isArray(keys)) throw new Error('the response is not a JSON Web Key Set')
     this.#keys = keys.slice(0, KEYS_MAX).flatMap((one: Readonly<Record<string, unknown>> | null) => {
       if (one === null || (one.use ?? 'sig') !== 'sig' || one.kty === 'oct') return []
       try {

@@ -12,7 +12,7 @@ export interface Damage {
 export function corruptionError({ file, position, offset, damage }: Damage, reason: string): StorageError {
   return new StorageError(
     'corrupt',
-    `${file} is damaged at position ${position}, where offset ${offset} should stand (${damage}), and ${reason}. ` +
+    `${file} is damaged at position ${position}, where offset ${offset} should be (${damage}), and ${reason}. ` +
       'Nothing was changed. Replace this directory with a backup or with a copy from another node; ' +
       `"ottla dump-log --cluster-metadata-decoder --files ${file}" shows what is in it`,
   )

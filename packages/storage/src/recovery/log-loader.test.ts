@@ -402,7 +402,7 @@ describe('a log that must not be truncated at corruption', () => {
       expect(error).toMatchObject({ kind: 'corrupt' })
       const { message } = error as Error
       expect(message).toContain(`${nameOf(segment, 'log')} is damaged at position`)
-      expect(message).toContain(`offset ${offset} should stand`)
+      expect(message).toContain(`offset ${offset} should be`)
       expect(message).toContain(`from offset ${whole} at position`)
       expect(contents(node)).toEqual(before)
     }),

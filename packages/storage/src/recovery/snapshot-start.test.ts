@@ -216,7 +216,7 @@ describe.each([
       await putSnapshot(node, bases[2]! - 2)
       const before = contents(node)
       const error = await failureOf(start(node, wasClean))
-      expect((error as Error).message).toContain(`where offset ${bases[1]} should stand`)
+      expect((error as Error).message).toContain(`where offset ${bases[1]} should be`)
       expect(contents(node)).toEqual(before)
       await putSnapshot(node, bases[2]!)
       const log = await start(node, wasClean)

@@ -258,7 +258,7 @@ export class Task implements StoreContext, TaskWork {
   }
 
   refused({ step, topic }: SinkTopic, source: RecordToProcess | undefined, error: unknown): void {
-    const what = `${topic} refused the result of ${step} for the record`
+    const what = `${topic} rejected the result of ${step} for the record`
     handleFailure(this, this.settings.productionExceptionHandler, { kind: 'production', step, what, source, error })
   }
 

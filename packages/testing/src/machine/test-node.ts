@@ -108,7 +108,7 @@ export class TestNode implements TestBroker {
       .end()
       .then(() => (this.#isClosed ? undefined : this.#parts.onDown()))
       .catch((error: unknown) =>
-        this.#parts.logger.warn({ error }, 'could not tell the controller that a broker is down'),
+        this.#parts.logger.warn({ error }, 'could not notify the controller that a broker is down'),
       )
     run.onKilled(cause)
   }

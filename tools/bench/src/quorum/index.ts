@@ -145,7 +145,7 @@ async function alter(cluster: BenchCluster, { changes }: QuorumOptions): Promise
         const { responses } = await lane.ask(incrementalAlterConfigsApi, ALTER_VERSION, {
           resources: [{ resourceType: TOPIC, resourceName: name, configs }],
         })
-        if (responses[0]?.errorCode !== 0) throw new Error(`a setting was refused: ${responses[0]?.errorMessage}`)
+        if (responses[0]?.errorCode !== 0) throw new Error(`a setting was rejected: ${responses[0]?.errorMessage}`)
         latencies.add(performance.now() - askedAt)
       }
     }

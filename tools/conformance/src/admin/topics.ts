@@ -75,7 +75,7 @@ export const topicChecks: readonly AdminCheck[] = [
     },
   },
   {
-    name: 'moves replicas, elects leaders, and tells where replicas lie',
+    name: 'moves replicas, elects leaders, and describes the log directories of replicas',
     async run({ topics, partitions, logDirs, cluster }) {
       const topic = freshName('topic')
       succeeded(await topics.create([{ name: topic, partitions: 2 }]))

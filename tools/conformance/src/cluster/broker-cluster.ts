@@ -213,7 +213,7 @@ export async function until(
     })
     if (left.length === 0) return
     if (performance.now() > deadlineMs)
-      throw new Error(`not within ${withinMs / 1000} s: ${what}; ${left.slice(0, 5).join('; ')}`)
+      throw new Error(`timed out after ${withinMs / 1000} s: ${what}; ${left.slice(0, 5).join('; ')}`)
     await delay(200)
   }
 }

@@ -55,7 +55,7 @@ function readProblems({ name, read }: Worker, partition: number, log: Values): s
   const wrong = [...log].filter(([offset, value]) => read[partition]!.get(offset) !== value)
   return wrong.map(([offset, value]) => {
     const had = read[partition]!.get(offset) ?? 'nothing'
-    return `${name} has read ${had} at ${partition}/${offset}, where ${value} stands`
+    return `${name} has read ${had} at ${partition}/${offset}, but the log has ${value} there`
   })
 }
 

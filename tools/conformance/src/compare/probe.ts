@@ -145,7 +145,7 @@ export class Probe {
         this.side.ids.set(topic.topicId, `<id of ${name}>`)
         return { name, id: topic.topicId }
       }
-      if (performance.now() > deadline) throw new Error(`${this.side.name} does not tell of ${name}`)
+      if (performance.now() > deadline) throw new Error(`${this.side.name} does not list ${name}`)
     }
   }
 
@@ -154,7 +154,7 @@ export class Probe {
     for (;;) {
       const { topics } = await this.side.demand(metadataApi, 12, { topics: [{ name }], allowAutoTopicCreation: false })
       if (topics[0]?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return
-      if (performance.now() > deadline) throw new Error(`${this.side.name} still tells of ${name}`)
+      if (performance.now() > deadline) throw new Error(`${this.side.name} still lists ${name}`)
     }
   }
 
@@ -173,7 +173,7 @@ export class Probe {
     const topicData = [{ name: topic.name, partitionData: [{ index, records }] }]
     const { responses } = await this.side.demand(produceApi, 9, { acks: -1, timeoutMs: 10_000, topicData })
     const code = responses[0]?.partitionResponses[0]?.errorCode
-    if (code !== 0) throw new Error(`${this.side.name} did not take records for ${topic.name}: ${code}`)
+    if (code !== 0) throw new Error(`${this.side.name} rejected records for ${topic.name}: ${code}`)
   }
 
   /** Waits for the same response twice in a row, because some changes take effect asynchronously. */
@@ -196,7 +196,7 @@ export class Probe {
   /** Stops or kills the broker, and restarts it with the same data. */
   async restart(how: 'stop' | 'kill' = 'stop'): Promise<void> {
     const { process } = this.side
-    if (process === undefined) throw new Error(`${this.side.name} runs by itself and cannot be restarted`)
+    if (process === undefined) throw new Error(`${this.side.name} was not started by this tool and cannot be restarted`)
     this.close()
     await process[how]()
     await process.start()
@@ -284,7 +284,7 @@ function readAnswer<Request, Response>(api: ApiSpec<Request, Response>, version:
   } catch (error) {
     // The response to an unsupported ApiVersions version is encoded as version 0.
     if (api.key !== apiVersionsApi.key)
-      throw new Error(`${api.name} v${version}: an answer that cannot be read`, { cause: error as DecodeError })
+      throw new Error(`${api.name} v${version}: the response cannot be decoded`, { cause: error as DecodeError })
     return decodeResponse(api, 0, frame)
   }
 }

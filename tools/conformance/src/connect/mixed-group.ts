@@ -79,7 +79,7 @@ async function manage(
   for (const request of paths.flatMap((path) =>
     ['', '/tasks', '/offsets', '/topics'].map((part) => `GET ${path}${part}`),
   )) {
-    await leader.until(`equal answers to ${request}`, async () => {
+    await leader.until(`equal responses to ${request}`, async () => {
       deepStrictEqual(await leader.request(request), await follower.request(request))
       return true
     })

@@ -41,7 +41,7 @@ async function replay(line: ShapeLine, url: string): Promise<{ status: number; d
     const requestHeaders = { 'content-type': line.contentType ?? '' }
     const { status, response } = await send({ ...line, requestHeaders }, url)
     const difference =
-      status === line.status ? misfit(response, line.response, 'the answer') : `status ${status}, not ${line.status}`
+      status === line.status ? misfit(response, line.response, 'the response') : `status ${status}, not ${line.status}`
     if (difference === undefined || !isRead || attempt === ATTEMPTS) return { status, difference }
   }
 }

@@ -105,7 +105,7 @@ async function judge(cluster: MixedCluster, { kafkaVersion }: QuorumScenario, no
   const folders = await Promise.all(controllers.map(({ name, folder }) => readMetadataFolder(name, folder)))
   const [first, ...others] = folders
   const differences = others.flatMap((other) => storyDifferences(first!, other, highWatermark))
-  note('all controllers tell the same story', differences)
+  note('all controllers report the same state', differences)
   const seen = await Promise.all(folders.map(({ newestSnapshot }) => shellDifferences(kafkaVersion, newestSnapshot)))
   for (const [index, { node }] of folders.entries()) {
     note(`kafka-metadata-shell sees in the snapshot of ${node} what ottla metadata-shell sees`, seen[index]!)
@@ -115,7 +115,7 @@ async function judge(cluster: MixedCluster, { kafkaVersion }: QuorumScenario, no
 async function killLeader(cluster: MixedCluster): Promise<{ id: number; epoch: number; node: BrokerProcess }> {
   const { leaderId: id, leaderEpoch: epoch } = await cluster.quorum()
   const node = cluster.controllers.get(id)
-  if (node === undefined) throw new Error(`controller ${id} leads, and there is none of that id`)
+  if (node === undefined) throw new Error(`controller ${id} leads, but no controller has that id`)
   await node.kill()
   await until('another controller leads', async () => {
     const { leaderId, leaderEpoch } = await cluster.quorum()
@@ -180,7 +180,7 @@ async function missingAnywhere(cluster: MixedCluster, changes: MetadataChanges):
 async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
   const deadlineMs = performance.now() + 120_000
   while (!(await holds())) {
-    if (performance.now() > deadlineMs) throw new Error(`it did not come to be within two minutes that ${what}`)
+    if (performance.now() > deadlineMs) throw new Error(`timed out after two minutes waiting until ${what}`)
     await delay(100)
   }
 }

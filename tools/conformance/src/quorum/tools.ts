@@ -15,7 +15,7 @@ export async function askTools(cluster: MixedCluster, kafkaVersion: string): Pro
   const { leaderId, leaderEpoch } = await cluster.quorum()
   const ask = async (what: string, expected: RegExp, run: () => Promise<string>): Promise<ToolAnswer> => {
     const text = await run().catch((error: Error) => error.message)
-    return { what, problems: expected.test(text) ? [] : [`the answer lacks ${expected}: ${text}`] }
+    return { what, problems: expected.test(text) ? [] : [`the response lacks ${expected}: ${text}`] }
   }
   const leads = new RegExp(`LeaderId:\\s+${leaderId}\\s+LeaderEpoch:\\s+${leaderEpoch}\\s`)
   const ways = [

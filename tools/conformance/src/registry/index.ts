@@ -112,9 +112,9 @@ class Judge {
     }
     await this.#check(`${type}: ${name} registers a schema and writes`, () => write(first, topic))
     await this.#check(`${type}: ${name} lets the schema evolve and writes`, () => write(second, topic))
-    await this.#check(`${type}: ${name} is refused a schema that cannot read the data`, async () => {
+    await this.#check(`${type}: ${name} cannot register a schema that cannot read the data`, async () => {
       const answer = await driver.ask('write', { topic, type, ...broken })
-      if (![409, 40901].includes(answer.error?.code ?? 0)) throw new Error(`it was told ${JSON.stringify(answer)}`)
+      if (![409, 40901].includes(answer.error?.code ?? 0)) throw new Error(`the response was ${JSON.stringify(answer)}`)
     })
     await this.#check(`${type}: ${name} refers to a schema of another subject and writes`, () =>
       write(referenceOf(type).by, `${topic}-references`),
@@ -178,7 +178,7 @@ async function post(url: string, subject: string, schema: object): Promise<void>
   const headers = { 'content-type': 'application/vnd.schemaregistry.v1+json' }
   const body = JSON.stringify(schema)
   const response = await fetch(`${url}/subjects/${subject}/versions`, { method: 'POST', headers, body })
-  if (!response.ok) throw new Error(`the registry refused ${subject}: ${await response.text()}`)
+  if (!response.ok) throw new Error(`the registry rejected ${subject}: ${await response.text()}`)
 }
 
 async function ask(driver: RegistryDriver, verb: string, args: Record<string, unknown>): Promise<unknown> {

@@ -68,7 +68,7 @@ export const badInput: Scenario = {
 async function within(event: Promise<void>, what: string): Promise<void> {
   let timer: NodeJS.Timeout | undefined
   const tooLate = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`not within 120 s: ${what}`)), 120_000)
+    timer = setTimeout(() => reject(new Error(`timed out after 120 s: ${what}`)), 120_000)
   })
   try {
     await Promise.race([event, tooLate])

@@ -59,7 +59,7 @@ const differentByNature: Readonly<Record<string, string>> = {
   'positions in changelog headers': 'positions of sources in changelogs, an internal setting',
   'stream-table leftJoin with grace and a null key':
     'a failure at records without a key, which are joined with null here',
-  'timestampedKeyValue store on persistentKeyValue': 'stores with times that stand on stores without any',
+  'timestampedKeyValue store on persistentKeyValue': 'timestamped stores on top of stores without timestamps',
   'list of double': 'the way in which Java writes a double as text',
 }
 

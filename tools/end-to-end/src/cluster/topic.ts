@@ -37,7 +37,7 @@ export async function until(what: string, holds: () => boolean | Promise<boolean
     }
     await delay(100)
   }
-  throw new Error(`not within ${PATIENCE_MS / 1000} s: ${what}`, { cause })
+  throw new Error(`timed out after ${PATIENCE_MS / 1000} s: ${what}`, { cause })
 }
 
 /** Returns the name under which an error is counted in the report. */

@@ -20,7 +20,7 @@ export async function launchWithConsole(others: readonly string[] = [], settings
         () => false,
       ))
     ) {
-      if (!broker.isRunning) throw new Error(`the broker has ended:\n${broker.output}`)
+      if (!broker.isRunning) throw new Error(`the broker has exited:\n${broker.output}`)
       await sleep(100)
     }
   }

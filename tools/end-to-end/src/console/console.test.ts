@@ -544,7 +544,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
 
     await page.goto(`${served.url}/topics`)
     await signIn('admin', 'wrong')
-    await sees('The cluster refused this name and password')
+    await sees('The cluster rejected this name and password')
     await signIn('admin', 'a')
     for (const name of ['salaries', 'news']) {
       await follow('Topics')

@@ -189,7 +189,7 @@ class ExactlyOnceRun {
       if (output.every((records, partition) => records.length >= expected[partition]!)) return
       if (performance.now() > endMs) {
         const [finding] = judgeOutput(expected, output)
-        throw new Error(`not everything has come through after ${END_MS} ms: ${finding?.kind}: ${finding?.text}`)
+        throw new Error(`some records have not arrived after ${END_MS} ms: ${finding?.kind}: ${finding?.text}`)
       }
       await delay(LOOK_MS)
     }

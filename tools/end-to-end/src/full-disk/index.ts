@@ -66,7 +66,9 @@ export async function fillTheDisk(say: (line: string) => void): Promise<string |
       )
       assertOnlyStorageErrors(producers, isCrowded)
       await assertDirectoriesOnline(broker)
-      say(`full, ${small.freeBytes} bytes free: refused with KAFKA_STORAGE_ERROR there, taken in the other directory`)
+      say(
+        `full, ${small.freeBytes} bytes free: writes fail with KAFKA_STORAGE_ERROR, and succeed in the other directory`,
+      )
       if (isKilledWhenFull) {
         await broker.kill()
         await broker.start()
@@ -75,18 +77,18 @@ export async function fillTheDisk(say: (line: string) => void): Promise<string |
           producers.filter((producer) => !isCrowded(producer)),
           'after a kill beside a full directory',
         )
-        say('killed and started with a full directory: the other one serves')
+        say('killed and restarted with a full directory: the other directory still works')
       }
       small.makeRoom()
       await allHearMore(broker, producers, 'when there is room again')
       await Promise.all(producers.map((producer) => producer.stop()))
-      say(`room again: writes go on, ${await checkAll()} acknowledged records are where they should be`)
+      say(`space freed: writes continue, ${await checkAll()} acknowledged records are at their offsets`)
       await broker.stop()
       await broker.start()
       await withClient(broker.bootstrap, async (client) => {
         for (const ledger of ledgers) await ledger.checkAgain(client)
       })
-      say('stopped and started: all of it is there')
+      say('stopped and restarted: all records are present')
       for (const producer of producers) producer.errors.clear()
     }
     return undefined
@@ -130,7 +132,7 @@ function assertOnlyStorageErrors(
 ): void {
   for (const producer of producers) {
     for (const name of producer.errors.keys()) {
-      if (!isCrowded(producer) || name !== 'KAFKA_STORAGE_ERROR') throw new Error(`${producer.name} was told ${name}`)
+      if (!isCrowded(producer) || name !== 'KAFKA_STORAGE_ERROR') throw new Error(`${producer.name} received ${name}`)
     }
   }
 }
@@ -146,8 +148,8 @@ async function allHearMore(broker: BrokerProcess, producers: readonly LoadProduc
 async function until(broker: BrokerProcess, what: string, isSo: () => boolean): Promise<void> {
   const deadline = performance.now() + WITHIN_MS
   while (!isSo()) {
-    if (!isRunning(broker)) throw new Error(`the broker ended while waited for: ${what}`)
-    if (performance.now() > deadline) throw new Error(`not so within ${WITHIN_MS / 1000} s: ${what}`)
+    if (!isRunning(broker)) throw new Error(`the broker exited during the wait for: ${what}`)
+    if (performance.now() > deadline) throw new Error(`timed out after ${WITHIN_MS / 1000} s: ${what}`)
     await delay(10)
   }
 }

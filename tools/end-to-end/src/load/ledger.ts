@@ -86,7 +86,9 @@ export class PartitionLedger {
     if (number < lane.next)
       throw new Error(`${this.#place(offset)}: ${producer} ${number} comes after ${lane.next - 1}`)
     if (lane.isIdempotent && number > lane.next) {
-      throw new Error(`${this.#place(offset)}: ${producer} ${number} follows ${lane.next - 1}, what is between is gone`)
+      throw new Error(
+        `${this.#place(offset)}: ${producer} ${number} follows ${lane.next - 1}, the records in between are missing`,
+      )
     }
     lane.next = number + 1
     this.#places.push(`${producer} ${number}`)

@@ -131,7 +131,7 @@ export class LoadProducer {
     // A sequence error is expected if the previous batch was rejected.
     if (error.errorName === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && !isFirst) return 'refused'
     this.errors.set(error.errorName, (this.errors.get(error.errorName) ?? 0) + 1)
-    if (!error.retriable) throw new Error(`${this.name} was refused`, { cause: error })
+    if (!error.retriable) throw new Error(`${this.name} was rejected`, { cause: error })
     return 'refused'
   }
 

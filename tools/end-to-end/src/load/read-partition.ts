@@ -67,7 +67,7 @@ export async function readBatchAt(
     }
     return records
   }
-  throw new Error(`${topic}-${partition}: offset ${offset} was asked for and is not in the answer`)
+  throw new Error(`${topic}-${partition}: offset ${offset} was requested but is not in the response`)
 }
 
 export async function fetchFrom(

@@ -38,7 +38,7 @@ export async function loseDisks(say: (line: string) => void): Promise<void> {
     const errors = await withClient(broker.bootstrap, directoryErrors)
     demand(errors.get(second) === 'KAFKA_STORAGE_ERROR', `${second} is described with ${errors.get(second)}`)
     demand(errors.get(first) === 'NONE', `${first} is described with ${errors.get(first)}`)
-    say('one folder is gone: its partitions have no leader, the others have theirs')
+    say('one log directory is gone: only its partitions have no leader')
 
     await broker.stop()
     renameSync(elsewhere, second)
@@ -51,7 +51,7 @@ export async function loseDisks(say: (line: string) => void): Promise<void> {
       after.every((epoch, index) => epoch > epochs[index]!),
       `leader epochs are ${after}, and were ${epochs}`,
     )
-    say('it is back: all partitions are led again, in later epochs')
+    say('the directory is back: all partitions have leaders again, with higher epochs')
 
     renameSync(first, elsewhere)
     const exitCode = await broker.ended(WITHIN_MS)
@@ -89,7 +89,7 @@ async function until(broker: BrokerProcess, what: string, isSo: (client: Client)
   const deadline = performance.now() + WITHIN_MS
   await withClient(broker.bootstrap, async (client) => {
     while (!(await isSo(client))) {
-      demand(performance.now() < deadline, `not so within ${WITHIN_MS / 1000} s: ${what}`)
+      demand(performance.now() < deadline, `timed out after ${WITHIN_MS / 1000} s: ${what}`)
       await delay(100)
     }
   })

@@ -36,7 +36,7 @@ export class Cluster {
   /** Each node's last lines of output, for error messages. */
   get lastWords(): string {
     const words = [...this.nodes.values()].map(({ name, output }) => `${name}: ${output}`)
-    return `the last words of all:\n${words.join('\n')}`
+    return `the last output of all processes:\n${words.join('\n')}`
   }
 
   /** Launches all nodes. `folders` gives the data directories of nodes that have their own disk. */

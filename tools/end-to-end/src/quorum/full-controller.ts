@@ -62,7 +62,7 @@ async function fillLeader(disks: ReadonlyMap<number, SmallDisk>, say: (line: str
 async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
   const deadlineMs = performance.now() + WITHIN_MS
   while (!(await holds())) {
-    if (performance.now() >= deadlineMs) throw new Error(`it did not come to be within a minute that ${what}`)
+    if (performance.now() >= deadlineMs) throw new Error(`timed out after one minute waiting until ${what}`)
     await delay(100)
   }
 }

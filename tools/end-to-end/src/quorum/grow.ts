@@ -47,7 +47,7 @@ export async function growFromOne(say: (line: string) => void = () => {}): Promi
 
     const two = await launch({ id: 2, roles: ['broker'], quorum: servers }, [second])
     await withClient(two.bootstrap, (client) => create(client, 'with-a-broker'))
-    say('a broker has joined the node that was alone')
+    say('a broker has joined the single node')
 
     const joining = {
       id: 3,
@@ -89,11 +89,11 @@ export async function growFromOne(say: (line: string) => void = () => {}): Promi
         return topics.every((name) => known.has(name)) || undefined
       })
     })
-    say(`the first node is a broker and no more; all ${topics.length} topics are there`)
+    say(`the first node is now only a broker; all ${topics.length} topics exist`)
     return { topics: topics.length }
   } catch (error) {
     const words = nodes.map(({ name, output }) => `${name}: ${output}`)
-    throw new Error(`the last words of all:\n${words.join('\n')}`, { cause: error })
+    throw new Error(`the last output of all processes:\n${words.join('\n')}`, { cause: error })
   } finally {
     await Promise.allSettled(nodes.map((node) => node.dispose()))
   }
@@ -104,7 +104,7 @@ async function until<Found>(what: string, find: () => Promise<Found | undefined>
   for (;;) {
     const found = await find()
     if (found !== undefined) return found
-    if (performance.now() >= deadlineMs) throw new Error(`it did not come to be within a minute that ${what}`)
+    if (performance.now() >= deadlineMs) throw new Error(`timed out after one minute waiting until ${what}`)
     await delay(100)
   }
 }

@@ -68,7 +68,7 @@ export async function killRegistries(options: RegistryOptions): Promise<Registry
     for (const url of urls) await checkAt(url, registered())
     return { kills, pauses, registrations: registered().length }
   } catch (error) {
-    throw new Error(`the last words of the registries:\n${nodes.map(({ output }) => output).join('\n')}`, {
+    throw new Error(`the last output of the registries:\n${nodes.map(({ output }) => output).join('\n')}`, {
       cause: error,
     })
   } finally {
@@ -86,7 +86,7 @@ function check(registered: readonly Registered[]): void {
     if (other !== undefined && other !== schema) throw new Error(`id ${id} was given to ${other} and to ${schema}`)
     schemas.set(id, schema)
   }
-  if (schemas.size !== new Set(schemas.values()).size) throw new Error('a schema has got two ids')
+  if (schemas.size !== new Set(schemas.values()).size) throw new Error('a schema has two ids')
 }
 
 /** Checks the registrations on one node, allowing time for a restarted node to catch up. */
@@ -114,7 +114,7 @@ async function leaderOf(nodes: readonly RegistryProcess[]): Promise<RegistryProc
 async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
   const deadlineMs = performance.now() + WITHIN_MS
   while (!(await isTrue())) {
-    if (performance.now() >= deadlineMs) throw new Error(`it did not come to be in time that ${what}`)
+    if (performance.now() >= deadlineMs) throw new Error(`timed out waiting until ${what}`)
     await delay(20)
   }
 }

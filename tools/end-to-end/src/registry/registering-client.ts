@@ -60,7 +60,7 @@ export class RegisteringClient {
       })
       const answer = (await response.json()) as { id: number; version: number }
       if (response.status === 200) return { id: answer.id, version: answer.version }
-      if (response.status < 500) throw new RefusedError(`${url} refused ${schema}: ${JSON.stringify(answer)}`)
+      if (response.status < 500) throw new RefusedError(`${url} rejected ${schema}: ${JSON.stringify(answer)}`)
       return undefined
     } catch (error) {
       if (error instanceof RefusedError) throw error

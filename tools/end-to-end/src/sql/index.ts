@@ -183,5 +183,5 @@ async function until(condition: string, isTrue: () => Promise<boolean>): Promise
       cause = error
     }
   }
-  throw new Error(`waited in vain until ${condition}`, { cause })
+  throw new Error(`timed out waiting until ${condition}`, { cause })
 }

@@ -31,7 +31,7 @@ export async function compareCommitted(model: LogModel, log: PartitionLog, rando
     // A power loss may have removed a transaction marker whose effect survives in a later producer snapshot.
     const isOpen = kind === 'open' && !model.hasForgotten
     demand(kind !== 'aborted' && !isOpen, () => {
-      return `${model.name}: a reader of committed data from ${from} on was given offset ${offset}, which is ${kind}`
+      return `${model.name}: a reader of committed data from ${from} received offset ${offset}, which is ${kind}`
     })
   }
   const committed = model.batches
@@ -45,7 +45,7 @@ export async function compareCommitted(model: LogModel, log: PartitionLog, rando
     const offsets = new Set(seen.map(({ offset }) => offset))
     const missing = committed.find(({ offset }) => !offsets.has(offset))
     demand(missing === undefined, () => {
-      return `${model.name}: a reader of committed data from ${from} to ${limit} was not given offset ${missing!.offset}`
+      return `${model.name}: a reader of committed data from ${from} to ${limit} did not receive offset ${missing!.offset}`
     })
     return
   }

@@ -116,12 +116,12 @@ function markersNeeded(model: LogModel, fates: Fates, left: ReturnType<typeof le
 function demandMayBeCleaned(model: LogModel, batch: KnownBatch, nowMs: number): void {
   const { baseOffset, lastOffset, records } = batch
   demand(lastOffset < model.cleanLimit, () => {
-    return `${model.name}: records are gone at ${baseOffset}, above ${model.cleanLimit}, which is stable and on the disk`
+    return `${model.name}: records at ${baseOffset} were compacted beyond the stable, synced offset ${model.cleanLimit}`
   })
   if (model.compactionLagMs === 0) return
   const youngest = Math.max(...records.map(({ timestampMs }) => timestampMs))
   demand(youngest <= nowMs - model.compactionLagMs, () => {
-    return `${model.name}: records are gone at ${baseOffset} of ${youngest}, ${model.compactionLagMs} ms before ${nowMs}`
+    return `${model.name}: records at ${baseOffset} with timestamp ${youngest} were compacted at ${nowMs}, within the lag of ${model.compactionLagMs} ms`
   })
 }
 

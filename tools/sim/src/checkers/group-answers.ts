@@ -40,9 +40,9 @@ export class GroupAnswers {
 
   joined({ errorCode, memberId, leader, members }: JoinGroupResponse): void {
     if (errorCode !== 0 || members.length === 0) return
-    demand(leader === memberId, () => `${memberId} is told the members and does not lead`)
+    demand(leader === memberId, () => `${memberId} received the member list but is not the leader`)
     const ids = members.map((member) => member.memberId)
-    demand(ids.includes(memberId), () => `${memberId} leads and is not among the members`)
+    demand(ids.includes(memberId), () => `${memberId} is the leader but not in the member list`)
     demand(new Set(ids).size === ids.length, () => `members twice: ${ids.join(' ')}`)
   }
 
@@ -83,7 +83,7 @@ export class GroupAnswers {
       if (epoch !== memberEpoch) return false
       return told === undefined || (told.length === assigned.size && told.every((partition) => assigned.has(partition)))
     })
-    demand(found, () => `${memberId} was told of epoch ${memberEpoch} with ${told}, which is not in the log`)
+    demand(found, () => `${memberId} received epoch ${memberEpoch} with ${told}, which is not in the log`)
   }
 
   committed(request: OffsetCommitRequest, { topics }: OffsetCommitResponse): void {
@@ -91,7 +91,7 @@ export class GroupAnswers {
       const answers = topics.find((topic) => topic.name === name)?.partitions ?? []
       for (const { partitionIndex, committedOffset, committedMetadata } of partitions) {
         const answer = answers.find((each) => each.partitionIndex === partitionIndex)
-        demand(answer !== undefined, () => `no answer for ${name}:${partitionIndex}`)
+        demand(answer !== undefined, () => `no response for ${name}:${partitionIndex}`)
         if (answer.errorCode !== 0) continue
         const found = this.#log
           .changes(request.groupId, name, partitionIndex)
@@ -141,7 +141,7 @@ export const COORDINATOR_ERRORS: ReadonlySet<ErrorName> = new Set([
 /** Returns the error's name, or throws a violation if the error is not an expected one. */
 export function expectedError(errorCode: number, expected: ReadonlySet<ErrorName>, what: string): ErrorName {
   const errorName = errorNameOf(errorCode)
-  demand(errorName === 'NONE' || expected.has(errorName), () => `${what} was answered with ${errorName}`)
+  demand(errorName === 'NONE' || expected.has(errorName), () => `${what} returned ${errorName}`)
   return errorName
 }
 

@@ -184,7 +184,7 @@ export class GroupLog {
     if (this.#groups.has(groupId) || this.consumers.group(groupId) !== undefined) return
     demand(memberCount === 0, () => `${groupId} was deleted with ${memberCount} members`)
     const isOrdered = this.#options.orders.mayDeleteGroup(groupId)
-    demand(isOrdered || !this.hasOffsets(groupId), () => `${groupId} was forgotten and has offsets`)
+    demand(isOrdered || !this.hasOffsets(groupId), () => `${groupId} was deleted but still has offsets`)
   }
 
   #offsetLanded(key: Uint8Array, value: Uint8Array | null): void {
@@ -218,7 +218,7 @@ export class GroupLog {
     }
     if (by.name === OPERATOR) {
       const isEmpty = (group?.members.size ?? 0) + (consumers?.members.size ?? 0) === 0
-      demand(isEmpty, () => `${place}: ${offset} by a client that is not a member, of ${group?.members.size}`)
+      demand(isEmpty, () => `${place}: a non-member committed ${offset} to a group of ${group?.members.size}`)
       return
     }
     demand(

@@ -99,7 +99,7 @@ function demandEpochs(
     // If a crash moved the log start offset back, the leader epochs before the lost start offset are unknown.
     if (log.epochAt(offset) === -1 && offset < model.logStartMax) continue
     demand(log.epochAt(offset) === leaderEpoch, () => {
-      return `${model.name}: leader epoch ${log.epochAt(offset)} at ${offset}, and the batch there is of ${leaderEpoch}; ${JSON.stringify(log.epochs)}`
+      return `${model.name}: leader epoch ${log.epochAt(offset)} at ${offset}, but the batch there has epoch ${leaderEpoch}; ${JSON.stringify(log.epochs)}`
     })
     const end = log.endOffsetForEpoch(leaderEpoch)
     demand(end !== undefined && end.epoch === leaderEpoch && end.endOffset > offset, () => {
@@ -126,7 +126,7 @@ function demandOnce(model: LogModel): void {
     const other = seen.get(key)
     demand(
       other === undefined,
-      () => `${model.name}: the batch at ${batch.baseOffset} stands at ${other!.baseOffset} too`,
+      () => `${model.name}: the batch at ${batch.baseOffset} is also stored at ${other!.baseOffset}`,
     )
     seen.set(key, batch)
   }
@@ -162,7 +162,7 @@ function demandStable(model: LogModel, log: PartitionLog): void {
   demand(
     log.lastStableOffset === expected || isAbove || (isEndForgotten && log.lastStableOffset <= withoutEnded),
     () => {
-      return `${model.name}: the last stable offset is ${log.lastStableOffset}, and ought to be ${expected}; high watermark ${log.highWatermark}`
+      return `${model.name}: the last stable offset is ${log.lastStableOffset}, but should be ${expected}; high watermark ${log.highWatermark}`
     },
   )
 }
@@ -190,7 +190,7 @@ function demandProducers(model: LogModel, log: PartitionLog, expiredMs: number):
     const lastSequence = isDataGone && entry?.batches.length === 0 ? -1 : known.lastSequence
     const expected = [known.epoch, lastSequence, isCutOff ? entry.currentTxnFirstOffset : openSince]
     demand(found?.join(' ') === expected.join(' '), () => {
-      return `${model.name}: epoch, last sequence and open transaction of producer ${producerId} are ${found}, and ought to be ${expected}`
+      return `${model.name}: epoch, last sequence and open transaction of producer ${producerId} are ${found}, but should be ${expected}`
     })
   }
 }

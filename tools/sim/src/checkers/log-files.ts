@@ -162,14 +162,14 @@ function checkTimeIndex(path: string, bytes: Uint8Array, { baseOffset, placed }:
     const max = Math.max(...placed.slice(0, index + 1).map(({ view }) => view.maxTimestamp))
     demand(
       index >= 0 && Number(timestamp) === max,
-      () => `${path}: ${timestamp} up to offset ${offset}, and it is ${max}`,
+      () => `${path}: the largest timestamp up to offset ${offset} is ${max}, not ${timestamp}`,
     )
   }
   const max = Math.max(-1, ...placed.map(({ view }) => view.maxTimestamp))
   const last = entries.at(-1)
   demand(
     (last === undefined ? -1 : Number(last.timestamp)) === max,
-    () => `${path} ends with ${last?.timestamp}, and the youngest is ${max}`,
+    () => `${path} ends with ${last?.timestamp}, but the largest timestamp is ${max}`,
   )
 }
 

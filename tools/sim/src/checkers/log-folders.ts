@@ -10,7 +10,7 @@ export function demandOneFolder(volume: Volume, directories: readonly string[], 
   const folders = directories
     .map((directory) => `${directory}/${model.name}`)
     .filter((folder) => topicIdIn(volume, folder)?.includes(model.topicId))
-  demand(folders.length === 1, () => `${model.name} stands in ${folders.length} folders: ${folders.join(', ')}`)
+  demand(folders.length === 1, () => `${model.name} is stored in ${folders.length} directories: ${folders.join(', ')}`)
 }
 
 /** Lists the directories of future replicas, which are being moved between log directories. */

@@ -164,7 +164,7 @@ export class LogModel {
       if (index < 0) {
         const known = this.at(baseOffset)
         demand(known?.number === batch.number, () => {
-          return `${this.name}: batch ${batch.number} was acknowledged at ${baseOffset}, where ${known?.number} stands`
+          return `${this.name}: batch ${batch.number} was acknowledged at ${baseOffset}, which holds batch ${known?.number}`
         })
       } else {
         this.pending.splice(index, 1)
@@ -224,7 +224,7 @@ export class LogModel {
     const waiting = this.pending.some((each) => this.#isSame(each, view)) ? this.pending : this.doubtful
     const index = waiting.findIndex((each) => this.#isSame(each, view))
     const batch = waiting[index]
-    if (batch === undefined) throw new Violation(`${this.name}: no producer sent what stands at offset ${baseOffset}`)
+    if (batch === undefined) throw new Violation(`${this.name}: no producer sent the batch at offset ${baseOffset}`)
     waiting.splice(index, 1)
     return this.#add(batch, baseOffset, view.timestampType === 'append' ? view.maxTimestamp : NOT_STAMPED, view)
   }
@@ -242,7 +242,7 @@ export class LogModel {
     if (this.truncatedTo !== undefined) this.durableEnd = Math.min(this.durableEnd, this.truncatedTo)
     const least = options.mayLose ? this.durableEnd : Math.min(this.end, this.truncatedTo ?? this.end)
     const reached = this.#reachedBelow(Math.min(least, options.lostFrom))
-    demand(end >= reached, () => `${this.name} ends at ${end}, though all up to ${reached} must be there`)
+    demand(end >= reached, () => `${this.name} ends at ${end}, but must contain all offsets up to ${reached}`)
     if (this.truncatedTo !== undefined) this.ghosts = this.batches.filter(({ lastOffset }) => lastOffset >= end)
     // Records lost to a power loss were never flushed, so they cannot have caused compaction to remove older values.
     const lost = this.batches.filter(({ lastOffset }) => lastOffset >= end)
@@ -312,7 +312,7 @@ export class LogModel {
       if ((right?.offset ?? -1) <= (this.doubtfulKeys.get(key) ?? -1)) continue
       demand((right?.value ?? null) === (left?.value ?? null), () => {
         const shown = (each: TableEntry | undefined) => each && `${each.value?.slice(0, 20)} (offset ${each.offset})`
-        return `${this.name}: ${key} is ${shown(left)} ${what}, and ought to be ${shown(right)}`
+        return `${this.name}: ${key} is ${shown(left)} ${what}, but should be ${shown(right)}`
       })
     }
   }
@@ -356,7 +356,7 @@ export class LogModel {
     const index = this.indexAt(baseOffset)
     const other = this.batches[index]
     demand(other === undefined || other.baseOffset > lastOffset, () => {
-      return `${this.name}: batch ${batch.number} stands at ${baseOffset}, and so does ${other!.number} of ${other!.baseOffset}`
+      return `${this.name}: batch ${batch.number} at ${baseOffset} overlaps batch ${other!.number} at ${other!.baseOffset}`
     })
     const records =
       batch.stampedFromMs === undefined
@@ -377,13 +377,13 @@ export class LogModel {
 
   #compare(known: KnownBatch, view: BatchView): void {
     demand(known.baseOffset === view.baseOffset, () => {
-      return `${this.name}: a batch begins at ${view.baseOffset}, inside of that of ${known.baseOffset}`
+      return `${this.name}: a batch begins at ${view.baseOffset}, inside the batch at ${known.baseOffset}`
     })
     const { stored } = known
     if (stored !== undefined && Buffer.compare(stored, view.batchBytes) === 0) return
     const mayDiffer = stored === undefined || this.wasCompacted
     demand(mayDiffer && this.#isSame(known, view), () => {
-      return `${this.name}: the batch at ${known.baseOffset} is not what was sent: ${difference(known, view)}`
+      return `${this.name}: the batch at ${known.baseOffset} differs from the batch that was sent: ${difference(known, view)}`
     })
     known.stored = view.batchBytes.slice()
   }

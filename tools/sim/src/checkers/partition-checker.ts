@@ -125,7 +125,7 @@ export class PartitionChecker {
     const { startOffset } = answer
     if (startOffset === undefined) return
     demand(startOffset >= floor.startOffset && startOffset <= this.#startOffsetMax, () => {
-      return `${this.name} starts at ${startOffset}, and ought to between ${floor.startOffset} and ${this.#startOffsetMax}`
+      return `${this.name} starts at ${startOffset}, but should start between ${floor.startOffset} and ${this.#startOffsetMax}`
     })
   }
 
@@ -201,9 +201,9 @@ export class PartitionChecker {
   #batchOf(view: BatchView): SentBatch {
     const batch = this.#sent.find(view) ?? (this.isVerbatim ? undefined : this.#sent.findByRecords(view))
     if (batch === undefined)
-      throw new Violation(`${this.name}: no producer sent what stands at offset ${view.baseOffset}`)
+      throw new Violation(`${this.name}: no producer sent the batch at offset ${view.baseOffset}`)
     demand(batch.partition === this, () => {
-      return `${batch.name}, sent to ${batch.partition.name}, stands in ${this.name} at offset ${view.baseOffset}`
+      return `${batch.name}, sent to ${batch.partition.name}, is stored in ${this.name} at offset ${view.baseOffset}`
     })
     return batch
   }

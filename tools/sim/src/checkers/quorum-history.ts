@@ -41,7 +41,7 @@ export class QuorumHistory {
   commits(nodeId: number, mark: BatchMark): void {
     demand(
       !this.#refused.has(textOf(mark)),
-      () => `${textOf(mark)} is committed, and its writer was told it never would be`,
+      () => `${textOf(mark)} is committed, but was reported to its writer as lost`,
     )
     const known = this.#committed.get(mark.baseOffset)
     if (known === undefined) {
@@ -60,7 +60,10 @@ export class QuorumHistory {
   /** Checks that nodes reach the same state at an offset, whether they replayed the log or loaded a snapshot. */
   reaches(nodeId: number, { offset, checksum }: ProgramState): void {
     const known = this.#states.get(offset) ?? checksum
-    demand(known === checksum, () => `node ${nodeId} has come to ${checksum} at ${offset}, and others to ${known}`)
+    demand(
+      known === checksum,
+      () => `node ${nodeId} has checksum ${checksum} at offset ${offset}, but other nodes have ${known}`,
+    )
     this.#states.set(offset, checksum)
   }
 
@@ -69,7 +72,7 @@ export class QuorumHistory {
     const known = this.#committed.get(mark.baseOffset)
     demand(
       known !== undefined && textOf(known) === textOf(mark),
-      () => `${textOf(mark)} is acknowledged, and not committed`,
+      () => `${textOf(mark)} was acknowledged but is not committed`,
     )
   }
 
@@ -77,7 +80,7 @@ export class QuorumHistory {
   refused(mark: BatchMark): void {
     const known = this.#committed.get(mark.baseOffset)
     const isThere = known !== undefined && textOf(known) === textOf(mark)
-    demand(!isThere, () => `${textOf(mark)} is refused, and it is committed`)
+    demand(!isThere, () => `${textOf(mark)} was rejected but is committed`)
     this.#refused.add(textOf(mark))
   }
 }

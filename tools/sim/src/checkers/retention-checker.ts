@@ -16,7 +16,7 @@ export function demandRetention(model: LogModel, log: PartitionLog, nowMs: numbe
     // Records without a timestamp expire by their file's modification time.
     const isOld = youngest < 0 || nowMs - youngest > model.retentionMs
     demand(isOld || bytesBehind === undefined || bytesBehind >= model.retentionBytes, () => {
-      return `${model.name}: the batch at ${baseOffset} of ${youngest} went by ${nowMs}, with ${bytesBehind} bytes behind it`
+      return `${model.name}: the batch at ${baseOffset} with timestamp ${youngest} was deleted by ${nowMs}, with ${bytesBehind} bytes after it`
     })
     // The size of a batch that was never read is unknown.
     bytesBehind = stored === undefined || bytesBehind === undefined ? undefined : bytesBehind + stored.length

@@ -46,7 +46,7 @@ export function checkTransactionIndexes(segments: readonly IndexedSegment[]): vo
         return `${path}: producer ${producerId} was aborted from ${first} to ${baseOffset}, and the entry is ${JSON.stringify(entry)}`
       })
       demand(entry.firstOffset > (committed.get(producerId) ?? -1), () => {
-        return `${path}: ${JSON.stringify(entry)} reaches over the commit at ${committed.get(producerId)}`
+        return `${path}: ${JSON.stringify(entry)} spans the commit at ${committed.get(producerId)}`
       })
     }
     for (const entry of entries) {
@@ -61,7 +61,7 @@ export function checkTransactionIndexes(segments: readonly IndexedSegment[]): vo
 
 function entriesIn(path: string, bytes: Uint8Array): Entry[] {
   const { entries, tornBytes } = transactionIndexEntries(bytes)
-  demand(tornBytes === 0, () => `${path}: ${tornBytes} bytes behind its last entry`)
+  demand(tornBytes === 0, () => `${path}: ${tornBytes} bytes after its last entry`)
   let before = -1
   return entries.map((entry) => {
     const { producerId, firstOffset, lastOffset, lastStableOffset } = entry

@@ -80,10 +80,10 @@ export class TransactionLedger {
     if (number < 0) return
     const entry = this.#entries[number]
     demand(entry?.hasOffsets === true && entry.transactionalId === transactionalId, () => {
-      return `the offsets of ${transactionalId} are those of ${number}, which has not handed over any`
+      return `the offsets of ${transactionalId} are those of ${number}, which sent no offsets`
     })
     demand(entry.isCommitAsked && entry.outcome !== 'aborted', () => {
-      return `offsets count that are of transaction ${number}, which is ${entry.outcome}`
+      return `the offsets of transaction ${number} took effect, but it is ${entry.outcome}`
     })
   }
 
@@ -98,7 +98,7 @@ export class TransactionLedger {
         visible.add(text)
         const [number, index] = text.split('/').map(Number) as [number, number]
         const isInOrder = number !== last.number || index > last.index
-        demand(isInOrder, () => `${text} stands behind ${last.number}/${last.index}`)
+        demand(isInOrder, () => `${text} is stored after ${last.number}/${last.index}`)
         last = { number, index }
       }
     }
@@ -114,7 +114,7 @@ export class TransactionLedger {
     const expected = records.filter(({ isAcknowledged }) => isAcknowledged)
     if (outcome === 'committed' || found.length > 0) {
       const missing = expected.filter(({ text }) => !visible.has(text)).map(({ text }) => text)
-      demand(missing.length === 0, () => `transaction ${number} is torn: ${missing.join(' ')} cannot be read`)
+      demand(missing.length === 0, () => `transaction ${number} is incomplete: ${missing.join(' ')} cannot be read`)
     }
   }
 

@@ -62,7 +62,7 @@ export class Stage {
   async until(isDone: () => boolean | Promise<boolean>, limitMs = 20_000): Promise<number> {
     const startMs = this.world.nowMs
     while (!(await isDone())) {
-      if (this.world.nowMs - startMs > limitMs) throw new Error(`not within ${limitMs} ms: ${isDone}`)
+      if (this.world.nowMs - startMs > limitMs) throw new Error(`timed out after ${limitMs} ms: ${isDone}`)
       await this.world.sleep(20)
     }
     return this.world.nowMs - startMs

@@ -10,7 +10,7 @@ export function demandExcuse(scene: Scene, session: Session, errorName: ErrorNam
   if (hasDiskFaults(plan) && DISK_ERRORS.has(errorName)) return
   const isGoingDown = lives.isStopping || session.processLife < lives.process
   if (isGoingDown && STOPPING_ERRORS.has(errorName)) return
-  throw new Violation(`${what} was refused with ${errorName}`)
+  throw new Violation(`${what} was rejected with ${errorName}`)
 }
 
 const DISK_ERRORS: ReadonlySet<ErrorName> = new Set(['KAFKA_STORAGE_ERROR'])

@@ -38,7 +38,7 @@ export async function fetchAndCheck(
       partitions: [{ partition: partition.partition, fetchOffset: offset, partitionMaxBytes }],
     })),
   })
-  demand(response.errorCode === 0, () => `Fetch was refused with ${errorNameOf(response.errorCode)}`)
+  demand(response.errorCode === 0, () => `Fetch was rejected with ${errorNameOf(response.errorCode)}`)
   const answers = new Map(
     response.responses.flatMap(({ topicId, partitions }) =>
       partitions.map((answer) => [`${topicId} ${answer.partitionIndex}`, answer] as const),
@@ -47,7 +47,7 @@ export async function fetchAndCheck(
   const reached = new Map<PartitionChecker, number>()
   for (const { topic, partition, offset, floor } of asked) {
     const answer = answers.get(`${topic.id} ${partition.partition}`)
-    demand(answer !== undefined, () => `Fetch has no answer for ${partition.name}`)
+    demand(answer !== undefined, () => `Fetch has no response for ${partition.name}`)
     if (!topic.isLive || machineLife !== partition.machineLife) continue
     if (answer.errorCode !== 0) {
       scene.counts.refused += 1

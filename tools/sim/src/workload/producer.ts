@@ -63,7 +63,7 @@ export class Producer {
         transactionTimeoutMs: 0,
       })
       if (errorCode === 0) {
-        demand(!this.#producerIds.has(producerId), () => `producer id ${producerId} was given out twice`)
+        demand(!this.#producerIds.has(producerId), () => `producer id ${producerId} was allocated twice`)
         this.#producerIds.add(producerId)
         return { producerId, producerEpoch }
       }
@@ -151,7 +151,7 @@ export class Producer {
     let isRefused = false
     for (const { lane, queued } of sent) {
       const answer = answerFor(response, lane)
-      demand(answer !== undefined, () => `Produce has no answer for ${lane.name}`)
+      demand(answer !== undefined, () => `Produce has no response for ${lane.name}`)
       if (answer.errorCode === 0) {
         this.#onAcknowledged(lane, queued, answer.baseOffset, machineLife)
         continue

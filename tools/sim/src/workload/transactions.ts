@@ -149,7 +149,7 @@ async function calm({ world }: TransactionsStage, caller: Caller, ids: readonly 
   for (;;) {
     const restless = await unrest(caller, ids)
     if (restless === undefined) return
-    if (world.nowMs > endMs) throw new Violation(`no producer writes any more, and ${restless}`)
+    if (world.nowMs > endMs) throw new Violation(`all producers have stopped, but ${restless}`)
     await world.sleep(LOOK_MS)
   }
 }

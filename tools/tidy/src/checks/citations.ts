@@ -14,12 +14,12 @@ export const citations: Check = {
       withoutFences(text).forEach((content, index) => {
         const found = (message: string) => findings.push({ file, line: index + 1, message })
         for (const target of linksOf(content)) {
-          if (!tree.has(posix.join(posix.dirname(file), target))) found(`links to ${target}, which is not there`)
+          if (!tree.has(posix.join(posix.dirname(file), target))) found(`links to ${target}, which does not exist`)
         }
         for (const cited of content.matchAll(/`([^`]+)`/g)) {
           const name = cited[1] as string
           for (const path of name.split(' ').filter(isSourcePath)) {
-            if (!isThere(tree, file, path)) found(`names the file ${path}, which is not there`)
+            if (!isThere(tree, file, path)) found(`names the file ${path}, which does not exist`)
           }
           if (isTypeName(name) && !words.has(name)) found(`names ${name}, which no source has`)
         }

@@ -27,7 +27,7 @@ export const fileMap: Check = {
           findings.push({ file: readme, message: `does not list src/${path}` })
       for (const path of listed)
         if (!present.has(path) && !folders.has(path))
-          findings.push({ file: readme, message: `lists src/${path}, which is not there` })
+          findings.push({ file: readme, message: `lists src/${path}, which does not exist` })
     }
     return findings
   },

@@ -30,7 +30,7 @@ export const folderOrder: Check = {
           findings.push({
             file: path,
             line,
-            message: `imports ${specifier}, which stands above it in ${member}/README.md`,
+            message: `imports ${specifier}, which is listed above it in ${member}/README.md`,
           })
         }
       }

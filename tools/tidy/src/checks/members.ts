@@ -65,7 +65,7 @@ function checkMember(tree: Tree, member: Member): Finding[] {
   }
   for (const name of referenced) {
     if (!needed.has(name))
-      findings.push({ file: `${member.path}/tsconfig.json`, message: `refers to ${name}, which is no dependency` })
+      findings.push({ file: `${member.path}/tsconfig.json`, message: `refers to ${name}, which is not a dependency` })
   }
   return findings
 }

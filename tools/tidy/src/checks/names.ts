@@ -3,7 +3,7 @@ import type { Check, Finding } from '../finding.ts'
 
 const homeless = /^(utils?|helpers?|common|misc|shared|manager2)$/
 const markers = [
-  { pattern: /\b(TODO|FIXME|XXX)\b/, message: 'finish it, or say in the docs what is not there' },
+  { pattern: /\b(TODO|FIXME|XXX)\b/, message: 'finish the work, or document the limitation' },
   { pattern: /^\s*debugger\b/, message: 'leftover debugger statement' },
   { pattern: /\.only\(/, message: 'a test that keeps the others from running' },
 ]
@@ -20,7 +20,7 @@ export const names: Check = {
         findings.push({ file: file.path, message: 'file names are kebab-case' })
       for (const part of [name, ...dirname(file.path).split('/')]) {
         if (homeless.test(part))
-          findings.push({ file: file.path, message: `'${part}' says nothing: name what it holds` })
+          findings.push({ file: file.path, message: `'${part}' is too vague: name it after its contents` })
       }
       if (file.path.startsWith('tools/tidy/')) continue
       file.lines.forEach((line, index) => {

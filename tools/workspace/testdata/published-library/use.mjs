@@ -5,6 +5,6 @@ import produceAndConsume from './produce-and-consume.cjs'
 
 const require = createRequire(import.meta.url)
 if (require('@ottla/client').Client !== client.Client || require('@ottla/protocol').KafkaError !== KafkaError) {
-  throw new Error('the classes are there twice')
+  throw new Error('import and require load different copies of the classes')
 }
 await produceAndConsume(client)

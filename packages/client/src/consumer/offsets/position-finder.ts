@@ -67,7 +67,7 @@ export class PositionFinder {
       this.#options.onFound()
       return
     }
-    cluster.logger?.warn({ ...place, reset: reset.kind }, 'the position is not in the log any more')
+    cluster.logger?.warn({ ...place, reset: reset.kind }, 'the position is no longer in the log')
     this.#lost.add(partition)
     partition.moveTo(undefined)
     void this.find()

@@ -31,7 +31,7 @@ export class JsonSchemaReferences {
       const parent = isObject(found) || Array.isArray(found) ? (found as Record<string, JsonNode>) : {}
       found = Object.hasOwn(parent, name) ? parent[name] : undefined
     }
-    if (found === undefined) throw new DataError(`the JSON Schema refers to ${reference}, which is not there`)
+    if (found === undefined) throw new DataError(`the JSON Schema refers to ${reference}, which does not exist`)
     return found
   }
 

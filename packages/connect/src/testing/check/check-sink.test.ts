@@ -113,7 +113,7 @@ const mistakes: readonly [SinkScenario, string, (store: Store) => SinkTask, obje
   ],
   [
     'tombstones',
-    'refuse them with a DataError',
+    'reject them with a DataError',
     (store) => ({ put: (records) => store.write(records.filter(({ value }) => Object.keys(value!))) }),
   ],
   [
@@ -170,5 +170,5 @@ test('a sink may reject tombstones deliberately', async () => {
     put: (records) =>
       records.some(({ value }) => value === null) ? fail(new DataError('no deletes')) : store.write(records),
   }))
-  expect(report).toEqual({ problems: [], skipped: ['tombstones: the sink refuses them: no deletes'] })
+  expect(report).toEqual({ problems: [], skipped: ['tombstones: the sink rejects them: no deletes'] })
 })

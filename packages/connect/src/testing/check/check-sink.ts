@@ -135,7 +135,7 @@ async function finish(task: SinkDriver, topic: SinkTopic): Promise<void> {
  */
 function allowRefusal(error: unknown): never {
   const cause = causeOf(error)
-  if (cause instanceof ConnectError) throw new NotApplicable(`the sink refuses them: ${cause.message}`)
+  if (cause instanceof ConnectError) throw new NotApplicable(`the sink rejects them: ${cause.message}`)
   if (cause === undefined) throw error
-  throw new Problem(`${(error as Error).message}. Handle such records, or refuse them with a DataError`)
+  throw new Problem(`${(error as Error).message}. Handle such records, or reject them with a DataError`)
 }

@@ -88,7 +88,7 @@ async function checkSettings(trial: Trial): Promise<void> {
   const context = connectorContext({ properties, platform, signal: stopping.signal })
   const refuse = (problems: readonly (string | undefined)[]) => {
     if (problems.some(Boolean))
-      throw new Problem(`the given settings are refused: ${problems.filter(Boolean).join('; ')}`)
+      throw new Problem(`the given settings were rejected: ${problems.filter(Boolean).join('; ')}`)
   }
   refuse(validateConfig(plugin.config, properties).flatMap(({ errors }) => errors))
   refuse(Object.values((await trial.call('validate', () => plugin.validate?.(properties, context))) ?? {}))

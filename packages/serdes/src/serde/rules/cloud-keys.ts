@@ -144,7 +144,9 @@ export function vaultKeys({ url, token, namespace }: VaultOptions): KeyService {
     const response = await http.forward(origin, { method: 'POST', url: `/v1/${mount}/${verb}/${name}`, headers, body })
     const text = response.body.toString()
     if (response.status !== 200) {
-      const error = new Error(`Vault refused to ${verb} with ${mount}/keys/${name}: ${response.status} ${text}`)
+      const error = new Error(
+        `Vault rejected the request to ${verb} with ${mount}/keys/${name}: ${response.status} ${text}`,
+      )
       throw Object.assign(error, { statusCode: response.status })
     }
     const output = (JSON.parse(text) as { data?: Record<string, unknown> }).data?.[outputName]

@@ -63,7 +63,7 @@ class Group {
       if (answer.memberEpoch !== memberEpoch || answer.assignment !== null) return
       await delay(WAIT_MS)
     }
-    throw new Error(`${this.#probe.side.name} does not learn of topics`)
+    throw new Error(`${this.#probe.side.name} did not notice the topic changes`)
   }
 
   async describe(step: string) {

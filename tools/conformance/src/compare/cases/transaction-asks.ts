@@ -41,7 +41,7 @@ export async function until(what: string, look: () => Promise<boolean>): Promise
     if (await look()) return
     await delay(WAIT_MS)
   }
-  throw new Error(`waited in vain for ${what}`)
+  throw new Error(`timed out waiting for ${what}`)
 }
 
 /** Waits until the group and transaction coordinators for a name have loaded. */

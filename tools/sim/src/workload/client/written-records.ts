@@ -44,7 +44,7 @@ export class WrittenRecords {
         const [writer, number] = value.split(' ')
         demand(
           (last.get(writer!) ?? -1) < Number(number),
-          () => `${value} is behind ${last.get(writer!)} of its writer`,
+          () => `${value} is stored after record ${last.get(writer!)} of the same producer`,
         )
         last.set(writer!, Number(number))
         const told = sent!.place?.offset ?? -1
@@ -59,7 +59,10 @@ export class WrittenRecords {
       else if (fate.outcome === 'committed') demand(isThere, () => `${value} was committed and is gone`)
       else {
         const others = halves.get(fate.key) ?? isThere
-        demand(others === isThere || place === undefined, () => `of the transaction of ${fate.key} a part can be read`)
+        demand(
+          others === isThere || place === undefined,
+          () => `only a part of the transaction of ${fate.key} can be read`,
+        )
         halves.set(fate.key, others)
       }
     }

@@ -101,7 +101,7 @@ export class ClusterFaults {
       if (staysDown(id)) continue
       node.resume()
       node.disk.volume.setCapacity(Number.POSITIVE_INFINITY)
-      demand(lastWords === undefined || this.#full.has(id), () => `node ${id} has ended by itself: ${lastWords}`)
+      demand(lastWords === undefined || this.#full.has(id), () => `node ${id} exited unexpectedly: ${lastWords}`)
       this.#full.delete(id)
     }
     // Start all nodes together: a restarting broker waits for controllers, which may also be down.

@@ -93,7 +93,7 @@ export class ClusterStory {
       await this.#stage.within(PEACE_MS, () => 'transactions commit', checkHealthyTransactions(this.#stage))
     }
     this.#stage.isOver = true
-    await this.#stage.within(WORK_MS, () => `clients come to their end; ${this.#stage.doing}`, this.#all(clients))
+    await this.#stage.within(WORK_MS, () => `the clients finish; ${this.#stage.doing}`, this.#all(clients))
     await this.#checkProgress()
     await this.#readAll()
     // Let the last, unacknowledged records reach all replicas.
@@ -149,13 +149,13 @@ export class ClusterStory {
   }
 
   #endFaults(): Promise<void> {
-    return this.#stage.within(PEACE_MS, () => `all nodes run, but for ${this.#stage.machines.down}`, this.#faults.end())
+    return this.#stage.within(PEACE_MS, () => `all nodes run; down: ${this.#stage.machines.down}`, this.#faults.end())
   }
 
   /** Waits until all brokers report the same topic metadata, and returns it. */
   async #agreedTopics(): Promise<Topics> {
     let agreed: Topics = []
-    await this.#until('all brokers tell the same of all topics', async () => {
+    await this.#until('all brokers report the same metadata for all topics', async () => {
       const told = await Promise.all(this.#stage.plan.brokerIds.map((id) => this.#inspector.topicsOn(id)))
       const texts = told.map((topics) => topics.map((topic) => JSON.stringify(topic)).sort())
       agreed = told[0]!
@@ -183,7 +183,7 @@ export class ClusterStory {
 
   async #offsetOf(topic: string, index: number, which: 'earliest' | 'latest'): Promise<number> {
     let offset: number | undefined
-    await this.#until(`the leader of ${topic}-${index} tells its ${which} offset`, async () => {
+    await this.#until(`the leader of ${topic}-${index} reports its ${which} offset`, async () => {
       const { partitions = [] } = (await this.#inspector.topics()).find(({ name }) => name === topic) ?? {}
       const leaderId = partitions.find(({ partitionIndex }) => partitionIndex === index)?.leaderId ?? -1
       if (leaderId !== -1) offset = await this.#inspector.offsetOn(leaderId, topic, index, which)
@@ -247,7 +247,7 @@ export class ClusterStory {
     const topic = { name, numPartitions, replicationFactor, configs: given }
     const { topics } = await connection.send(createTopicsApi, { topics: [topic], timeoutMs: 20_000 })
     const { errorCode, errorMessage, topicId } = topics[0]!
-    demand(errorCode === 0, () => `the topic ${name} is refused: ${errorMessage}`)
+    demand(errorCode === 0, () => `the topic ${name} was rejected: ${errorMessage}`)
     connection.close()
     return topicId
   }
@@ -274,7 +274,7 @@ export class ClusterStory {
   }
 
   #write(index: number): Promise<void> {
-    return this.#until(`partition ${index} takes a record`, () => this.#inspector.write(index))
+    return this.#until(`partition ${index} accepts a record`, () => this.#inspector.write(index))
   }
 
   /** Checks that every record that was acknowledged or read is still at its offset. */

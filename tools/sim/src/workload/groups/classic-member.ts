@@ -217,7 +217,7 @@ export class ClassicMember implements Member {
       return
     }
     const assignment = readAssignment(synced.assignment)
-    demand(assignment !== undefined, () => `${this.name} was given nothing in generation ${generationId}`)
+    demand(assignment !== undefined, () => `${this.name} received no assignment in generation ${generationId}`)
     const isOwn =
       this.#isMixed || assignment.memberId === memberId || (instanceId !== null && assignment.instanceId === instanceId)
     demand(isOwn, () => `${this.name} (${memberId}) was given the assignment of ${assignment.memberId}`)
@@ -295,7 +295,7 @@ export class ClassicMember implements Member {
     const answer = await this.#work.commit(this, partitions)
     // If the group no longer exists, the next heartbeat reports that this member is unknown.
     if (this.#isOver || answer === 'NONE' || answer === 'GROUP_ID_NOT_FOUND') return
-    demand(MEMBER_ERRORS.has(answer as ErrorName), () => `OffsetCommit of ${this.name} was answered with ${answer}`)
+    demand(MEMBER_ERRORS.has(answer as ErrorName), () => `OffsetCommit of ${this.name} returned ${answer}`)
     await this.#told(answer as ErrorName)
   }
 
@@ -320,7 +320,7 @@ export class ClassicMember implements Member {
 
   /** Handles removal from the group. Other members may already own this member's partitions. */
   #lose(errorName: 'UNKNOWN_MEMBER_ID' | 'ILLEGAL_GENERATION'): void {
-    demand(!this.#stage.plan.isGentle, () => `${this.name} has lost its place for no reason: ${errorName}`)
+    demand(!this.#stage.plan.isGentle, () => `${this.name} was removed from the group for no reason: ${errorName}`)
     this.#stage.counts.lost += 1
     this.#forget()
     if (errorName === 'UNKNOWN_MEMBER_ID') this.memberId = ''

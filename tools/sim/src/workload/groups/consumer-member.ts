@@ -180,7 +180,7 @@ export class ConsumerMember implements Member {
     if (this.generation === JOIN_EPOCH) this.#stage.counts.joined += 1
     demand(
       memberEpoch >= this.generation,
-      () => `${this.name} was at epoch ${this.generation} and is told ${memberEpoch}`,
+      () => `${this.name} was at epoch ${this.generation} and received epoch ${memberEpoch}`,
     )
     this.memberId = memberId!
     this.generation = memberEpoch
@@ -193,7 +193,7 @@ export class ConsumerMember implements Member {
       case 'FENCED_MEMBER_EPOCH':
       case 'UNKNOWN_MEMBER_ID':
       case 'GROUP_ID_NOT_FOUND':
-        demand(!this.#stage.plan.isGentle, () => `${this.name} has lost its place for no reason: ${errorName}`)
+        demand(!this.#stage.plan.isGentle, () => `${this.name} was removed from the group for no reason: ${errorName}`)
         this.#stage.counts.lost += 1
         this.#forget()
         return
@@ -277,10 +277,7 @@ export class ConsumerMember implements Member {
   async #commit(partitions: Iterable<PartitionName>): Promise<void> {
     const answer = (await this.#work.commit(this, partitions)) as ErrorName | 'NONE'
     // Membership errors in a commit response need no handling here, because the next heartbeat reports them too.
-    demand(
-      answer === 'NONE' || COMMIT_ERRORS.has(answer),
-      () => `OffsetCommit of ${this.name} was answered with ${answer}`,
-    )
+    demand(answer === 'NONE' || COMMIT_ERRORS.has(answer), () => `OffsetCommit of ${this.name} returned ${answer}`)
   }
 
   async #maybePause(): Promise<void> {

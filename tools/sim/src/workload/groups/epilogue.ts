@@ -86,7 +86,7 @@ export class Epilogue {
     for (const { groupId } of plan.groups) {
       demand(!groupLog.hasOffsets(groupId), () => `${groupId} has offsets that should have expired`)
       const known = groupLog.group(groupId) ?? groupLog.consumers.group(groupId)
-      demand(known === undefined, () => `${groupId} has nothing and was not forgotten`)
+      demand(known === undefined, () => `${groupId} has no members or offsets but was not deleted`)
     }
   }
 
@@ -105,7 +105,7 @@ export class Epilogue {
   async #unsettled({ groupId, members }: GroupPlan): Promise<string | undefined> {
     const hosts = this.#hosts.filter((host) => host.groupId === groupId && host.plan.stays)
     const present = hosts.flatMap(({ current }) => (current === undefined ? [] : [current]))
-    if (present.length < hosts.length) return `${groupId}: some are not there yet`
+    if (present.length < hosts.length) return `${groupId}: some members have not joined yet`
     const expected = Math.min(present.length, this.#stage.plan.config.groupSizeMax)
     const settled = present.filter((member) => member.isSettled)
     if (settled.length !== expected) return `${groupId}: ${settled.length} of ${expected} members are settled`
@@ -126,10 +126,10 @@ export class Epilogue {
     for (const { held, name } of members) {
       for (const [partition, { position }] of held) {
         const other = owners.get(partition)
-        demand(other === undefined, () => `${partition} is in the hands of ${other} and of ${name}`)
+        demand(other === undefined, () => `${partition} is owned by both ${other} and ${name}`)
         owners.set(partition, name)
-        if (!wanted.has(partition)) return `${name} has ${partition}, which is not there to be had`
-        if (position === undefined) return `${name} does not know where to go on in ${partition}`
+        if (!wanted.has(partition)) return `${name} has ${partition}, which should not be assigned`
+        if (position === undefined) return `${name} has no position in ${partition}`
       }
     }
     const missing = [...wanted].filter((partition) => !owners.has(partition))
@@ -170,7 +170,7 @@ export class Epilogue {
       } catch (error) {
         if (!(error instanceof BrokenError)) throw error
       }
-      demand(world.nowMs < endMs, () => `still, after ${limitMs} ms of quiet: ${found}`)
+      demand(world.nowMs < endMs, () => `not settled after ${limitMs} ms without faults: ${found}`)
       await world.sleep(LOOKS_EVERY_MS)
     }
   }

@@ -76,7 +76,7 @@ export class Work {
     const isOut = as !== undefined && NO_MEMBER_ERRORS.has(errorName)
     demand(
       errorName === 'NONE' || isOut || COORDINATOR_ERRORS.has(errorName),
-      () => `offsets of ${groupId} were not told: ${errorName}`,
+      () => `offsets of ${groupId} could not be fetched: ${errorName}`,
     )
     if (errorName !== 'NONE') return
     for (const { name, partitions } of group.topics) {

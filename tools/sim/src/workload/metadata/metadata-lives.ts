@@ -134,7 +134,10 @@ export class MetadataLives {
     if (log.startOffset > 0) this.counts.startsTrimmed += 1
     const found = await replayLog(log)
     for (const { id } of found.damaged) {
-      demand(this.#rotted.has(id.offset), () => `the snapshot at ${id.offset} is damaged, and no fault was made in it`)
+      demand(
+        this.#rotted.has(id.offset),
+        () => `the snapshot at ${id.offset} is damaged, but no fault was injected into it`,
+      )
     }
     const usable = snapshots.filter(({ offset }) => offset >= log.startOffset && !this.#rotted.has(offset))
     // A bit flip may hit an unused byte that no checksum covers, so a corrupted snapshot may still load.
@@ -146,10 +149,13 @@ export class MetadataLives {
       const alone = Object.create(log, { listSnapshots: { value: () => Promise.resolve([id]) } }) as MetadataLog
       const { image } = await replayLog(alone)
       demand(isDeepStrictEqual(image, wanted.image), () => {
-        return `the snapshot at ${id.offset} and the log behind it give another image than the history up to ${log.endOffset}`
+        return `the snapshot at ${id.offset} and the log after it produce a different image from the history up to ${log.endOffset}`
       })
     }
-    demand(isDeepStrictEqual(found.image, wanted.image), () => `the log up to ${log.endOffset} gives another image`)
+    demand(
+      isDeepStrictEqual(found.image, wanted.image),
+      () => `the log up to ${log.endOffset} produces a different image`,
+    )
   }
 
   /** Samples the first, the last and one random item, because each costs a replay. */
@@ -171,10 +177,10 @@ export class MetadataLives {
     try {
       const { responses } = await run.controller.controller.incrementalAlterConfigs(request, CONTEXT)
       for (const { errorCode, errorMessage } of responses) {
-        demand(errorCode === 0, () => `a change of settings was refused with ${errorCode}: ${errorMessage}`)
+        demand(errorCode === 0, () => `a change of settings was rejected with ${errorCode}: ${errorMessage}`)
       }
       const { offset } = run.controller.metadata.image
-      demand(offset < this.#history.durableEnd, () => `offset ${offset} was answered for and is not on the disk`)
+      demand(offset < this.#history.durableEnd, () => `offset ${offset} was acknowledged but is not on disk`)
       this.counts.acknowledged += 1
     } catch (error) {
       if (!run.isOver) throw error

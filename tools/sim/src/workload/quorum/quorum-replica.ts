@@ -196,7 +196,10 @@ export class QuorumReplica implements QuorumPeer {
   #committed(batches: Uint8Array): void {
     for (const mark of marksOf(batches)) {
       const { baseOffset } = mark
-      demand(baseOffset === this.heardOffset, () => `node ${this.id} hears of ${baseOffset} after ${this.heardOffset}`)
+      demand(
+        baseOffset === this.heardOffset,
+        () => `node ${this.id} received committed offset ${baseOffset}, expected ${this.heardOffset}`,
+      )
       this.#around.history.commits(this.id, mark)
       this.#state = stateAfter(this.#state, mark)
       this.#around.history.reaches(this.id, this.#state)
@@ -246,7 +249,7 @@ export class QuorumReplica implements QuorumPeer {
     demand(this.#leadingEpoch === undefined, () => `node ${this.id} leads twice`)
     const { committedOffset } = this.#around.history
     demand(this.heardOffset === committedOffset, () => {
-      return `node ${this.id} may append, and has heard up to ${this.heardOffset} of ${committedOffset}`
+      return `node ${this.id} may append, but has received commits only up to ${this.heardOffset} of ${committedOffset}`
     })
     this.#leadingEpoch = epoch
     this.#appendOn(epoch)

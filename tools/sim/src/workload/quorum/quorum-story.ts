@@ -161,7 +161,7 @@ export class QuorumStory {
       progress = reached
       demand(world.nowMs < endMs, () => {
         const states = replicas.map((replica) => replica.describe())
-        return `${PEACE_MS} ms of peace without progress up to ${targetOffset}:\n${states.join('\n')}`
+        return `${PEACE_MS} ms without faults and without progress up to ${targetOffset}:\n${states.join('\n')}`
       })
     }
   }

@@ -197,7 +197,7 @@ function checked<Partition extends { readonly errorCode: number }>(
   const partition = answer.responses[0]?.partitions[0]
   demand(answer.errorCode !== 0 || stay.doubts.length === 0, () => stay.doubts[0]!)
   const errorName = errorNameOf(answer.errorCode || (partition?.errorCode ?? 0))
-  demand(errorName !== 'UNKNOWN_SERVER_ERROR', () => `${stay.worker} was told ${errorName}`)
+  demand(errorName !== 'UNKNOWN_SERVER_ERROR', () => `${stay.worker} received ${errorName}`)
   if (errorName !== 'NONE') throw new KafkaError(errorName)
   return partition
 }

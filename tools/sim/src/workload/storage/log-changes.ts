@@ -35,7 +35,7 @@ export class LogChanges {
     const after = log.highWatermark
     model.noteCleanable(log)
     demand(after === Math.max(before, Math.min(target, log.logEndOffset)), () => {
-      return `${model.name}: the high watermark went from ${before} to ${after} and ought to go to ${target}`
+      return `${model.name}: the high watermark went from ${before} to ${after} but should go to ${target}`
     })
   }
 
@@ -112,7 +112,7 @@ export class LogChanges {
       await log.deleteOldSegments()
       if (log.directory !== directory || plan.directories.length > 1 || hasExcuse(run, model)) return
       const isLeft = overdue !== undefined && volume.find(overdue) !== undefined
-      demand(!isLeft, () => `${overdue} is still there, and ought to have gone`)
+      demand(!isLeft, () => `${overdue} is still there, but should have been deleted`)
     } catch (error) {
       if (!(error instanceof StorageError) || !hasExcuse(run, model)) throw error
     }

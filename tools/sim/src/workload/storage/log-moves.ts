@@ -35,7 +35,7 @@ export class LogMoves {
     if (answer !== 'accepted' || operations !== counts.operations || !isAlone || hasExcuse(run, model)) return
     if (logOf(run, model) !== log) return
     tell(this.#stage, 'moved', model, { directory: log.directory })
-    demand(log.directory === path, () => `${model.name} stands in ${log.directory}, and not in ${path}`)
+    demand(log.directory === path, () => `${model.name} is stored in ${log.directory}, not in ${path}`)
     // Skip the comparison if retention or producer expiration could change the state during the move.
     if (config.isDeleted || plan.config.producerIdExpirationMs < SHORT_EXPIRATION_MS) return
     const after = whatMoves(log)
@@ -48,7 +48,7 @@ export class LogMoves {
     const path = this.#random.pick(this.#stage.plan.directories)
     const answer = await run.manager.moveLog(model, path)
     const isKnown = answer === 'no-log' || answer === 'accepted'
-    demand(isKnown || hasExcuse(run, model), () => `${model.name} is not wanted in ${path}: ${answer}`)
+    demand(isKnown || hasExcuse(run, model), () => `${model.name} could not be moved to ${path}: ${answer}`)
   }
 }
 

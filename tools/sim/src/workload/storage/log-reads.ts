@@ -44,7 +44,10 @@ export class LogReads {
     demand(offset >= before.start, () => `${model.name}: read below its start ${before.start}, at ${offset}`)
     const found = [...result.chunks].flatMap((chunk) => [...batches(chunk)])
     const sizeBytes = result.chunks.reduce((sum, chunk) => sum + chunk.length, 0)
-    demand(result.sizeBytes === sizeBytes, () => `${model.name}: ${sizeBytes} bytes are said to be ${result.sizeBytes}`)
+    demand(
+      result.sizeBytes === sizeBytes,
+      () => `${model.name}: ${sizeBytes} bytes are reported as ${result.sizeBytes}`,
+    )
     demand(sizeBytes <= maxBytes || (found.length === 1 && minOneBatch), () => {
       return `${model.name}: ${found.length} batches of ${sizeBytes} bytes are more than ${maxBytes}`
     })
@@ -82,7 +85,7 @@ export class LogReads {
     const isTooLarge = !read.minOneBatch && (stored === undefined || stored.length > read.maxBytes)
     demand(
       isTooLarge,
-      () => `${model.name}: nothing was read at ${read.offset}, where a batch stands below ${read.limit}`,
+      () => `${model.name}: nothing was read at ${read.offset}, although there is a batch below ${read.limit}`,
     )
   }
 

@@ -44,7 +44,7 @@ export class LogWrites {
     }
     if (result.errorName === 'NONE') {
       demand(verdicts.has('accepted'), () => `${model.name}: batch ${batch.number} was accepted, not ${[...verdicts]}`)
-      demand(!made.lacksKey || !config.isCompacted, () => `${model.name} took a record without a key`)
+      demand(!made.lacksKey || !config.isCompacted, () => `${model.name} accepted a record without a key`)
       this.#accepted(model, made, result, config.flushMessages === 1)
       return
     }
@@ -71,17 +71,17 @@ export class LogWrites {
         )
         return
       case 'INVALID_RECORD':
-        demand(lacksKey && config.isCompacted, () => `${model.name} refused batch ${batch.number}: ${errorMessage}`)
+        demand(lacksKey && config.isCompacted, () => `${model.name} rejected batch ${batch.number}: ${errorMessage}`)
         return
       case 'OUT_OF_ORDER_SEQUENCE_NUMBER':
       case 'INVALID_PRODUCER_EPOCH':
       case 'INVALID_TXN_STATE':
         demand(verdicts.has('refused'), () => {
-          return `${model.name} refused batch ${batch.number} with ${errorName} (${errorMessage}), not ${[...verdicts]}`
+          return `${model.name} rejected batch ${batch.number} with ${errorName} (${errorMessage}), not ${[...verdicts]}`
         })
         return
       default:
-        throw new Violation(`${model.name} refused batch ${batch.number} with ${errorName}: ${errorMessage}`)
+        throw new Violation(`${model.name} rejected batch ${batch.number} with ${errorName}: ${errorMessage}`)
     }
   }
 
@@ -96,14 +96,14 @@ export class LogWrites {
     model.refuse([batch], false)
     demand(
       verdicts.has('duplicate'),
-      () => `${model.name}: batch ${batch.number} is no duplicate, but ${[...verdicts]}`,
+      () => `${model.name}: batch ${batch.number} was treated as a duplicate, expected ${[...verdicts]}`,
     )
     const original = model.at(result.baseOffset)
     // The log reported this batch as a duplicate. That cannot be verified if the original batch was deleted or
     // truncated.
     if (original === undefined) return
     demand(original.baseOffset === result.baseOffset && original.baseSequence === batch.baseSequence, () => {
-      return `${model.name}: batch ${batch.number} is no duplicate of that at ${result.baseOffset}`
+      return `${model.name}: batch ${batch.number} is not a duplicate of the batch at ${result.baseOffset}`
     })
   }
 
@@ -166,7 +166,7 @@ export class LogWrites {
     for (const each of made.slice(0, 1)) if (this.#isDiskError(run, model, log, each, result, made)) return
     demand(
       result.errorName === 'NONE',
-      () => `${model.name} does not take a copy: ${result.errorName} ${result.errorMessage}`,
+      () => `${model.name} rejected a replicated batch: ${result.errorName} ${result.errorMessage}`,
     )
     this.#stage.counts.acknowledged += 1
     model.acknowledge(
@@ -190,7 +190,7 @@ export class LogWrites {
       model.refuse([batch], false)
       const isTooSmall = Math.min(model.config.maxMessageBytes, model.config.segmentSizeBytes) < made.bytes.length
       demand(isTooSmall || run.troubles.size > 0 || model.forgetful.has(batch.producerId), () => {
-        return `${model.name} refused a marker: ${result.errorName} ${result.errorMessage}`
+        return `${model.name} rejected a marker: ${result.errorName} ${result.errorMessage}`
       })
       return
     }
@@ -201,7 +201,7 @@ export class LogWrites {
     const { baseOffset, lastOffset, logAppendTimeMs } = result
     this.#stage.counts.acknowledged += 1
     demand(lastOffset - baseOffset + 1 === batch.records.length, () => {
-      return `${model.name}: ${batch.records.length} records stand at ${baseOffset} to ${lastOffset}`
+      return `${model.name}: ${batch.records.length} records are stored at ${baseOffset} to ${lastOffset}`
     })
     demand((batch.stampedFromMs === undefined) === (logAppendTimeMs === -1), () => {
       return `${model.name}: batch ${batch.number} was stamped with ${logAppendTimeMs}`
@@ -221,7 +221,7 @@ export class LogWrites {
   ): boolean {
     if (result.errorName !== 'KAFKA_STORAGE_ERROR') return false
     run.isMemoryUnknown = true
-    demand(hasExcuse(run, model), () => `${model.name} refused batch ${batch.number}: ${result.errorMessage}`)
+    demand(hasExcuse(run, model), () => `${model.name} rejected batch ${batch.number}: ${result.errorMessage}`)
     model.refuse(
       all === undefined ? [batch] : all.map((each) => each.batch),
       log.failure !== undefined || model.config.flushMessages !== Number.POSITIVE_INFINITY,

@@ -168,7 +168,7 @@ export class StorageLives {
       logStartOffset >= model.durableStart &&
         logStartOffset <= Math.max(model.logStartMax, model.retains ? logEndOffset : 0),
       () => {
-        return `${model.name} starts at ${logStartOffset}, and ought to between ${model.durableStart} and ${model.logStartMax}`
+        return `${model.name} starts at ${logStartOffset}, but should start between ${model.durableStart} and ${model.logStartMax}`
       },
     )
     demand(logStartOffset <= highWatermark && highWatermark <= logEndOffset, () => {
@@ -274,7 +274,7 @@ export class StorageLives {
     await this.#settle(run)
     if (run.troubles.size === 0) {
       for (const model of models) {
-        demand(model.pending.length === 0, () => `${model.name}: ${model.pending.length} calls were never answered`)
+        demand(model.pending.length === 0, () => `${model.name}: ${model.pending.length} calls never completed`)
         if (model.state !== 'there') continue
         demand(
           logOf(run, model)?.logEndOffset === model.end,
@@ -284,7 +284,7 @@ export class StorageLives {
       }
       demand(
         run.isMemoryUnknown || run.pool.outstanding === 0,
-        () => `${run.pool.outstanding} pieces of memory were not given back`,
+        () => `${run.pool.outstanding} buffers were not released`,
       )
     }
     this.#kill()

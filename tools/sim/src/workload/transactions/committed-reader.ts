@@ -53,7 +53,7 @@ export async function readCommitted(
   while (cursor.moveNext()) {
     const { view } = cursor
     demand(view.lastOffset < lastStableOffset, () => {
-      return `${topic}-${partition}: offset ${view.lastOffset} is given to readers of committed data, who may read to ${lastStableOffset}`
+      return `${topic}-${partition}: offset ${view.lastOffset} was returned to a read_committed consumer, but the last stable offset is ${lastStableOffset}`
     })
     nextOffset = view.lastOffset + 1
     if (aborted.hold(view) || view.isControl) continue
@@ -106,7 +106,7 @@ export async function readOffset(caller: Caller, transactionalId: string): Promi
 export async function unrest(caller: Caller, transactionalIds: readonly string[]): Promise<string | undefined> {
   const states = await caller.call(listTransactionsApi, {}, { version: 1, isOrderly: true })
   if (states === undefined) return 'ListTransactions is not answered'
-  if (states.errorCode !== 0) return `ListTransactions is refused with ${errorNameOf(states.errorCode)}`
+  if (states.errorCode !== 0) return `ListTransactions was rejected with ${errorNameOf(states.errorCode)}`
   const busy = states.transactionStates.find(({ transactionState }) => /^(Ongoing|Prepare)/.test(transactionState))
   if (busy !== undefined) return `${busy.transactionalId} is ${busy.transactionState}`
   for (const place of PARTITIONS) {

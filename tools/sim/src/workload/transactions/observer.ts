@@ -48,7 +48,10 @@ export class Observer {
       const text = (view: CommittedView) => view.map((record) => `${record.offset}:${record.text}`).join(' ')
       const there = text(views[place]!.filter(({ offset }) => offset < nextOffset))
       const { topic, partition } = PARTITIONS[place]!
-      demand(text(records) === there, () => `${topic}-${partition}: read was ${text(records)}, and there is ${there}`)
+      demand(
+        text(records) === there,
+        () => `${topic}-${partition}: the consumer read ${text(records)}, but the log has ${there}`,
+      )
     }
   }
 }

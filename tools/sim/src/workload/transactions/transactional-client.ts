@@ -99,7 +99,7 @@ export class TransactionalClient {
         return true
       }
       if (errorName !== undefined && !RETRIABLE.has(errorName)) {
-        if (!FENCING.has(errorName)) throw new Violation(`InitProducerId was refused with ${errorName}`)
+        if (!FENCING.has(errorName)) throw new Violation(`InitProducerId was rejected with ${errorName}`)
         this.#lose()
         return false
       }
@@ -234,7 +234,7 @@ export class TransactionalClient {
           this.#noteLate()
           return 'abort'
         }
-        if (!RETRIABLE.has(errorName)) throw new Violation(`a step of a transaction was refused with ${errorName}`)
+        if (!RETRIABLE.has(errorName)) throw new Violation(`a step of a transaction was rejected with ${errorName}`)
       }
       await this.#pause()
     }
@@ -273,7 +273,7 @@ export class TransactionalClient {
         if (isOld) await this.#caller.sleep(LATE_MS_MAX)
       } else if (!RETRIABLE.has(errorName)) {
         if (!FENCING.has(errorName) && errorName !== 'INVALID_TXN_STATE') {
-          throw new Violation(`EndTxn was refused with ${errorName}`)
+          throw new Violation(`EndTxn was rejected with ${errorName}`)
         }
         this.#close(entry, isCommit && isUnsure ? 'unknown' : 'aborted')
         this.#lose()
