@@ -60,6 +60,7 @@ const shop = await plan(
 
 test.each([
   ['SELECT totl FROM orders;', 'unknown-column', 'Line 1, column 8: There is no column TOTL. Did you mean TOTAL?'],
+  ['SELECT UCASE(customer) c, COUNT(*) FROM orders GROUP BY c;', 'unknown-column', 'Repeat its expression here.'],
   ['SELECT * FROM ordres;', 'unknown-source', 'Did you mean ORDERS?'],
   ['SELECT address.city FROM orders;', 'unknown-source', 'Use -> to read a field of a struct.'],
   [

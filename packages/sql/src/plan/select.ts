@@ -2,10 +2,11 @@ import { SqlError } from '../errors.ts'
 import { bindExpression } from '../expressions/bind.ts'
 import type { Scope } from '../expressions/scope.ts'
 import type { Expression } from '../syntax/expression.ts'
+import { formatName } from '../syntax/format-expression.ts'
 import type { Ordering, Select } from '../syntax/query.ts'
 import { planAggregation, rejectWindowBounds, WINDOW_BOUNDS } from './aggregation.ts'
 import { findCalls, rejectSetFunctions } from './calls.ts'
-import { bindCondition, bindTyped, Columns, type TypedExpression } from './columns.ts'
+import { bindCondition, bindTyped, Columns, findColumns, type TypedExpression } from './columns.ts'
 import { planPartitionBy } from './partition-by.ts'
 import type { Planning } from './planning.ts'
 import { planRanking } from './ranking.ts'
@@ -36,6 +37,7 @@ export function planSelect(select: Select, input: Relation, options: SelectOptio
   const { functions } = planning.context
   const columns = new Columns(select.window === undefined ? input.columns : [...input.columns, ...WINDOW_BOUNDS])
   const prepare = (node: Expression) => prepareExpression(node, columns, planning)
+  rejectAliases(select, columns)
   const [where, having] = [select.where && prepare(select.where), select.having && prepare(select.having)]
   const [groupBy, partitionBy] = [select.groupBy.map(prepare), select.partitionBy.map(prepare)]
   const { isFinal } = options
@@ -173,4 +175,21 @@ function checkClauses(select: Select, hasAggregate: boolean, isFinal: boolean): 
       { position: partitionBy[0]!.position },
     )
   }
+}
+
+/** Explains the common mistake of using an alias from the SELECT list in a clause that is evaluated before that list. */
+function rejectAliases({ items, where, groupBy, partitionBy, having }: Select, columns: Columns): void {
+  const aliases = new Set(items.map((item) => (item.kind === 'expression' ? item.alias : undefined)))
+  const alias = [where, ...groupBy, ...partitionBy, having]
+    .flatMap((node) => (node === undefined ? [] : findColumns(node)))
+    .find(({ source, name }) => source === undefined && aliases.has(name) && columns.named(name).length === 0)
+  if (alias === undefined) return
+  throw new SqlError(
+    'unknown-column',
+    `${formatName(alias.name)} is an alias of the SELECT list, which this clause cannot use.`,
+    {
+      position: alias.position,
+      hint: 'Repeat its expression here.',
+    },
+  )
 }
