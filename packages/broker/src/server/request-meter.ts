@@ -48,7 +48,7 @@ export class RequestMeter {
       return
     }
     if (outcome?.kind === 'response') instruments.responseBytes.record(outcome.sizeBytes)
-    // ApiVersions responds to unknown versions, which also share one series.
+    // ApiVersions accepts any version number. All unknown ones share one label, so that a client cannot create unlimited metrics.
     const known = apiVersion >= 0 && apiVersion <= instruments.latestVersion ? apiVersion : UNKNOWN_VERSION
     let version = instruments.versions.get(known)
     if (version === undefined) {

@@ -12,7 +12,10 @@ export interface LeaderAccess {
 
 const READ_BYTES = 256 * 1024
 const AS_CONSUMER = -1
-/** These reads never wait, so no connection has to cancel them. */
+/**
+ * A fetch names its connection, so that closing the connection can end the fetch's wait for records. The fetches in this
+ * file never wait, so they name none.
+ */
 const NO_OWNER = -1
 
 /**

@@ -108,8 +108,8 @@ export class PartitionRestorer {
 }
 
 /**
- * Reads the producer state at the end of a remote segment. A new cluster hands out the producer ids of the lost one
- * again, and would take a new producer's first batch for a duplicate. A restored segment therefore keeps only its open
+ * Reads the producer state at the end of a remote segment. The cluster that restores a topic may hand out the same
+ * producer ids as the cluster that wrote it, and would take a new producer's first batch for a duplicate. A restored segment therefore keeps only its open
  * transactions, without epochs and sequence numbers.
  */
 export async function readProducerSnapshot(storage: RemoteStorage, segment: RemoteSegment): Promise<Uint8Array> {

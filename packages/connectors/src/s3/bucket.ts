@@ -187,7 +187,7 @@ function isRetriable(error: unknown): boolean {
   const { name, code } = error as NodeJS.ErrnoException
   const status = statusOf(error)
   if (/Timeout|SlowDown|InternalError|BadDigest|IncompleteBody|OperationAborted/.test(name)) return true
-  // The SDK asks its credential providers again for the next request.
+  // A failure to get credentials is worth a retry, because the SDK asks its credential providers again for each request.
   if (/ProviderError|ExpiredToken|TokenRefreshRequired/.test(name)) return true
   // The SDK has adjusted its clock to the response's Date header, and signs the next request with the store's time.
   if (/RequestTimeTooSkewed|RequestExpired/.test(name) || isClockCorrected(error)) return true

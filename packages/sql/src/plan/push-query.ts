@@ -12,8 +12,8 @@ export interface PushPlan {
   readonly step: Step
   readonly columns: readonly Field[]
   /**
-   * For each column, its position in the record key, or -1. The bounds of the key's window follow its `keyWidth` columns.
-   * A deleted row is reported with these values.
+   * For each selected column, its position in the record key, or -1 if it is not in the key. A deleted row has only its key,
+   * so its other columns are reported as null. The positions `keyWidth` and `keyWidth + 1` are the window's start and end.
    */
   readonly keyIndexes: readonly number[]
   readonly keyWidth: number

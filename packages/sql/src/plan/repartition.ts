@@ -19,7 +19,7 @@ export function isSameEncoding(a: KeyEncoding, b: KeyEncoding): boolean {
   const describe = ({ part }: KeyEncoding) => {
     if (part === undefined) return undefined
     const { name, delimiter, nullableRepresentation } = part.format
-    // JSON writes the names of the columns if there are several.
+    // A JSON key with several columns contains their names, so two such keys have equal bytes only if the names match.
     return JSON.stringify([
       name,
       delimiter ?? ',',

@@ -17,7 +17,7 @@ function words(value: Value): string[] | null {
   return trimmed === '' && value !== '' ? [] : trimmed.split(' ')
 }
 
-/** Key-value functions, by their names in the recordings. */
+/** The mapping functions that the programs recorded from Kafka Streams call, by the names that those programs use. */
 export const mappers: Readonly<Record<string, (key: Key, value: Value) => Any>> = {
   upper: (_, v) => (v === null ? null : (v as string).toUpperCase()),
   upperKey: (k) => (k === null ? null : (k as string).toUpperCase()),

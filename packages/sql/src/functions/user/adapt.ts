@@ -133,7 +133,7 @@ function collectRows(result: unknown, convert: (value: unknown) => Value): Value
   const rows: Value[] = []
   if (result === null || result === undefined) return rows
   if (typeof result !== 'object' || !(Symbol.iterator in result)) {
-    // An asynchronous function gets the more specific error of the conversion.
+    // For a promise, `convert` throws an error that explains that SQL functions must be synchronous.
     if (result instanceof Promise) convert(result)
     throw new EvaluationError('a table function must return an array or another iterable')
   }
