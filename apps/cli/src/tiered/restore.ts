@@ -147,7 +147,7 @@ async function waitUntilServed(
       const { endOffset } = plans[index]!
       if (found.offset >= endOffset) return false
       throw new InputError(
-        `partition ${found.partition} ends at offset ${found.offset} instead of ${endOffset}. Check that the brokers use the same store and prefix as this command`,
+        `partition ${found.partition} ends at offset ${found.offset} instead of ${endOffset}. Check that the brokers use the same store and prefix as this command, and that the topic was not deleted in this cluster, which deletes its segments too`,
       )
     })
     if (waiting.length === 0) return

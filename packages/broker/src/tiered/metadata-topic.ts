@@ -38,6 +38,8 @@ interface Shard {
   state: RemoteMetadata | undefined
   /** Whether the state has reached the partition's end at least once since this broker started. */
   isLoaded: boolean
+  /** Whether the partition's oldest records were deleted, possibly before this broker read them. */
+  mayLackRecords: boolean
   snapshotOffset: number
 }
 
@@ -81,6 +83,11 @@ export class MetadataTopic {
   segmentsOf(partition: PartitionId): RemotePartition | undefined {
     const shard = this.#shardOf(partition)
     return shard?.isLoaded ? shard.state?.partition(partition) : undefined
+  }
+
+  /** Whether a partition may have remote segments that this broker does not know, because their records were deleted. */
+  mayLackRecords(partition: PartitionId): boolean {
+    return this.#shardOf(partition)?.mayLackRecords === true
   }
 
   stateAt(number: number): RemoteMetadata | undefined {
@@ -161,6 +168,7 @@ export class MetadataTopic {
         lane: new Lane(),
         state: undefined,
         isLoaded: false,
+        mayLackRecords: false,
         snapshotOffset: 0,
       }
       this.#shards.push(shard)
@@ -199,9 +207,19 @@ export class MetadataTopic {
         this.#options.logger.warn(fields, 'the remote log metadata topic has lost records; reading it again')
         Object.assign(shard, { state: new RemoteMetadata(), isLoaded: false, snapshotOffset: 0 })
       }
+      // A snapshot does not say whether records were skipped before it was written.
+      if (!shard.isLoaded && position > 0 && (await this.#findStart(shard)) > 0) shard.mayLackRecords = true
       await this.#readUpTo(shard, end)
       shard.isLoaded = true
     })
+  }
+
+  async #findStart({ number }: Shard): Promise<number> {
+    const { topic } = this
+    if (topic === undefined) throw missingTopic()
+    const [start] = await listAtLeader(this.#options, topic, [number], ListOffsetsTimestamp.EARLIEST)
+    if (typeof start === 'string') throw new KafkaError(start)
+    return start!
   }
 
   async #loadSnapshot(shard: Shard): Promise<RemoteMetadata> {
@@ -221,8 +239,13 @@ export class MetadataTopic {
       } catch (error) {
         if (!(error instanceof KafkaError) || error.errorName !== 'OFFSET_OUT_OF_RANGE') throw error
         // The topic has a retention limit, and its oldest records are gone.
-        const [start] = await listAtLeader(this.#options, topic, [shard.number], ListOffsetsTimestamp.EARLIEST)
-        if (typeof start === 'number') state.nextOffset = Math.max(offset, start)
+        const startOffset = await this.#findStart(shard)
+        if (startOffset > offset) {
+          const fields = { partition: shard.number, offset, startOffset }
+          this.#options.logger.warn(fields, 'remote log metadata was deleted before this broker read it')
+          shard.mayLackRecords = true
+          state.nextOffset = startOffset
+        }
       }
       if (state.nextOffset === offset) throw new KafkaError('OFFSET_NOT_AVAILABLE')
       await nextTurn(this.#options.clock)

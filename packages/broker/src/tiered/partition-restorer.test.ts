@@ -125,6 +125,22 @@ it('does not abort a new transaction whose first records were deleted', () =>
     expect(await stage.readAll()).toEqual([1, 2])
   }))
 
+it('does not restore segments that the cluster has begun to delete', () =>
+  TieredStage.play({ spares: [2, 3] }, async (stage) => {
+    await stage.write(13)
+    await stage.settle()
+    const { topicId } = await stage.describe()
+    stage.bucket.fault = ({ operation, key }) =>
+      operation === 'delete' && /\d{20}-/.test(key) ? { outcome: 'fail' } : undefined
+    await stage.deleteTopic()
+    await stage.settle()
+    expect(stage.stored).toEqual([0, 5])
+    expect(await create(stage, TOPIC, { 'remote.log.restore.from': `${topicId}:1` })).toBe('NONE')
+    await stage.settle()
+    // The CLI compares this offset with the end of the stored segments, and reports the difference.
+    expect(await stage.offsetAt(-1)).toBe(0)
+  }))
+
 it('rejects an invalid source, a topic that is not tiered and an id that is in use', () =>
   inNewCluster(async (stage) => {
     expect(await create(stage, TOPIC, { 'remote.log.restore.from': 'orders:1' })).toBe('INVALID_CONFIG')

@@ -1,3 +1,4 @@
+import type { Uuid } from '@ottla/protocol'
 import { endTransactionBatch } from '@ottla/protocol/record'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '@ottla/storage'
 import {
@@ -6,6 +7,7 @@ import {
   type RemoteSegment,
   type RemoteStorage,
   RemoteStorageError,
+  type SegmentState,
 } from '@ottla/tiered-storage'
 import { findStoredSegments, planRestore } from '@ottla/tiered-storage/recovery'
 import type { RemoteLog } from './remote-log.ts'
@@ -14,6 +16,8 @@ import { logFailure, type TieringContext } from './tiering-context.ts'
 
 const CONCURRENT_RESTORES = 4
 const SEGMENTS_PER_WRITE = 500
+
+type SegmentStates = ReadonlyMap<Uuid, SegmentState>
 
 /**
  * Restores the partitions of a topic that was created with `remote.log.restore.from`. A replica with an empty log does not
@@ -46,9 +50,15 @@ export class PartitionRestorer {
   }
 
   async #adoptSegments(remote: RemoteLog): Promise<void> {
-    const { storage, logger, signal } = this.#context
+    const { storage, metadata, logger, signal } = this.#context
     const { id, partition, log } = remote
-    const plan = await planRestore(storage, id, await findStoredSegments(storage, id))
+    await metadata.refresh(id)
+    // If the topic was deleted in this cluster, the metadata still lists segments, and their deletion cannot be undone.
+    const states = statesOf(remote)
+    const stored = await findStoredSegments(storage, id)
+    const usable = stored.filter((name) => states.get(name.id) !== 'delete-started')
+    const deletedCount = stored.length - usable.length
+    const plan = await planRestore(storage, id, usable)
     const { startOffset, endOffset, epochs, segments, gaps, damage } = plan
     if (segments.length > 0 && plan.highestEpoch >= partition.leaderEpoch) {
       const problem = `the store has leader epoch ${plan.highestEpoch}, and this leader has only ${partition.leaderEpoch}`
@@ -56,7 +66,7 @@ export class PartitionRestorer {
     }
     const last = segments.at(-1)
     const producerSnapshot = last && (await readProducerSnapshot(storage, last))
-    await this.#record(remote, segments)
+    await this.#record(remote, segments, states)
     if (!partition.awaitsRestore || signal.aborted) return
     if (endOffset > log.logEndOffset) {
       await log.restartAfterRemote({ startOffset, endOffset, epochs, producerSnapshot })
@@ -64,14 +74,25 @@ export class PartitionRestorer {
       if (gaps.length + damage.length === 0) logger.info(fields, 'restored a partition from remote storage')
       else logger.warn({ ...fields, gaps, damage }, 'restored a partition from remote storage, without some records')
     }
+    if (deletedCount > 0) {
+      const fields = { topic: id.topic, partition: id.partition, segments: deletedCount }
+      logger.warn(fields, 'segments were not restored, because this cluster had begun to delete them')
+    }
     partition.finishRestore()
   }
 
-  async #record(remote: RemoteLog, segments: readonly RemoteSegment[]): Promise<void> {
+  /** `planned` has the states from before the restore was planned. */
+  async #record(remote: RemoteLog, segments: readonly RemoteSegment[], planned: SegmentStates): Promise<void> {
     const { metadata, clock, signal } = this.#context
     await metadata.refresh(remote.id)
-    const known = new Set(Array.from(remote.segments?.segments() ?? [], ({ id }) => id))
-    const missing = segments.filter(({ id }) => !known.has(id))
+    const states = statesOf(remote)
+    if (segments.some(({ id }) => states.get(id) === 'delete-started' || (planned.has(id) && !states.has(id)))) {
+      throw new RemoteStorageError(
+        'unavailable',
+        'this cluster is deleting the segments, because the topic was deleted',
+      )
+    }
+    const missing = segments.filter(({ id }) => states.get(id) !== 'copy-finished')
     for (let at = 0; at < missing.length && !signal.aborted; at += SEGMENTS_PER_WRITE) {
       // Kafka's reader accepts a new segment only in the state `copy-started`.
       const events = missing
@@ -105,6 +126,10 @@ export class PartitionRestorer {
       }),
     )
   }
+}
+
+function statesOf({ segments }: RemoteLog): SegmentStates {
+  return new Map(Array.from(segments?.segments() ?? [], ({ id, state }) => [id, state]))
 }
 
 /**

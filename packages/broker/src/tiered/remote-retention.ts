@@ -48,20 +48,32 @@ export function findRetainedStart(remote: RemoteLog, nowMs: number): number {
   return startOffset
 }
 
+/** Returns the newest leader epoch of the remote segments that begin below the log start offset, or -1. */
+function findNewestEpochBeforeStart({ segments, log }: RemoteLog): number {
+  let newest = -1
+  for (const { startOffset, epochs } of segments?.segments({ state: 'copy-finished' }) ?? []) {
+    if (startOffset >= log.servedStartOffset) break
+    newest = Math.max(newest, epochs.at(-1)?.epoch ?? -1)
+  }
+  return newest
+}
+
 /** Returns the finished segments that no consumer of this log can read any more. */
 export function findObsolete(remote: RemoteLog, nowMs: number): RemoteSegment[] {
   const { config, servedStartOffset, epochs } = remote.log
   const obsolete: RemoteSegment[] = []
+  const outlivedBelowEpoch = Math.min(epochs[0]?.epoch ?? -1, findNewestEpochBeforeStart(remote))
   for (const segment of remote.segments?.segments({ state: 'copy-finished' }) ?? []) {
     if (remote.matchingEndOf(segment) > servedStartOffset) {
       if (segment.startOffset > servedStartOffset) break
       continue
     }
     // A segment that does not match is from the losing side of an unclean election, or from a newer leader that this
-    // broker has not heard of. A leader whose log was lost starts again at offset 0. The store then has the only copy
-    // of the old records, so they are kept for a restore until they expire.
+    // broker has not heard of. A leader whose log was lost starts again at offset 0 or at the old log start offset.
+    // The store then has the only copy of the old records, so they are kept for a restore until they expire, or until
+    // the start has passed records that are newer than they are.
     const lastEpoch = segment.epochs.at(-1)?.epoch ?? -1
-    const isOutlived = servedStartOffset > 0 && lastEpoch < (epochs[0]?.epoch ?? -1)
+    const isOutlived = lastEpoch < outlivedBelowEpoch
     const isExpired =
       config.isDeleted &&
       lastEpoch < remote.partition.leaderEpoch &&

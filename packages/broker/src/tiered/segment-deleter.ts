@@ -17,6 +17,8 @@ interface Deletion {
   readonly finalMs: number
   /** Whether an earlier attempt has succeeded. */
   isCleared: boolean
+  /** The time at which a copy that was given up turned out to have finished. */
+  sparedMs?: number
 }
 
 /**
@@ -60,14 +62,20 @@ export class SegmentDeleter {
     const nowMs = this.#context.clock.monotonicMs()
     const due = segments
       .filter(({ id }) => !this.busy.has(id))
-      .map((segment) => this.#deletions.get(segment.id) ?? this.#begin(segment, nowMs))
+      .map((segment) => {
+        const begun = this.#deletions.get(segment.id)
+        return begun === undefined || (begun.segment.state === 'copy-started' && segment.state === 'copy-finished')
+          ? this.#begin(segment, nowMs)
+          : begun
+      })
       .filter(({ isCleared, finalMs }) => !isCleared || finalMs <= nowMs)
     for (const { segment } of due) this.busy.add(segment.id)
     try {
-      for (let at = 0; at < due.length; at += MARKS_PER_BATCH) {
-        await this.#record(due.slice(at, at + MARKS_PER_BATCH), 'delete-started')
+      const doomed = await this.#spareFinished(due)
+      for (let at = 0; at < doomed.length; at += MARKS_PER_BATCH) {
+        await this.#record(doomed.slice(at, at + MARKS_PER_BATCH), 'delete-started')
       }
-      await this.#deleteMarked(due, nowMs)
+      await this.#deleteMarked(doomed, nowMs)
     } finally {
       for (const { segment } of due) this.busy.delete(segment.id)
     }
@@ -112,6 +120,27 @@ export class SegmentDeleter {
     const deletion = { segment, finalMs: nowMs + (mayAppearLate ? SECOND_DELETE_MS : 0), isCleared: false }
     this.#deletions.set(segment.id, deletion)
     return deletion
+  }
+
+  /**
+   * Leaves out the abandoned copies that have finished after all, because followers may have deleted their local
+   * segments since. Such a copy stays condemned for a while: an earlier `delete-started` may still be in flight.
+   */
+  async #spareFinished(deletions: Deletion[]): Promise<Deletion[]> {
+    const { metadata, clock } = this.#context
+    const partition = deletions.find(({ segment }) => segment.state === 'copy-started')?.segment.partition
+    if (partition === undefined) return deletions
+    await metadata.refresh(partition)
+    const known = metadata.segmentsOf(partition)
+    const remaining: Deletion[] = []
+    for (const deletion of deletions) {
+      const { id, state } = deletion.segment
+      if (state === 'copy-started' && known?.get(id)?.state === 'copy-finished') {
+        deletion.sparedMs ??= clock.monotonicMs()
+        if (clock.monotonicMs() - deletion.sparedMs >= GRACE_MS) this.#deletions.delete(id)
+      } else remaining.push(deletion)
+    }
+    return remaining
   }
 
   async #deleteMarked(deletions: readonly Deletion[], startedMs: number): Promise<void> {

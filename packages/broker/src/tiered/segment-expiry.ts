@@ -1,4 +1,5 @@
 import { ConfigResourceType, configKey } from '@ottla/metadata'
+import { KafkaError } from '@ottla/protocol'
 import {
   type RemoteMetadata,
   type RemotePartition,
@@ -48,11 +49,17 @@ export class SegmentExpiry {
 
   /** Applies total retention to a leader's log start offset. That needs no store, so it does not wait for the pool. */
   #advanceStart(remote: RemoteLog): void {
-    const { clock, logger } = this.#context
+    const { clock, logger, metadata } = this.#context
     const { log } = remote
     const before = log.servedStartOffset
     remote.findLastCopiedOffset()
-    log.incrementLogStartOffset(findFirstStoredOffset(remote))
+    const firstStored = findFirstStoredOffset(remote)
+    if (firstStored > before && metadata.mayLackRecords(remote.id)) {
+      // Other brokers may still list these segments, and would delete them once the start had passed them.
+      const problem = `no remote segment is known for the offsets ${before} to ${firstStored - 1}`
+      const error = new KafkaError('OFFSET_NOT_AVAILABLE', `${problem}; elect another leader, or delete those records`)
+      logFailure(this.#context, { ...remote.id }, error, '__remote_log_metadata has lost its oldest records')
+    } else log.incrementLogStartOffset(firstStored)
     log.incrementLogStartOffset(Math.min(findRetainedStart(remote, clock.now()), log.highWatermark))
     if (log.servedStartOffset === before) return
     const fields = { topic: remote.id.topic, partition: remote.id.partition, logStartOffset: log.servedStartOffset }
@@ -75,6 +82,8 @@ export class SegmentExpiry {
       const { partition } = segments
       if (!(await checks.isDeleted(partition.topicId))) return
       await storage.deletePartition(partition, signal)
+      // A restore may have created the topic again with the same id.
+      if (image().topicsById.has(partition.topicId)) return
       await this.#deleter.delete(this.#settledOf(segments))
       if (segments.segmentCount === 0) state.forget(partition)
     }

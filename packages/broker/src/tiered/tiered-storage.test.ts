@@ -3,6 +3,7 @@ import {
   alterPartitionReassignmentsApi,
   alterReplicaLogDirsApi,
   createPartitionsApi,
+  deleteRecordsApi,
   describeLogDirsApi,
   fetchApi,
   findCoordinatorApi,
@@ -27,6 +28,7 @@ const FAIL = { outcome: 'fail' } as const
 const healthy = () => undefined
 /** The size of a batch with one default record. */
 const BATCH_BYTES = 170
+const SNAPSHOT = 'remote-log-metadata-0.snapshot'
 const HOUR_MS = 3_600_000
 const MAX_TIMESTAMP = -3
 const EARLIEST_PENDING_UPLOAD = -6
@@ -351,6 +353,53 @@ describe('a follower', () => {
       expect([stage.stored, stage.errors]).toEqual([[], []])
     },
   )
+})
+
+describe('a leader that does not know the remote records', () => {
+  story(
+    'keeps them if it was elected with an empty log at the old log start offset',
+    { replicas: [2, 3], topic: { 'unclean.leader.election.enable': 'true' } },
+    async (stage) => {
+      await stage.cluster.stop([3])
+      await fill(stage)
+      await stage.deleteRecords(7)
+      await stage.settle()
+      stage.bucket.fault = on('get', FAIL)
+      await stage.cluster.start([3])
+      await stage.settle()
+      await stage.cluster.stop([2])
+      await stage.cluster.until('broker 3 leads', async () => (await stage.describe()).partitions[0]!.leaderId === 3)
+      stage.bucket.fault = healthy
+      await fill(stage, 1)
+      expect([await stage.offsetAt(-2), await stage.offsetAt(-1), stage.stored]).toEqual([7, 8, [5, 10, 15]])
+    },
+  )
+
+  story('keeps the start if their metadata was deleted before it read it', { replicas: [2, 3] }, async (stage) => {
+    await fill(stage)
+    await stage.cluster.stop([3])
+    const { volume } = stage.cluster.node(3).node.disk
+    expect(
+      volume
+        .directory('/data', 'list')
+        .entries()
+        .map(([name]) => name),
+    ).toContain(SNAPSHOT)
+    volume.flipBit(`/data/${SNAPSHOT}`, 0, 0)
+    const topics = [{ name: '__remote_log_metadata', partitions: [{ partitionIndex: 0, offset: 4 }] }]
+    await stage.ask(1, deleteRecordsApi, { topics, timeoutMs: 5_000 })
+    await stage.cluster.start([3])
+    await stage.assign(3, 2)
+    await stage.settle()
+    await stage.restart(3)
+    await stage.assign(3, 2)
+    await stage.settle()
+    await stage.assign(2, 3)
+    await stage.settle()
+    expect(await stage.readAll()).toEqual(range(0, 23))
+    const messages = stage.world.log.lines().map(({ message }) => message)
+    expect(messages).toContain('remote log metadata was deleted before this broker read it')
+  })
 })
 
 describe('past faults of Kafka and Redpanda', () => {

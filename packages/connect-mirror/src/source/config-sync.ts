@@ -7,6 +7,9 @@ import { partitionCounts, replicatedTopics } from './replicated-topics.ts'
 /** Topic config values by name. Null means that the target's default applies. */
 type TopicConfigs = ReadonlyMap<string, string | null>
 
+/** A topic that is created with this config takes the source topic's id, and with it the source's remote segments. */
+const RESTORE_CONFIG = 'remote.log.restore.from'
+
 /** Returns the configs that the remote topics should have, keyed by source topic. */
 export async function wantedConfigs(flow: Flow<SourceConfig>, topics: readonly string[]) {
   const { config } = flow
@@ -22,7 +25,7 @@ export async function wantedConfigs(flow: Flow<SourceConfig>, topics: readonly s
     const entries = outcome.settings
       .filter(
         ({ name, isReadOnly, isSensitive, source }) =>
-          isCopied(name) && !isReadOnly && !isSensitive && source !== 'static-broker',
+          isCopied(name) && name !== RESTORE_CONFIG && !isReadOnly && !isSensitive && source !== 'static-broker',
       )
       .map(({ name, value, source }) => [name, source === 'default' && !copiesDefaults ? null : value] as const)
     found.set(outcome.resource.name, new Map(entries))

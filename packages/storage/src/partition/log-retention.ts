@@ -86,7 +86,8 @@ async function remove(state: LogState, found: readonly Segment[], actions: Reten
   if (count === 0) return 0
   const { baseOffset } = segments.get(count)
   if (state.config.tiering?.isCopying) state.moveLocalStart(baseOffset)
-  else state.moveStart(baseOffset)
+  // Removing segments that were already below the local start says nothing about the remote records before them.
+  else if (baseOffset > state.logStartOffset) state.moveStart(baseOffset)
   await state.environment.onLogStartMoved(state.directory)
   let removed = 0
   while (removed < count && isRemovable(state)) {

@@ -5,7 +5,7 @@ import { DEFAULT_STORAGE_CONFIG } from '../config.ts'
 import { readTextFile } from '../files/atomic-file.ts'
 import { segmentFileName } from '../files/disk-layout.ts'
 import { LogManager } from '../manager/log-manager.ts'
-import { testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
+import { openTestLog, testBatch, testEnvironment, testLogConfig, testTopicId } from '../testing/test-logs.ts'
 import type { PartitionLog } from './partition-log.ts'
 
 const config = { ...testLogConfig, isTiered: true }
@@ -93,5 +93,32 @@ describe('a log whose first records are only in remote storage', () => {
 
   it('keeps the epochs before a truncation point inside the remote part', async () => {
     expect(await afterUse((log) => log.truncateTo(15))).toEqual({ epochs: '0 5, 1 10', start: 't 0 5' })
+  })
+})
+
+it('keeps the remote part if copying is disabled while copied segments await their removal', () => {
+  const world = new World('tiered')
+  const { platform } = world.node('a')
+  return world.run(async () => {
+    let isInterrupted = false
+    const onLogStartMoved = async () => {
+      if (isInterrupted) throw new Error('interrupted')
+    }
+    const tiering = { isCopying: true, localRetentionMs: Number.POSITIVE_INFINITY, localRetentionBytes: 1 }
+    const kept = { ...config, retentionMs: Number.POSITIVE_INFINITY, retentionBytes: Number.POSITIVE_INFINITY }
+    const log = await openTestLog({ ...testEnvironment(platform), onLogStartMoved }, { config: { ...kept, tiering } })
+    for (let count = 0; count < 3; count += 1) {
+      await log.roll()
+      await log.append(testBatch(10), { leaderEpoch: 0, origin: 'client' })
+    }
+    log.advanceHighWatermark(30)
+    log.copiedEndOffset = () => 20
+    isInterrupted = true
+    await expect(log.deleteOldSegments()).rejects.toThrow('interrupted')
+    isInterrupted = false
+
+    log.setConfig({ ...kept, tiering: { ...tiering, isCopying: false } })
+    expect(await log.deleteOldSegments()).toBe(2)
+    expect([log.servedStartOffset, log.logStartOffset]).toEqual([0, 20])
   })
 })
