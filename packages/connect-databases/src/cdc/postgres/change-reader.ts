@@ -79,7 +79,7 @@ export class ChangeReader {
   }
 
   async read(): Promise<ChangeEvent[]> {
-    await this.signals.work()
+    await this.stream.keepOpenDuring(this.signals.work())
     if (this.#next === this.#messages.length) {
       this.#messages = await this.stream.read(WAIT_MS)
       this.#next = 0

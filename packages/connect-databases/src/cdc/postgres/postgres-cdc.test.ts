@@ -317,6 +317,44 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
       expect(summaryOf(rest)).toEqual(summaryOf(all.slice(5)))
     })
 
+    it('applies the failure handling mode to a NaN key that changes while a chunk is open', async () => {
+      await sql(`CREATE TABLE priced (shop int, id numeric(6,2), n int, PRIMARY KEY (shop, id));
+        INSERT INTO priced VALUES (1, 1, 1), (1, 2, 2), (1, 3, 3), (1, 'NaN', 0), (2, 1, 4);
+        CREATE FUNCTION reprice() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN UPDATE priced SET n = 9 WHERE n = 0; RETURN NEW; END $$;
+        CREATE TRIGGER reprice BEFORE INSERT ON signals FOR EACH ROW WHEN (NEW.type = 'snapshot-window-close') EXECUTE FUNCTION reprice()`)
+      const task = await start('priced', { ...settings, 'event.processing.failure.handling.mode': 'warn' })
+      await signal('execute-snapshot', { 'data-collections': ['public.priced'] })
+      const events = (await takeUntil(task, (summary) => summary.length >= 4)).map(eventOf)
+      expect(events.map(({ op, after }) => `${op} ${after!.n}`)).toEqual(['r 1', 'r 2', 'r 3', 'r 4'])
+    })
+
+    it('keeps the stream open while a slow chunk query lets its queue fill up', async ({ onTestFinished }) => {
+      // The opening marker fills the queue with changes, and the chunk's query waits for a row in the table gate.
+      await sql(`CREATE TABLE slow (id int PRIMARY KEY); INSERT INTO slow VALUES (1);
+        CREATE TABLE slow_load (id int PRIMARY KEY, body text); CREATE TABLE gate (id int);
+        CREATE FUNCTION pass_gate() RETURNS boolean LANGUAGE plpgsql AS $$ BEGIN
+          WHILE NOT EXISTS (SELECT FROM gate) LOOP PERFORM pg_sleep(0.02); END LOOP; RETURN true; END $$;
+        CREATE FUNCTION fill_queue() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          INSERT INTO slow_load VALUES (1, repeat('x', 600000)) ON CONFLICT DO NOTHING; RETURN NEW; END $$;
+        CREATE TRIGGER fill_queue BEFORE INSERT ON signals FOR EACH ROW WHEN (NEW.type = 'snapshot-window-open') EXECUTE FUNCTION fill_queue()`)
+      const task = await start('slow.*', settings)
+      const timers = vi.spyOn(globalThis, 'setTimeout')
+      onTestFinished(() => timers.mockRestore())
+      await signal('execute-snapshot', {
+        'data-collections': ['public.slow'],
+        'additional-conditions': [{ 'data-collection': '.*', filter: 'pass_gate()' }],
+      })
+      const taking = takeUntil(task, (summary) => summary.includes('r 1'))
+      const pauseTimer = () => timers.mock.calls.find(([, delayMs]) => delayMs === 15_000)
+      await vi.waitFor(() => expect(pauseTimer()).toBeDefined(), PATIENCE_MS)
+      const sender = await slotValue('active_pid')
+      // Running the timer's callback stands in for 15 seconds with a full queue.
+      pauseTimer()![0]()
+      await sql('INSERT INTO gate VALUES (1)')
+      expect(summaryOf(await taking)).toEqual(['c 1', 'r 1'])
+      expect(await slotValue('active_pid')).toEqual(sender)
+    })
+
     it('survives invalid signals, stops a snapshot, and reads signals from a file', async ({ onTestFinished }) => {
       const folder = mkdtempSync(join(tmpdir(), 'ottla-signals-'))
       onTestFinished(() => rmSync(folder, { recursive: true }))

@@ -11,8 +11,8 @@ const WAITING_BYTES_MAX = 2 ** 19
  */
 const SILENCE_MS_MAX = 180_000
 /**
- * The connection is closed when its socket has been paused for this long. A server cannot shut down while it has changes
- * to send, and it rejects all connections in the meantime.
+ * The connection is closed when its socket has been paused for this long and the task is not polled. A server cannot
+ * shut down while it has changes to send, and it rejects all connections in the meantime.
  */
 const PAUSE_MS_MAX = 15_000
 
@@ -26,6 +26,7 @@ export class ReplicationStream {
   readonly #client: PostgresClient
   readonly #timer: NodeJS.Timeout
   #pauseTimer: NodeJS.Timeout | undefined
+  #isKeptOpen = false
   #confirmedLsn: bigint
   #waiting: Message[] = []
   #waitingBytes = 0
@@ -92,6 +93,21 @@ export class ReplicationStream {
     return messages
   }
 
+  /**
+   * Keeps the connection open until `work` ends, even if the queue is full for a long time. `work` must wait only for the
+   * same server: a shutdown then ends its query, so this cannot block the shutdown.
+   */
+  async keepOpenDuring(work: Promise<void>): Promise<void> {
+    this.#isKeptOpen = true
+    try {
+      await work
+    } finally {
+      this.#isKeptOpen = false
+      // The reader gets the full time again to empty the queue.
+      if (this.#pauseTimer !== undefined && this.#failure === undefined) this.#pause()
+    }
+  }
+
   /** Advances the slot, which lets the server discard the WAL of transactions that committed before `lsn`. */
   confirm(lsn: bigint): void {
     if (lsn <= this.#confirmedLsn) return
@@ -131,7 +147,9 @@ export class ReplicationStream {
 
   #pause(): void {
     this.#client.driver.connection.stream.pause()
+    clearTimeout(this.#pauseTimer)
     this.#pauseTimer = setTimeout(() => {
+      if (this.#isKeptOpen) return
       this.#fail(new StreamReleased())
       void this.#client.close()
     }, PAUSE_MS_MAX).unref()

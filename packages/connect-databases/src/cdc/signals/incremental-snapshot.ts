@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto'
-import { ConnectError, type ConnectorContext, type SourcePosition } from '@ottla/connect'
+import { ConnectError, type ConnectorContext, DataError, type SourcePosition } from '@ottla/connect'
 import { stringifyExactJson } from '@ottla/java-compat/json'
 import { z } from 'zod'
 import { isTransient } from '../../sql/sql-error.ts'
 import type { CaptureSettings } from '../events/capture-settings.ts'
-import type { CapturedTable } from '../events/captured-table.ts'
+import type { CapturedColumn, CapturedTable } from '../events/captured-table.ts'
 import type { ChangeEvent, ChangeEvents, RowChange } from '../events/change-events.ts'
 import type { Row } from '../events/struct-reader.ts'
 import { nameOfTable, splitList, type TableId } from '../events/table-selection.ts'
@@ -244,9 +244,23 @@ function identify<Cell>(
   const values = names.map((name) => {
     const index = definition.columns.findIndex((column) => column.name === name)
     const cell = row[index]
-    return cell === undefined || cell === null ? cell : (definition.columns[index]!.type?.read(cell) ?? String(cell))
+    return cell === undefined || cell === null ? cell : comparableValue(definition.columns[index]!, cell)
   })
   return values.includes(undefined) ? undefined : stringifyExactJson(values)
+}
+
+/**
+ * Converts a key cell to a value that JSON can represent. A cell that its field cannot hold, such as NaN in a decimal
+ * column, is compared as a string. `event.processing.failure.handling.mode` applies when the row's event is built.
+ */
+function comparableValue<Cell>({ type }: CapturedColumn<Cell>, cell: Cell): unknown {
+  try {
+    const value = type?.read(cell) ?? String(cell)
+    return typeof value === 'number' && !Number.isFinite(value) ? String(value) : value
+  } catch (error) {
+    if (!(error instanceof DataError)) throw error
+    return { unconverted: String(cell) }
+  }
 }
 
 export function parseStored<Value>(schema: z.ZodType<Value>, stored: SourcePosition, name: string): Value | undefined {
