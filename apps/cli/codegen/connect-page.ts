@@ -50,7 +50,7 @@ export function connectorsPage(): string {
     '<!-- Generated from the `settings` and `original` of each built-in plug-in; do not edit. -->',
     '# Connectors: settings',
     'Each section is named after the Java plug-in that the built-in one replaces. Its first table lists the settings that work. Its second table lists the other settings of the original, where `*` matches any characters.',
-    'A rejected setting fails validation, and fails a task that starts with it. An empty value counts as absent. When a task starts, it logs the settings that have no effect and those that it does not know.',
+    'A rejected setting fails validation. A task that starts with it from a stored configuration [logs a warning or fails](../operate/connect.md#upgrade-from-an-earlier-ottla-release). An empty value counts as absent. When a task starts, it logs the settings that have no effect and those that it does not know.',
     ...sections,
   ]
   return `${parts.join('\n\n')}\n`

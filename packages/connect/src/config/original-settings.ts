@@ -1,3 +1,4 @@
+import type { Logger } from '@ottla/platform'
 import { ConfigError } from '../errors.ts'
 import type { ConfigDef, Properties } from './config-def.ts'
 
@@ -17,6 +18,11 @@ export interface Original {
    * precedence over a pattern, and an earlier pattern over a later one.
    */
   readonly settings: Readonly<Record<string, OriginalSetting>>
+  /**
+   * Matches the names of the rejected settings that also fail a connector's task when it starts from a stored config.
+   * The task logs the other rejected settings and runs, so that an upgrade does not stop it.
+   */
+  readonly failsTask?: RegExp
 }
 
 /**
@@ -96,9 +102,15 @@ export function checkOriginalSettings(
 }
 
 /** Throws one ConfigError that lists all rejected settings. */
-export function rejectUnsupportedSettings({ problems }: OriginalSettingsCheck): void {
+export function rejectUnsupportedSettings({ problems }: Pick<OriginalSettingsCheck, 'problems'>): void {
   const messages = Object.values(problems)
   if (messages.length > 0) throw new ConfigError(messages.join(' '))
+}
+
+/** Logs one warning for each rejected setting that a task runs without. `problems` has the message for each setting. */
+export function warnOfIgnoredSettings(problems: OriginalSettingsCheck['problems'], logger: Logger): void {
+  for (const [setting, problem] of Object.entries(problems))
+    logger.warn({ setting, problem }, 'the task ignores an unsupported setting; remove it from the configuration')
 }
 
 function findSetting({ settings }: Original, name: string): OriginalSetting | undefined {

@@ -129,6 +129,7 @@ const original = {
     'mask.*': unsupported('Use a transform.'),
     'topic.*': unsupported(),
   },
+  failsTask: /^format$/,
 }
 const replacement = defineSource({
   name: 'example.Replacement',
@@ -147,10 +148,22 @@ it.each([
   expect(await replacement.validate?.(properties)).toEqual(problems)
 })
 
-it('rejects unsupported settings of the original when a task starts or a transform is created', async () => {
+it('rejects the settings in failsTask when a task starts, and all unsupported settings of a transform', async () => {
   await expect(replacement.startTask({ format: 'xml' }, sourceContext())).rejects.toThrow('format is supported only')
   const transform = defineTransform({ name: 'example.Same', settings: {}, original, create: () => (record) => record })
   expect(() => transform.create({ 'mask.hash': 'a' })).toThrow('mask.hash is not supported')
+})
+
+it('starts a task from a stored config with other unsupported settings, and warns of each', async () => {
+  const warnings: unknown[] = []
+  const context = sourceContext()
+  const logger = { ...context.logger, warn: (fields: unknown) => void warnings.push(fields) }
+  const task = await replacement.startTask({ 'mask.hash': 'a', 'topic.case': 'b' }, { ...context, logger })
+  expect(await task.poll()).toEqual([])
+  expect(warnings).toEqual([
+    { setting: 'mask.hash', problem: 'mask.hash is not supported by this plug-in. Use a transform.' },
+    { setting: 'topic.case', problem: 'topic.case is not supported by this plug-in.' },
+  ])
 })
 
 it('logs settings that have no effect and settings that are unknown', async () => {

@@ -1,10 +1,16 @@
 import type { Properties } from '../config/config-def.ts'
-import { checkOriginalSettings, type Original, rejectUnsupportedSettings } from '../config/original-settings.ts'
+import {
+  checkOriginalSettings,
+  type Original,
+  rejectUnsupportedSettings,
+  warnOfIgnoredSettings,
+} from '../config/original-settings.ts'
 import type { ConnectorContext, SinkPlugin, SourcePlugin } from './connector.ts'
 
 /**
  * Makes a connector reject the settings of its original that it does not support, and log those that have no effect.
- * Tasks check their settings too, because a config that a Java worker stored never passed this validation.
+ * A config that a Java worker or an earlier release stored never passed this validation. A task that starts from it
+ * logs the unsupported settings and runs, unless `original.failsTask` matches one of them.
  */
 export function withOriginal<P extends SourcePlugin | SinkPlugin>(plugin: P, original: Original | undefined): P {
   if (original === undefined) return plugin
@@ -18,9 +24,10 @@ export function withOriginal<P extends SourcePlugin | SinkPlugin>(plugin: P, ori
       return { ...problems, ...Object.fromEntries(own.filter(([, problem]) => problem !== undefined)) }
     },
     startTask: async (properties: Properties, context: ConnectorContext) => {
-      const result = check(properties)
-      rejectUnsupportedSettings(result)
-      const { withoutEffect, unknown } = result
+      const { problems, withoutEffect, unknown } = check(properties)
+      const fatal = Object.entries(problems).filter(([name]) => original.failsTask?.test(name))
+      rejectUnsupportedSettings({ problems: Object.fromEntries(fatal) })
+      warnOfIgnoredSettings(problems, context.logger)
       if (Object.keys(withoutEffect).length > 0)
         context.logger.warn({ settings: withoutEffect }, 'these settings have no effect in this connector')
       if (unknown.length > 0)

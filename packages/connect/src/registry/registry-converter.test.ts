@@ -4,16 +4,20 @@ import { SchemaRegistryServer } from '@ottla/schema-registry'
 import { avro, jsonSchema, RegistryClient } from '@ottla/serdes'
 import { AvroParser } from '@ottla/serdes/formats'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { fileStreamSource } from '../connectors/file-stream.ts'
 import { converters } from '../converters/index.ts'
 import type { ConverterPlugin } from '../plugin.ts'
 import { findPlugin } from '../plugin-name.ts'
 import { sourceRecord } from '../record.ts'
+import { Pipeline } from '../runtime/pipeline.ts'
+import { Plugins } from '../runtime/plugins.ts'
 import { transformations } from '../transforms/index.ts'
 import { Decimal } from '../values/decimal.ts'
 import { isSameSchema } from '../values/same-schema.ts'
 import { type ConnectSchema, schemas } from '../values/schema.ts'
 import { float64, TypedNumber } from '../values/typed-number.ts'
 import type { ConnectValue } from '../values/value.ts'
+import { validateConnector } from '../worker/validation.ts'
 import { avroConverter } from './avro/avro-converter.ts'
 import { connectSchemaOf } from './avro/avro-schema.ts'
 import { jsonSchemaConverter } from './json-schema/json-schema-converter.ts'
@@ -421,9 +425,31 @@ describe('rejects', () => {
     await expect(convert(huge)).rejects.toMatchObject({ message: expect.stringContaining('do not fit into') })
   })
 
+  it.each(['bearer.auth.client.id', 'schema.registry.basic.auth.user.info'])(
+    '%s fails validation, but not a task that inherits it from the worker',
+    async (name) => {
+      const settings = {
+        'key.converter': 'org.apache.kafka.connect.storage.StringConverter',
+        'value.converter': avroConverter.className,
+        'value.converter.schema.registry.url': 'http://127.0.0.1:1',
+        [`value.converter.${name}`]: 'user:secret',
+      }
+      const problem = expect.stringContaining(`${name} is not supported`)
+      const plugins = new Plugins([fileStreamSource])
+      const pipeline = new Pipeline(plugins, { connector: {}, worker: settings })
+      pipeline.close()
+      expect(pipeline.ignored).toEqual({ [`value.converter.${name}`]: problem })
+      const parts = { plugins, secrets: { resolve: (properties: object) => ({ properties, secrets: [] }) } }
+      const { configs } = await validateConnector(parts as never, {
+        ...settings,
+        'connector.class': fileStreamSource.className,
+      })
+      expect(configs.find(({ value }) => value?.name === 'value.converter')?.value?.errors).toEqual([problem])
+    },
+  )
+
   it('unsupported settings', () => {
     expect(() => converterWith({ 'allow.optional.map.keys': 'true' })).toThrow('only false is supported')
-    expect(() => converterWith({ 'bearer.auth.client.id': 'a' })).toThrow('bearer.auth.client.id is not supported')
     expect(() => avroConverter.create({})).toThrow('schema.registry.url has to be set')
   })
 })

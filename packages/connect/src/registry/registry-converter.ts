@@ -3,7 +3,7 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import type { SerdeOptions } from '@ottla/serdes'
 import { SchemaSerde } from '@ottla/serdes/formats'
 import { type ConfigDef, type ConfigOf, parseConfig } from '../config/config-def.ts'
-import { checkOriginalSettings, type Original, rejectUnsupportedSettings } from '../config/original-settings.ts'
+import type { Original } from '../config/original-settings.ts'
 import { ConnectError, DataError, RetriableError } from '../errors.ts'
 import type { Converter, ConverterPlugin } from '../plugin.ts'
 import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
@@ -30,7 +30,6 @@ export function registryConverterPlugin<Def extends ConfigDef & typeof registryS
     config: settings,
     original,
     create: (properties, isKey = false) => {
-      rejectUnsupportedSettings(checkOriginalSettings(original, settings, properties))
       const config = parseConfig(settings, properties)
       return new RegistryConverter(mappingOf(config), serdeOptions(properties, isKey), isKey)
     },

@@ -1,3 +1,4 @@
+import { warnOfIgnoredSettings } from '../config/original-settings.ts'
 import { Pipeline } from './pipeline.ts'
 import { SinkRunner } from './sink/sink-runner.ts'
 import { runSource } from './source/source-runner.ts'
@@ -20,6 +21,7 @@ async function run(scope: TaskScope, { plugins }: TaskEnvironment): Promise<void
     const plugin = plugins.connectorOf(scope.spec.connector)
     const pipeline = new Pipeline(plugins, scope.spec, scope.logger)
     scope.onClose(() => pipeline.close())
+    warnOfIgnoredSettings(pipeline.ignored, scope.logger)
     if (Object.keys(pipeline.withoutEffect).length > 0)
       scope.logger.warn({ settings: pipeline.withoutEffect }, 'these settings have no effect in their plug-ins')
     if (plugin.kind === 'source') await runSource(scope, plugin, pipeline)

@@ -48,6 +48,8 @@ export class Pipeline {
   stage: Stage
   /** The settings of converters and transforms that have no effect, each with the reason. */
   readonly withoutEffect: Record<string, string> = {}
+  /** The unsupported settings that the converters ignore, each with the error that validation would report. */
+  readonly ignored: Record<string, string> = {}
   readonly #key: Step<Converter>
   readonly #value: Step<Converter>
   readonly #headers: Step<HeaderConverter>
@@ -78,7 +80,8 @@ export class Pipeline {
 
   #noteSettings({ original, config = {} }: Described, properties: Properties, prefix: string): void {
     if (original === undefined) return
-    const { withoutEffect } = checkOriginalSettings(original, config, withPrefix(properties, prefix))
+    const { problems, withoutEffect } = checkOriginalSettings(original, config, withPrefix(properties, prefix))
+    for (const [name, problem] of Object.entries(problems)) this.ignored[prefix + name] = problem
     for (const [name, reason] of Object.entries(withoutEffect)) this.withoutEffect[prefix + name] = reason
   }
 

@@ -1,5 +1,6 @@
 import { answerConfig } from '../config/config-answer.ts'
 import { type ConfigDef, type ConfigKey, type Properties, validateConfig } from '../config/config-def.ts'
+import { checkOriginalSettings, rejectUnsupportedSettings } from '../config/original-settings.ts'
 import { definedEntries, listOf, withPrefix } from '../config/properties.ts'
 import type { SettingProblems, SourcePlugin } from '../define/connector.ts'
 import { JavaPattern } from '../java-formats.ts'
@@ -96,6 +97,7 @@ class Validation {
       const own = withPrefix(this.#properties, prefix)
       this.#define(prefix, plugin.config, group)
       this.#add(`${prefix}plugin.version`, versionProblem(plugin, own['plugin.version']))
+      if (plugin.original) rejectUnsupportedSettings(checkOriginalSettings(plugin.original, plugin.config, own))
       // Some plug-ins check their settings against each other only when they are created.
       if (isValid(plugin.config, own)) plugin.create(own).close?.()
     } catch (error) {

@@ -89,9 +89,16 @@ const otherSettings: Original['settings'] = {
   ...rejectedPrefixes('index.', 'use.', 'behavior.'),
 }
 
-export const elasticsearchOriginal: Original = { name: "Confluent's Elasticsearch sink", settings: otherSettings }
+const failsTask = /^((connection|elastic|proxy|kerberos|aws|topic|external|index|use|behavior)\.|data\.stream)/
+
+export const elasticsearchOriginal: Original = {
+  name: "Confluent's Elasticsearch sink",
+  settings: otherSettings,
+  failsTask,
+}
 
 export const openSearchOriginal: Original = {
+  failsTask,
   name: "Aiven's OpenSearch sink",
   settings: {
     'max.batch.payload.bytes': unsupported('Set bulk.size.bytes.'),

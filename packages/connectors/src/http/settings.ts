@@ -149,6 +149,7 @@ const otherApiSettings: Original['settings'] = {
 }
 
 export const httpSinkOriginal: Original = {
+  failsTask: /^((https?|auth|oauth2|connection|request|retry|batch|behavior|sensitive)\.|report)/,
   name: "Confluent's HTTP sink",
   settings: {
     'reporter.producer.*': supported('A setting for the producer of the reports.'),
@@ -161,6 +162,7 @@ export const httpSinkOriginal: Original = {
 }
 
 export const httpSourceOriginal: Original = {
+  failsTask: /^(https?|auth|oauth2|connection|request|retry|batch|behavior)\./,
   name: "Confluent's HTTP source",
   settings: { 'output.data.format': unsupported('Set value.converter.'), ...otherApiSettings },
 }

@@ -28,6 +28,7 @@ export const redisSettings = {
 const { noEffect } = originalSetting
 
 export const redisOriginal: Original = {
+  failsTask: /^redis\./,
   name: 'The Redis sink of kafka-connect-redis',
   settings: {
     'redis.socket.keep.alive.enabled': noEffect('TCP keep-alive is always on.'),

@@ -142,6 +142,8 @@ const { fixed, noEffect, unsupported } = originalSetting
 const cache = noEffect('A compiled schema is cached for as long as it is in use.')
 
 export const s3Original: Original = {
+  failsTask:
+    /^((s3|aws|store|format|avro|parquet|json|rotate|tombstone|behavior|report|max\.write|enable)\.|partition)/,
   name: "Confluent's S3 sink",
   settings: {
     's3.elastic.buffer.*': noEffect('Buffers always grow as needed.'),

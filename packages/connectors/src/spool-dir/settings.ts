@@ -119,6 +119,7 @@ export const csvSettings = {
 export function spoolDirOriginal(format: string): Original {
   return {
     name: `The SpoolDir source for ${format}`,
+    failsTask: /^(csv|input|files?|cleanup|parser|schema\.generation|timestamp|metadata)\./,
     settings: {
       'csv.verify.reader': originalSetting.noEffect('Read errors are always reported.'),
       ...rejectedPrefixes('csv.', 'input.', 'file.', 'files.', 'cleanup.', 'parser.', 'schema.generation.'),

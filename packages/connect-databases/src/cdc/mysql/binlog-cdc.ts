@@ -22,7 +22,7 @@ function defineBinlogSource(connector: ConnectorName, name: string, product: str
     taskClassName: `${name}Task`,
     version: DEBEZIUM_VERSION,
     settings: binlogSettings,
-    original: { name: `Debezium for ${product}`, settings: otherBinlogSettings(sourceMaker) },
+    original: { name: `Debezium for ${product}`, settings: otherBinlogSettings(sourceMaker), failsTask: /^/ },
     validate: (settings, { properties }) => binlogProblems(settings, properties),
     supportsExactlyOnce: () => true,
     alterOffsets: (settings, offsets) => {

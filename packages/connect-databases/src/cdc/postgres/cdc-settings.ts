@@ -136,6 +136,8 @@ const DRIVER_PARAMETERS = ['ApplicationName', 'options', 'currentSchema', 'conne
 
 export const debeziumForPostgres: Original = {
   name: 'Debezium 2.7 to 3.3 for PostgreSQL',
+  // These settings decide which data leaves the database, so a task must not run without them.
+  failsTask: /^(converters|post\.processors|(schema|table|column)\.(white|black)list)$/,
   settings: {
     ...Object.fromEntries(
       DRIVER_PARAMETERS.flatMap((name) => [`database.${name}`, `driver.${name}`]).map((name) => [

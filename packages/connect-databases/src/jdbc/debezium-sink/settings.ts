@@ -62,6 +62,7 @@ const naming = fixed(
 )
 
 export const debeziumSinkOriginal: Original = {
+  failsTask: /^/,
   name: "Debezium's JDBC sink",
   settings: {
     'collection.naming.strategy': naming,
