@@ -496,6 +496,9 @@ importers:
       '@ottla/sql':
         specifier: workspace:*
         version: link:../../packages/sql
+      '@ottla/sql-client':
+        specifier: workspace:*
+        version: link:../../packages/sql-client
       '@ottla/storage':
         specifier: workspace:*
         version: link:../../packages/storage
@@ -1824,6 +1827,16 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
+  packages/sql-client:
+    dependencies:
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
+    devDependencies:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))

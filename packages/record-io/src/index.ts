@@ -1,7 +1,7 @@
 export { compactOf, elementsOf, endOfString, type JsonMember, membersOf } from '@ottla/java-compat/raw-json'
 export { type BuiltInDecoder, createBuiltInDecoder } from './built-in-decoder.ts'
 export { ByteOrderMark } from './byte-order-mark.ts'
-export { CSV_COLUMNS, csvLine } from './csv-cells.ts'
+export { CSV_COLUMNS, cellOf as csvCellOf, csvLine } from './csv-cells.ts'
 export { InputLines, isBlank } from './input-lines.ts'
 export { jsonLineReader } from './json-entries.ts'
 export { type Encode, type Encoders, headersOfText, recordOfJson } from './json-record.ts'

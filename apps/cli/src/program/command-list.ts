@@ -53,6 +53,11 @@ export const commandList: readonly ListedCommand[] = [
     load: async () => (await import('../commands/streams.ts')).streamsCommand,
   },
   {
+    name: 'sql',
+    summary: 'Run and test streaming SQL.',
+    load: async () => (await import('../commands/sql.ts')).sqlCommand,
+  },
+  {
     name: 'top',
     summary: 'Watch write rates and consumer lag.',
     load: async () => (await import('../commands/top.ts')).topCommand,

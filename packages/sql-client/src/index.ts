@@ -1,0 +1,5 @@
+export type { Column, Row } from './columns.ts'
+export { SqlConnectionError, SqlServerError } from './errors.ts'
+export type { Change, JsonChange, QueryResult } from './query-result.ts'
+export { type RequestOptions, SqlClient, type StatementResult } from './sql-client.ts'
+export type { SqlClientOptions } from './transport.ts'
