@@ -7,7 +7,7 @@ command reads goes to standard output, what it did and what went wrong to standa
 
 /** Renders `docs/reference/cli.md`, which lists every command with its arguments and options. */
 export function cliPage(program: Command): string {
-  const sections = findLeafCommands(program, []).map(({ command, path }) => section(command, path))
+  const sections = findRunnableCommands(program, []).map(({ command, path }) => section(command, path))
   const exitCodes = afterHelp(program).replace(/^[\s\S]*?(?=Exit codes:)/, '')
   return `${[
     GENERATED,
@@ -24,11 +24,12 @@ export function cliPage(program: Command): string {
   ].join('\n')}\n`
 }
 
-/** Returns the commands that have no subcommands, each with its full name. */
-function findLeafCommands(command: Command, before: readonly string[]): { command: Command; path: string }[] {
+/** Returns the commands that have no subcommands or have options of their own, each with its full name. */
+function findRunnableCommands(command: Command, before: readonly string[]): { command: Command; path: string }[] {
   const path = [...before, command.name()]
-  if (command.commands.length === 0) return [{ command, path: path.join(' ') }]
-  return command.commands.flatMap((child) => findLeafCommands(child, path))
+  const isRunnable = command.commands.length === 0 || (before.length > 0 && command.options.length > 0)
+  const children = command.commands.flatMap((child) => findRunnableCommands(child, path))
+  return isRunnable ? [{ command, path: path.join(' ') }, ...children] : children
 }
 
 function section(command: Command, path: string): string {

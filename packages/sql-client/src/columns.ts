@@ -88,7 +88,8 @@ export function parseColumns(schema: string): DecodedColumn[] {
 export function encodeValue(value: unknown): string {
   if (typeof value === 'bigint') return String(value)
   if (typeof value === 'number' && !Number.isFinite(value)) return `"${value}"`
-  if (value instanceof Date) return `"${value.toISOString().slice(0, -1)}"`
+  // Midnight is written without its time, because that form is valid for both a DATE and a TIMESTAMP.
+  if (value instanceof Date) return `"${value.toISOString().replace(/(T00:00:00\.000)?Z$/, '')}"`
   if (value instanceof Uint8Array) return `"${Buffer.from(value).toString('base64')}"`
   if (Array.isArray(value)) return `[${Array.from(value, encodeValue).join(',')}]`
   if (typeof value !== 'object' || value === null) return JSON.stringify(value ?? null)

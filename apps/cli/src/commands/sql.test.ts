@@ -19,7 +19,7 @@ const ORDERS = `CREATE STREAM orders (id BIGINT KEY, note STRING, total DECIMAL(
 
 it('runs scripts and queries on a server, and keeps values exact', { timeout: 120_000 }, async () => {
   const platform = await startPlatform({ sql: true })
-  onTestFinished(() => platform.stop())
+  onTestFinished(() => platform.close())
   const { url } = platform.sql
   const sql = (...args: string[]) => runOttla('sql', '--url', url, ...args)
   save('orders.sql', Buffer.from(`\ufeff${ORDERS.replaceAll('\n', '\r\n')}`, 'utf16le'))
@@ -46,7 +46,7 @@ it('runs scripts and queries on a server, and keeps values exact', { timeout: 12
     "SET 'auto.offset.reset'='earliest'; DEFINE n='1'; SELECT id, note, total FROM orders EMIT CHANGES LIMIT $" + '{n}'
   expect((await sql('-e', select, '-o', 'csv')).out).toBe(`ID,NOTE,TOTAL\r\n${row.ID},'=1+1\x1b,${row.TOTAL}\r\n`)
   expect((await sql('-e', select, '-o', 'json')).out).toBe(
-    `[\n  {"ID":${row.ID},"NOTE":"=1+1\\u001b","TOTAL":${row.TOTAL}}\n]\n`,
+    `[\n  {"ID":${row.ID},"NOTE":"=1+1\\u001B","TOTAL":${row.TOTAL}}\n]\n`,
   )
   expect((await sql('-e', select)).out).toContain('=1+1\\x1b')
   expect((await sql('-e', 'DESCRIBE orders')).out).toMatch(/TOTAL +DECIMAL\(20, 2\)/)
