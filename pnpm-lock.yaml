@@ -1836,6 +1836,9 @@ importers:
       '@ottla/java-compat':
         specifier: workspace:*
         version: link:../java-compat
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
     devDependencies:
       vitest:
         specifier: 'catalog:'

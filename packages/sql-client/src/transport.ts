@@ -1,6 +1,6 @@
-import { type IncomingMessage, request as requestHttp } from 'node:http'
-import { request as requestHttps } from 'node:https'
+import type { IncomingMessage } from 'node:http'
 import type { ConnectionOptions } from 'node:tls'
+import { postHttp } from '@ottla/platform/http-post'
 import { type ErrorBody, SqlConnectionError, SqlServerError } from './errors.ts'
 
 /** The address of a SQL server, and the login for it. */
@@ -41,15 +41,9 @@ export class Transport {
     const headers: Record<string, string> = { 'content-type': 'application/json' }
     if (basic) headers.authorization = `Basic ${Buffer.from(`${basic.user}:${basic.password}`).toString('base64')}`
     if (token !== undefined) headers.authorization = `Bearer ${typeof token === 'string' ? token : await token()}`
-    const send = this.url.startsWith('https:') ? requestHttps : requestHttp
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const request = send(this.url + path, { ...tls, method: 'POST', headers, signal, timeout: CONNECT_TIMEOUT_MS })
-      // The timeout applies only to connecting, because a statement or a query may be silent for any time.
-      request.on('timeout', () => {
-        if (request.socket?.connecting) request.destroy(new Error(`no connection after ${CONNECT_TIMEOUT_MS} ms`))
-      })
-      request.on('response', resolve).on('error', (error) => reject(this.#explain(error, signal)))
-      request.end(body)
+    const post = { headers, body, tls, signal, connectTimeoutMs: CONNECT_TIMEOUT_MS }
+    const response = await postHttp(this.url + path, post).catch((error: Error) => {
+      throw this.#explain(error, signal)
     })
     if (response.statusCode === 200) return response
     const text = await this.readText(response, signal)
