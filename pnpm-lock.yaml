@@ -876,6 +876,15 @@ importers:
         specifier: workspace:*
         version: link:../../packages/client
 
+  examples/sql:
+    devDependencies:
+      '@ottla/sql':
+        specifier: workspace:*
+        version: link:../../packages/sql
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
   examples/streams:
     dependencies:
       '@ottla/client':
