@@ -48,6 +48,8 @@ it('cover every version of every message of Kafka', () => {
     'LagHistoryQuery 0',
     'SettingTime 0',
     'SettingTimeQuery 0',
+    'TieringQuery 0',
+    'TieringReport 0',
   ])
 })
 
