@@ -47,6 +47,13 @@ const toolCommands = Array.from({ length: TOOL_GROUPS }, (_, group) => {
   return `tools tools --in-process --quick --setup ${setups.join(' ')}`
 })
 
+const runsAll = Boolean(process.env.OTTLA_TEST_ALL)
+const SLOW = 'slow: runs with OTTLA_TEST_ALL=1'
+
+const slowCommands = ['acl-matrix security/acl-matrix.jsonl', ...toolCommands.slice(1)]
+/** The parts of the names of the PostgreSQL scenarios that always run. */
+const MAIN_SCENARIOS = 'basic,numbers,times,texts,keys,defaults,transactions,outbox,incremental'
+
 // These replays mostly wait, so they run concurrently, each in its own process.
 describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, () => {
   test.for([
@@ -59,7 +66,8 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
     'tls security/tls.jsonl',
     'quotas security/quotas.jsonl --quick',
     'metrics metrics/metrics-broker.jsonl',
-  ])('matches Kafka: conformance %s', async (command, { expect }) => {
+  ])('matches Kafka: conformance %s', async (command, { expect, skip }) => {
+    skip(!runsAll && slowCommands.includes(command), SLOW)
     const [name, path, ...flags] = command.split(' ')
     const args = [join(import.meta.dirname, '../bin/conformance.js'), name!, recording(path!), ...flags]
     const replay = () => runProgram(process.execPath, args, { timeoutMs: 600_000 })
@@ -72,15 +80,22 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
     expect(result.code, `${result.stdout}${result.stderr}`).toBe(0)
   })
 
-  test("the PostgreSQL CDC connector writes Debezium's bytes in every scenario", async ({ expect, skip }) => {
-    skip(findPostgres() === undefined, 'PostgreSQL is not installed')
-    const results = [...(await replayDebezium(recording('debezium'), { databases: [postgres] }))]
-    const problems = results.flatMap(([name, { notes, differences }]) =>
-      [...notes, ...differences].map((line) => `${name}: ${line}`),
-    )
-    expect(problems).toEqual([])
-    expect(results.reduce((sum, [, { equalCount }]) => sum + equalCount, 0)).toBe(652)
-  })
+  test.for([
+    { scenarios: 'the main scenarios', only: MAIN_SCENARIOS, count: 314 },
+    { scenarios: 'every scenario', only: '', count: 652 },
+  ])(
+    "the PostgreSQL CDC connector writes Debezium's bytes in $scenarios",
+    async ({ only, count }, { expect, skip }) => {
+      skip(findPostgres() === undefined, 'PostgreSQL is not installed')
+      skip(!runsAll && only === '', SLOW)
+      const results = [...(await replayDebezium(recording('debezium'), { databases: [postgres], only }))]
+      const problems = results.flatMap(([name, { notes, differences }]) =>
+        [...notes, ...differences].map((line) => `${name}: ${line}`),
+      )
+      expect(problems).toEqual([])
+      expect(results.reduce((sum, [, { equalCount }]) => sum + equalCount, 0)).toBe(count)
+    },
+  )
 
   test("the MySQL CDC connector writes Debezium's bytes on MariaDB", async ({ expect, skip }) => {
     skip(findMariadb() === undefined, 'MariaDB is not installed')

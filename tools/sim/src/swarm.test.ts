@@ -16,6 +16,9 @@ const SEED_COUNTS: Readonly<Record<string, number>> = {
   transactions: 0,
 }
 
+const runsAll = Boolean(process.env.OTTLA_TEST_ALL)
+const SLOW = 'slow: runs with OTTLA_TEST_ALL=1'
+
 /** Creates a workload that only runs `step`. */
 function workloadOf(step: (seed: number) => Promise<string>): Workload {
   return {
@@ -32,11 +35,15 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
   })
 
   const failed = failedSeeds().filter(({ workload: name }) => name === workload.name)
-  it.each(failed)('regression seed $seed: $remark', async ({ seed }) => {
+  it.for(failed)('regression seed $seed: $remark', async ({ seed }, { skip }) => {
+    // A cluster seed costs as much as dozens of others, so only the latest ones always run.
+    skip(!runsAll && workloadName === 'cluster' && !failed.slice(-4).some((one) => one.seed === seed), SLOW)
     await runSeed(workload, seed)
   })
 
-  it('produces the same run for the same seed', async () => {
+  it('produces the same run for the same seed', async ({ skip }) => {
+    // main.test.ts also replays a seed of these two workloads.
+    skip(!runsAll && ['share', 'streams'].includes(workloadName), SLOW)
     const { traceHash } = await runTwice(workload, 1)
     expect((await runSeed(workload, 2)).traceHash).not.toBe(traceHash)
   })

@@ -4,5 +4,6 @@ import { itRunsSeeds } from './seed-tests.ts'
 
 describe('cluster', () => {
   // A seed takes a second or two.
-  for (let first = 0; first < 8; first += 4) itRunsSeeds(clusterWorkload, first, first + 3)
+  for (let first = 0; first < (process.env.OTTLA_TEST_ALL ? 68 : 4); first += 4)
+    itRunsSeeds(clusterWorkload, first, first + 3)
 })
