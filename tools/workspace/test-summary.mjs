@@ -6,6 +6,8 @@ import { memberFiles, root } from './workspace.mjs'
 /** Prints one line per package as its tests finish, and totals the counts. */
 export class TestSummary {
   total = { passed: 0, failed: 0, skipped: 0 }
+  /** One line for each failed test. */
+  failures = []
   /** The members that have tests and have not reported yet. */
   pending = new Set(
     memberFiles('package.json')
@@ -27,6 +29,7 @@ export class TestSummary {
       const report = JSON.parse(json)
       this.pending.delete(member)
       for (const key of Object.keys(this.total)) this.total[key] += report[key]
+      this.failures.push(...report.failures)
       const counts = `${report.passed} passed${report.failed > 0 ? `, ${report.failed} failed` : ''}`
       const duration = report.endedMs < this.#startedMs ? 'cached' : `${report.seconds.toFixed(0)} s`
       console.log(`${report.failed > 0 ? 'FAILED' : 'ok'}  ${member}: ${counts} (${duration})`)

@@ -52,6 +52,8 @@ for (const member of summary.pending) failedSteps.push(`${member} (no test repor
 if (testCode !== 0 && summary.total.failed === 0 && summary.pending.size === 0) failedSteps.push('tests')
 
 const { passed, failed, skipped } = summary.total
+// CI services often keep only the end of a long log.
+for (const failure of summary.failures.slice(0, 20)) console.log(`failed: ${failure}`)
 if (failedSteps.length > 0) console.log(`failed: ${failedSteps.join(', ')}`)
 // A failed step counts as one failure, so that the closing line never looks better than the run was.
 console.log(`${passed} passed, ${failed + failedSteps.length} failed, ${skipped} skipped`)
