@@ -21,3 +21,8 @@ export const WINDOWEND = 4
 export function isSystemColumn(name: string): boolean {
   return SYSTEM_COLUMNS.some((column) => column.name === name)
 }
+
+/** Returns the positions of all fields in a source's full row. */
+export function allFieldsOf(source: { readonly columns: readonly Field[] }): number[] {
+  return Array.from({ length: SYSTEM_COLUMNS.length + source.columns.length }, (_, field) => field)
+}

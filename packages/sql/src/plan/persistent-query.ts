@@ -1,6 +1,7 @@
 import type { PersistentQuery } from '../catalog/command.ts'
 import type { QueryPlan, Step } from '../catalog/query-plan.ts'
 import { type Column, formatColumns, type Source } from '../catalog/source.ts'
+import { allFieldsOf } from '../catalog/source-row.ts'
 import { SqlError } from '../errors.ts'
 import type { Format } from '../formats/record-part.ts'
 import { formatName } from '../syntax/format-expression.ts'
@@ -8,7 +9,7 @@ import type { StatementOf } from '../syntax/statement.ts'
 import { isSameType } from '../types/sql-type.ts'
 import type { PlanContext } from './context.ts'
 import { completeFormat, findFormatProperty, readFormat } from './format-properties.ts'
-import { readInput, topicInput } from './inputs.ts'
+import { topicInput } from './inputs.ts'
 import { Planning } from './planning.ts'
 import type { Properties } from './properties.ts'
 import { planQuery } from './query.ts'
@@ -167,13 +168,15 @@ export function planSourceTable(source: Source, context: PlanContext): Persisten
   const planning = new Planning(context, 'persistent')
   planning.sources.set(source.name, source)
   const input = topicInput(source, undefined)
-  // The store keeps full rows, which have the window bounds even if they are null.
-  const { step } = readInput(
-    { ...input, source: { ...source, window: source.window ?? { type: 'SESSION' } } },
-    source.name,
-    () => true,
-    planning,
-  )
+  const fields = allFieldsOf(source)
+  const step: Step = {
+    kind: 'toTable',
+    input: { kind: 'read', input: input.step, source, fields },
+    name: planning.nameStep('Table'),
+    key: input.keyEncoding,
+    width: fields.length,
+  }
+
   const plan: QueryPlan = { step, target: source, writesTopic: false, isRoutable: input.isPartitioned }
   return finish(createId('CST', source.name, context), source.statement, plan, source, planning, false).query
 }

@@ -2,11 +2,12 @@ import type { Serde } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { MaybePromise } from '@ottla/streams'
 import { recordPartOf, type Source } from '../catalog/source.ts'
+import { allFieldsOf } from '../catalog/source-row.ts'
 import { createRowSerde } from '../formats/row-serde.ts'
 import type { Row } from '../types/value.ts'
 import type { RunEnvironment } from './environment.ts'
 import { type RecordKey, withWindow } from './record-key.ts'
-import { allFieldsOf, createRowReader } from './source-rows.ts'
+import { createRowReader } from './source-rows.ts'
 import { createTimestampReader } from './timestamps.ts'
 
 /** A record as a consumer returns it, before its key and value are deserialized. */

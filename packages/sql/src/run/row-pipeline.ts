@@ -1,4 +1,5 @@
 import type { Step, StepOf } from '../catalog/query-plan.ts'
+import { allFieldsOf } from '../catalog/source-row.ts'
 import { SqlError } from '../errors.ts'
 import { compilePredicate, compileProjection, type ExpressionEnvironment } from '../expressions/compile.ts'
 import type { PushPlan } from '../plan/push-query.ts'
@@ -6,7 +7,6 @@ import { Decimal } from '../types/decimal.ts'
 import type { Row, Value } from '../types/value.ts'
 import { toRowKey } from './row-encoding.ts'
 import { compileAggregates, compileFlatten, pickFields } from './row-functions.ts'
-import { allFieldsOf } from './source-rows.ts'
 
 /** Receives rows. `finish` is called once, after the last one. */
 export interface RowSink {

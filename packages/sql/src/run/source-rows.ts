@@ -21,11 +21,6 @@ export interface RecordOrigin {
 
 type FieldReader = (record: DecodedRecord, origin: RecordOrigin) => Value
 
-/** Returns the positions of all fields in a source's full row. */
-export function allFieldsOf(source: RowSource): number[] {
-  return Array.from({ length: SYSTEM_COLUMNS.length + source.columns.length }, (_, field) => field)
-}
-
 /** Creates a function that builds a row with some fields of a source's full row. */
 export function createRowReader(
   source: RowSource,

@@ -1,13 +1,14 @@
 import { partitionForKey } from '@ottla/protocol'
 import { type KafkaStreams, QueryableStoreTypes, type ValueAndTimestamp, Windowed } from '@ottla/streams'
 import type { QueryPlan, Step, StepOf } from '../../catalog/query-plan.ts'
+import { allFieldsOf } from '../../catalog/source-row.ts'
 import { compilePredicate, compileProjection } from '../../expressions/compile.ts'
 import type { Row } from '../../types/value.ts'
 import type { RunEnvironment } from '../environment.ts'
 import type { ReadBounds } from '../pull-evaluator.ts'
 import { createKeySerde, type RecordKey } from '../record-key.ts'
 import { compileAggregates } from '../row-functions.ts'
-import { allFieldsOf, createRowReader } from '../source-rows.ts'
+import { createRowReader } from '../source-rows.ts'
 import { aggregateStoreOf, toAggregateRow } from './aggregate.ts'
 
 /** What to read from one partition of a table. */
