@@ -85,7 +85,11 @@ it('shares queries between two servers, routes lookups to the owner, and survive
   expect(await b.ask('/ksql/terminate', { deleteTopicList: ['SUM.*'] })).toMatchObject([
     { commandStatus: { status: 'SUCCESS' } },
   ])
-  expect([...(await topicNames('pair_')), ...(await topicNames('SUMS'))]).toEqual([])
+  // A server whose query was still starting removes what it has created after the response.
+  await vi.waitFor(
+    async () => expect([...(await topicNames('pair_')), ...(await topicNames('SUMS'))]).toEqual([]),
+    PATIENCE,
+  )
 }, 120_000)
 
 it.each([
