@@ -75,6 +75,17 @@ export class RemoteStorage {
     if (read.status === 'rejected') throw read.reason
   }
 
+  /** Resolves if the store accepts a small write. Unlike `check`, it does not need reads and deletions to work. */
+  async probe(nodeId: number): Promise<void> {
+    // The key differs from that of `check`, which would fail if the store applied one of these requests late.
+    const key = `${this.layout.prefix}ottla-probe-${nodeId}`
+    const attempt = (step: (signal: AbortSignal) => Promise<void>) =>
+      withDeadline(this.#platform.clock, CHECK_TIMEOUT_MS, 'a response', step)
+    await attempt((signal) => this.objects.put(key, Uint8Array.of(0), signal))
+    // If the deletion fails, the node's next probe removes the object.
+    await Promise.allSettled([attempt((signal) => this.objects.delete(key, signal))])
+  }
+
   /**
    * Copies a segment in bounded memory, and returns its custom metadata. When the call resolves, the copy is complete and
    * durable. After a failure, call `deleteSegment` to remove the remains.

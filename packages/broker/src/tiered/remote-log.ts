@@ -73,6 +73,14 @@ export class RemoteLog {
     return this.log.closedSegmentsFrom(this.copiedEndOffset)
   }
 
+  /**
+   * Whether replicas would depend on an unfinished copy if it finished now. They would delete their local segments
+   * because of it, and no other copy has all its records.
+   */
+  wouldDependOn(segment: RemoteSegment): boolean {
+    return this.matchingEndOf(segment) > segment.endOffset && segment.endOffset >= this.copiedEndOffset
+  }
+
   /** The last offset that was copied, or -1. As in Kafka, it stays the same when retention deletes that copy. */
   findLastCopiedOffset(): number {
     if (this.log.config.tiering === undefined) this.#lastCopiedOffset = -1

@@ -13,6 +13,8 @@ import { TransferQuota } from './transfer-quota.ts'
 /** The quota can be raised at any time, so a copy that waits for it checks again this often. */
 const QUOTA_CHECK_MS = 1_000
 const RECORD_BACKOFF = { backoffMs: 100, backoffMaxMs: 5_000 }
+/** The longest backoff after failed uploads, in units of `remote.log.manager.task.interval.ms`. */
+const SKIPPED_ROUNDS_MAX = 20
 
 /** Copies the closed segments of the partitions that this broker leads, oldest first. */
 export class SegmentCopier {
@@ -23,6 +25,12 @@ export class SegmentCopier {
   readonly #running = new Map<RemoteLog, AbortController>()
   /** Partitions for which the store returned too much custom metadata. As in Kafka, they are not copied any more. */
   readonly #stopped = new WeakSet<RemoteLog>()
+  /**
+   * The partitions whose latest uploads failed. Every attempt adds three records to the metadata topic, which is kept
+   * forever. A retry therefore waits until the store accepts a test write, and backs off if uploads fail nevertheless.
+   */
+  readonly #failures = new WeakMap<RemoteLog, { readonly count: number; readonly retryMs: number }>()
+  #probe: Promise<void> | undefined
 
   constructor(context: TieringContext, deleter: SegmentDeleter) {
     const { clock, config, metrics } = context
@@ -42,6 +50,7 @@ export class SegmentCopier {
   /** Copies all segments that are ready, unless the partition is already being copied. Never rejects. */
   async copy(remote: RemoteLog): Promise<void> {
     if (this.#running.has(remote) || this.#nextOf(remote) === undefined) return
+    if (this.#context.clock.monotonicMs() < (this.#failures.get(remote)?.retryMs ?? 0)) return
     const upload = new AbortController()
     this.#running.set(remote, upload)
     try {
@@ -79,6 +88,7 @@ export class SegmentCopier {
   async #copyNext(remote: RemoteLog, signal: AbortSignal): Promise<void> {
     const { clock, random, brokerId, meter, logger } = this.#context
     while (this.#quota.throttleMs > 0) await clock.sleep(Math.min(this.#quota.throttleMs, QUOTA_CHECK_MS), signal)
+    if (this.#failures.has(remote)) await this.#probeStore()
     signal.throwIfAborted()
     const closed = this.#nextOf(remote)
     if (closed === undefined) return
@@ -108,12 +118,30 @@ export class SegmentCopier {
       isTxnIndexEmpty: contents.transactionIndex === undefined,
     }
     await this.#upload(remote, segment, () => this.#context.storage.copySegment(segment, contents, signal), signal)
+    this.#failures.delete(remote)
     meter.of(topic).copyBytes += sizeBytes
     logger.info({ topic, partition, baseOffset, sizeBytes, segmentId: segment.id }, 'segment copied to remote storage')
     remote.findLastCopiedOffset()
     if (this.#nextOf(remote)?.baseOffset === baseOffset) {
       throw new KafkaError('OFFSET_NOT_AVAILABLE', `the copy of segment ${baseOffset} does not match the log any more`)
     }
+  }
+
+  /** Rejects if the store accepts no writes. Partitions that ask at the same time share one request. */
+  #probeStore(): Promise<void> {
+    const { storage, brokerId } = this.#context
+    this.#probe ??= storage.probe(brokerId).finally(() => {
+      this.#probe = undefined
+    })
+    return this.#probe
+  }
+
+  #noteFailure(remote: RemoteLog): void {
+    const { clock, config } = this.#context
+    const count = (this.#failures.get(remote)?.count ?? 0) + 1
+    const skippedCount = Math.min(2 ** (count - 1) - 1, SKIPPED_ROUNDS_MAX)
+    const retryMs = clock.monotonicMs() + skippedCount * config().remoteLogManagerTaskIntervalMs
+    this.#failures.set(remote, { count, retryMs })
   }
 
   /** Records the start, writes the objects and records the end. The metadata thus knows of every object in the store. */
@@ -147,6 +175,7 @@ export class SegmentCopier {
         throw new KafkaError('NOT_LEADER_OR_FOLLOWER', 'another broker has given up this copy')
       } catch (error) {
         this.#deleter.busy.delete(id)
+        if (!signal.aborted) this.#noteFailure(remote)
         // At shutdown the end may have been recorded without a response. The next leader sees which it is.
         if (!this.#context.signal.aborted) await this.#deleter.discard(segment)
         throw error

@@ -8,7 +8,7 @@ const DELETES_TOGETHER = 8
 const FENCED_GRACE_MS = 5_000
 const GRACE_MS = 60_000
 /** An aborted upload can still create objects after they were deleted, so they are deleted again after this time. */
-const SECOND_DELETE_MS = 60_000
+export const SECOND_DELETE_MS = 60_000
 
 /** A deletion that this broker has begun. */
 interface Deletion {

@@ -10,9 +10,12 @@ import {
 import { topicConfigIn } from '../replica/log-config.ts'
 import type { RemoteLog } from './remote-log.ts'
 import { DELETIONS_PER_ROUND, findFirstStoredOffset, findObsolete, findRetainedStart } from './remote-retention.ts'
-import type { SegmentDeleter } from './segment-deleter.ts'
+import { SECOND_DELETE_MS, type SegmentDeleter } from './segment-deleter.ts'
 import { TaskPool } from './task-pool.ts'
 import { logFailure, type TieringContext } from './tiering-context.ts'
+
+/** Stands for the leader epoch of a partition whose topic is deleted. */
+const NO_EPOCH = -1
 
 /**
  * Decides which remote segments are deleted. A partition's leader does that for retention, for failed copies and after
@@ -24,8 +27,11 @@ export class SegmentExpiry {
   readonly #deleter: SegmentDeleter
   readonly #pool: TaskPool
   readonly #running = new Set<string>()
-  /** The partitions with tiering off whose remote objects are all gone. */
-  readonly #emptied = new WeakSet<RemoteLog>()
+  /**
+   * The partitions whose description (the object that a restore reads) this broker has deleted, and in which leader
+   * epoch. `againMs` is the time at which the deletion is repeated, or infinity if it is final.
+   */
+  readonly #undescribed = new WeakMap<RemotePartition, { readonly leaderEpoch: number; readonly againMs: number }>()
 
   constructor(context: TieringContext, deleter: SegmentDeleter) {
     this.#context = context
@@ -35,12 +41,11 @@ export class SegmentExpiry {
 
   /** Cleans up a partition that this broker leads. Call it after reading the partition's metadata to the end. */
   async expire(remote: RemoteLog): Promise<void> {
-    const { log, id } = remote
-    if (log.config.tiering !== undefined) {
-      this.#emptied.delete(remote)
-      this.#advanceStart(remote)
-    }
-    if (remote.segments === undefined || this.#emptied.has(remote)) return
+    const { log, id, segments, partition } = remote
+    if (log.config.tiering !== undefined) this.#advanceStart(remote)
+    if (segments === undefined) return
+    if (log.config.tiering !== undefined) this.#undescribed.delete(segments)
+    else if (!this.#hasRemains(segments, partition.leaderEpoch)) return
     await this.#run(id, async () => {
       if (!remote.isLeader) return
       await (log.config.tiering === undefined ? this.#deleteDisabled(remote) : this.#deleteObsolete(remote))
@@ -73,21 +78,49 @@ export class SegmentExpiry {
 
   /** Cleans up after the deleted topics of one metadata partition. `isLeader` is whether this broker leads that. */
   async deleteRemovedTopics(state: RemoteMetadata, isLeader: boolean): Promise<void> {
-    const { image, checks, storage, signal } = this.#context
+    const { image, checks } = this.#context
     const { topicsById } = image()
     const removed = [...state.partitions()].filter(
-      ({ partition, segmentCount }) => !topicsById.has(partition.topicId) && (isLeader || segmentCount === 0),
+      (segments) =>
+        !topicsById.has(segments.partition.topicId) &&
+        (isLeader || segments.segmentCount === 0) &&
+        this.#hasRemains(segments, NO_EPOCH),
     )
     const clean = async (segments: RemotePartition) => {
       const { partition } = segments
       if (!(await checks.isDeleted(partition.topicId))) return
-      await storage.deletePartition(partition, signal)
+      const isFinal = await this.#deleteDescription(segments, NO_EPOCH)
       // A restore may have created the topic again with the same id.
       if (image().topicsById.has(partition.topicId)) return
       await this.#deleter.delete(this.#settledOf(segments))
-      if (segments.segmentCount === 0) state.forget(partition)
+      if (isFinal && segments.segmentCount === 0) state.forget(partition)
     }
     await Promise.all(removed.map((segments) => this.#run(segments.partition, () => clean(segments))))
+  }
+
+  /** Whether a partition that should have nothing in the store needs work now. A former leader can add segments late. */
+  #hasRemains(segments: RemotePartition, leaderEpoch: number): boolean {
+    const deleted = this.#undescribed.get(segments)
+    if (segments.segmentCount > 0 || deleted?.leaderEpoch !== leaderEpoch) return true
+    return deleted.againMs <= this.#context.clock.monotonicMs()
+  }
+
+  /**
+   * Deletes a partition's description, and returns whether that is final. An object store may apply a write after its
+   * sender has given up, so there the deletion is final only when it has been repeated later.
+   */
+  async #deleteDescription(segments: RemotePartition, leaderEpoch: number): Promise<boolean> {
+    const { clock, storage, signal } = this.#context
+    const nowMs = clock.monotonicMs()
+    const deleted = this.#undescribed.get(segments)
+    const isRepeat = deleted?.leaderEpoch === leaderEpoch
+    if (isRepeat && nowMs < deleted.againMs) return false
+    await storage.deletePartition(segments.partition, signal)
+    if (!isRepeat && storage.objects.isFileSystem !== true) {
+      this.#undescribed.set(segments, { leaderEpoch, againMs: nowMs + SECOND_DELETE_MS })
+      return false
+    }
+    return true
   }
 
   async #run(id: TopicIdPartition, task: () => Promise<void>): Promise<void> {
@@ -110,7 +143,12 @@ export class SegmentExpiry {
     // The new start must be durable before any object goes.
     if (obsolete.length > 0) await remote.log.checkpointLogStart()
     await this.#saveForRestore(remote)
-    const findUnfinished = () => (remote.segments === undefined ? [] : this.#settledOf(remote.segments, true))
+    // The `copy-finished` of an abandoned copy can still arrive just before the `delete-started`. A follower that reads
+    // between the two deletes its local segment, so the copy stays until another one has its records.
+    const findUnfinished = () =>
+      (remote.segments === undefined ? [] : this.#settledOf(remote.segments, true)).filter(
+        (segment) => segment.state !== 'copy-started' || !remote.wouldDependOn(segment),
+      )
     // Another broker's unfinished copy may be that of a newer leader.
     const isForeign = (segment: RemoteSegment) => segment.state === 'copy-started' && segment.brokerId !== brokerId
     const isLeader = findUnfinished().some(isForeign) && (await checks.isLeader(remote.partition))
@@ -118,7 +156,8 @@ export class SegmentExpiry {
   }
 
   async #deleteDisabled(remote: RemoteLog): Promise<void> {
-    const { image, config, checks, storage, signal } = this.#context
+    const { image, config, checks } = this.#context
+    const { leaderEpoch } = remote.partition
     const isDisabled = () => {
       const { remoteStorageEnable, remoteLogDeleteOnDisable } = topicConfigIn(image(), config(), remote.id.topic)
       return remoteLogDeleteOnDisable && !remoteStorageEnable && remote.log.config.tiering === undefined
@@ -128,8 +167,9 @@ export class SegmentExpiry {
     const { segments } = remote
     if (!isDisabled() || segments === undefined) return
     await this.#deleter.delete(this.#settledOf(segments))
-    await storage.deletePartition(remote.id, signal)
-    if (segments.segmentCount === 0 && isDisabled()) this.#emptied.add(remote)
+    if (await this.#deleteDescription(segments, leaderEpoch)) {
+      this.#undescribed.set(segments, { leaderEpoch, againMs: Number.POSITIVE_INFINITY })
+    }
   }
 
   /** Returns the segments except those that may still be uploading. */

@@ -8,9 +8,12 @@ import {
   fetchApi,
   findCoordinatorApi,
   incrementalAlterConfigsApi,
+  listOffsetsApi,
+  produceApi,
   shareFetchApi,
   shareGroupHeartbeatApi,
 } from '@ottla/protocol/messages'
+import { batches } from '@ottla/protocol/record'
 import { describe, expect, it } from 'vitest'
 import type { BucketFault, BucketRequest } from '../testing/faulty-bucket.ts'
 import { range, TieredStage, type TieredStageOptions, TOPIC } from '../testing/tiered-stage.ts'
@@ -29,6 +32,7 @@ const healthy = () => undefined
 /** The size of a batch with one default record. */
 const BATCH_BYTES = 170
 const SNAPSHOT = 'remote-log-metadata-0.snapshot'
+const METADATA_TOPIC = '__remote_log_metadata'
 const HOUR_MS = 3_600_000
 const MAX_TIMESTAMP = -3
 const EARLIEST_PENDING_UPLOAD = -6
@@ -48,6 +52,11 @@ async function fill(stage: TieredStage, count = 23): Promise<void> {
 function localSegments({ cluster }: TieredStage, id: number, directory = '/data'): number[] {
   const entries = cluster.node(id).node.disk.volume.directory(`${directory}/${TOPIC}-0`, 'list').entries()
   return entries.flatMap(([name]) => (name.endsWith('.log') ? Number.parseInt(name, 10) : [])).sort((a, b) => a - b)
+}
+
+async function countMetadataRecords(stage: TieredStage): Promise<number> {
+  const topics = [{ name: METADATA_TOPIC, partitions: [{ partitionIndex: 0, timestamp: -1 }] }]
+  return (await stage.ask(1, listOffsetsApi, { replicaId: -1, topics })).topics[0]!.partitions[0]!.offset
 }
 
 function metric({ cluster }: TieredStage, name: string, id = 1): number | undefined {
@@ -227,6 +236,71 @@ describe('a store with faults', () => {
       expect(metric(stage, 'remote_copy_errors_total')).toBeGreaterThan(0)
     },
   )
+
+  story('adds no metadata records while it is down, and few while only uploads fail', {}, async (stage) => {
+    stage.bucket.fault = () => FAIL
+    await fill(stage, 6)
+    const counts = [await countMetadataRecords(stage), metric(stage, 'remote_copy_errors_total')!]
+    await stage.world.sleep(10_000)
+    expect(await countMetadataRecords(stage)).toBe(counts[0])
+    expect(metric(stage, 'remote_copy_errors_total')).toBeGreaterThan(counts[1]!)
+
+    stage.bucket.fault = on('put', FAIL, '.log')
+    await stage.world.sleep(30_000)
+    // Without a backoff, each of these 60 rounds would add two records or more.
+    expect((await countMetadataRecords(stage)) - counts[0]!).toBeLessThan(20)
+    stage.bucket.fault = healthy
+    await stage.world.sleep(11_000)
+    expect([await stage.offsetAt(-4), await stage.readAll()]).toEqual([5, range(0, 6)])
+  })
+
+  story(
+    "keeps a former leader's unfinished copy, which may still finish, until another copy has its records",
+    { replicas: [2, 3] },
+    async (stage) => {
+      stage.bucket.fault = on('put', { delayMs: 3_000 }, '.rsm-manifest')
+      await fill(stage, 6)
+      stage.cluster.node(2).kill()
+      stage.bucket.fault = on('put', FAIL, '.log')
+      await stage.world.sleep(15_000)
+      const [abandoned] = [...stage.bucket.objects.keys()].filter((key) => key.endsWith('.log'))
+      expect([stage.stored, localSegments(stage, 3)]).toEqual([[0], [0, 5]])
+      stage.bucket.fault = healthy
+      await stage.cluster.until('the abandoned copy is deleted', () => !stage.bucket.objects.has(abandoned!))
+      expect([stage.stored, await stage.readAll()]).toEqual([[0], range(0, 6)])
+    },
+  )
+
+  story("loses a partition's description that it applies after the topic's deletion", {}, async (stage) => {
+    stage.bucket.fault = on('put', { outcome: 'land late', delayMs: 10_000 }, '.json')
+    await fill(stage, 6)
+    await stage.deleteTopic()
+    await stage.world.sleep(15_000)
+    expect(stage.bucket.objects.size).toBe(1)
+    await stage.cluster.until('the store is empty', () => stage.bucket.objects.size === 0)
+  })
+
+  story('loses a copy that is recorded long after tiering was turned off', {}, async (stage) => {
+    await fill(stage, 6)
+    const objects = [...stage.bucket.objects].filter(([key]) => !key.endsWith('.json'))
+    const topics = [{ topic: METADATA_TOPIC, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 9_000 }] }]
+    const { records } = (await stage.ask(1, fetchApi, { topics }, 12)).responses[0]!.partitions[0]!
+    await stage.alter({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' })
+    await stage.world.sleep(65_000)
+    // Repeat the copy, as a former leader that knows nothing of the change would.
+    for (const [key, object] of objects) stage.bucket.objects.set(key, object)
+    for (const { batchBytes } of batches(records!)) {
+      const partitionData = [{ index: 0, records: new Uint8Array(batchBytes).fill(0, 0, 8) }]
+      await stage.ask(
+        1,
+        produceApi,
+        { acks: -1, timeoutMs: 5_000, topicData: [{ name: METADATA_TOPIC, partitionData }] },
+        11,
+      )
+    }
+    await stage.settle()
+    expect(stage.bucket.objects.size).toBe(0)
+  })
 
   story('reports failed, lost and corrupt objects as errors, and never as out of range', {}, async (stage) => {
     await fill(stage)
@@ -490,9 +564,10 @@ describe('past faults of Kafka and Redpanda', () => {
       await fill(stage, 11)
       stage.bucket.fault = (request) => on('put', FAIL, '.indexes')(request) ?? on('delete', FAIL)(request)
       await stage.write(5)
-      await stage.cluster.until('a hundred copies have failed', () => stage.stored.length > 102)
+      while (stage.stored.length <= 102) await stage.settle()
       expect(await stage.readAll()).toEqual(range(0, 16))
       stage.bucket.fault = healthy
+      await stage.cluster.until('the backoff has ended', async () => (await stage.offsetAt(-5)) === 14)
       await stage.settle()
       expect([stage.stored, await stage.readAll()]).toEqual([[0, 5, 10], range(0, 16)])
     },
