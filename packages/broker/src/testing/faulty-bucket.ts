@@ -26,6 +26,8 @@ export class FaultyBucket {
   /** Decides what happens to each request. */
   fault: (request: BucketRequest) => BucketFault | undefined = () => undefined
   readonly requestCounts = { put: 0, get: 0, delete: 0 }
+  /** The number of requests that were sent and have not yet taken effect or failed. */
+  pendingCount = 0
   readonly #world: World
   readonly #memory = new MemoryObjectStore()
 
@@ -49,12 +51,14 @@ export class FaultyBucket {
     ) => {
       const { delayMs = LATENCY_MS, outcome } = this.fault({ ...request, sender }) ?? {}
       this.requestCounts[request.operation] += 1
+      this.pendingCount += 1
       const done = this.#world.sleep(delayMs).then(() => (outcome === 'fail' ? undefined : act()))
       // Wait for the outcome on the process's own clock, so that a killed process never continues.
       const settled = Promise.allSettled([done])
       let hasLanded = false
       void settled.then(() => {
         hasLanded = true
+        this.pendingCount -= 1
       })
       await clock.sleep(outcome === 'land late' ? LATENCY_MS : delayMs, signal)
       while (outcome === undefined && !hasLanded) await clock.sleep(1, signal)

@@ -8,6 +8,7 @@ export {
   metadataLogOn,
   replayLog,
 } from '@ottla/metadata/log'
+export { decodeRemoteMetadata, type RemoteMetadataEvent } from '@ottla/tiered-storage'
 export type { TransactionAdmission } from '../coordinator/transaction-coordinator.ts'
 export type { DiskBroker, DiskBrokerOptions } from './disk-broker.ts'
 export { startDiskBroker } from './disk-broker.ts'

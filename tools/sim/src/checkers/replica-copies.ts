@@ -104,19 +104,25 @@ function demandEnd(folder: string, { name, end }: Copy, committedEnd: number): v
 /**
  * Reads a replica from any of the machine's log directories. For an empty segment, the offset comes from the file name.
  */
-export function copyOn({ name: machine, disk: { volume } }: SimulatedNode, folder: string): Copy {
+export function copyOn(machine: SimulatedNode, folder: string): Copy {
+  const paths = segmentPathsOn(machine, folder)
+  const found = [...batches(Buffer.concat(paths.map((path) => machine.disk.volume.content(path))))]
+  const lastBase = paths.length === 0 ? 0 : baseOffsetOf(paths.at(-1)!)
+  const end = Math.max(lastBase, (found.at(-1)?.lastOffset ?? -1) + 1)
+  return { name: machine.name, batches: found, start: found[0]?.baseOffset ?? end, end }
+}
+
+/** Lists the log files of a replica, oldest first. */
+export function segmentPathsOn({ disk: { volume } }: SimulatedNode, folder: string): string[] {
   const path = logDirectoriesOn(volume)
     .map((directory) => `${directory}/${folder}`)
     .find((one) => volume.find(one) !== undefined)
   const entries = path === undefined ? [] : volume.directory(path, 'list').entries()
-  const files = entries
-    .map(([name]) => name)
-    .filter((name) => name.endsWith('.log'))
-    .sort()
-  const found = [...batches(Buffer.concat(files.map((name) => volume.content(`${path}/${name}`))))]
-  const lastBase = Number.parseInt(files.at(-1) ?? '0', 10)
-  const end = Math.max(lastBase, (found.at(-1)?.lastOffset ?? -1) + 1)
-  return { name: machine, batches: found, start: found[0]?.baseOffset ?? end, end }
+  return entries.flatMap(([name]) => (name.endsWith('.log') ? `${path}/${name}` : [])).sort()
+}
+
+export function baseOffsetOf(segmentPath: string): number {
+  return Number.parseInt(segmentPath.slice(segmentPath.lastIndexOf('/') + 1), 10)
 }
 
 /** Checks that a broker has no stray partitions, including those of a deleted topic whose name was reused. */

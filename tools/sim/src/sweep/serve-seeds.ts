@@ -15,13 +15,13 @@ export function serveSeeds(): void {
   process.on('message', async ({ workload: name, seed }: SeedRequest) => {
     const workload = workloads.find((each) => each.name === name)
     if (workload === undefined) throw new Error(`there is no workload ${name}`)
-    const failure = await runSeed(workload, seed).then(
-      () => undefined,
-      (error: unknown) => inspect(error),
+    const outcome = await runSeed(workload, seed).then(
+      ({ counts }) => ({ failure: undefined, counts }),
+      (error: unknown) => ({ failure: inspect(error) }),
     )
     const { user, system } = process.cpuUsage()
     const cpuMs = (user + system) / 1000 - reportedMs
     reportedMs += cpuMs
-    process.send?.({ cpuMs, failure } satisfies SeedResult)
+    process.send?.({ cpuMs, ...outcome } satisfies SeedResult)
   })
 }

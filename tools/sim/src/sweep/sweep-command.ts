@@ -58,6 +58,7 @@ async function runSweep(names: readonly string[], flags: SweepFlags): Promise<nu
   }
   process.once('SIGINT', stop).once('SIGTERM', stop)
   const reportedAtMs = new Map(names.map((name) => [name, performance.now()]))
+  const totals = new Map(names.map((name) => [name, new Map<string, number>()]))
   print(`sweeping ${names.join(', ')} from seed ${flags.from}, jobs: ${flags.jobs}`)
   try {
     const results = await sweep({
@@ -66,16 +67,24 @@ async function runSweep(names: readonly string[], flags: SweepFlags): Promise<nu
       countMax: flags.count ?? Number.POSITIVE_INFINITY,
       runners,
       isStopped: () => performance.now() >= endMs,
-      onResult: ({ workload, count, failedSeeds }, seed, { failure }) => {
+      onResult: ({ workload, count, cpuMs, failedSeeds }, seed, { failure, counts = {} }) => {
+        const sums = totals.get(workload)!
+        for (const [name, amount] of Object.entries(counts)) sums.set(name, (sums.get(name) ?? 0) + amount)
         if (failure !== undefined) {
           print(`${workload} ${seed} failed: ${failure}\n  replay: pnpm sim ${workload} --seed ${seed} --log info\n`)
         }
         if (performance.now() - (reportedAtMs.get(workload) ?? 0) < PROGRESS_MS) return
         reportedAtMs.set(workload, performance.now())
-        print(`${workload}: ${count} seeds so far, ${failedSeeds.length} failed`)
+        print(
+          `${workload}: ${count} seeds so far, ${failedSeeds.length} failed, ${Math.round(cpuMs / 1000)} CPU seconds`,
+        )
       },
     })
-    for (const progress of results) print(formatProgress(progress, flags.from))
+    for (const progress of results) {
+      print(formatProgress(progress, flags.from))
+      const sums = [...totals.get(progress.workload)!].map(([name, sum]) => `${sum} ${name}`)
+      if (sums.length > 0) print(`  in total: ${sums.join(', ')}`)
+    }
     print(`to continue: --from ${flags.from + Math.max(...results.map(({ count }) => count))}`)
     return results.some(({ failedSeeds }) => failedSeeds.length > 0) ? 1 : 0
   } finally {

@@ -4,6 +4,8 @@ export interface SeedResult {
   readonly cpuMs: number
   /** The failure report, or `undefined` if the seed passed. */
   readonly failure: string | undefined
+  /** The counts in the report of a seed that passed. */
+  readonly counts?: Readonly<Record<string, number>>
 }
 
 /** Runs one seed at a time. */

@@ -9,9 +9,9 @@ export interface SeedRequest {
 
 /**
  * The time limit of a seed. A seed that runs this long is assumed to be in an endless loop, even at low priority on a
- * busy machine.
+ * busy machine. The minutes are counted by a repeating timer, so a suspension of the sweep counts as one at most.
  */
-const SEED_MS_MAX = 30 * 60_000
+const SEED_MINUTES_MAX = 30
 const STDERR_LENGTH_MAX = 10_000
 
 /**
@@ -31,9 +31,13 @@ export class WorkerProcess implements SeedRunner {
     this.#child ??= this.#start()
     const child = this.#child
     return new Promise((resolve) => {
-      const timer = setTimeout(() => child.kill('SIGKILL'), SEED_MS_MAX)
+      let minutes = 0
+      const timer = setInterval(() => {
+        minutes += 1
+        if (minutes === SEED_MINUTES_MAX) child.kill('SIGKILL')
+      }, 60_000)
       this.#onResult = (result) => {
-        clearTimeout(timer)
+        clearInterval(timer)
         this.#onResult = undefined
         resolve(result)
       }

@@ -26,11 +26,13 @@ export const clusterWorkload: Workload = {
     runCluster(`cluster ${seed}`, seed, options, (random) => drawClusterPlan(random, ['3.9', 'newest', 'newest'])),
 }
 
-export async function runCluster(
+/** Builds the cluster of a plan, and runs `play` on it. */
+export async function runCluster<Plan extends ClusterPlan>(
   worldSeed: string,
   seed: number,
   options: RunOptions | undefined,
-  drawPlan: (random: SeededRandom) => ClusterPlan,
+  drawPlan: (random: SeededRandom) => Plan,
+  play: (stage: ClusterStage, plan: Plan) => Promise<void> = (stage) => new ClusterStory(stage).play(),
 ): Promise<RunReport> {
   const world = createWorld(worldSeed, options?.logLevel ?? 'warn')
   const plan = drawPlan(world.random.fork('plan'))
@@ -39,6 +41,7 @@ export async function runCluster(
   for (const [id, clock] of clocks) world.node(`node-${id}`, clock)
   const settingsOf = (id: number) => ({
     'broker.rack': rackOf(id),
+    ...plan.brokerSettings?.get(id),
     ...(plan.hasTwoDirectories && brokerIds.includes(id) && { 'log.dirs': `${FIRST_DIRECTORY},${SECOND_DIRECTORY}` }),
   })
   const features = new Map(plan.release === '3.9' ? [['metadata.version', METADATA_VERSION_3_9]] : [])
@@ -54,7 +57,7 @@ export async function runCluster(
   })
   const stage = new ClusterStage(world, plan, cluster, bucket)
   try {
-    await world.run(() => new ClusterStory(stage).play(), { limitMs: 1_800_000 })
+    await world.run(() => play(stage, plan), { limitMs: 1_800_000 })
   } catch (error) {
     if (error instanceof Error) error.message = `${error.message}\nfaults:\n  ${stage.faults.join('\n  ')}`
     throw error
@@ -66,6 +69,7 @@ export async function runCluster(
     acknowledged: stage.history.acknowledgedCount,
     faults: stage.faults.length,
     ...bucket?.requestCounts,
+    ...stage.counts,
   }
   return { seed, traceHash, eventCount, virtualMs: Math.round(nowMs), counts }
 }

@@ -3,6 +3,6 @@ import { itRunsSeeds } from './seed-tests.ts'
 import { tieredWorkload } from './tiered.ts'
 
 describe('tiered', () => {
-  // A seed takes a few seconds.
-  itRunsSeeds(tieredWorkload, 1, 1)
+  // A seed takes less than a second.
+  itRunsSeeds(tieredWorkload, 1, 4)
 })

@@ -69,7 +69,7 @@ export class ClusterClient {
     builder.append(1_000, null, Buffer.from(value.padEnd(1 + this.#random.integer(300), '.')))
     const records = builder.buildSync()
     this.lastFailure = 'no leader responded'
-    const isWritten = await this.#atLeader(index, async (leader) => {
+    const isWritten = await this.atLeader(index, async (leader) => {
       const topicData = [{ topicId: this.#stage.topicId, partitionData: [{ index, records }] }]
       const { responses } = await leader.send(produceApi, { acks: -1, timeoutMs: 2_000, topicData })
       const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!
@@ -84,7 +84,7 @@ export class ClusterClient {
   /** Fetches from a partition and returns the next offset. */
   async readFrom(index: number, offset: number): Promise<number> {
     const { history, topicId } = this.#stage
-    const next = await this.#atLeader(index, async (leader) => {
+    const next = await this.atLeader(index, async (leader) => {
       // Send the latest known epoch, so that a deposed leader rejects the fetch.
       const currentLeaderEpoch = history.epochOf(index)
       const partition = { partition: index, currentLeaderEpoch, fetchOffset: offset, partitionMaxBytes: 10_000 }
@@ -151,7 +151,7 @@ export class ClusterClient {
    * Runs `act` on a connection to the partition's leader. Returns `undefined`, and drops the cached metadata, if there
    * is no reachable leader or `act` returns `undefined`.
    */
-  async #atLeader<Result>(index: number, act: (leader: Connection) => Promise<Result>): Promise<Result | undefined> {
+  async atLeader<Result>(index: number, act: (leader: Connection) => Promise<Result>): Promise<Result | undefined> {
     if (this.#leaderIds.length === 0 || this.#random.chance(REFRESH_PROBABILITY)) {
       this.#leaderIds = (await this.partitions()).map(({ leaderId }) => leaderId)
     }

@@ -31,10 +31,10 @@ const ROT_MESSAGE = 'log truncated at its last valid batch before damage'
 
 /** Injects the planned faults into randomly chosen nodes. */
 export class ClusterFaults {
+  readonly store: StoreFaults | undefined
   readonly #stage: ClusterStage
   readonly #random: SeededRandom
   readonly #operator: ClusterClient
-  readonly #store: StoreFaults | undefined
   /** Operations in flight, which must complete before the faults are repaired. */
   #underWay: Promise<unknown>[] = []
   /** Brokers with a full disk, which are allowed to exit. */
@@ -50,7 +50,7 @@ export class ClusterFaults {
     this.#stage = stage
     this.#random = stage.world.random.fork('faults')
     this.#operator = new ClusterClient(stage, 'operator')
-    this.#store = stage.bucket && new StoreFaults(stage, stage.bucket)
+    this.store = stage.bucket && new StoreFaults(stage, stage.bucket)
   }
 
   /**
@@ -61,7 +61,7 @@ export class ClusterFaults {
   async begin({ loss, outage }: ClusterTurn): Promise<void> {
     const { world, plan, machines } = this.#stage
     if (outage === 'continued' || (outage ?? loss) === undefined) return
-    await world.sleep(this.#random.integer(2_000))
+    await world.sleep(this.#drawMs(2_000))
     const id = outage === 'controller without power' ? this.#drawController() : await this.#drawBroker()
     if (outage !== undefined) this.#beginOutage(outage === 'loss' ? loss! : outage, id)
     if (loss === undefined) return
@@ -78,9 +78,14 @@ export class ClusterFaults {
 
   async play({ faults }: ClusterTurn): Promise<void> {
     for (const fault of faults) {
-      await this.#stage.world.sleep(this.#random.integer(2_000))
-      await this.#cause(fault)
+      await this.wait()
+      await this.cause(fault)
     }
+  }
+
+  /** Waits for the random time between two faults. */
+  wait(): Promise<void> {
+    return this.#stage.world.sleep(this.#drawMs(2_000))
   }
 
   /** Whether an injected fault (a full or failed disk, or a flipped bit) explains this error in a node's log. */
@@ -95,7 +100,7 @@ export class ClusterFaults {
     const { outage } = this.#stage
     const staysDown = (id: number) => outage?.isOutOfService(id) ?? false
     this.#heal()
-    this.#store?.end()
+    this.store?.end()
     for (const undo of this.#undoDelays.splice(0)) undo()
     for (const [id, { node, lastWords }] of this.#stage.cluster.nodes) {
       if (staysDown(id)) continue
@@ -132,7 +137,7 @@ export class ClusterFaults {
     outage?.apply(world)
   }
 
-  async #cause(fault: ClusterFault): Promise<void> {
+  async cause(fault: ClusterFault): Promise<void> {
     const { world, plan } = this.#stage
     const { network } = world
     const id = await this.#drawBroker()
@@ -145,11 +150,12 @@ export class ClusterFaults {
         this.#end(id, fault)
         return
       case 'store':
-        this.#store?.begin()
+        this.store?.begin()
         return
       case 'kill in upload':
-        this.#store?.duringUpload((uploader) => {
+        this.store?.duringUpload((uploader) => {
           this.#stage.noteFault(`${fault} ${uploader}`)
+          this.#stage.count('kills in uploads')
           this.#end(uploader, 'kill')
         })
         return
@@ -193,7 +199,7 @@ export class ClusterFaults {
         return
       }
       case 'pause': {
-        const durationMs = this.#random.integer(10_000)
+        const durationMs = this.#drawMs(10_000)
         this.#stage.noteFault(`pause ${id} for ${durationMs} ms`)
         const { node } = this.#stage.cluster.node(id)
         node.pause()
@@ -221,7 +227,7 @@ export class ClusterFaults {
         this.#heal()
         return
       case 'delay': {
-        const slowestMs = 1 + this.#random.integer(500)
+        const slowestMs = 1 + this.#drawMs(500)
         this.#stage.noteFault(`delay from ${id} to ${other} up to ${slowestMs} ms`)
         const lossProbability = this.#random.pick([0, 0, 0.05])
         const quality = { latencyMs: [slowestMs / 2, slowestMs], lossProbability } as const
@@ -280,7 +286,7 @@ export class ClusterFaults {
 
   #end(id: number, how: 'kill' | ClusterLoss): void {
     const { machines } = this.#stage
-    const delayMs = this.#random.integer(5_000)
+    const delayMs = this.#drawMs(5_000)
     const isBackSoon = this.#random.chance(0.75)
     if (!machines.isUp(id)) return
     if (how === 'kill') machines.kill(id)
@@ -310,6 +316,10 @@ export class ClusterFaults {
     await this.#operator.onAny((connection) =>
       connection.send(alterPartitionReassignmentsApi, { topics, timeoutMs: 3_000 }),
     )
+  }
+
+  #drawMs(boundMs: number): number {
+    return this.#random.integer(this.#stage.scaled(boundMs))
   }
 
   #nameOf(id: number): string {

@@ -65,6 +65,10 @@ export interface ClusterPlan {
   readonly hasTwoDirectories: boolean
   readonly work: ClusterWorkName | undefined
   readonly settings: Readonly<Record<string, string>>
+  /** Further settings of single brokers. */
+  readonly brokerSettings?: ReadonlyMap<number, Readonly<Record<string, string>>>
+  /** A factor for the duration of faults and the time between them; 1 by default. */
+  readonly timeScale?: number
   /** The settings that make a topic tiered. If they are set, the cluster has an object store. */
   readonly tieredSettings?: Readonly<Record<string, string>>
   /** The skew and rate of each node's wall clock. */

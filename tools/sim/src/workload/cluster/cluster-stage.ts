@@ -22,6 +22,8 @@ export class ClusterStage {
   readonly history: ReplicatedHistory
   /** The injected faults with their times. */
   readonly faults: string[] = []
+  /** How often notable things have happened, for the run's report. */
+  readonly counts: Record<string, number> = {}
   /** The highest offset requested in DeleteRecords, by partition directory name. */
   readonly deletedBelow = new Map<string, number>()
   /** The partition indexes of `TOPIC`, including idle partitions. */
@@ -81,9 +83,18 @@ export class ClusterStage {
     return this.plan.brokerIds.filter((id) => !this.outage?.isOutOfService(id))
   }
 
+  /** Shortens the duration of a fault, or the time between two, by the plan's factor. */
+  scaled(durationMs: number): number {
+    return durationMs * (this.plan.timeScale ?? 1)
+  }
+
   /** Adds to the list of faults that a failed run prints. */
   noteFault(what: string): void {
     this.faults.push(`${this.world.nowMs.toFixed()} ms: ${what}`)
+  }
+
+  count(name: string, amount = 1): void {
+    this.counts[name] = (this.counts[name] ?? 0) + amount
   }
 
   /** Polls until `findProblem` returns nothing. Fails the run with the last problem after `limitMs`. */

@@ -1,11 +1,11 @@
-import { createTopicsApi, deleteTopicsApi } from '@ottla/protocol/messages'
+import { deleteTopicsApi } from '@ottla/protocol/messages'
 import { logDirectoriesOn } from '../../checkers/log-directories.ts'
 import { checkCompactedCopies, checkReplicaCopies, checkStrays, type KeptRange } from '../../checkers/replica-copies.ts'
 import { demand } from '../../checkers/violation.ts'
 import { ClusterClient } from './cluster-client.ts'
-import { ClusterFaults } from './cluster-faults.ts'
+import type { ClusterFaults } from './cluster-faults.ts'
 import { type ClusterStage, TOPIC } from './cluster-stage.ts'
-import type { ClusterWork } from './cluster-work.ts'
+import { ClusterSteps, PEACE_MS } from './cluster-steps.ts'
 import { COMPACTED_TOPIC, workOf } from './cluster-works.ts'
 import {
   checkHealthyCluster,
@@ -15,7 +15,7 @@ import {
 } from './health-check.ts'
 import { watchInSyncReplicas } from './isr-watch.ts'
 import { OutageCheck } from './outage-check.ts'
-import { CHECK_OBJECT } from './store-faults.ts'
+import { TEST_OBJECT } from './store-faults.ts'
 
 /** The numbers of plain producers and consumers. If an application also runs, there are only `FEW` of each. */
 const PRODUCERS = 3
@@ -25,8 +25,6 @@ const SHARE_GROUP_STATE = '__share_group_state'
 const REMOTE_LOG_METADATA = '__remote_log_metadata'
 /** The time within which the objects of deleted topics must be gone. The remains of a killed upload take two minutes. */
 const CLEANUP_MS = 180_000
-/** The time within which the cluster must recover after the faults are repaired. */
-const PEACE_MS = 60_000
 /** The time within which clients must be served again after an outage starts. The broker session timeout is 3 s. */
 const FAILOVER_MS = 20_000
 /**
@@ -42,34 +40,32 @@ type Topics = Awaited<ReturnType<ClusterClient['topics']>>
  */
 export class ClusterStory {
   readonly #stage: ClusterStage
+  readonly #steps: ClusterSteps
   readonly #faults: ClusterFaults
   readonly #inspector: ClusterClient
 
   constructor(stage: ClusterStage) {
     this.#stage = stage
-    this.#faults = new ClusterFaults(stage)
-    this.#inspector = new ClusterClient(stage, 'inspector')
+    this.#steps = new ClusterSteps(stage)
+    this.#faults = this.#steps.faults
+    this.#inspector = this.#steps.inspector
   }
 
   async play(): Promise<void> {
     const { world, plan, cluster } = this.#stage
-    if (plan.hasTwoDirectories) await Promise.all(plan.brokerIds.map((id) => cluster.node(id).format()))
-    await this.#stage.within(PEACE_MS, () => 'the cluster starts', cluster.start())
+    await this.#steps.start()
     const work = workOf(this.#stage)
     // Disable retention: the records have timestamps in 1970 and must all survive until the end.
-    this.#stage.topicId = await this.#createTopic(
+    this.#stage.topicId = await this.#steps.createTopic(
       { name: TOPIC, configs: { 'retention.ms': '-1' } },
       this.#stage.partitionIndexes.length,
     )
-    for (const topic of work?.topics ?? []) await this.#createTopic(topic)
-    if (checksTransactions(this.#stage)) await this.#createTopic({ name: TRANSACTIONS_TOPIC })
+    for (const topic of work?.topics ?? []) await this.#steps.createTopic(topic)
+    if (checksTransactions(this.#stage)) await this.#steps.createTopic({ name: TRANSACTIONS_TOPIC })
     for (const index of this.#stage.partitionIndexes.slice(plan.partitionCount)) await this.#write(index)
-    for (const { from, to, slowestMs } of plan.slowLinks) {
-      const link = { from: cluster.node(from).node.name, to: cluster.node(to).node.name }
-      world.network.setQuality({ latencyMs: [slowestMs / 2, slowestMs] }, link)
-    }
+    this.#steps.slowDownLinks()
     if (plan.healthCheck === 'before faults') {
-      await this.#makePeace()
+      await this.#steps.makePeace()
       await this.#checkProgress()
       await this.#stage.within(PEACE_MS, () => 'a healthy cluster serves a client', checkHealthyCluster(this.#stage))
     }
@@ -93,18 +89,18 @@ export class ClusterStory {
       await this.#stage.within(PEACE_MS, () => 'transactions commit', checkHealthyTransactions(this.#stage))
     }
     this.#stage.isOver = true
-    await this.#stage.within(WORK_MS, () => `the clients finish; ${this.#stage.doing}`, this.#all(clients))
+    await this.#stage.within(WORK_MS, () => `the clients finish; ${this.#stage.doing}`, this.#steps.finish(clients))
     await this.#checkProgress()
     await this.#readAll()
     // Let the last, unacknowledged records reach all replicas.
-    await this.#makePeace()
+    await this.#steps.makePeace()
     await world.sleep(2_000)
     const topics = await this.#agreedTopics()
     const ranges = await this.#keptRanges(topics)
     await this.#stage.within(PEACE_MS, () => 'all brokers stop', cluster.stop(plan.brokerIds))
     this.#checkCopies(topics, ranges)
     await this.#checkStore(topics)
-    this.#checkLogs()
+    this.#steps.checkLogs()
   }
 
   /** Reads all records once more after a restart, deletes the topics, and checks that they leave no object behind. */
@@ -116,7 +112,7 @@ export class ClusterStory {
     const own = topics.filter(({ name }) => !name!.startsWith('__')).map(({ name }) => ({ name }))
     await this.#inspector.onAny((connection) => connection.send(deleteTopicsApi, { topics: own, timeoutMs: 4_000 }))
     await this.#stage.until(CLEANUP_MS, async () => {
-      const left = [...bucket.objects.keys()].filter((key) => !CHECK_OBJECT.test(key))
+      const left = [...bucket.objects.keys()].filter((key) => !TEST_OBJECT.test(key))
       return left.length === 0 ? undefined : `the store still has ${left.length} objects, such as ${left[0]}`
     })
   }
@@ -136,7 +132,7 @@ export class ClusterStory {
       if (beginsOutage) await check!.run(outage!, FAILOVER_MS)
       await this.#faults.play(turn)
       if (outage !== undefined) {
-        await this.#endFaults()
+        await this.#steps.endFaults()
         // After the other faults, repeat the check that the cluster serves clients during the outage, but only with
         // three replicas. With two, those faults may leave the broken replica as the only eligible leader.
         if (replicationFactor > 2) await check!.run(outage, PEACE_MS)
@@ -144,18 +140,14 @@ export class ClusterStory {
         stage.noteFault(`outage of ${outage.nodeId} ends`)
         stage.outage = undefined
       }
-      await this.#makePeace()
+      await this.#steps.makePeace()
     }
-  }
-
-  #endFaults(): Promise<void> {
-    return this.#stage.within(PEACE_MS, () => `all nodes run; down: ${this.#stage.machines.down}`, this.#faults.end())
   }
 
   /** Waits until all brokers report the same topic metadata, and returns it. */
   async #agreedTopics(): Promise<Topics> {
     let agreed: Topics = []
-    await this.#until('all brokers report the same metadata for all topics', async () => {
+    await this.#steps.until('all brokers report the same metadata for all topics', async () => {
       const told = await Promise.all(this.#stage.plan.brokerIds.map((id) => this.#inspector.topicsOn(id)))
       const texts = told.map((topics) => topics.map((topic) => JSON.stringify(topic)).sort())
       agreed = told[0]!
@@ -183,32 +175,13 @@ export class ClusterStory {
 
   async #offsetOf(topic: string, index: number, which: 'earliest' | 'latest'): Promise<number> {
     let offset: number | undefined
-    await this.#until(`the leader of ${topic}-${index} reports its ${which} offset`, async () => {
+    await this.#steps.until(`the leader of ${topic}-${index} reports its ${which} offset`, async () => {
       const { partitions = [] } = (await this.#inspector.topics()).find(({ name }) => name === topic) ?? {}
       const leaderId = partitions.find(({ partitionIndex }) => partitionIndex === index)?.leaderId ?? -1
       if (leaderId !== -1) offset = await this.#inspector.offsetOn(leaderId, topic, index, which)
       return offset !== undefined
     })
     return offset!
-  }
-
-  /** Checks that no node logged an error, unless a disk fault explains it. */
-  #checkLogs(): void {
-    const names = [...this.#stage.cluster.nodes.values()].map(({ node }) => node.name)
-    for (const { timeMs, node, message, fields } of this.#stage.world.log.errors()) {
-      if (!names.includes(node) || this.#faults.explainsError(node, message)) continue
-      demand(false, () => `${node} has logged an error at ${timeMs.toFixed()} ms: ${message} ${JSON.stringify(fields)}`)
-    }
-  }
-
-  /** Waits for all clients, or until the first violation. */
-  async #all(clients: readonly Promise<void>[]): Promise<void> {
-    let isDone = false
-    const done = Promise.all(clients).then(() => {
-      isDone = true
-    })
-    while (!isDone && this.#stage.violation === undefined) await Promise.race([done, this.#stage.world.sleep(100)])
-    if (this.#stage.violation !== undefined) throw this.#stage.violation
   }
 
   #checkCopies(topics: Topics, ranges: ReadonlyMap<string, KeptRange>): void {
@@ -236,45 +209,12 @@ export class ClusterStory {
     }
   }
 
-  /** Creates a topic and returns its ID. */
-  async #createTopic(
-    { name, configs = {} }: ClusterWork['topics'][number],
-    numPartitions = this.#stage.plan.partitionCount,
-  ): Promise<string> {
-    const connection = await this.#stage.cluster.connect(1)
-    const { replicationFactor, tieredSettings } = this.#stage.plan
-    const given = Object.entries({ ...tieredSettings, ...configs }).map(([key, value]) => ({ name: key, value }))
-    const topic = { name, numPartitions, replicationFactor, configs: given }
-    const { topics } = await connection.send(createTopicsApi, { topics: [topic], timeoutMs: 20_000 })
-    const { errorCode, errorMessage, topicId } = topics[0]!
-    demand(errorCode === 0, () => `the topic ${name} was rejected: ${errorMessage}`)
-    connection.close()
-    return topicId
-  }
-
-  async #makePeace(): Promise<void> {
-    const { replicationFactor } = this.#stage.plan
-    await this.#endFaults()
-    // Wait for current metadata first, because a broker that was isolated would report a stale ISR.
-    await this.#until('all brokers know the newest metadata', async () => this.#stage.isMetadataKnown)
-    await this.#until('all replicas are in sync', async () => {
-      const partitions = (await this.#inspector.topics()).flatMap((topic) => topic.partitions)
-      return (
-        partitions.length > 0 &&
-        partitions.every(
-          ({ replicaNodes, isrNodes }) =>
-            replicaNodes.length === replicationFactor && isrNodes.length === replicationFactor,
-        )
-      )
-    })
-  }
-
   async #checkProgress(): Promise<void> {
     for (const index of this.#stage.partitionIndexes) await this.#write(index)
   }
 
   #write(index: number): Promise<void> {
-    return this.#until(`partition ${index} accepts a record`, () => this.#inspector.write(index))
+    return this.#steps.until(`partition ${index} accepts a record`, () => this.#inspector.write(index))
   }
 
   /** Checks that every record that was acknowledged or read is still at its offset. */
@@ -283,14 +223,10 @@ export class ClusterStory {
     for (const index of partitionIndexes) {
       const end = history.endOf(index)
       let offset = 0
-      await this.#until(`partition ${index} can be read up to ${end}`, async () => {
+      await this.#steps.until(`partition ${index} can be read up to ${end}`, async () => {
         offset = await this.#inspector.readFrom(index, offset)
         return offset >= end
       })
     }
-  }
-
-  #until(what: string, holds: () => Promise<boolean>): Promise<void> {
-    return this.#stage.until(PEACE_MS, async () => ((await holds()) ? undefined : `it is still not true that ${what}`))
   }
 }

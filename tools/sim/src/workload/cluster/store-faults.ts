@@ -5,7 +5,10 @@ import type { ClusterStage } from './cluster-stage.ts'
 type StoreState = 'healthy' | 'flaky' | 'slow' | 'down'
 
 /** The objects with which a starting broker checks the store. They get no faults, because a failed check logs an error. */
-export const CHECK_OBJECT = /ottla-check-/
+const CHECK_OBJECT = /ottla-check-/
+/** The objects with which brokers test the store. A broker reuses their keys, so a fault leaves at most one of each. */
+export const TEST_OBJECT = /ottla-(check|probe)-/
+const SEGMENT_OBJECT = /\d{20}-/
 
 /** Decides what happens to each request to the object store. */
 export class StoreFaults {
@@ -13,6 +16,7 @@ export class StoreFaults {
   readonly #random: SeededRandom
   #state: StoreState = 'healthy'
   #onUpload: ((brokerId: number) => void) | undefined
+  #uploadKey = SEGMENT_OBJECT
 
   constructor(stage: ClusterStage, bucket: FaultyBucket) {
     this.#stage = stage
@@ -25,8 +29,9 @@ export class StoreFaults {
     this.#stage.noteFault(`the store is ${this.#state}`)
   }
 
-  /** Calls `act` while one of the next uploads is in flight. */
-  duringUpload(act: (brokerId: number) => void): void {
+  /** Calls `act` while one of the next uploads of a matching object is in flight. */
+  duringUpload(act: (brokerId: number) => void, key = SEGMENT_OBJECT): void {
+    this.#uploadKey = key
     this.#onUpload = act
   }
 
@@ -39,9 +44,9 @@ export class StoreFaults {
     const { world, plan, cluster } = this.#stage
     const random = this.#random
     if (CHECK_OBJECT.test(key)) return undefined
-    const delayMs = 1 + random.integer(this.#state === 'slow' ? 3_000 : 30)
+    const delayMs = 1 + random.integer(this.#state === 'slow' ? this.#stage.scaled(3_000) : 30)
     const act = this.#onUpload
-    if (operation === 'put' && act !== undefined && random.chance(0.4)) {
+    if (operation === 'put' && act !== undefined && this.#uploadKey.test(key) && random.chance(0.6)) {
       const id = plan.brokerIds.find(
         (one) => cluster.node(one).node.isRunning && cluster.node(one).node.platform === sender,
       )
@@ -56,6 +61,6 @@ export class StoreFaults {
     if (this.#state === 'down') return { delayMs, outcome: 'fail' }
     if (this.#state !== 'flaky' || random.chance(0.7)) return { delayMs }
     const outcome = random.pick(['fail', 'lose reply', 'land late'] as const)
-    return { delayMs: outcome === 'land late' ? random.integer(5_000) : delayMs, outcome }
+    return { delayMs: outcome === 'land late' ? random.integer(this.#stage.scaled(5_000)) : delayMs, outcome }
   }
 }
