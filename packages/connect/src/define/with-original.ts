@@ -9,8 +9,9 @@ import type { ConnectorContext, SinkPlugin, SourcePlugin } from './connector.ts'
 
 /**
  * Makes a connector reject the settings of its original that it does not support, and log those that have no effect.
- * A config that a Java worker or an earlier release stored never passed this validation. A task that starts from it
- * logs the unsupported settings and runs, unless `original.failsTask` matches one of them.
+ * A config that a Java worker or an earlier release stored never passed this validation, and neither did a standalone
+ * worker's connector file. A task that starts from such a config logs the unsupported settings and runs, unless
+ * `original.failsTask` matches one of them.
  */
 export function withOriginal<P extends SourcePlugin | SinkPlugin>(plugin: P, original: Original | undefined): P {
   if (original === undefined) return plugin

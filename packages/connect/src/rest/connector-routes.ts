@@ -88,7 +88,7 @@ function create(request: RestRequest): Promise<RestResponse> {
 
 async function put({ herder, name }: RestRequest, config: GivenProperties, options: PutOptions): Promise<RestResponse> {
   checkName(name, config)
-  const { info, isNew } = await herder.putConnector(name, config, options)
+  const { info, isNew } = await herder.putConnector(name, config, { ...options, isStrict: true })
   return isNew ? new RestResponse(201, info, `/connectors/${encodeURIComponent(name)}`) : new RestResponse(200, info)
 }
 

@@ -9,8 +9,9 @@ import { Validator } from '@seriousme/openapi-schema-validator'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { z } from 'zod'
 import type { Properties } from '../config/config-def.ts'
+import { originalSetting } from '../config/original-settings.ts'
 import { defaultPlatform } from '../define/context.ts'
-import { defineSource } from '../define/define.ts'
+import { defineSink, defineSource } from '../define/define.ts'
 import { loggerOf } from '../runtime/redaction.ts'
 import { countingSource } from '../testing/counting-source.ts'
 import { clusterSettings, smallBroker, textConverters } from '../testing/simulated-connect.ts'
@@ -38,6 +39,17 @@ const leaky = defineSource({
     throw new Error('no connection', { cause: new Error(`${copy} refused`) })
   },
 })
+const ported = defineSink({
+  name: 'Ported',
+  version: '1',
+  settings: {},
+  original: {
+    name: 'A Java sink',
+    settings: { 'pool.size': originalSetting.unsupported(), 'proxy.url': originalSetting.unsupported() },
+    failsTask: /^proxy\./,
+  },
+  start: () => ({ put: () => {} }),
+})
 let broker: DiskBroker
 let leader: RunningWorker
 let follower: RunningWorker
@@ -47,7 +59,7 @@ function start(properties: Properties): Promise<RunningWorker> {
     loggerOf({ isEnabled: () => true, write: (...line) => log.push(inspect(line, { depth: 9 })) }),
   )
   const common = { 'bootstrap.servers': broker.bootstrap, listeners: 'http://127.0.0.1:0', ...textConverters }
-  return startWorker({ plugins: [counting.plugin, leaky], platform, properties: { ...common, ...properties } })
+  return startWorker({ plugins: [counting.plugin, leaky, ported], platform, properties: { ...common, ...properties } })
 }
 
 beforeAll(async () => {
@@ -257,6 +269,34 @@ test('rejects foreign web pages, and serves other clients under any host name', 
     expect(await statusWith({ host: 'other.example:8083', origin: 'http://other.example:8083' })).toBe(403)
     expect(await statusWith({ host: 'connect.internal:8083' })).toBe(200)
     expect(await statusWith({ host: 'connect.internal:8083', origin: 'https://ui.example' })).toBe(200)
+  } finally {
+    await worker.stop()
+  }
+})
+
+test('a standalone worker runs a connector with unsupported settings, unless it comes from the REST API', async () => {
+  const settings = {
+    'connector.class': 'Ported',
+    topics: 'ported',
+    'pool.size': '4',
+    'value.converter': 'io.confluent.connect.avro.AvroConverter',
+    'value.converter.schema.registry.url': 'http://127.0.0.1:1',
+    'value.converter.schema.reflection': 'true',
+  }
+  const worker = await start({})
+  try {
+    await worker.herder.putConnector('ported', settings)
+    await waitFor(() => expect(worker.herder.status('ported')?.tasks).toMatchObject([{ state: 'RUNNING' }]))
+    const warnings = () => log.filter((line) => line.includes('the task ignores an unsupported setting')).join()
+    for (const name of ['pool.size', 'value.converter.schema.reflection'])
+      await waitFor(() => expect(warnings()).toContain(name))
+    const withProxy = worker.herder.putConnector('proxied', { ...settings, 'proxy.url': 'http://127.0.0.1:1' })
+    await expect(withProxy).rejects.toThrow(/^proxy.url is not supported by this plug-in.$/)
+    for (const method of ['PUT', 'PATCH']) {
+      const { status, text } = await ask(worker, `${method} /connectors/ported/config`, settings)
+      expect([status, text]).toEqual([400, expect.stringContaining('pool.size is not supported')])
+    }
+    await expect(leader.herder.putConnector('ported', settings)).rejects.toThrow('pool.size is not supported')
   } finally {
     await worker.stop()
   }

@@ -41,6 +41,12 @@ export interface PutOptions {
   /** Whether to reject an existing connector name with status 409. */
   readonly mustBeNew?: boolean
   readonly initialState?: TargetState | undefined
+  /**
+   * Whether to reject the unsupported settings that a task can run without. If false, each task logs a warning for
+   * them. The default is false on a standalone worker, which creates its connectors again at every start: a connector
+   * that ran before an upgrade must still start. It is true on a distributed worker and in the REST API.
+   */
+  readonly isStrict?: boolean
 }
 
 /**
@@ -86,8 +92,11 @@ export class Herder {
   }
 
   /** Validates a connector config on any worker. Throws one ConfigError that lists all problems. */
-  async checkConnector(properties: GivenProperties): Promise<void> {
-    const { configs } = await validateConnector(this.parts, properties)
+  async checkConnector(
+    properties: GivenProperties,
+    { isStrict = true }: Pick<PutOptions, 'isStrict'> = {},
+  ): Promise<void> {
+    const { configs } = await validateConnector(this.parts, properties, isStrict)
     const problems = configs.flatMap(({ value }) =>
       value.errors.map((error) => (error.includes(value.name) ? error : `${value.name}: ${error}`)),
     )
@@ -108,7 +117,7 @@ export class Herder {
   async patchConnector(name: string, patch: GivenProperties): Promise<ConnectorInfo> {
     await this.#change(name, () => {
       const merged = { ...connectorNamed(this.parts, name), ...patch } as Properties
-      return this.#put(name, Object.fromEntries(definedEntries(merged)), {})
+      return this.#put(name, Object.fromEntries(definedEntries(merged)), { isStrict: true })
     })
     return this.info(name)
   }
@@ -187,12 +196,13 @@ export class Herder {
     return this.supervisor.stop()
   }
 
-  async #put(name: string, given: GivenProperties, { mustBeNew, initialState }: PutOptions): Promise<boolean> {
+  async #put(name: string, given: GivenProperties, options: PutOptions): Promise<boolean> {
+    const { mustBeNew, initialState, isStrict = this.parts.distributed !== undefined } = options
     const { state } = this.parts.configs
     const properties = { ...given, name } as Properties
     const stored = state.connectors.get(name)
     if (stored !== undefined && mustBeNew) throw new HttpError(409, `Connector ${name} already exists`)
-    await this.checkConnector(properties)
+    await this.checkConnector(properties, { isStrict })
     // A pause that raced with the deletion of an earlier connector of the same name may have left a stale target state.
     const target =
       initialState ?? (stored === undefined && state.targetState(name) !== 'STARTED' ? 'STARTED' : undefined)

@@ -28,24 +28,33 @@ export type GivenProperties = Readonly<Record<string, string | null | undefined>
 /** Limits the transform and predicate aliases, because each one causes a scan of all settings. */
 const ALIASES_MAX = 200
 
-/** Finds all problems in a connector config. Throws a ConfigError if it does not name a known connector. */
-export function validateConnector(parts: WorkerParts, given: GivenProperties): Promise<ValidationAnswer> {
-  return new Validation(parts, given).run()
+/**
+ * Finds all problems in a connector config. Throws a ConfigError if it does not name a known connector. If `isStrict`
+ * is false, the unsupported settings that a task only logs are not problems.
+ */
+export function validateConnector(
+  parts: WorkerParts,
+  given: GivenProperties,
+  isStrict = true,
+): Promise<ValidationAnswer> {
+  return new Validation(parts, given, isStrict).run()
 }
 
 class Validation {
   readonly #parts: WorkerParts
   readonly #given: GivenProperties
+  readonly #isStrict: boolean
   readonly #resolved: Resolved
   readonly #properties: Properties
   readonly #plugin: ConnectorPlugin
   readonly #keys: Map<string, ConfigKey>
   readonly #problems = new Map<string, string[]>()
 
-  constructor(parts: WorkerParts, given: GivenProperties) {
+  constructor(parts: WorkerParts, given: GivenProperties, isStrict: boolean) {
     const raw = Object.fromEntries(definedEntries(given as Properties))
     this.#parts = parts
     this.#given = given
+    this.#isStrict = isStrict
     this.#plugin = parts.plugins.connectorOf(raw)
     this.#resolved = parts.secrets.resolve(raw)
     this.#properties = this.#resolved.properties
@@ -97,7 +106,8 @@ class Validation {
       const own = withPrefix(this.#properties, prefix)
       this.#define(prefix, plugin.config, group)
       this.#add(`${prefix}plugin.version`, versionProblem(plugin, own['plugin.version']))
-      if (plugin.original) rejectUnsupportedSettings(checkOriginalSettings(plugin.original, plugin.config, own))
+      if (plugin.original && this.#isStrict)
+        rejectUnsupportedSettings(checkOriginalSettings(plugin.original, plugin.config, own))
       // Some plug-ins check their settings against each other only when they are created.
       if (isValid(plugin.config, own)) plugin.create(own).close?.()
     } catch (error) {
@@ -161,7 +171,13 @@ class Validation {
       this.#resolved,
       async (context) => plugin.validate?.(this.#properties, context) ?? {},
     )
-    for (const [name, problem] of Object.entries(problems)) this.#add(name, problem)
+    const { original, config } = plugin
+    const unsupported =
+      original && !this.#isStrict ? checkOriginalSettings(original, config, this.#properties).problems : {}
+    for (const [name, problem] of Object.entries(problems)) {
+      const isOnlyLogged = problem === unsupported[name] && !original?.failsTask?.test(name)
+      if (!isOnlyLogged) this.#add(name, problem)
+    }
   }
 
   #exactlyOnce(plugin: SourcePlugin): void {
