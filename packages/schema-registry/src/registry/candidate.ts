@@ -60,13 +60,24 @@ export function parseCandidate(state: RegistryState, subject: string, request: S
   const extras = parseExtras({ ...request })
   const given = referencesOf(state, subject, request.references ?? [])
   const parsed = parse(state, { subject, schemaType, schema, references: given })
-  if (request.normalize !== true && !configOf(state, subject).normalize) {
-    const guid = guidOf(parsed.text, given, extras)
-    return { parsed, schemaType, schema: parsed.text, references: given, guid, ...extras }
-  }
-  const text = parsed.normalizedText()
-  const references = sortedReferences(given)
-  return { parsed, schemaType, schema: text, references, guid: guidOf(text, references, extras), ...extras }
+  const normalizes = request.normalize === true || configOf(state, subject).normalize
+  const text = normalizes ? parsed.normalizedText() : parsed.text
+  const references = normalizes ? sortedReferences(given) : given
+  const guid = chooseGuid(state, subject, { schemaType, guid: guidOf(text, references, extras) })
+  return { parsed, schemaType, schema: text, references, guid, ...extras }
+}
+
+/**
+ * Confluent's GUID does not cover the schema type, but one text can be both an Avro schema and a JSON Schema. The type
+ * that is registered first keeps Confluent's GUID. The other type gets a GUID that covers the type, and thus its own ID.
+ */
+function chooseGuid(state: RegistryState, subject: string, given: Pick<Candidate, 'guid' | 'schemaType'>): string {
+  const { guid, schemaType } = given
+  const typed = guidOf(`${schemaType}:${guid}`, [])
+  const holders = state.byGuid(guid).flatMap(({ context, id }) => state.byId(context, id))
+  // A stored version keeps its GUID, even if a schema of another type has it too.
+  if (holders.some((one) => one.subject === subject && one.schemaType === schemaType)) return guid
+  return holders.some((one) => one.schemaType !== schemaType) || state.byGuid(typed).length > 0 ? typed : guid
 }
 
 /**

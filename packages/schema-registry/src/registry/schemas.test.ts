@@ -1,3 +1,4 @@
+import { guidOf } from '@ottla/serdes/schemas'
 import { expect, it } from 'vitest'
 import type { SchemaRequest } from './candidate.ts'
 import { changeConfig, effectiveConfig } from './config.ts'
@@ -254,4 +255,31 @@ it('validates the types of defaults in new schemas if the config enables it', ()
   apply(state, changeConfig(state, 'a', { validateNewSchemas: true }))
   expect(refusal(() => register(state, 'a', request))).toBe('invalidSchema')
   expect(refusal(() => register(state, 'b', request))).toBe('none')
+})
+
+it('gives one text its own ID and GUID for each schema type', () => {
+  const state = new RegistryState()
+  const schema = '{"type":"boolean","title":"Paid"}'
+  const put = (subject: string, schemaType: string) => apply(state, register(state, subject, { schema, schemaType }))
+  const [avro, json] = [put('a', 'AVRO'), put('b', 'JSON')]
+  expect(json.schema).toBe(avro.schema)
+  expect([avro.id, json.id, avro.guid]).toEqual([1, 2, guidOf(schema, [])])
+  expect(state.byGuid(json.guid)).toEqual([{ context: '.', id: 2 }])
+  expect([put('c', 'JSON').id, put('d', 'AVRO').id]).toEqual([2, 1])
+  expect(refusal(() => put('a', 'JSON'))).toBe('incompatible')
+  expect(refusal(() => lookUp(state, 'a', { schema, schemaType: 'JSON', deleted: false }))).toBe('schemaNotFound')
+  for (const subject of ['a', 'd'])
+    for (const permanent of [false, true]) apply(state, deleteSubject(state, subject, { permanent }))
+  expect(put('e', 'JSON').id).toBe(2)
+})
+
+it('imports and keeps versions of two schema types that share an ID', () => {
+  const state = new RegistryState()
+  const schema = '{"type":"boolean","title":"Paid"}'
+  apply(state, changeMode(state, null, { mode: 'IMPORT', force: false }))
+  apply(state, register(state, 'a', { schema, id: 7 }))
+  apply(state, register(state, 'b', { schema, schemaType: 'JSON', id: 7 }))
+  apply(state, changeMode(state, null, { mode: 'READWRITE', force: false }))
+  expect(register(state, 'b', { schema, schemaType: 'JSON' })).toMatchObject({ records: [], answer: { id: 7 } })
+  expect(register(state, 'c', { schema, schemaType: 'JSON' }).answer.id).toBe(8)
 })

@@ -66,7 +66,9 @@ function importVersion(
 ): Change<SchemaVersion> {
   const candidate = parseCandidate(state, subject, request)
   const [holder] = state.byId(contextOf(subject), id)
-  if (holder !== undefined && holder.guid !== candidate.guid) {
+  // The other registry may have given one ID to the same text as two schema types.
+  const guids = [candidate.guid, guidOf(candidate.schema, candidate.references, candidate)]
+  if (holder !== undefined && !guids.includes(holder.guid)) {
     const text = `Id ${id} belongs to another schema, that of version ${holder.version} of subject ${holder.subject}`
     throw new RegistryError('notPermitted', text)
   }
@@ -79,7 +81,7 @@ function importVersion(
   if (other !== undefined && other.id !== id) {
     throw new RegistryError('notPermitted', `Version ${version} of subject ${subject} has id ${other.id}, not ${id}`)
   }
-  const added = versionOf(candidate, { subject, version, id })
+  const added = versionOf({ ...candidate, guid: holder?.guid ?? candidate.guid }, { subject, version, id })
   return { records: [...newContext(state, subject), schemaRecord(added)], answer: added }
 }
 
@@ -114,11 +116,12 @@ export function lookUp(
   request: SchemaRequest & { readonly deleted: boolean },
 ): SchemaVersion {
   const versions = existingVersions(state, subject, request)
-  const { guid, schema, references, metadata, ruleSet } = parseCandidate(state, subject, request)
+  const { guid, schemaType, schema, references, metadata, ruleSet } = parseCandidate(state, subject, request)
   const textGuid = guidOf(schema, references)
   const isBare = metadata === undefined && ruleSet === undefined
   // A lookup without metadata and rules also matches versions that have them, because clients may not know about them.
-  const isSame = (version: SchemaVersion) => isBare && guidOf(version.schema, version.references) === textGuid
+  const isSame = (version: SchemaVersion) =>
+    isBare && version.schemaType === schemaType && guidOf(version.schema, version.references) === textGuid
   const found = versions.findLast((version) => version.guid === guid) ?? versions.findLast(isSame)
   if (found === undefined) throw new RegistryError('schemaNotFound', `Subject ${subject} does not have this schema`)
   return found

@@ -24,6 +24,11 @@ export function schemaRoutes(registry: SchemaStore, answers: Responses): Routes 
     if (first === undefined) throw new RegistryError('schemaNotFound', `Schema ${id} not found`)
     return [first, ...others]
   }
+  // Stored versions of different schema types can share an ID, so prefer the version of the subject in the request.
+  const schemaOf = (call: Call) => {
+    const versions = versionsOf(call)
+    return versions.find(({ subject }) => subject === call.query.subject) ?? versions[0]
+  }
   const usesOf = (call: Call) => {
     const { subject } = call.query
     return versionsOf(call).filter(
@@ -60,16 +65,16 @@ export function schemaRoutes(registry: SchemaStore, answers: Responses): Routes 
     },
     'GET /schemas/types': () => Object.keys(schemaTypes),
     'GET /schemas/ids/:id': (call) => {
-      const [first, ...others] = versionsOf(call)
-      const named = [first, ...others].find(({ subject }) => subject === call.query.subject)
+      const first = schemaOf(call)
+      const isNamed = first.subject === call.query.subject
       return {
         ...answers.schema(formatAsRequested(state, first, call.query)),
         ...requestedTags(state, first, call.query),
         ...(isSet(call.query, 'fetchMaxId') && { maxId: state.lastId(contextOf(first.subject)) }),
-        ...(named !== undefined && { subject: named.subject, version: named.version }),
+        ...(isNamed && { subject: first.subject, version: first.version }),
       }
     },
-    'GET /schemas/ids/:id/schema': (call) => inFormat(state, versionsOf(call)[0], call.query.format).schema,
+    'GET /schemas/ids/:id/schema': (call) => inFormat(state, schemaOf(call), call.query.format).schema,
     'GET /schemas/ids/:id/subjects': (call) =>
       page(call.query, [...new Set(usesOf(call).map(({ subject }) => subject))].sort()),
     'GET /schemas/ids/:id/versions': (call) =>
