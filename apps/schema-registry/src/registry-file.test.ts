@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { readRegistryFile } from './registry-file.ts'
+import { parseRegistrySettings } from './registry-file.ts'
 
 let folder: string
 beforeEach(() => {
@@ -13,7 +14,7 @@ afterEach(() => rmSync(folder, { recursive: true }))
 function read(...lines: string[]) {
   const path = join(folder, 'schema-registry.properties')
   writeFileSync(path, lines.join('\n'))
-  return readRegistryFile(path)
+  return parseRegistrySettings(readSettingsFile(path).entries, path)
 }
 
 it("reads Confluent's settings file, including the Kafka credentials", () => {

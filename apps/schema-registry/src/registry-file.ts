@@ -1,6 +1,5 @@
 import { ORIGINS_SETTING, parseOrigins } from '@ottla/app-kit/allowed-origins'
 import { parseListenAddress } from '@ottla/app-kit/listen-address'
-import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { UsageError } from '@ottla/app-kit/user-errors'
 import { type ClientOptions, settingsByOwner } from '@ottla/client'
 
@@ -32,10 +31,6 @@ const taken = [
   'leader.eligibility',
   ORIGINS_SETTING,
 ]
-
-export function readRegistryFile(path: string): RegistryFile {
-  return parseRegistrySettings(readSettingsFile(path).entries, path)
-}
 
 /** Parses the Confluent settings that this registry supports. `path` is used in error messages. */
 export function parseRegistrySettings(entries: ReadonlyMap<string, string>, path?: string): RegistryFile {

@@ -1,13 +1,14 @@
 import { once } from 'node:events'
 import { type ClusterAccess, clientOptionsOf } from '@ottla/app-kit/cluster-access'
+import { KEYSTORE_SETTING } from '@ottla/app-kit/confluent-settings'
 import { createProcessLogger } from '@ottla/app-kit/log-level'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { untilStopped } from '@ottla/app-kit/stop-signal'
+import { enforceFileSecurity } from './file-security.ts'
 import { openRegistry, type SchemaRegistryPlace } from './open-registry.ts'
-import { type RegistryFile, readRegistryFile } from './registry-file.ts'
+import { parseRegistrySettings } from './registry-file.ts'
 
 export type { SchemaRegistryPlace }
-
-const noFile: RegistryFile = { client: {}, ignored: [] }
 
 export interface SettingsSource {
   readonly file: string | undefined
@@ -20,8 +21,12 @@ export async function runSchemaRegistry(
   given: ClusterAccess & SchemaRegistryPlace,
   { file, isGiven }: SettingsSource,
 ): Promise<void> {
-  const { client: kafka, ignored, ...place } = file === undefined ? noFile : readRegistryFile(file)
-  const options = { ...given, ...Object.fromEntries(Object.entries(place).filter(([name]) => !isGiven(name))) }
+  const settings = file === undefined ? new Map<string, string>() : readSettingsFile(file).entries
+  const { client: kafka, ignored: unread, ...place } = parseRegistrySettings(settings, file)
+  const tls = await enforceFileSecurity(settings, given, isGiven('listen'))
+  const ignored = unread.filter((name) => tls === undefined || !KEYSTORE_SETTING.test(name))
+  const fromFile = Object.fromEntries(Object.entries(place).filter(([name]) => !isGiven(name)))
+  const options = { ...given, ...fromFile, ...(tls && { tls }) }
   const { bootstrapServers, ...access } = kafka
   const servers = given.bootstrapServer === null && bootstrapServers !== undefined ? { bootstrapServers } : {}
   const logger = createProcessLogger()

@@ -1,5 +1,6 @@
 import { createLogger } from '@ottla/platform/node'
 import { expect, it } from 'vitest'
+import { enforceFileSecurity } from './file-security.ts'
 import { startRegistry } from './start.ts'
 
 it.each([
@@ -16,4 +17,25 @@ it.each([
     waitForKafka: () => Promise.reject(new Error('the settings were accepted')),
   })
   await expect(starting).rejects.toThrow(message)
+})
+
+const https = { listeners: 'https://127.0.0.1:8081' }
+const extension = 'resource.extension.class'
+
+it.each<[Record<string, string>, string]>([
+  [{ 'authentication.method': 'BASIC' }, 'Add --users or --token-keys'],
+  [{ ...https, 'ssl.client.auth': 'true' }, 'ssl.client.auth=true restricts callers'],
+  [{ [extension]: 'com.example.SecurityResourceExtension' }, 'restricts callers'],
+  [https, 'an https listener needs ssl.keystore.location'],
+])('the command does not start from a file with %j', async (settings, message) => {
+  await expect(enforceFileSecurity(new Map(Object.entries(settings)), {}, false)).rejects.toThrow(message)
+})
+
+it.each<[Record<string, string>, object, boolean]>([
+  [{ 'authentication.method': 'BASIC' }, { users: 'users.txt' }, false],
+  [{ 'authentication.method': 'NONE', 'ssl.client.auth': 'true', [extension]: 'com.example.Rules' }, {}, false],
+  [{ ...https, 'ssl.client.authentication': 'REQUESTED' }, { tlsCertificate: 'cert.pem' }, false],
+  [https, {}, true],
+])('the command starts from a file with %j, the flags %j and --listen: %s', async (settings, flags, hasListen) => {
+  await expect(enforceFileSecurity(new Map(Object.entries(settings)), flags, hasListen)).resolves.toBeUndefined()
 })
