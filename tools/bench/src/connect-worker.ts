@@ -1,17 +1,20 @@
-import { statSync, writeFileSync } from 'node:fs'
+import { appendFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Client, connect, succeeded } from '@ottla/client'
 import {
   BrokerProcess,
   ConnectProcess,
   type ConnectProgram,
+  cpuSecondsOf,
   kafkaConnect,
   memoryOf,
   ottla,
   ottlaConnect,
   ToolError,
 } from '@ottla/rig'
+import { settleDisk } from './contest.ts'
 import type { CommonOptions } from './options.ts'
+import { orderEvent, orderId } from './order-events.ts'
 import type { Column, Measures, Round } from './report.ts'
 
 export interface ConnectOptions extends CommonOptions {
@@ -21,6 +24,7 @@ export interface ConnectOptions extends CommonOptions {
 
 export const connectColumns: readonly Column[] = [
   { measure: 'linesPerSecond', title: 'lines/s', digits: 0, better: 'more' },
+  { measure: 'cpuMicros', title: 'CPU µs/line', digits: 2, better: 'less' },
   { measure: 'readyMs', title: 'ready ms', digits: 0, better: 'less' },
   { measure: 'residentMb', title: 'resident MB', digits: 0, better: 'less' },
 ]
@@ -34,7 +38,17 @@ interface Stage {
   readonly report: (row: string, worker: ConnectProcess, measures: Measures) => Promise<void>
 }
 
-const LINE = `${'x'.repeat(99)}\n`
+const LINES_PER_WRITE = 10_000
+/** Makes a sink parse each order, rename a field and write only the order's ID. */
+const parsingSettings = {
+  'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
+  'value.converter.schemas.enable': 'false',
+  transforms: 'rename,extract',
+  'transforms.rename.type': 'org.apache.kafka.connect.transforms.ReplaceField$Value',
+  'transforms.rename.renames': 'id:order_id',
+  'transforms.extract.type': 'org.apache.kafka.connect.transforms.ExtractField$Value',
+  'transforms.extract.field': 'order_id',
+}
 const parts = { files: moveLines, start: restartWorker, cluster: growCluster }
 
 /** Benchmarks Ottla's and Kafka's distributed workers in turn, each against a new Ottla broker. */
@@ -78,25 +92,38 @@ async function runPart(
   }
 }
 
-/** Measures the throughput of 100-byte lines, starting when the first one arrives. */
+/** Copies orders in JSON from a file to a topic and back. Each measurement starts when the first line arrives. */
 async function moveLines({ client, folder, lines, addWorker, report }: Stage): Promise<void> {
-  const [input, output] = [join(folder, 'in.txt'), join(folder, 'out.txt')]
-  writeFileSync(input, Buffer.alloc(lines * LINE.length, LINE))
+  const [input, output, ids] = [join(folder, 'in.txt'), join(folder, 'out.txt'), join(folder, 'ids.txt')]
+  for (let first = 0; first < lines; first += LINES_PER_WRITE) {
+    const length = Math.min(LINES_PER_WRITE, lines - first)
+    appendFileSync(input, Array.from({ length }, (_, index) => `${orderEvent(first + index)}\n`).join(''))
+  }
+  await settleDisk()
   const worker = await addWorker()
   const measure = async (row: string, arrived: () => Promise<number>) => {
     await worker.until('the first line', arrived)
-    const first = await arrived()
-    const sinceMs = performance.now()
+    const [left, sinceCpu, sinceMs] = [lines - (await arrived()), await cpuSecondsOf(worker.pid), performance.now()]
     await worker.until('the last line', async () => (await arrived()) >= lines)
-    await report(row, worker, { linesPerSecond: ((lines - first) * 1000) / (performance.now() - sinceMs) })
+    await report(row, worker, {
+      linesPerSecond: (left * 1000) / (performance.now() - sinceMs),
+      cpuMicros: (((await cpuSecondsOf(worker.pid)) - sinceCpu) * 1e6) / left,
+    })
   }
   await worker.put('in', { 'connector.class': 'FileStreamSource', file: input, topic: 'lines' })
   await measure(
     'FileStream source',
     async () => (await client.admin.partitions.bounds({ topic: 'lines', partition: 0 })).latest,
   )
-  await worker.put('out', { 'connector.class': 'FileStreamSink', file: output, topics: 'lines' })
-  await measure('FileStream sink', async () => statSync(output).size / LINE.length)
+  const sink = { 'connector.class': 'FileStreamSink', topics: 'lines' }
+  const inputBytes = statSync(input).size
+  await worker.put('out', { ...sink, file: output })
+  await measure('FileStream sink', async () => (statSync(output).size / inputBytes) * lines)
+  await worker.put('ids', { ...sink, file: ids, ...parsingSettings })
+  await measure(
+    'FileStream sink, JsonConverter, 2 transforms',
+    async () => statSync(ids).size / `${orderId(0)}\n`.length,
+  )
 }
 
 async function restartWorker(stage: Stage): Promise<void> {

@@ -10,7 +10,9 @@ import {
   ottlaMirror,
   ToolError,
 } from '@ottla/rig'
+import { settleDisk } from './contest.ts'
 import type { CommonOptions } from './options.ts'
+import { orderEvent, orderId } from './order-events.ts'
 import type { Column, Measures, Round } from './report.ts'
 
 export interface MirrorOptions extends CommonOptions {
@@ -24,7 +26,8 @@ export const mirrorColumns: readonly Column[] = [
 ]
 
 const PARTITIONS = 4
-const BATCH = Array.from({ length: 5_000 }, () => ({ value: Buffer.alloc(100, 'x') }))
+const BATCH_RECORDS = 2_000
+const headers = [{ key: 'source', value: Buffer.from('checkout') }]
 
 /** Benchmarks MirrorMaker. Each implementation copies the same backlog into a new Ottla broker. */
 export async function benchMirror(options: MirrorOptions, onRound: (round: Round) => void): Promise<void> {
@@ -34,15 +37,21 @@ export async function benchMirror(options: MirrorOptions, onRound: (round: Round
   await withBroker(async (source, client) => {
     succeeded(await client.admin.topics.create([{ name: 'backlog', partitions: PARTITIONS }]))
     let count = 0
-    for (; count < options.records; count += BATCH.length)
-      await client.produce(
-        'backlog',
-        BATCH.map((record) => ({ ...record, partition: (count / BATCH.length) % PARTITIONS })),
-      )
+    for (; count < options.records; count += BATCH_RECORDS) {
+      const partition = (count / BATCH_RECORDS) % PARTITIONS
+      const orders = Array.from({ length: BATCH_RECORDS }, (_, index) => ({
+        key: Buffer.from(orderId(count + index)),
+        value: Buffer.from(orderEvent(count + index)),
+        headers,
+        partition,
+      }))
+      await client.produce('backlog', orders)
+    }
+    await settleDisk()
     for (let round = 0; round < options.rounds; round += 1) {
       for (const program of programs)
         onRound({
-          row: 'backlog of 100-byte records',
+          row: 'backlog of orders with keys and headers',
           broker: program.name,
           measures: await copy(program, source, count),
         })
