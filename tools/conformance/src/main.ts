@@ -18,6 +18,7 @@ import { compareReplicatedDeletes } from './compare/replicated-deletes.ts'
 import { Conformance } from './conformance.ts'
 import { replayConnect } from './connect/replay.ts'
 import { addConnectWorkerCommands } from './connect/worker-commands.ts'
+import { replayConverters } from './converters/replay.ts'
 import { addDebeziumCommands } from './debezium/commands.ts'
 import { FailoverCluster } from './failover-cluster.ts'
 import { type FolderOptions, judgeFolder } from './folder/index.ts'
@@ -260,6 +261,16 @@ export async function main(argv: readonly string[]): Promise<number> {
     .description('compare converters and transforms with recorded results of Kafka Connect')
     .action(async (folder: string) => {
       exitCode = (await replayConnect(fromHere(folder), (line) => process.stdout.write(`${line}\n`))) ? 0 : 1
+    })
+
+  program
+    .command('converters')
+    .argument('<folder>', 'a folder with an avro.jsonl, a protobuf.jsonl or a json-schema.jsonl')
+    .option('--verbose', 'also list the cases that a rule leaves out')
+    .description("pass values from the formats' reference implementations through Connect's registry converters")
+    .action(async (folder: string, { verbose = false }: { verbose?: boolean }) => {
+      const print = (line: string) => void process.stdout.write(`${line}\n`)
+      exitCode = (await replayConverters(fromHere(folder), { isVerbose: verbose, print })) ? 0 : 1
     })
 
   addDebeziumCommands(program, fromHere)

@@ -391,9 +391,27 @@ describe("other producers' schemas", () => {
       { tags: { a: 'b' } },
     ],
     ['an enum of numbers', { properties: { level: { type: 'integer', enum: [1, 2] } } }, { level: 2 }],
+    [
+      'a dynamic reference',
+      {
+        $schema: 'https://json-schema.org/draft/2020-12/schema',
+        ...id,
+        $dynamicRef: '#audit',
+        $defs: { audit: { $dynamicAnchor: 'audit', properties: { by: { type: 'string' } } } },
+      },
+      { id: 1, by: 'Ann' },
+    ],
+    ['properties next to anyOf', { ...id, anyOf: [{ properties: { by: { type: 'string' } } }] }, { id: 1, by: 'Ann' }],
     ['a property of any type', { properties: { any: {} } }, { any: [1, 'a'] }],
   ])('keep the data of a JSON Schema with %s', async (_name, schema, data) => {
     expect(await read(jsonSchemaConverter, schema, JSON.stringify(data))).toMatchObject({ value: data, copy: data })
+  })
+
+  it('add the properties next to a oneOf to each of its members', async () => {
+    const oneOf = ['iban', 'card'].map((name) => ({ properties: { [name]: { type: 'string' } }, required: [name] }))
+    const { value, copy } = await read(jsonSchemaConverter, { ...id, oneOf }, '{"id":1,"card":"4111"}')
+    expect(Object.values(value as object)).toEqual([null, { card: '4111', id: 1 }])
+    expect(copy).toEqual(value)
   })
 })
 

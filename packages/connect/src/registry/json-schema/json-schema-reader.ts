@@ -5,6 +5,7 @@ import {
   type ConnectSchema,
   DECIMAL,
   type Field,
+  fieldOf,
   type SchemaOptions,
   type SchemaType,
   schemas,
@@ -76,7 +77,7 @@ class JsonSchemaReader {
       return merged([referred, this.read({ ...node, $ref: null }, place)])
     }
     const combined = node.oneOf ?? node.anyOf
-    if (Array.isArray(combined)) return this.#oneOf(combined, place)
+    if (Array.isArray(combined)) return this.#oneOf(combined, place, node)
     if (Array.isArray(node.allOf)) return this.#allOf(node, node.allOf, place)
     if (Array.isArray(node.type))
       return this.#oneOf(
@@ -137,6 +138,8 @@ class JsonSchemaReader {
   }
 
   #struct(node: JsonObject): ConnectSchema {
+    // A dynamic reference can add properties, and its target depends on the path by which the object is reached.
+    if (node.$dynamicRef !== undefined || node.$recursiveRef !== undefined) throw new NoConnectType()
     return structOf(sharedFields(this.#structs, node.properties, () => this.#fields(node, { around: [] })))
   }
 
@@ -160,19 +163,27 @@ class JsonSchemaReader {
 
   /**
    * Converts a union to an optional type if it has one non-null member, and otherwise to a struct with one field per
-   * member.
+   * member. `parent` is the schema that has the union as its `oneOf` or `anyOf`.
    */
-  #oneOf(types: readonly JsonNode[], place: Place): ConnectSchema | null {
+  #oneOf(types: readonly JsonNode[], place: Place, parent: JsonObject = {}): ConnectSchema | null {
+    const read = (member: JsonNode, at: Place) => this.#withCommonFields(this.read(member, at), parent)
     const others = types.filter((type) => !isNull(type))
     if (others.length === 1)
-      return this.read(others[0]!, { ...place, optional: others.length < types.length || place.optional === true })
+      return read(others[0]!, { ...place, optional: others.length < types.length || place.optional === true })
     const fields = others.map((type, index) => {
-      const schema = this.read(type, { around: place.around, optional: true })
+      const schema = read(type, { around: place.around, optional: true })
       if (schema === null) throw new NoConnectType()
       return { name: `${ONE_OF}.field.${index}`, schema }
     })
     const isOptional = others.length < types.length || place.optional === true
     return structOf(fields, { name: ONE_OF, ...(isOptional && { optional: true }) })
+  }
+
+  /** Adds the `properties` next to a union to one of its members, because they apply to all members. */
+  #withCommonFields(member: ConnectSchema | null, parent: JsonObject): ConnectSchema | null {
+    if (member?.type !== 'struct' || !isObject(parent.properties)) return member
+    if (Object.keys(parent.properties).every((name) => fieldOf(member, name) !== undefined)) return member
+    return { ...member, fields: merged([member, this.#struct(parent)])!.fields! }
   }
 
   /** Converts an `allOf` using its members that have a type. The other members only add constraints. */

@@ -143,3 +143,15 @@ it('does not read a field that has another wire type', () => {
   const read = readMessage(message, connectSchemaOfMessage(message, undefined, options))
   expect(read(Buffer.from('0a021001', 'hex'))).toEqual({ a: 0 })
 })
+
+it('reads an empty date as null, and rejects a date or a time that Connect would turn into another one', () => {
+  const message = messageOf(`syntax = "proto3"; import "google/type/date.proto"; import "google/type/timeofday.proto";
+    message Card { google.type.Date expires = 1; google.type.TimeOfDay closes = 2; }`)
+  const reader = readMessage(message, connectSchemaOfMessage(message, undefined, options))
+  const read = (hex: string) => reader(Buffer.from(hex, 'hex'))
+  expect(read('0a0708ec0f1002181d')).toEqual({ expires: new Date('2028-02-29'), closes: null })
+  expect(read('0a00')).toEqual({ expires: null, closes: null })
+  expect(() => read('0a0508ec0f1002')).toThrow('year 2028, month 2 and day 0 is not a day')
+  expect(() => read('0a0708eb0f1002181d')).toThrow('year 2027, month 2 and day 29 is not a day')
+  expect(() => read('12020819')).toThrow('not a valid time of the day')
+})

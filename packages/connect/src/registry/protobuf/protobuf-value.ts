@@ -14,7 +14,7 @@ import { createMessage, isPlainStruct, isUnwrapped, literalReader, structToObjec
 import { DataError } from '../../errors.ts'
 import { Decimal } from '../../values/decimal.ts'
 import { dateOf } from '../../values/far-date.ts'
-import { decimalOf, numberOfDate, scaleOf } from '../../values/logical-value.ts'
+import { dateOfNumber, decimalOf, numberOfDate, scaleOf } from '../../values/logical-value.ts'
 import { numberCheck } from '../../values/number-check.ts'
 import { StructCompiler } from '../../values/recursion.ts'
 import { type ConnectSchema, fieldOf, logicalTypeOf } from '../../values/schema.ts'
@@ -311,12 +311,24 @@ function singleReader(field: DescField, schema: ConnectSchema, hasProto2Nulls: b
 function logicalValue(type: 'date' | 'time' | 'timestamp', content: Record<string, never>): ConnectValue {
   switch (type) {
     case 'date':
-      return dateOf(toEpochDay({ year: content.year!, month: content.month!, day: content.day! }) * DAY_MS)
+      return dayOf(content.year!, content.month!, content.day!)
     case 'time':
-      return dateOf(
+      return dateOfNumber(
+        'time',
         ((content.hours! * 60 + content.minutes!) * 60 + content.seconds!) * 1000 + Math.floor(content.nanos! / 1e6),
       )
     case 'timestamp':
       return dateOf(int64(BigInt(content.seconds!) * 1000n + BigInt(Math.floor(content.nanos! / 1e6))))
   }
+}
+
+/** A `google.type.Date` may leave out its day or month with a 0, but Connect's Date is always one whole day. */
+function dayOf(year: number, month: number, day: number): Date | null {
+  if (year === 0 && month === 0 && day === 0) return null
+  const isDay = (['iso', 'julian-gregorian'] as const).some((calendar) => {
+    const found = fromEpochDay(toEpochDay({ year, month, day }, calendar), calendar)
+    return found.month === month && found.day === day
+  })
+  if (!isDay) throw new DataError(`the google.type.Date with year ${year}, month ${month} and day ${day} is not a day`)
+  return dateOf(toEpochDay({ year, month, day }) * DAY_MS)
 }
