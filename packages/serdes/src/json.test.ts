@@ -14,7 +14,7 @@ it.each([
 
 it.each([
   ['{"a":1', 'line 1, column 7: expected a comma or }'],
-  ['{\n  "a": strng }', 'line 2, column 8: strng is not JSON'],
+  ['{\n  "a": strng }', "line 2, column 8: 'strng' is not JSON"],
   ['{a:1}', 'line 1, column 2: expected a key in double quotes'],
   ['"abc', 'line 1, column 1: this text in quotes has no end'],
   ['"a\nb"', 'line 1, column 1: this text in quotes has a line break or an escape that JSON does not know'],

@@ -277,7 +277,7 @@ it('deletes one version or all versions, permanently with --permanent', async ()
 
 it('reports a bad file, bad credentials and a bad address', async () => {
   const { err } = await run('register', 'bad-value', save('bad.avsc', '{\n  "type": record\n}'))
-  expect(err).toContain('bad.avsc: line 2, column 11: record is not JSON')
+  expect(err).toContain("bad.avsc: line 2, column 11: 'record' is not JSON")
   const lost = await run('register', 'bad-value', save('lost/a.avsc', record('A', { name: 'b', type: 'Nowhere' })))
   expect(lost.err).toContain('refers to shop.Nowhere, which is neither in a neighbouring file nor a subject')
   expect((await run('get', 'bad-value')).err).toBe(

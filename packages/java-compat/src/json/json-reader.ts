@@ -241,7 +241,7 @@ export class JsonReader {
 
   #failWord(): never {
     const word = this.#wordAt(this.#position).slice(0, 100)
-    this.#fail(word === '' ? 'expected a value' : `${word} is not JSON`)
+    this.#fail(word === '' ? 'expected a value' : `'${word}' is not JSON`)
   }
 
   #fail(problem: string): never {
