@@ -20,6 +20,8 @@ export interface RunningInstanceParts extends PoolEvents {
   isPaused(): boolean
 }
 
+type StoreInput = ReturnType<InstanceView['inputOf']>
+
 const CLEANUP_INTERVAL_MS_MIN = 1000
 /** The delay before global stores are rebuilt, so that a disk that corrupts every file does not cause a busy loop. */
 const REBUILD_PAUSE_MS = 500
@@ -33,6 +35,8 @@ export class RunningInstance {
   readonly #parts: RunningInstanceParts
   /** The last known partition count of each topic, used while the client has no metadata for it. */
   readonly #partitionCounts = new Map<string, number>()
+  /** The input of each store, with the immutable cluster metadata from which it was computed. */
+  readonly #inputs = new Map<string, { readonly metadata: object; readonly input: StoreInput }>()
   #globals: GlobalStores | undefined
   #globalsEnded: Promise<void> | undefined
   /** The number of threads to start once the global stores are restored. */
@@ -117,17 +121,31 @@ export class RunningInstance {
       const position = this.#globals!.positionOf(name)
       return [{ store: global, taskId: GLOBAL_TASK_ID, partition: -1, role: 'global', position }]
     }
-    return this.pool.tasks.flatMap(({ task, assigned, role, input }) => {
-      const store = task.stores.get(name)
-      if (store === undefined) return []
-      const position = (input?.partitions ?? []).flatMap(({ topic, partition, processedOffset: offset }) =>
-        offset < 0 ? [] : [{ topic, partition, offset }],
-      )
-      return [{ store, taskId: task.id, partition: assigned.plan.partition, role, position }]
-    })
+    // Every key lookup calls this method, and `flatMap` would cost more than the lookup.
+    const locals: LocalStore[] = []
+    for (const thread of this.pool.threads) {
+      for (const { task, assigned, role, input } of thread.tasks.open.values()) {
+        const store = task.stores.get(name)
+        if (store === undefined) continue
+        const position: LocalStore['position'][number][] = []
+        for (const { topic, partition, processedOffset: offset } of input?.partitions ?? [])
+          if (offset >= 0) position.push({ topic, partition, offset })
+        locals.push({ store, taskId: task.id, partition: assigned.plan.partition, role, position })
+      }
+    }
+    return locals
   }
 
-  inputOf(store: string): ReturnType<InstanceView['inputOf']> {
+  inputOf(store: string): StoreInput {
+    const { metadata } = this.instance.client.cluster
+    const known = this.#inputs.get(store)
+    if (known?.metadata === metadata) return known.input
+    const input = this.#findInput(store)
+    if (input !== undefined) this.#inputs.set(store, { metadata, input })
+    return input
+  }
+
+  #findInput(store: string): StoreInput {
     const { planner, client } = this.instance
     const subtopology = planner.subtopologies.find((one) => planner.storesOf(one).includes(store))
     if (subtopology === undefined) return undefined

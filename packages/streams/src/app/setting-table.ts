@@ -1,4 +1,4 @@
-import { choice, list, optionalText, optionalWhole, whole } from '@ottla/client/parts'
+import { choice, flag, list, optionalText, optionalWhole, whole } from '@ottla/client/parts'
 
 /** The upper limit of the cost settings, so that the assignor's sums stay exact in floating point. */
 const COST_MAX = 100_000
@@ -20,6 +20,10 @@ export const settingTable = {
     ['classic', 'streams'],
     'classic',
     'The group protocol. With `streams`, the brokers assign tasks and create internal topics.',
+  ),
+  'group.instance.id.from.state': flag(
+    false,
+    'Makes an instance with stores a static member of a classic group, named after its state directory. After a crash, it gets its tasks back without waiting for its old session to end. It still leaves the group when it closes.',
   ),
   'processing.guarantee': choice(
     ['at_least_once', 'exactly_once_v2'],

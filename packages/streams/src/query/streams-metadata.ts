@@ -80,7 +80,10 @@ export async function metadataForKey<K>(
 
 export function partitionsOf(view: InstanceView, store: string): number[] {
   if (requireStore(view, store).isGlobal) return [GLOBAL_PARTITION]
-  return Array.from({ length: requireInput(view, store).partitionCount }, (_, partition) => partition)
+  const { partitionCount } = requireInput(view, store)
+  const partitions: number[] = []
+  while (partitions.length < partitionCount) partitions.push(partitions.length)
+  return partitions
 }
 
 export function hostsOf(view: InstanceView, store: string, partition: number): KeyQueryMetadata {

@@ -197,6 +197,17 @@ it('leaves immediately while a join is waiting for other members', async () => {
   await world.until(() => member.state === 'out')
 })
 
+it('leaves for good by its instance id during its first join as a static member', async () => {
+  const { world, member, asked } = scene(
+    { [joinGroupApi.key]: [() => new Promise(() => {})] },
+    { member: { groupInstanceId: 'i' } },
+  )
+  member.start()
+  await world.until(() => asked.length === 1)
+  await world.run(() => member.leave('done', { isForGood: true }))
+  expect(asked[1]).toMatchObject({ api: 'LeaveGroup', members: [{ memberId: '', groupInstanceId: 'i' }] })
+})
+
 it('sends no LeaveGroup as a static member', async () => {
   const { world, member, names } = scene({}, { member: { groupInstanceId: 'i' } })
   member.start()

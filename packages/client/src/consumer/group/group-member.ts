@@ -147,16 +147,18 @@ export class GroupMember {
     const { groupInstanceId, logger, groupId, clock } = this.#options
     if (groupInstanceId !== undefined && !isForGood) return
     try {
+      // A static member learns its id only when the rebalance ends, but the coordinator also knows it by its instance id.
+      const isJoiningStatic = groupInstanceId !== undefined && joining?.memberId !== undefined
       // Wait for the member id from the pending first join, in order to leave with it. The coordinator has already
       // created that id, and delays every rebalance until the member joins or leaves.
-      if (memberId === '' && joining?.memberId !== undefined) {
+      if (memberId === '' && !isJoiningStatic && joining?.memberId !== undefined) {
         await within(
           clock,
           MEMBER_ID_WAIT_MS,
           joining.memberId.then((id) => (memberId = id)),
         )
       }
-      if (memberId !== '') await this.#sendLeave(memberId, reason)
+      if (memberId !== '' || isJoiningStatic) await this.#sendLeave(memberId, reason)
     } catch (error) {
       // The coordinator removes the member when its session expires.
       logger?.debug({ groupId, memberId, error }, 'could not leave the group')

@@ -38,6 +38,8 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
   readonly #instance: Instance
   readonly #groupId: string
   readonly #groupInstanceId: string | undefined
+  /** Whether the member is static only so that it can return after a crash. It then leaves like a dynamic member. */
+  readonly #isNamedAfterState: boolean
   readonly #link: GroupLink
   readonly #offsets: GroupOffsets
   readonly #member: GroupMembership
@@ -56,13 +58,16 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
   #shutdown: Wakeup | undefined
 
   constructor(parts: TaskGroupParts) {
-    const { client, settings, planner } = parts.instance
+    const { client, settings, planner, directory, processId } = parts.instance
     const { groupInstanceId, sessionTimeoutMs, heartbeatIntervalMs, rebalanceTimeoutMs, maxPollIntervalMs } =
       settings.consumer
     this.#parts = parts
     this.#instance = parts.instance
     this.#groupId = settings.applicationId
-    this.#groupInstanceId = groupInstanceId === undefined ? undefined : `${groupInstanceId}-${parts.threadIndex}`
+    this.#isNamedAfterState =
+      settings.groupInstanceIdFromState && directory !== undefined && groupInstanceId === undefined
+    const instanceId = this.#isNamedAfterState ? processId : groupInstanceId
+    this.#groupInstanceId = instanceId === undefined ? undefined : `${instanceId}-${parts.threadIndex}`
     this.#link = coordinatorLink(client.cluster, this.#groupId, parts.name)
     this.#offsets = new GroupOffsets(parts.instance, this.#link)
     this.#member = new GroupMembership({
@@ -98,7 +103,7 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
 
   resign(reason: string): Promise<void> {
     this.onLost()
-    return this.#member.leave(reason)
+    return this.#member.leave(reason, { isForGood: this.#isNamedAfterState })
   }
 
   committed(partitions: readonly TopicPartition[], signal?: AbortSignal) {
@@ -139,7 +144,9 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
   async close({ isForGood }: { readonly isForGood: boolean }): Promise<void> {
     for (const stop of this.#stopWatching) stop()
     this.#followUp?.cancel()
-    const leaving = this.#member.leave('the stream thread has stopped', { isForGood })
+    const leaving = this.#member.leave('the stream thread has stopped', {
+      isForGood: isForGood || this.#isNamedAfterState,
+    })
     this.#changes = []
     this.#onApplied?.()
     await leaving

@@ -19,7 +19,8 @@ export interface TaskInputParts {
 
 /** The maximum number of records in one time slice, so that other tasks and socket I/O can run. */
 const SLICE_RECORDS_MAX = 4096
-const RECORDS_PER_CLOCK_READ_MAX = 64
+/** Also the most slow records that can follow fast ones before the end of a time slice is noticed. */
+const RECORDS_PER_CLOCK_READ_MAX = 8
 
 /** Feeds a running task from its input partitions, choosing the record with the oldest timestamp first. */
 export class TaskInput {

@@ -1,3 +1,4 @@
+import { nextTurn } from '@ottla/platform'
 import type { TaskId } from '../../assignment/task-id.ts'
 import type { ThreadSensors } from '../../metrics/sensors.ts'
 import type { ThreadAssignment } from '../group/task-group.ts'
@@ -111,7 +112,20 @@ export class ThreadTasks {
   /** Gives each running task a time slice. Tasks that wait for asynchronous functions do so concurrently. */
   async process(): Promise<number> {
     const { running } = this
-    const counts = await allFinished(running.map((task) => this.#processTask(task, TURN_MS / running.length)))
+    const { clock } = this.#parts.instance.client
+    const slices: Promise<number>[] = []
+    let turnEndMs = clock.monotonicMs() + TURN_MS
+    for (const task of running) {
+      // Each task processes at least one record, so slow records would otherwise block the event loop once for each task.
+      if (clock.monotonicMs() >= turnEndMs) {
+        // This marks a failed slice as handled during the wait. `allFinished` throws its error.
+        void Promise.allSettled(slices)
+        await nextTurn(clock)
+        turnEndMs = clock.monotonicMs() + TURN_MS
+      }
+      slices.push(this.#processTask(task, TURN_MS / running.length))
+    }
+    const counts = await allFinished(slices)
     return counts.reduce((sum, count) => sum + count, 0)
   }
 
