@@ -1,13 +1,13 @@
 import { hostname } from 'node:os'
 import { readKeystore } from '@ottla/app-kit/confluent-settings'
-import { reachableAddressOf } from '@ottla/app-kit/listen-address'
+import { addressOf, listenFailureOf, reachableAddressOf } from '@ottla/app-kit/listen-address'
 import { createProcessLogger } from '@ottla/app-kit/log-level'
 import { withLoginSources } from '@ottla/app-kit/registry-settings'
 import type { RunningServer } from '@ottla/app-kit/running-server'
 import { readTextFile } from '@ottla/app-kit/text-file'
 import { readTlsFiles } from '@ottla/app-kit/tls-files'
 import { InputError, UsageError } from '@ottla/app-kit/user-errors'
-import { MetricRegistry } from '@ottla/platform'
+import { MetricRegistry, NetworkError } from '@ottla/platform'
 import { exposeMetrics, NodeClock, NodeDisk, NodeNetwork, NodeRandom } from '@ottla/platform/node'
 import { type RegistryClient, serdeOptions } from '@ottla/serdes'
 import { FunctionCatalog, loadUserFunctions, SqlError } from '@ottla/sql'
@@ -48,6 +48,10 @@ export async function openSql(app: AppSettings, retry: Retry = (attempt) => atte
       registry?.close()
       if (cause instanceof StatementError)
         throw new InputError(`${file ?? 'a statement failed'}: ${cause.message}`, { cause })
+      if (cause instanceof NetworkError)
+        throw new InputError(`cannot listen on ${addressOf(cause.host, cause.port)}: ${listenFailureOf(cause)}`, {
+          cause,
+        })
       if (cause instanceof SqlError) throw new UsageError(cause.message, { cause })
       throw cause instanceof ServiceError ? new InputError(cause.message, { cause }) : cause
     },

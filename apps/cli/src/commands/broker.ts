@@ -12,7 +12,11 @@ export function brokerCommand(): Command {
       '[server.properties]',
       "Kafka's configuration file; without one, the broker listens on 127.0.0.1:9092 and stores data in ./data",
     )
-    .option('--override <name=value>', 'a setting that takes precedence over the file; can be repeated', collectValues)
+    .option(
+      '--override <name=value>',
+      'a setting that takes precedence over the file, or a ksql.* setting for --with sql; can be repeated',
+      collectValues,
+    )
     .option(
       '--with <program>',
       "also run console, rest, schema-registry, connect or sql in the broker's process; append =host:port to set its address",
@@ -20,11 +24,11 @@ export function brokerCommand(): Command {
     )
     .option(
       '--with-config <file>',
-      'Java client properties file with the credentials and certificates that the --with servers use to connect to the broker',
+      'Java client properties file with the credentials and certificates that the --with servers use to connect to the broker; may also have ksql.* settings',
     )
     .option(
       '--with-auth',
-      "require clients of the registry and Connect to authenticate as the broker's users, and apply their ACLs",
+      "require clients of the registry, Connect and SQL to authenticate as the broker's users, and apply their ACLs",
     )
     .addHelpText(
       'after',

@@ -57,6 +57,16 @@ it('parses the companions and their addresses from --with', () => {
   expect(() => addressOf('--with', 'ksql')).toThrow(/--with takes one of schema-registry, .*connect.*, not "ksql"/)
 })
 
+it('passes ksql.* overrides to the SQL server if it runs, and otherwise leaves them to the broker to report', () => {
+  const overrides = ['--override', 'ksql.service.id=shop_', '--override', 'num.partitions=3']
+  const given = parseBrokerArguments([...overrides, '--with', 'sql'])
+  expect([[...given.sqlOverrides], [...given.overrides]]).toEqual([
+    [['ksql.service.id', 'shop_']],
+    [['num.partitions', '3']],
+  ])
+  expect(load(...overrides).parsed.warnings).toMatchObject([{ settings: [expect.stringContaining('ksql.service.id')] }])
+})
+
 it('rejects ~ as ambiguous when a directory named ~ exists', () => {
   mkdirSync('~')
   const start = () => load('--override', 'log.dirs=~/data')

@@ -12,6 +12,12 @@ export interface BrokerArguments extends Pick<ServerArguments, 'file' | 'overrid
   readonly companionConfig: string | undefined
   /** Whether the registry and Connect require callers to authenticate as users of the broker. */
   readonly hasCompanionAuth: boolean
+  /** With `--with sql`, the overrides that are for the SQL server. They are not in `overrides`. */
+  readonly sqlOverrides: ReadonlyMap<string, string>
+}
+
+export function isSqlSetting(name: string): boolean {
+  return name.startsWith('ksql.')
 }
 
 export function parseBrokerArguments(args: readonly string[]): BrokerArguments {
@@ -26,7 +32,15 @@ export function parseBrokerArguments(args: readonly string[]): BrokerArguments {
       ?.flatMap((list) => list.split(','))
       .map(parseCompanion),
   )
-  return { file, overrides, companions, companionConfig, hasCompanionAuth: options.has('--with-auth') }
+  const sqlOverrides = new Map(companions.has('sql') ? [...overrides].filter(([name]) => isSqlSetting(name)) : [])
+  return {
+    file,
+    overrides: new Map([...overrides].filter(([name]) => !sqlOverrides.has(name))),
+    sqlOverrides,
+    companions,
+    companionConfig,
+    hasCompanionAuth: options.has('--with-auth'),
+  }
 }
 
 export function parseCompanion(text: string): [name: string, listener: Endpoint] {

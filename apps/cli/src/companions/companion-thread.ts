@@ -1,10 +1,12 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import type { Logger } from '@ottla/platform'
+import { type Logger, NetworkError } from '@ottla/platform'
 import type { Companion } from './companion.ts'
 
 /** The first message from the worker thread of a `--with` server. It reports whether the server started. */
-export type StartOutcome = { readonly url: string } | { readonly problem: string }
+export type StartOutcome =
+  | { readonly url: string }
+  | { readonly problem: string; readonly listenFailure?: Pick<NetworkError, 'kind' | 'host' | 'port'> | undefined }
 
 const STOP_WITHIN_MS = 30_000
 
@@ -22,7 +24,9 @@ export async function startInThread(entry: string, data: unknown, logger: Logger
   const [outcome] = (await Promise.race([once(thread, 'message'), exited])) as [StartOutcome]
   if ('problem' in outcome) {
     await thread.terminate()
-    throw new Error(outcome.problem)
+    const { problem, listenFailure } = outcome
+    if (listenFailure === undefined) throw new Error(problem)
+    throw new NetworkError(listenFailure.kind, { ...listenFailure, operation: 'listen' })
   }
   return {
     url: outcome.url,

@@ -7,12 +7,12 @@ import type { Broker, BrokerConfig } from '@ottla/broker'
 import { type Endpoint, isLoopback, NetworkError, type Platform } from '@ottla/platform'
 import type { Sidecars } from 'ottla-broker/run-broker'
 import { brokerAccessOf } from './broker-access.ts'
-import type { BrokerArguments } from './broker-arguments.ts'
+import { type BrokerArguments, isSqlSetting } from './broker-arguments.ts'
 import type { BrokerAccess, Companion } from './companion.ts'
 import { companionKinds } from './companion-list.ts'
 
 export interface CompanionsOptions {
-  readonly given: Pick<BrokerArguments, 'companions' | 'companionConfig' | 'hasCompanionAuth'>
+  readonly given: Pick<BrokerArguments, 'companions' | 'companionConfig' | 'hasCompanionAuth' | 'sqlOverrides'>
   readonly config: BrokerConfig
   readonly platform: Platform
 }
@@ -37,7 +37,7 @@ export class Companions implements Sidecars {
     this.#options = options
     const { hasCompanionAuth, companions } = options.given
     if (hasCompanionAuth && ![...companions.keys()].some((name) => companionKinds.get(name)!.hasOwnLogin)) {
-      throw new UsageError('--with-auth has no effect without --with schema-registry or --with connect')
+      throw new UsageError('--with-auth has no effect without --with schema-registry, connect or sql')
     }
     this.#clientSettings = readClientSettings(options.given.companionConfig)
   }
@@ -94,7 +94,11 @@ export class Companions implements Sidecars {
     const { config, platform, given } = this.#options
     const kind = companionKinds.get(name)!
     if (broker.listeners.length === 0) throw new UsageError(`--with ${name} needs a node that is a broker`)
-    const access = brokerAccessOf(config, broker.listeners, this.#clientSettings)
+    const settings =
+      name === 'sql'
+        ? [...this.#clientSettings, ...given.sqlOverrides]
+        : [...this.#clientSettings].filter(([setting]) => !isSqlSetting(setting))
+    const access = brokerAccessOf(config, broker.listeners, new Map(settings))
     const protocol = access.settings['security.protocol']!
     const hint = 'use --with-config FILE to give its credentials and certificates in a Java client properties file'
     if (kind.hasOwnLogin && protocol.startsWith('SASL_') && given.companionConfig === undefined) {
@@ -114,7 +118,10 @@ export class Companions implements Sidecars {
     } catch (cause) {
       if (cause instanceof UsageError) throw cause
       const place = `--with ${name}=${addressOf(listener.host, listener.port).replace('*', '')}`
-      if (cause instanceof NetworkError) throw new UsageError(`${place}: ${listenFailureOf(cause)}`, { cause })
+      if (cause instanceof NetworkError)
+        throw new UsageError(`${place}: ${listenFailureOf(cause)}\nuse --with ${name}=HOST:PORT for another address`, {
+          cause,
+        })
       const advice = protocol === 'PLAINTEXT' ? '' : `\n${hint}`
       throw new UsageError(`${place}: ${(cause as Error).message}${advice}`, { cause })
     }

@@ -1,5 +1,6 @@
 import { parentPort } from 'node:worker_threads'
 import { exitCode } from '@ottla/app-kit/exit-code'
+import { NetworkError } from '@ottla/platform'
 import { explain } from '../errors/report.ts'
 import type { Companion } from './companion.ts'
 import type { StartOutcome } from './companion-thread.ts'
@@ -16,6 +17,14 @@ export function serveInThread(starting: Promise<Companion>): void {
       parentPort?.once('message', () => void companion.stop().then(() => process.exit(exitCode.done)))
       report({ url: companion.url })
     },
-    (error: unknown) => report({ problem: explain(error).text ?? String(error) }),
+    (error: unknown) =>
+      report({ problem: explain(error).text ?? String(error), listenFailure: findListenFailure(error) }),
   )
+}
+
+/** Returns the fields of the error with which listening has failed. A message between threads cannot carry its class. */
+function findListenFailure(error: unknown): Pick<NetworkError, 'kind' | 'host' | 'port'> | undefined {
+  if (!(error instanceof NetworkError)) return error instanceof Error ? findListenFailure(error.cause) : undefined
+  const { message, kind, host, port } = error
+  return message.startsWith('listen ') ? { kind, host, port } : undefined
 }
