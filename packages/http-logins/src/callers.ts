@@ -92,6 +92,11 @@ export class Callers {
     return this.#logins.verify(authorization, (key) => this.#verify(key, authorization))
   }
 
+  /** Returns the caller of a request if that needs no check with the brokers, and otherwise undefined. */
+  find(authorization: string | undefined): Caller | undefined {
+    return !this.hasLogins || authorization === undefined ? this.#shared : this.#logins.find(authorization)
+  }
+
   async close(): Promise<void> {
     this.#sweep.cancel()
     await this.#logins.settled()

@@ -21,6 +21,11 @@ export interface HttpServerOptions {
    * router. Serving a request through the router costs several times as much as serving it from here.
    */
   readonly answerAtOnce?: (request: IncomingMessage) => ReadyAnswer | undefined
+  /**
+   * Called for each request before routing and before `answerAtOnce`. It either responds itself or calls `route`, at once
+   * or later. No hook has run for the request, so it must make their checks itself before it responds.
+   */
+  readonly intercept?: (request: IncomingMessage, response: ServerResponse, route: () => void) => void
   /** How errors are sent, unless the API of the route has a format of its own. */
   readonly errors?: ErrorFormat
   readonly clock: Clock
@@ -150,7 +155,14 @@ function createServer(options: HttpServerOptions): FastifyInstance {
   }
   routes(server)
   if (options.routesWebSockets === true) routeWebSockets(server)
-  if (answerAtOnce !== undefined) interceptRequests(server, answerAtOnce)
+  if (answerAtOnce !== undefined) {
+    interceptRequests(server, (request, response, route) => {
+      const ready = answerAtOnce(request)
+      if (ready === undefined) route()
+      else response.writeHead(200, ready.headers).end(ready.body)
+    })
+  }
+  if (options.intercept !== undefined) interceptRequests(server, options.intercept)
   return server
 }
 
@@ -167,18 +179,12 @@ function httpsOptions(identity: TlsIdentity, rules: TlsRules = {}) {
   }
 }
 
-/** Passes each request to `answerAtOnce` first, and to Fastify's router only if that returns no cached response. */
-function interceptRequests(
-  { server }: FastifyInstance,
-  answerAtOnce: NonNullable<HttpServerOptions['answerAtOnce']>,
-): void {
+function interceptRequests({ server }: FastifyInstance, intercept: NonNullable<HttpServerOptions['intercept']>): void {
   const [route] = server.listeners('request')
   server.removeAllListeners('request')
-  server.on('request', (request: IncomingMessage, response: ServerResponse) => {
-    const ready = answerAtOnce(request)
-    if (ready === undefined) route!.call(server, request, response)
-    else response.writeHead(200, ready.headers).end(ready.body)
-  })
+  server.on('request', (request: IncomingMessage, response: ServerResponse) =>
+    intercept(request, response, () => route!.call(server, request, response)),
+  )
 }
 
 async function listen(server: FastifyInstance, { host, port }: Endpoint): Promise<number> {

@@ -58,6 +58,13 @@ export class WebGuard {
     })
   }
 
+  /** Returns true if the request is not from a web page and is allowed, so that `admit` would do nothing. */
+  admitsPlainly({ headers }: IncomingMessage): boolean {
+    const { takesAnyHost, rejectsLinks } = this.#options
+    if (headers.origin !== undefined || rejectsLinks) return false
+    return takesAnyHost || isKnownHost(headers.host ?? 'localhost', this.#hosts)
+  }
+
   /** Throws an `HttpError` with status 403 if the request is not allowed, and sets the CORS headers for an allowed origin. */
   admit({ headers }: IncomingMessage, response: ServerResponse): void {
     const { serverName, originsSetting, hostsSetting = '--allow-host', takesAnyHost, rejectsLinks } = this.#options

@@ -37,11 +37,10 @@ export class LoginCache<User> {
 
   /** Returns the remembered user, or calls `check`, which rejects a login by throwing or by resolving to `undefined`. */
   verify(authorization: string, check: (digest: string) => Promise<User>): User | Promise<User> {
-    const { expiry, limit } = this.#options
-    const digest = createHash('sha256').update(authorization).digest('base64')
-    const accepted = this.#accepted.get(digest)
-    if (accepted !== undefined && (expiry === undefined || this.#nowMs - accepted.checkedMs < expiry.afterMs))
-      return accepted.user
+    const { limit } = this.#options
+    const digest = toDigest(authorization)
+    const user = this.#findValid(digest)
+    if (user !== undefined) return user
     let checking = this.#inFlight.get(digest)
     if (checking === undefined) {
       if (limit !== undefined && this.#inFlight.size >= limit.checksMax) throw limit.error()
@@ -52,6 +51,11 @@ export class LoginCache<User> {
       this.#inFlight.set(digest, checking)
     }
     return checking
+  }
+
+  /** Returns the remembered user, or undefined if the login has to be checked first. */
+  find(authorization: string): User | undefined {
+    return this.#findValid(toDigest(authorization))
   }
 
   /** Makes the next request with this login check it again. */
@@ -69,6 +73,13 @@ export class LoginCache<User> {
     return this.#options.expiry?.clock.monotonicMs() ?? 0
   }
 
+  #findValid(digest: string): User | undefined {
+    const { expiry } = this.#options
+    const accepted = this.#accepted.get(digest)
+    if (accepted === undefined) return undefined
+    return expiry === undefined || this.#nowMs - accepted.checkedMs < expiry.afterMs ? accepted.user : undefined
+  }
+
   async #check(digest: string, check: (digest: string) => Promise<User>): Promise<User> {
     this.#accepted.delete(digest)
     const user = await check(digest)
@@ -77,4 +88,8 @@ export class LoginCache<User> {
     this.#accepted.set(digest, { user, checkedMs: this.#nowMs })
     return user
   }
+}
+
+function toDigest(authorization: string): string {
+  return createHash('sha256').update(authorization).digest('base64')
 }

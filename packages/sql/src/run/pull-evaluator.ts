@@ -69,8 +69,11 @@ export class PullEvaluator {
   #remaining: number
   #results: Row[] = []
 
-  constructor(plan: PullPlan, environment: ExpressionEnvironment) {
-    const budget = new MemoryBudget(readMemoryLimit(environment.settings))
+  constructor(
+    plan: PullPlan,
+    environment: ExpressionEnvironment,
+    budget = new MemoryBudget(readMemoryLimit(environment.settings)),
+  ) {
     this.#remaining = plan.limit ?? Number.POSITIVE_INFINITY
     const emit = (row: Row) => {
       if (this.#remaining-- > 0) this.#results.push(row)

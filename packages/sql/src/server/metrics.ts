@@ -17,6 +17,11 @@ export const sqlMetrics = defineMetrics({
   ),
   pushQueries: gauge('ottla_sql_push_queries', [], 'The running push queries and PRINT statements.'),
   runningPullQueries: gauge('ottla_sql_pull_queries', [], 'The running pull queries.'),
+  pullMemory: gauge(
+    'ottla_sql_pull_memory_bytes',
+    [],
+    'The estimated memory of the groups, sorted rows and keys of the running pull queries.',
+  ),
   pullQueries: counter('ottla_sql_pull_queries_total', [], 'The pull queries since the start.'),
   commandOffset: gauge(
     'ottla_sql_command_offset',
@@ -54,6 +59,7 @@ export function observeService(
   observeQueries(sqlMetrics.failedRecords, (runner) => runner.log.failedRecordCount)
   observe(sqlMetrics.pushQueries, () => push.running.size)
   observe(sqlMetrics.runningPullQueries, () => pull.runningCount)
+  observe(sqlMetrics.pullMemory, () => pull.memory.usedBytes)
   observe(sqlMetrics.pullQueries, () => pull.totalCount)
   observe(sqlMetrics.commandOffset, () => commands.state.lastOffset)
   observe(sqlMetrics.isDegraded, () => (commands.state.problem === undefined ? 0 : 1))

@@ -11,6 +11,7 @@ import { createConnectClient } from './http/connect-client.ts'
 import type { SqlCall } from './http/endpoint.ts'
 import { errorFormat } from './http/error-body.ts'
 import { insertRoute } from './http/insert-route.ts'
+import { LookupShortcut } from './http/lookup-shortcut.ts'
 import { PeerClient } from './http/peer-client.ts'
 import { queryRoutes } from './http/query-routes.ts'
 import { readJsonBody } from './http/request-body.ts'
@@ -72,6 +73,7 @@ export class SqlServer {
   readonly #callers: Callers
   #http: HttpServer | undefined
   #service: SqlService | undefined
+  #shortcut: LookupShortcut | undefined
   #stopping: Promise<void> | undefined
 
   /** Resolves when the server has replayed the command topic and serves requests. */
@@ -131,6 +133,7 @@ export class SqlServer {
     const { settings, listeners, platform, tls, registry, functions, sharesLogin } = this.#options
     const { clock, logger, metrics } = platform
     const { hasLogins } = this.#callers
+    const guard = this.#createGuard()
     await this.#callers.start(undefined)
     // The server listens before it replays the commands, because its queries advertise the bound port.
     this.#http = await HttpServer.start({
@@ -143,7 +146,9 @@ export class SqlServer {
       // The body of /inserts-stream is endless. The other routes limit the time for their bodies themselves.
       requestWithinMs: 0,
       errors: errorFormat,
-      routes: (fastify) => this.#addRoutes(fastify),
+      routes: (fastify) => this.#addRoutes(fastify, guard),
+      intercept: (request, response, route) =>
+        this.#shortcut === undefined ? route() : this.#shortcut.intercept(request, response, route),
     })
     for (const listener of this.listeners.filter(({ host }) => !isLoopback(host))) {
       if (!hasLogins || sharesLogin)
@@ -163,6 +168,7 @@ export class SqlServer {
       functions,
       hasLogins,
     })
+    this.#shortcut = new LookupShortcut({ service: this.#service, callers: this.#callers, guard, clock, logger })
   }
 
   #advertise({ host, port }: Endpoint): HostInfo {
@@ -179,9 +185,9 @@ export class SqlServer {
     )
   }
 
-  #addRoutes(fastify: FastifyInstance): void {
+  #createGuard(): WebGuard {
     const { listeners, allowedOrigins = [], allowedHosts = [] } = this.#options
-    new WebGuard({
+    return new WebGuard({
       serverName: 'the SQL server',
       originsSetting: 'access.control.allow.origin',
       hostsSetting: 'allow.host',
@@ -189,7 +195,11 @@ export class SqlServer {
       hosts: [this.#advertise(listeners[0]!).host, ...allowedHosts],
       takesAnyHost: allowedHosts.length === 0 && !listeners.every(({ host }) => isLoopback(host)),
       preflights: 'with-origin',
-    }).protect(fastify)
+    })
+  }
+
+  #addRoutes(fastify: FastifyInstance, guard: WebGuard): void {
+    guard.protect(fastify)
     fastify.addHook('onRequest', ({ raw }, _reply, done) => {
       // Bodies are JSON under any content type, but Fastify rejects a type that it cannot parse.
       if (raw.method === 'POST') raw.headers['content-type'] = 'application/json'

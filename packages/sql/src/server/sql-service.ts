@@ -13,11 +13,10 @@ import { observeService } from './metrics.ts'
 import { LeftoverSweeper } from './queries/leftovers.ts'
 import { PersistentQueries, type ServerReport } from './queries/persistent-queries.ts'
 import { ProcessingLogs } from './queries/processing-logs.ts'
-import { PullQueries } from './queries/pull-queries.ts'
+import { type LookupResult, PullQueries } from './queries/pull-queries.ts'
 import { PushQueries } from './queries/push-queries.ts'
 import { inputTopicsOf, toStreamsOptions } from './queries/query-application.ts'
 import type { QueryEnding, QuerySink } from './queries/query-sink.ts'
-import { findLocalTable, readLocalRows } from './queries/table-read.ts'
 import type { ServiceContext, SqlServiceOptions } from './service-context.ts'
 import { ServiceError } from './service-error.ts'
 import type { SqlSettings } from './settings/sql-settings.ts'
@@ -135,6 +134,17 @@ export class SqlService {
     return this.#dispatcher.run(request, caller, sink)
   }
 
+  /**
+   * Returns the result of a key lookup that has been planned before and needs no waiting. Returns undefined for any other
+   * request, which must go to `runQuery`.
+   */
+  lookUpAtOnce(request: SqlRequest, caller: SqlCaller): LookupResult | undefined {
+    const { isTerminated, lastOffset } = this.#parts.commands.state
+    if (isTerminated || this.#stopping.signal.aborted || (request.commandSequenceNumber ?? -1) > lastOffset)
+      return undefined
+    return this.#dispatcher.lookUpAtOnce(request, caller)
+  }
+
   /** Ends a push query of this user. Returns false if there is none with this id on this server. */
   closePushQuery(queryId: string, caller: SqlCaller): boolean {
     return this.#push.close(queryId, caller)
@@ -151,13 +161,8 @@ export class SqlService {
   }
 
   /** Serves the part of a pull query that another server has routed to this one. */
-  async readLocalTable(read: TableRead, caller: SqlCaller): Promise<AsyncIterable<readonly Row[]>> {
-    const table = findLocalTable(this.#persistent, read.table)
-    const { plan } = this.#persistent.runners.get(read.table)!.query
-    await this.#context.permissions.require(caller, 'read', plan.target.topic)
-    if (!this.settings.get('ksql.pull.queries.enable'))
-      throw new ServiceError('badStatement', 'Pull queries are turned off by ksql.pull.queries.enable.')
-    return readLocalRows(table, read, this.#context.client.clock)
+  readLocalTable(read: TableRead, caller: SqlCaller): AsyncIterable<readonly Row[]> {
+    return this.#pull.serve(read, caller)
   }
 
   /** Returns the states of the persistent queries on this server. */

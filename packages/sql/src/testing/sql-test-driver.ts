@@ -199,7 +199,8 @@ export class SqlTestDriver {
     const owner = plan.owner && this.#queries.get(plan.owner.id)?.running
     if (owner?.table !== undefined) {
       await owner.driver.prepare()
-      for (const row of owner.table.read(owner.driver, { ...bounds, partition: 0 })) rows.push(...evaluator.add(row))
+      for (const row of owner.table.read(owner.driver, { ...bounds, partition: 0 }))
+        if (row !== null) rows.push(...evaluator.add(row))
     } else {
       const decode = createRecordDecoder(plan.source, environment)
       for (const [offset, record] of this.recordsOf(plan.source.topic).entries()) {

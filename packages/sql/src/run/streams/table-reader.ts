@@ -22,10 +22,15 @@ export interface TableRead extends Pick<ReadBounds, 'keys' | 'windowStart' | 'wi
 export interface TableReader {
   /** The name of the store, by which Streams finds the instance that has a partition. */
   readonly store: string
+  /** False if the store cannot be searched by key, so that `read` ignores `keys` and yields all rows. */
+  readonly findsKeys: boolean
   /** Returns the partition of a key, or undefined if it can be in any. */
   partitionOf(key: Row, partitionCount: number): Promise<number | undefined> | number | undefined
-  /** Lazily yields the full rows of the table. It may yield rows outside the window bounds. */
-  read(app: Pick<KafkaStreams, 'store'>, read: TableRead): Iterable<Row>
+  /**
+   * Lazily yields the full rows of the table. It may yield rows outside the window bounds. It yields null for a stored
+   * entry that HAVING or a filter drops, so that the caller can pause during a long run of such entries.
+   */
+  read(app: Pick<KafkaStreams, 'store'>, read: TableRead): Iterable<Row | null>
 }
 
 type StoredStep = StepOf<'aggregate' | 'materialize' | 'toTable'>
@@ -40,6 +45,7 @@ export function createTableReader({ step, target, isRoutable }: QueryPlan, envir
     bytes === null ? undefined : partitionForKey(typeof bytes === 'string' ? Buffer.from(bytes) : bytes, count)
   return {
     store,
+    findsKeys: (stored.kind === 'aggregate' && stored.window !== undefined) || stored.key.window === undefined,
     partitionOf(key, partitionCount) {
       const bytes = isRoutable ? keySerde.serialize(key, { topic: '', part: 'key' }, []) : null
       return bytes instanceof Promise
@@ -49,9 +55,8 @@ export function createTableReader({ step, target, isRoutable }: QueryPlan, envir
     *read(app, read) {
       for (const [key, state, timestamp] of readEntries(app, store, stored, read)) {
         const value = toValue(key, state)
-        if (value === null) continue
         // The store of a SOURCE TABLE has the full rows already.
-        yield stored.kind === 'toTable'
+        yield value === null || stored.kind === 'toTable'
           ? value
           : readRow({ key, value, timestamp, headers: [] }, { recordMetadata: undefined })
       }

@@ -56,14 +56,19 @@ export class Permissions {
     throw new ServiceError('badStatement', `The topic ${topic} is read-only, because it matches ksql.readonly.topics.`)
   }
 
-  async allows(caller: SqlCaller, operation: Operation, topic: string): Promise<boolean> {
+  /** Returns true if the operation is allowed without asking the brokers. A denial is never cached, so a new ACL applies at once. */
+  isKnownToAllow(caller: SqlCaller, operation: Operation, topic: string): boolean {
     if (!this.#isEnforced) return true
+    const nowMs = caller.client.clock.monotonicMs()
+    const granted = this.#granted.get(caller)?.get(topic, nowMs)
+    return granted !== undefined && nowMs < granted.untilMs && granted.operations.includes(operation)
+  }
+
+  async allows(caller: SqlCaller, operation: Operation, topic: string): Promise<boolean> {
+    if (this.isKnownToAllow(caller, operation, topic)) return true
     const nowMs = caller.client.clock.monotonicMs()
     const known = this.#granted.get(caller) ?? new RecentMap<Granted>(TOPICS_KEPT)
     this.#granted.set(caller, known)
-    const granted = known.get(topic, nowMs)
-    // Only a granted operation is taken from the cache, so that a new ACL applies at once.
-    if (granted !== undefined && nowMs < granted.untilMs && granted.operations.includes(operation)) return true
     const operations = await fetchOperations(caller.client, topic)
     known.set(topic, { operations, untilMs: nowMs + this.#validMs }, nowMs)
     return operations.includes(operation)

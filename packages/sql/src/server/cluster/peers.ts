@@ -45,7 +45,10 @@ export interface TableRead extends Pick<ReadBounds, 'keys' | 'windowStart' | 'wi
 
 /** The transport between the servers of a service. Each request carries the login of the user who caused it. */
 export interface Peers {
-  /** Reads rows from the state stores of another server. Throws a retriable `QueryError` if they are not there. */
+  /**
+   * Reads rows from the state stores of another server. An empty batch shows that the server is still working. Throws a
+   * retriable `QueryError` if the rows are not there, and the signal's reason when the signal aborts.
+   */
   readTable(host: HostInfo, read: TableRead, caller: SqlCaller, signal: AbortSignal): AsyncIterable<readonly Row[]>
   fetchStatus(host: HostInfo, caller: SqlCaller): Promise<readonly QueryStatus[]>
 }

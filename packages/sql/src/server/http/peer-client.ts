@@ -12,7 +12,7 @@ export const QUERY_STATUS_PATH = '/internal/v1/query-status'
 /** The last line of a complete response. A line before it is a batch of rows in base64, or an error in JSON. */
 export const END_OF_ROWS = '.'
 
-/** How long a server may take to start its response. A server that was killed may never reject the connection. */
+/** How long a server may take to report its queries. A server that was killed may never reject the connection. */
 const RESPONSE_WITHIN_MS = 3000
 const LINE_BYTES_MAX = 256 * 1024 * 1024
 
@@ -30,14 +30,9 @@ export class PeerClient implements Peers {
     caller: SqlCaller,
     signal: AbortSignal,
   ): AsyncGenerator<readonly Row[]> {
-    const abort = new AbortController()
-    const stop = () => abort.abort()
-    const timer = caller.client.clock.setTimer(RESPONSE_WITHIN_MS, stop)
-    signal.addEventListener('abort', stop)
     try {
       const body = JSON.stringify({ ...read, keys: read.keys && toBase64(read.keys) })
-      const response = await this.#send(host, TABLE_ROWS_PATH, caller, { method: 'POST', body, signal: abort.signal })
-      timer.cancel()
+      const response = await this.#send(host, TABLE_ROWS_PATH, caller, { method: 'POST', body, signal })
       for await (const lines of readLines(toBuffers(response.body!), LINE_BYTES_MAX)) {
         for (const line of lines) {
           if (line === END_OF_ROWS) return
@@ -53,9 +48,6 @@ export class PeerClient implements Peers {
         'migrated',
         `The server ${formatHost(host)} did not deliver the rows: ${messageOf((error as Error).cause ?? error)}`,
       )
-    } finally {
-      timer.cancel()
-      signal.removeEventListener('abort', stop)
     }
   }
 
@@ -77,7 +69,7 @@ export class PeerClient implements Peers {
     const { message } = (await response.json()) as { message?: string }
     if (response.status === 503) throw new Error(message)
     throw new ServiceError(
-      'badGateway',
+      response.status === 429 ? 'tooManyRequests' : 'badGateway',
       `The server ${formatHost(host)} responded with status ${response.status}: ${message}`,
     )
   }

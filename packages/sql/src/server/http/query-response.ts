@@ -5,7 +5,7 @@ import type { Row } from '../../types/value.ts'
 import type { QueryEnding, QuerySink, ResultHeader } from '../queries/query-sink.ts'
 import { ServiceError } from '../service-error.ts'
 import { ResponseWriter } from './response-writer.ts'
-import { DELIMITED, type ResultEncoder, type ResultFormat } from './result-formats.ts'
+import { DELIMITED, needsFrames, type ResultEncoder, type ResultFormat } from './result-formats.ts'
 
 const KEEP_ALIVE_MS = 1000
 
@@ -33,8 +33,7 @@ export class QueryResponse implements QuerySink {
     options: { readonly clock: Clock; readonly stallTimeoutMs: number },
   ) {
     const { clock, stallTimeoutMs } = options
-    // Several of ksqlDB's clients parse each HTTP/2 frame as one row, instead of splitting the response into lines.
-    const isFramed = format.type === DELIMITED && response.req.httpVersionMajor === 2
+    const isFramed = needsFrames(format, response.req)
     this.#writer = new ResponseWriter(response, { clock, stallTimeoutMs, isFramed, type: format.type })
     this.#format = format
     this.#clock = options.clock

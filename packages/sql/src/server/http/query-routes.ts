@@ -63,7 +63,7 @@ async function runSocketQuery(call: SqlCall): Promise<void> {
 
 async function sendTableRows(call: SqlCall): Promise<void> {
   const { service, caller, reply, clock, stallTimeoutMs, logger } = call
-  const batches = await service.readLocalTable(parseTableRead(await call.readBody()), caller)
+  const batches = service.readLocalTable(parseTableRead(await call.readBody()), caller)
   const writer = new ResponseWriter(reply.raw, { clock, stallTimeoutMs, type: 'text/plain' })
   try {
     for await (const rows of batches) {

@@ -8,31 +8,52 @@ export type JsonBody = Readonly<Record<string, unknown>>
 const BODY_WITHIN_MS = 30_000
 const LINE_FEED = 10
 
+type BodyOutcome = string | ServiceError
+
+/** The bodies that were read before their requests reached the router. */
+const earlyBodies = new WeakMap<IncomingMessage, BodyOutcome>()
+
 /** Reads a JSON object, whatever the content type says, because ksqlDB's clients send many different types. */
-export function readJsonBody(request: IncomingMessage, bytesMax: number, clock: Clock): Promise<JsonBody> {
-  return new Promise<string>((resolve, reject) => {
-    const chunks: Buffer[] = []
-    let size = 0
-    const fail = (error: ServiceError) => {
-      timer.cancel()
-      request.off('data', onData)
-      reject(error)
-    }
-    const timer = clock.setTimer(BODY_WITHIN_MS, () =>
-      fail(new ServiceError('requestTimeout', `The request body did not arrive within ${BODY_WITHIN_MS} ms.`)),
-    )
-    const onData = (chunk: Buffer) => {
-      size += chunk.length
-      if (size <= bytesMax) chunks.push(chunk)
-      else fail(tooLarge('The request body', bytesMax))
-    }
-    request.on('data', onData)
-    request.on('error', (cause) => fail(new ServiceError('badRequest', 'The request body is incomplete.', { cause })))
-    request.on('end', () => {
-      timer.cancel()
-      resolve((chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)).toString())
-    })
-  }).then((text) => (text === '' ? {} : parseJsonObject(text)))
+export async function readJsonBody(request: IncomingMessage, bytesMax: number, clock: Clock): Promise<JsonBody> {
+  const body =
+    earlyBodies.get(request) ??
+    (await new Promise<BodyOutcome>((resolve) => readBody(request, bytesMax, clock, resolve)))
+  if (typeof body !== 'string') throw body
+  return body === '' ? {} : parseJsonObject(body)
+}
+
+/** Stores the outcome of `readBody`, so that `readJsonBody` returns it instead of reading the request again. */
+export function keepBody(request: IncomingMessage, body: BodyOutcome): void {
+  earlyBodies.set(request, body)
+}
+
+/** Calls `done` once, with the body of the request or with the reason why it cannot be read. */
+export function readBody(
+  request: IncomingMessage,
+  bytesMax: number,
+  clock: Clock,
+  done: (body: BodyOutcome) => void,
+): void {
+  const chunks: Buffer[] = []
+  let size = 0
+  let isDone = false
+  const finish = (outcome: BodyOutcome) => {
+    if (isDone) return
+    isDone = true
+    timer.cancel()
+    done(outcome)
+  }
+  const timer = clock.setTimer(BODY_WITHIN_MS, () =>
+    finish(new ServiceError('requestTimeout', `The request body did not arrive within ${BODY_WITHIN_MS} ms.`)),
+  )
+  request.on('data', (chunk: Buffer) => {
+    if (isDone) return
+    size += chunk.length
+    if (size <= bytesMax) chunks.push(chunk)
+    else finish(tooLarge('The request body', bytesMax))
+  })
+  request.on('error', (cause) => finish(new ServiceError('badRequest', 'The request body is incomplete.', { cause })))
+  request.on('end', () => finish((chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)).toString()))
 }
 
 export function parseJsonObject(text: string): JsonBody {
@@ -90,7 +111,8 @@ export function toSqlRequest(body: JsonBody, field: 'ksql' | 'sql'): SqlRequest 
 
 /** Reads an object whose values are strings, numbers or booleans. An entry whose value is null counts as missing. */
 export function readStrings(body: JsonBody, field: string): [string, string][] {
-  const object = body[field] ?? {}
+  const object = body[field]
+  if (object == null) return []
   if (!isObject(object)) throw new ServiceError('badRequest', `The field "${field}" must be an object.`)
   return Object.entries(object).flatMap(([name, value]) => {
     if (typeof value !== 'object') return [[name, String(value)]]

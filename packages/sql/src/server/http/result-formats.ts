@@ -1,3 +1,4 @@
+import type { IncomingMessage } from 'node:http'
 import type { MaybePromise } from '@ottla/streams'
 import { type Column, formatColumns } from '../../catalog/source.ts'
 import { createRestRowWriter } from '../../formats/rest-json.ts'
@@ -20,6 +21,8 @@ export interface ResultEncoder {
 export interface ResultFormat {
   readonly type: string
   readonly canPrint: boolean
+  /** Whether `open` returns a promise. */
+  readonly isAsync?: true
   open(header: ResultHeader): MaybePromise<ResultEncoder>
 }
 
@@ -85,6 +88,7 @@ export const elementsFormat: ResultFormat = {
 const protobufFormat: ResultFormat = {
   type: 'application/vnd.ksql.v1+protobuf',
   canPrint: false,
+  isAsync: true,
   async open(header) {
     const { protoSchema, write } = await createRestProtobufWriter(header.columns)
     const schema = `${layoutOf(header.columns).schema},"protoSchema":${JSON.stringify(protoSchema)}`
@@ -126,11 +130,21 @@ const queryFormats = [elementsFormat, { ...elementsFormat, type: 'application/js
 /** Returns the format for an `Accept` header. `application/json` means another layout on each of the two endpoints. */
 export function chooseFormat(endpoint: 'query' | 'query-stream', accept: string | undefined): ResultFormat {
   const formats = endpoint === 'query' ? queryFormats : streamFormats
+  const exact = accept === undefined ? formats[0] : formats.find((format) => format.type === accept)
+  if (exact !== undefined) return exact
   const type = chooseType(
     formats.map((format) => format.type),
     accept,
   )
   return formats.find((format) => format.type === type)!
+}
+
+/**
+ * Returns whether each row must be an HTTP/2 frame of its own. Several of ksqlDB's clients parse each frame as one row,
+ * instead of splitting the response into lines.
+ */
+export function needsFrames({ type }: ResultFormat, { httpVersionMajor }: IncomingMessage): boolean {
+  return type === DELIMITED && httpVersionMajor === 2
 }
 
 /** Returns the offered media type that the client prefers. The first one is the default. */

@@ -1,23 +1,25 @@
-import { backoffAfter } from '@ottla/platform'
 import { QueryError, TopicScan, type TopicScanOptions } from '@ottla/streams'
 import { listSteps } from '../../catalog/query-plan.ts'
-import type { Column } from '../../catalog/source.ts'
+import type { Column, Source } from '../../catalog/source.ts'
 import { SqlError } from '../../errors.ts'
 import type { PullPlan } from '../../plan/pull-query.ts'
 import type { RunEnvironment } from '../../run/environment.ts'
 import { PullEvaluator, type ReadBounds, resolveReadBounds } from '../../run/pull-evaluator.ts'
-import type { TableReader } from '../../run/streams/table-reader.ts'
+import { estimateSize } from '../../run/row-pipeline.ts'
 import type { Row } from '../../types/value.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
 import type { TableRead } from '../cluster/peers.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { messageOf, ServiceError } from '../service-error.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
+import { PullBudget, PullMemory } from './memory-limits.ts'
+import { PeerReads } from './peer-reads.ts'
 import type { PersistentQueries } from './persistent-queries.ts'
 import { type QueryLog, toRunEnvironment } from './processing-logs.ts'
-import type { QueryEnding, QuerySink } from './query-sink.ts'
+import type { QueryEnding, QuerySink, ResultHeader } from './query-sink.ts'
 import { decodeRecords } from './source-records.ts'
 import { findLocalTable, readLocalRows } from './table-read.ts'
+import { readTable } from './table-routing.ts'
 import { TimeSlice } from './time-slice.ts'
 
 /** A pull query that is ready to run. */
@@ -28,22 +30,34 @@ export interface PreparedPull {
   readonly environment: RunEnvironment
   readonly log: QueryLog
   readonly bounds: ReadBounds
-  readonly evaluator: PullEvaluator
+  /** The evaluator that all runs share. It is undefined if the query keeps state between rows. */
+  readonly evaluator: PullEvaluator | undefined
 }
 
-const ROUTING_BACKOFF = { backoffMs: 20, backoffMaxMs: 500 }
+/** The complete result of a key lookup. */
+export interface LookupResult {
+  readonly header: ResultHeader
+  readonly rows: readonly Row[]
+}
+
+/** A lookup with more keys or stored entries than this runs in time slices. */
+const AT_ONCE_MAX = 16
 
 /** Runs the queries with a finite result: over a table's stores on all servers, or over a range of a stream's topic. */
 export class PullQueries {
   runningCount = 0
   totalCount = 0
+  readonly memory: PullMemory
   readonly #context: ServiceContext
   readonly #persistent: PersistentQueries
+  readonly #peerReads: PeerReads
   #scanCount = 0
 
   constructor(context: ServiceContext, persistent: PersistentQueries) {
     this.#context = context
     this.#persistent = persistent
+    this.#peerReads = new PeerReads(context)
+    this.memory = new PullMemory(context.settings)
   }
 
   prepare(plan: PullPlan, settings: SqlSettings): PreparedPull {
@@ -59,27 +73,26 @@ export class PullQueries {
       environment,
       log,
       bounds: resolveReadBounds(plan, environment),
-      evaluator: new PullEvaluator(plan, environment),
+      evaluator: isReusable(plan) ? new PullEvaluator(plan, environment) : undefined,
     }
   }
 
   /** `keys` replaces the lookups of the plan. */
   async run(prepared: PreparedPull, caller: SqlCaller, sink: QuerySink, keys?: readonly Row[]): Promise<QueryEnding> {
-    const { settings, permissions, client } = this.#context
-    const { plan, columns, evaluator } = prepared
+    const { permissions, client } = this.#context
+    const { plan, environment, bounds } = prepared
     const isScan = plan.owner === undefined
-    if (!settings.get('ksql.pull.queries.enable'))
-      throw new ServiceError(
-        'badStatement',
-        'Pull queries are turned off by ksql.pull.queries.enable. Add EMIT CHANGES to run a push query.',
-      )
-    this.#checkRoom('ksql.query.pull.max.concurrent.requests', this.runningCount)
+    const budget = new PullBudget(this.memory)
+    this.#admit()
     if (isScan) this.#checkRoom('ksql.query.pull.max.concurrent.scans', this.#scanCount)
     this.totalCount++
     this.runningCount++
     if (isScan) this.#scanCount++
     try {
+      // A few short IN lists over the columns of a key can combine to many keys.
+      budget.addToTotal(estimateSize(keys ?? bounds.keys ?? []))
       await permissions.require(caller, 'read', plan.source.topic)
+      const evaluator = prepared.evaluator ?? new PullEvaluator(plan, environment, budget)
       const batches = isScan
         ? await this.#openTopic(prepared, caller, sink)
         : this.#readTable(prepared, caller, sink, keys)
@@ -87,14 +100,14 @@ export class PullQueries {
       let isStarted = false
       const start = () => {
         isStarted = true
-        return sink.start({ kind: 'pull', queryId: `query_${client.clock.now()}`, columns })
+        return sink.start(this.#createHeader(prepared))
       }
       if (isScan) await start()
       const slice = new TimeSlice(client.clock)
       for await (const rows of evaluator.isDone ? [] : batches) {
-        if (!isStarted) await start()
+        if (!isStarted && rows.length > 0) await start()
         for (let index = 0; index < rows.length && !evaluator.isDone; index++) {
-          if (index > 0 && slice.isOver) {
+          if (slice.isOver) {
             await slice.renew()
             sink.signal.throwIfAborted()
           }
@@ -104,7 +117,7 @@ export class PullQueries {
           }
         }
         if (evaluator.isDone) break
-        if (rows.length > 1) sink.signal.throwIfAborted()
+        if (rows.length !== 1) sink.signal.throwIfAborted()
       }
       const isLimited = evaluator.isDone
       if (!isStarted) await start()
@@ -116,7 +129,89 @@ export class PullQueries {
     } finally {
       this.runningCount--
       if (isScan) this.#scanCount--
+      budget.release()
     }
+  }
+
+  /**
+   * Looks up keys without waiting for anything. Returns undefined if that is not possible, for example because a key is
+   * on another server or the user's ACLs must be fetched. `run` then does the work, or reports the reason.
+   */
+  lookUpAtOnce(prepared: PreparedPull, caller: SqlCaller, keys: readonly Row[]): LookupResult | undefined {
+    const { settings, permissions } = this.#context
+    const { plan, evaluator, bounds } = prepared
+    const current = this.#persistent.runners.get(plan.owner!.id)?.current
+    const isPossible =
+      keys.length <= AT_ONCE_MAX &&
+      settings.get('ksql.pull.queries.enable') &&
+      this.runningCount < settings.get('ksql.query.pull.max.concurrent.requests') &&
+      permissions.isKnownToAllow(caller, 'read', plan.source.topic)
+    if (!isPossible || evaluator === undefined || current?.table === undefined) return undefined
+    const { app, table } = current
+    const { windowStart, windowEnd } = bounds
+    const found: (Row | null)[] = []
+    try {
+      const partitionCount = app.partitionsOfStore(table.store).length
+      for (const key of keys) {
+        const partition = table.partitionOf(key, partitionCount)
+        // `run` serializes the key again, and reports a failure.
+        if (partition instanceof Promise) void Promise.allSettled([partition])
+        if (typeof partition !== 'number') return undefined
+        for (const row of table.read(app, { partition, keys: [key], windowStart, windowEnd }))
+          if (found.push(row) > AT_ONCE_MAX) return undefined
+      }
+    } catch (error) {
+      if (error instanceof QueryError) return undefined
+      throw error
+    }
+    const rows: Row[] = []
+    for (const row of found) if (row !== null) rows.push(...evaluator.add(row))
+    this.totalCount++
+    return { header: this.#createHeader(prepared), rows }
+  }
+
+  /** Serves the part of a pull query that another server has routed to this one, under the same limits as a query. */
+  async *serve(read: TableRead, caller: SqlCaller): AsyncGenerator<readonly Row[]> {
+    const { permissions, client } = this.#context
+    const table = findLocalTable(this.#persistent, read.table)
+    const { target } = this.#persistent.runners.get(read.table)!.query.plan
+    const budget = new PullBudget(this.memory)
+    this.#admit()
+    this.runningCount++
+    try {
+      await permissions.require(caller, 'read', target.topic)
+      if (read.keys === undefined) this.#checkScanAllowed(target)
+      else budget.addToTotal(estimateSize(read.keys))
+      yield* readLocalRows(table, read, client.clock)
+    } finally {
+      this.runningCount--
+      budget.release()
+    }
+  }
+
+  #createHeader({ columns }: PreparedPull): ResultHeader {
+    return { kind: 'pull', queryId: `query_${this.#context.client.clock.now()}`, columns }
+  }
+
+  #admit(): void {
+    if (!this.#context.settings.get('ksql.pull.queries.enable'))
+      throw new ServiceError(
+        'badStatement',
+        'Pull queries are turned off by ksql.pull.queries.enable. Add EMIT CHANGES to run a push query.',
+      )
+    this.#checkRoom('ksql.query.pull.max.concurrent.requests', this.runningCount)
+  }
+
+  /** A range scan also reads whole partitions, so a table that allows one cannot reject the request of another server. */
+  #checkScanAllowed({ name, columns, window }: Source): void {
+    const { settings } = this.#context
+    const hasRanges = window === undefined && columns.filter(({ role }) => role === 'key').length === 1
+    if (settings.get('ksql.query.pull.table.scan.enabled')) return
+    if (hasRanges && settings.get('ksql.query.pull.range.scan.enabled')) return
+    throw new SqlError(
+      'table-scan-disabled',
+      `The request must scan ${name}, but ksql.query.pull.table.scan.enabled is false.`,
+    )
   }
 
   #checkRoom(
@@ -153,56 +248,27 @@ export class PullQueries {
     })
   }
 
-  /** Waits for partitions that are moving or restoring, unless rows have been delivered that a new attempt would repeat. */
-  async *#readTable(
+  #readTable(
     { plan, settings, bounds }: PreparedPull,
     caller: SqlCaller,
     sink: QuerySink,
-    givenKeys: readonly Row[] | undefined,
-  ): AsyncGenerator<readonly Row[]> {
-    const { client, peers } = this.#context
-    const { clock } = client
+    keys: readonly Row[] | undefined,
+  ): AsyncIterable<readonly Row[]> {
     const queryId = plan.owner!.id
     const { windowStart, windowEnd } = bounds
-    const keys = givenKeys ?? bounds.keys
     const isStale = settings.get('ksql.query.pull.enable.standby.reads')
-    const deadlineMs = clock.monotonicMs() + settings.get('ksql.query.pull.routing.timeout.ms')
-    let hasRows = false
-    for (let attempt = 1; ; attempt++) {
-      try {
-        const table = findLocalTable(this.#persistent, queryId)
-        const { store } = table.reader
-        const all = table.app.partitionsOfStore(store)
-        const owners = keys && (await findPartitions(table.reader, keys, all.length))
-        const batches = table.app.queryInstances({
-          store,
-          partitions: owners === undefined ? all : [...new Set(owners)],
-          staleStores: isStale,
-          read({ host, partitions }) {
-            const ownKeys =
-              owners === undefined ? keys : keys!.filter((_, index) => partitions.includes(owners[index]!))
-            const read: TableRead = { table: queryId, partitions, keys: ownKeys, windowStart, windowEnd, isStale }
-            if (host === undefined) return readLocalRows(table, read, clock)
-            if (peers === undefined)
-              throw new ServiceError('unavailable', 'The rows are on another server, which this one cannot reach.')
-            return peers.readTable(host, read, caller, sink.signal)
-          },
-        })
-        for await (const rows of batches) {
-          hasRows = true
-          yield rows
-        }
-        return
-      } catch (error) {
-        if (!(error instanceof QueryError)) throw error
-        if (hasRows || clock.monotonicMs() >= deadlineMs) {
-          throw new ServiceError('unavailable', `The table ${plan.source.name} cannot be read now: ${error.message}.`, {
-            cause: error,
-          })
-        }
-        await clock.sleep(backoffAfter(attempt, ROUTING_BACKOFF), sink.signal)
-      }
-    }
+    return readTable(
+      { table: queryId, keys: keys ?? bounds.keys, windowStart, windowEnd, isStale },
+      {
+        name: plan.source.name,
+        sink,
+        clock: this.#context.client.clock,
+        timeoutMs: settings.get('ksql.query.pull.routing.timeout.ms'),
+        findTable: () => findLocalTable(this.#persistent, queryId),
+        readPeer: (host, read, canFailOver) =>
+          this.#peerReads.read(host, read, { caller, signal: sink.signal, canFailOver }),
+      },
+    )
   }
 }
 
@@ -211,7 +277,7 @@ function evaluate(evaluator: PullEvaluator, row: Row | undefined): readonly Row[
   try {
     return row === undefined ? evaluator.finish() : evaluator.add(row)
   } catch (cause) {
-    if (cause instanceof SqlError) throw cause
+    if (cause instanceof SqlError || cause instanceof ServiceError) throw cause
     throw new ServiceError('badStatement', `The query has failed: ${messageOf(cause)}`, { cause })
   }
 }
@@ -223,25 +289,4 @@ export function isReusable({ step, limit, orderBy }: PullPlan): boolean {
     orderBy.length === 0 &&
     listSteps(step).every(({ kind }) => ['source', 'read', 'filter', 'project'].includes(kind))
   )
-}
-
-/** Returns the partition of each key, or undefined if a key can be in any partition. */
-async function findPartitions(
-  reader: TableReader,
-  keys: readonly Row[],
-  partitionCount: number,
-): Promise<number[] | undefined> {
-  const partitions: number[] = []
-  for (const key of keys) {
-    let partition: number | undefined
-    try {
-      const found = reader.partitionOf(key, partitionCount)
-      partition = found instanceof Promise ? await found : found
-    } catch (cause) {
-      throw new ServiceError('badStatement', `A key of the query cannot be serialized: ${messageOf(cause)}`, { cause })
-    }
-    if (partition === undefined) return undefined
-    partitions.push(partition)
-  }
-  return partitions
 }

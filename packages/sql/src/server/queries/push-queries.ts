@@ -1,4 +1,5 @@
 import { recoveryOf } from '@ottla/client'
+import { endsWithin } from '@ottla/platform'
 import { KafkaStreams, TopicScan } from '@ottla/streams'
 import { listSteps } from '../../catalog/query-plan.ts'
 import type { Column } from '../../catalog/source.ts'
@@ -12,6 +13,7 @@ import type { ServiceContext } from '../service-context.ts'
 import { ServiceError } from '../service-error.ts'
 import type { Session } from '../statements/session.ts'
 import { createPushId, pushApplicationIdOf, removeApplication } from './leftovers.ts'
+import { checkCacheRoom, measureCache } from './memory-limits.ts'
 import { printTopic } from './print-topic.ts'
 import { toRunEnvironment } from './processing-logs.ts'
 import { pinLatestOffsets, toStreamsOptions } from './query-application.ts'
@@ -31,6 +33,8 @@ export interface RunningPush {
 interface Execution extends RunningPush {
   readonly sink: QuerySink
   readonly abort: AbortController
+  /** Resolves when the query's application is closed and its topics are deleted. A query without state has none. */
+  removal?: Promise<void>
 }
 
 /** The reasons for which a query is aborted although nothing has failed. */
@@ -41,8 +45,12 @@ const CLOSED = Symbol('closed')
 export class PushQueries {
   readonly #context: ServiceContext
   readonly #running = new Map<string, Execution>()
-  /** The queries that have ended, while their applications are closed and their topics deleted. */
-  readonly #removals = new Set<Promise<void>>()
+  /**
+   * The queries that count against the server's limits, with the sizes of their record caches. A query stays here after
+   * its response has ended, until its removal is complete.
+   */
+  readonly #admitted = new Map<Execution, number>()
+  #stopReason: ServiceError | undefined
 
   constructor(context: ServiceContext) {
     this.#context = context
@@ -92,32 +100,63 @@ export class PushQueries {
   }
 
   async stop(reason: ServiceError): Promise<void> {
+    this.#stopReason = reason
     for (const { abort } of this.#running.values()) abort.abort(reason)
-    await Promise.all(this.#removals)
+    await Promise.all([...this.#admitted.keys()].map(({ removal }) => removal))
   }
 
   async #execute(execution: Execution, run: (execution: Execution) => Promise<void>): Promise<QueryEnding> {
-    const { id, sink, abort } = execution
-    const limit = this.#context.settings.get('ksql.max.push.queries')
-    if (this.#running.size >= limit) {
-      throw new ServiceError(
-        'tooManyPushQueries',
-        `The server has reached ksql.max.push.queries (${limit}). Close a query, or use another server.`,
-      )
-    }
-    sink.signal.throwIfAborted()
-    sink.signal.addEventListener('abort', () => abort.abort(CLOSED), { once: true })
-    this.#running.set(id, execution)
+    const { id, abort } = execution
+    await this.#admit(execution)
     const failure = await run(execution).then(
       () => undefined,
       (error: unknown) => ({ error }),
     )
     this.#running.delete(id)
+    if (execution.removal === undefined) this.#admitted.delete(execution)
     const { aborted, reason } = abort.signal
     abort.abort(CLOSED)
     if (aborted && typeof reason === 'symbol') return reason === LIMIT_REACHED ? 'Limit Reached' : undefined
     if (aborted || failure !== undefined) throw aborted ? reason : failure!.error
     return undefined
+  }
+
+  /** Throws if a limit is reached. If queries that have ended still count, it first waits a while for their removal. */
+  async #admit(execution: Execution): Promise<void> {
+    const { settings, client } = this.#context
+    const { plan, session, sink } = execution
+    const cacheBytes = plan === undefined ? 0 : measureCache(plan.step, session.settings)
+    const deadlineMs = client.clock.monotonicMs() + settings.get('ksql.server.command.response.timeout.ms')
+    for (;;) {
+      if (this.#stopReason !== undefined) throw this.#stopReason
+      sink.signal.throwIfAborted()
+      try {
+        this.#checkRoom(cacheBytes)
+        this.#admitted.set(execution, cacheBytes)
+        this.#running.set(execution.id, execution)
+        sink.signal.addEventListener('abort', () => execution.abort.abort(CLOSED), { once: true })
+        return
+      } catch (error) {
+        const removals = [...this.#admitted.keys()].flatMap(
+          ({ abort, removal }) => (abort.signal.aborted && removal) || [],
+        )
+        const leftMs = deadlineMs - client.clock.monotonicMs()
+        if (removals.length === 0 || leftMs <= 0) throw error
+        await endsWithin(client.clock, leftMs, Promise.race(removals))
+      }
+    }
+  }
+
+  #checkRoom(cacheBytes: number): void {
+    const { settings } = this.#context
+    const limit = settings.get('ksql.max.push.queries')
+    if (this.#admitted.size >= limit) {
+      throw new ServiceError(
+        'tooManyPushQueries',
+        `The server has reached ksql.max.push.queries (${limit}). Close a query, or use another server.`,
+      )
+    }
+    checkCacheRoom(settings, 'transient', cacheBytes, [...this.#admitted.values()])
   }
 
   async #runPlan(plan: PushPlan, execution: Execution): Promise<void> {
@@ -180,12 +219,11 @@ export class PushQueries {
     }
   }
 
-  async #runApplication(
-    plan: PushPlan,
-    { id, session: { settings }, abort: { signal } }: Execution,
-    start: () => Promise<void>,
-    emit: Emit,
-  ): Promise<void> {
+  async #runApplication(plan: PushPlan, execution: Execution, start: () => Promise<void>, emit: Emit): Promise<void> {
+    const { id, session, abort } = execution
+    const { settings } = session
+    const { signal } = abort
+    signal.throwIfAborted()
     const context = this.#context
     const application = {
       applicationId: pushApplicationIdOf(settings, id),
@@ -204,11 +242,10 @@ export class PushQueries {
       )
     })()
     // The response ends without waiting for this. The caller receives a failure of `running`.
-    const removal: Promise<void> = Promise.allSettled([running])
+    execution.removal = Promise.allSettled([running])
       .then(() => app.close())
       .then(() => removeApplication(context, application.applicationId))
-      .then(() => void this.#removals.delete(removal))
-    this.#removals.add(removal)
+      .then(() => void this.#admitted.delete(execution))
     await running
   }
 

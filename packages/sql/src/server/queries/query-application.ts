@@ -56,6 +56,7 @@ export function toStreamsOptions(
   }
   return {
     'poll.ms': POLL_MS,
+    ...(isPersistent && { 'group.instance.id.from.state': true }),
     ...kafka.streams,
     applicationId,
     client,
@@ -91,13 +92,14 @@ export function toStreamsOptions(
 /**
  * Commits the current end offsets for a new query that starts at `latest`. Otherwise the query would look them up only
  * when it gets its tasks, and again after a crash before its first commit, and would miss the records in between.
+ * Returns whether it has committed offsets, which creates the query's group.
  */
 export async function pinLatestOffsets(
   { client }: ServiceContext,
   topology: Topology,
   { applicationId, settings }: Pick<Application, 'applicationId' | 'settings'>,
-): Promise<void> {
-  if (settings.get('ksql.streams.auto.offset.reset') !== 'latest') return
+): Promise<boolean> {
+  if (settings.get('ksql.streams.auto.offset.reset') !== 'latest') return false
   const topics = [...topology.nodes.values()]
     .flatMap((node) =>
       node.kind === 'source' && (node.reset ?? 'latest') === 'latest' && Array.isArray(node.topics)
@@ -105,9 +107,9 @@ export async function pinLatestOffsets(
         : [],
     )
     .filter((topic) => !topology.internalTopics.has(topic))
-  if (topics.length === 0) return
+  if (topics.length === 0) return false
   const { groups, partitions } = client.admin
-  if ((await groups.committed(applicationId)).length > 0) return
+  if ((await groups.committed(applicationId)).length > 0) return false
   const described = await client.retrying(() => client.admin.topics.metadata(topics))
   const places = described.flatMap(({ name, partitions }) =>
     partitions.map(({ partition }) => ({ topic: name, partition })),
@@ -119,8 +121,10 @@ export async function pinLatestOffsets(
       applicationId,
       places.map((place, index) => ({ ...place, offset: ends[index]! })),
     )
+    return true
   } catch (error) {
     // Another headless server has started the query in the meantime, and has pinned the offsets before it did.
     if (!(error instanceof KafkaError && /MEMBER|GENERATION|REBALANCE/.test(error.errorName))) throw error
+    return false
   }
 }

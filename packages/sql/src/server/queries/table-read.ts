@@ -1,9 +1,10 @@
-import { type Clock, nextTurn } from '@ottla/platform'
+import type { Clock } from '@ottla/platform'
 import { type KafkaStreams, QueryError } from '@ottla/streams'
 import type { TableReader } from '../../run/streams/table-reader.ts'
 import type { Row } from '../../types/value.ts'
 import type { TableRead } from '../cluster/peers.ts'
 import type { PersistentQueries } from './persistent-queries.ts'
+import { TimeSlice } from './time-slice.ts'
 
 /** A table's store in the application that is running on this server. */
 export interface LocalTable {
@@ -11,8 +12,7 @@ export interface LocalTable {
   readonly reader: TableReader
 }
 
-/** A scan yields to the event loop after this many rows, so that it cannot hold up other queries. */
-const ROWS_PER_TURN = 256
+const ROWS_PER_BATCH = 256
 
 /** Throws a retriable `QueryError` while the query is not running on this server. */
 export function findLocalTable(queries: PersistentQueries, queryId: string): LocalTable {
@@ -27,20 +27,36 @@ export function findLocalTable(queries: PersistentQueries, queryId: string): Loc
   throw new QueryError('not-started', `The query ${queryId} ${reason}`)
 }
 
-/** Yields the rows of the partitions in batches. */
-export async function* readLocalRows(
-  { app, reader }: LocalTable,
-  { partitions, keys, windowStart, windowEnd, isStale }: TableRead,
-  clock: Clock,
-): AsyncGenerator<Row[]> {
+/**
+ * Yields the rows of the partitions in batches. It lets other work run after each time slice, and yields a batch before
+ * it does, even an empty one, so that its reader can notice a client that has left.
+ */
+export async function* readLocalRows(table: LocalTable, read: TableRead, clock: Clock): AsyncGenerator<Row[]> {
+  const slice = new TimeSlice(clock)
   let rows: Row[] = []
-  for (const partition of partitions) {
-    for (const row of reader.read(app, { partition, keys, windowStart, windowEnd, isStale })) {
-      if (rows.push(row) < ROWS_PER_TURN) continue
-      yield rows
-      rows = []
-      await nextTurn(clock)
-    }
+  for (const row of readStepwise(table, read)) {
+    if (row !== null) rows.push(row)
+    const { isOver } = slice
+    if (!isOver && rows.length < ROWS_PER_BATCH) continue
+    yield rows
+    rows = []
+    if (isOver) await slice.renew()
   }
   if (rows.length > 0) yield rows
+}
+
+/** Yields the rows, and null after each piece of work that may have found none. */
+function* readStepwise({ app, reader }: LocalTable, read: TableRead): Iterable<Row | null> {
+  const { partitions, keys, windowStart, windowEnd, isStale } = read
+  for (const partition of partitions) {
+    if (keys === undefined || !reader.findsKeys)
+      yield* reader.read(app, { partition, windowStart, windowEnd, isStale, keys })
+    else {
+      for (let start = 0; start < keys.length; start += ROWS_PER_BATCH) {
+        const some = keys.slice(start, start + ROWS_PER_BATCH)
+        yield* reader.read(app, { partition, windowStart, windowEnd, isStale, keys: some })
+        yield null
+      }
+    }
+  }
 }

@@ -105,10 +105,24 @@ export const serverSettings = {
     { min: 1 },
     'The most memory that one pull query may use for its groups and sorted rows.',
   ),
+  'ksql.query.pull.max.memory.bytes.total': optionalWhole(
+    { min: 1 },
+    'The most memory that all pull queries of a server may use for groups, sorted rows and lists of keys. The default is twice the limit of one query.',
+  ),
+  'ksql.query.persistent.max.bytes.buffering.total': whole(
+    2048 * MIB,
+    { min: 0, or: -1 },
+    'The largest sum of the record caches of the persistent queries that have state. -1 means no limit.',
+  ),
+  'ksql.query.transient.max.bytes.buffering.total': whole(
+    1024 * MIB,
+    { min: 0, or: -1 },
+    'The largest sum of the record caches of the push queries that have state, on one server. -1 means no limit.',
+  ),
   'ksql.query.pull.routing.timeout.ms': whole(
     10_000,
     DURATION,
-    'How long a pull query waits for a partition that is moving or restoring.',
+    'How long a pull query waits for a partition that is moving or restoring, or for more rows from another server.',
   ),
   'ksql.query.retry.backoff.initial.ms': whole(
     15_000,

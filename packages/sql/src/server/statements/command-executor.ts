@@ -9,8 +9,10 @@ import { quoteName } from '../../types/sql-type.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
 import { describeTopic, KafkaCluster } from '../cluster/kafka-cluster.ts'
 import type { CommandStore, LoggedCommand } from '../commands/command-state.ts'
+import { removeApplication } from '../queries/leftovers.ts'
+import { checkCacheRoom, measureCache } from '../queries/memory-limits.ts'
 import type { PersistentQueries } from '../queries/persistent-queries.ts'
-import { inputTopicsOf, pinLatestOffsets } from '../queries/query-application.ts'
+import { applicationIdOf, inputTopicsOf, pinLatestOffsets } from '../queries/query-application.ts'
 import { buildQuery } from '../queries/query-runner.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { ServiceError } from '../service-error.ts'
@@ -55,7 +57,8 @@ export class CommandExecutor {
     const { client, settings } = context
     const cluster = new KafkaCluster(context, session.caller)
     const commandId = toCommandId(statement)
-    const { entry, message, effects, offset, before } = await commands.append(async () => {
+    const pinnedIds = new Set<string>()
+    const appending = commands.append(async () => {
       const { catalog, lastOffset, isTerminated } = commands.state
       if (isTerminated) throw new ServiceError('stopping', 'The service was terminated.')
       const prepared = await this.#prepare(statement, text, {
@@ -65,7 +68,8 @@ export class CommandExecutor {
         sequence: sequence ?? lastOffset + 1,
       })
       const { command, message } = prepared
-      if (command !== undefined) await this.#provide(command.change, prepared.effects, { session, catalog, cluster })
+      if (command !== undefined)
+        await this.#provide(command.change, prepared.effects, { session, catalog, cluster }, pinnedIds)
       const entry: LoggedCommand | undefined = command && {
         ...command,
         commandId,
@@ -74,6 +78,9 @@ export class CommandExecutor {
       }
       return { ...prepared, entry, before: catalog }
     })
+    const { entry, message, effects, offset, before } = await appending.finally(() =>
+      this.#deleteUnusedGroups(pinnedIds),
+    )
     // A query that still wrote to a deleted topic would create it again.
     const endedIds = [...before.queries.keys()].filter((id) => !commands.state.catalog.queries.has(id))
     await endsWithin(
@@ -104,6 +111,12 @@ export class CommandExecutor {
         hint: 'TERMINATE a query first.',
       })
     }
+    if (query !== undefined) {
+      const cacheOf = ({ plan, settings }: PersistentQuery) =>
+        measureCache(plan.step, context.settings.withStored(settings))
+      const others = [...catalog.queries.values()].filter(({ id }) => id !== query.id)
+      checkCacheRoom(context.settings, 'persistent', cacheOf(query), others.map(cacheOf))
+    }
     // The topics that are still missing are checked again when they exist.
     await this.#authorize(change, catalog, session.caller, 'allowsOrIsMissing')
     for (const effect of prepared.effects) {
@@ -114,11 +127,15 @@ export class CommandExecutor {
     return prepared
   }
 
-  /** Creates the topics, schemas and start offsets that must exist before any server applies the command. */
+  /**
+   * Creates the topics, schemas and start offsets that must exist before any server applies the command. If it creates
+   * a group for the offsets, it adds the query's id to `pinnedIds`.
+   */
   async #provide(
     change: CatalogChange,
     effects: readonly Effect[],
     { session: { caller }, catalog, cluster }: Omit<Planning, 'sequence'>,
+    pinnedIds: Set<string>,
   ): Promise<void> {
     const { context } = this.#parts
     const query = queryOf(change)
@@ -140,8 +157,30 @@ export class CommandExecutor {
       if (await context.permissions.allows(caller, 'write', effect.topic))
         await applyEffects({ effects: [effect] }, cluster)
     }
-    if (built !== undefined && !catalog.queries.has(query!.id))
-      await pinLatestOffsets(context, built.topology, built.application)
+    if (built === undefined || catalog.queries.has(query!.id)) return
+    if (await pinLatestOffsets(context, built.topology, built.application)) pinnedIds.add(query!.id)
+  }
+
+  /**
+   * Deletes, in the background, the groups of queries that were prepared but never created. That happens if the command
+   * could not be written, or if another server wrote first, so that the next attempt gave the query another id.
+   */
+  #deleteUnusedGroups(pinnedIds: ReadonlySet<string>): void {
+    const { context, commands } = this.#parts
+    const findUnused = () => [...pinnedIds].filter((id) => !commands.state.catalog.queries.has(id))
+    if (findUnused().length === 0) return
+    // A write that reported an error may have succeeded, so only a writer that has read all commands can decide.
+    commands
+      .append(async () => {
+        for (const id of findUnused()) await removeApplication(context, applicationIdOf(context.settings, id))
+        return { entry: undefined }
+      })
+      .catch((error: unknown) =>
+        context.logger.warn(
+          { queryIds: findUnused(), error },
+          'could not delete the group of a query that was not created',
+        ),
+      )
   }
 
   /**

@@ -1,13 +1,20 @@
 import type { Catalog } from '../../catalog/catalog.ts'
 import { preparePushQuery } from '../../engine/prepare.ts'
 import { SqlError } from '../../errors.ts'
-import { planPullQuery } from '../../plan/pull-query.ts'
+import { type PullPlan, planPullQuery } from '../../plan/pull-query.ts'
 import type { Query } from '../../syntax/query.ts'
 import { type StatementText, splitStatements } from '../../syntax/split.ts'
+import type { Row } from '../../types/value.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
 import { KafkaCluster } from '../cluster/kafka-cluster.ts'
-import { isPlainLookup, LookupCache, type LookupRequest, toLookupRequest } from '../queries/key-lookups.ts'
-import { isReusable, type PreparedPull, type PullQueries } from '../queries/pull-queries.ts'
+import {
+  createKeyReader,
+  type KeyReader,
+  LookupCache,
+  type LookupRequest,
+  toLookupRequest,
+} from '../queries/key-lookups.ts'
+import { isReusable, type LookupResult, type PreparedPull, type PullQueries } from '../queries/pull-queries.ts'
 import type { QueryEnding, QuerySink } from '../queries/query-sink.ts'
 import { ServiceError, StatementError } from '../service-error.ts'
 import { Session, type SqlRequest } from './session.ts'
@@ -17,22 +24,26 @@ import { catchUpBriefly, type StatementParts } from './statement-runner.ts'
 export class QueryDispatcher {
   readonly #parts: StatementParts
   readonly #pull: PullQueries
-  readonly #lookups = new LookupCache<PreparedPull>()
+  readonly #lookups = new LookupCache<{ readonly prepared: PreparedPull; readonly readKeys: KeyReader }>()
 
   constructor(parts: StatementParts, pull: PullQueries) {
     this.#parts = parts
     this.#pull = pull
   }
 
+  lookUpAtOnce(request: SqlRequest, caller: SqlCaller): LookupResult | undefined {
+    const known = this.#recall(toLookupRequest(request))
+    return known && this.#pull.lookUpAtOnce(known.prepared, caller, known.keys)
+  }
+
   async run(request: SqlRequest, caller: SqlCaller, sink: QuerySink): Promise<QueryEnding> {
-    const { context, commands } = this.#parts
     const lookup = toLookupRequest(request)
-    const prepared = lookup && this.#lookups.get(lookup, commands.state.catalog, context.client.clock.monotonicMs())
-    const session = prepared === undefined ? new Session(context.settings, caller, request) : undefined
+    const known = this.#recall(lookup)
+    const session = known === undefined ? new Session(this.#parts.context.settings, caller, request) : undefined
     try {
-      if (session === undefined) return await this.#pull.run(prepared!, caller, sink, [[lookup!.key]])
+      if (session === undefined) return await this.#pull.run(known!.prepared, caller, sink, known!.keys)
       const source = this.#findQuery(request.text, session)
-      const plan = () => this.#plan(source, session, lookup)
+      const plan = () => this.#plan(source, session, lookup && { ...lookup, text: request.text })
       const start = await plan().catch(async (error: unknown) => {
         // The client may have created the source through another server a moment ago.
         if (!(error instanceof SqlError && error.code === 'unknown-source')) throw error
@@ -63,7 +74,7 @@ export class QueryDispatcher {
   async #plan(
     source: StatementText,
     session: Session,
-    lookup: LookupRequest | undefined,
+    lookup: (LookupRequest & { readonly text: string }) | undefined,
   ): Promise<(sink: QuerySink) => Promise<QueryEnding>> {
     const { context, commands, push } = this.#parts
     const { catalog } = commands.state
@@ -79,8 +90,8 @@ export class QueryDispatcher {
     const planContext = session.toPlanContext(context, catalog)
     if (query.emit === undefined) {
       const plan = planPullQuery(query, planContext)
-      if (lookup !== undefined && isPlainLookup(lookup, query, plan) && isReusable(plan))
-        this.#remember(lookup, query, session, catalog)
+      const readKeys = lookup && this.#findsKeys(plan) ? createKeyReader(lookup.text, lookup, query, plan) : undefined
+      if (readKeys?.(lookup!.literals) !== undefined) this.#remember(lookup!, readKeys, query, session, catalog)
       return (sink) => this.#pull.run(this.#pull.prepare(plan, settings), caller, sink)
     }
     const plan = await preparePushQuery(query, planContext, new KafkaCluster(context, caller))
@@ -93,8 +104,21 @@ export class QueryDispatcher {
     return (sink) => push.run(plan, { statement: source.text, session, isScalable }, sink)
   }
 
-  /** Prepares the lookup without its WHERE clause, which the key replaces. */
-  #remember(lookup: LookupRequest, query: Query, session: Session, catalog: Catalog): void {
+  #recall(lookup: LookupRequest | undefined): { prepared: PreparedPull; keys: Row[] } | undefined {
+    const { context, commands } = this.#parts
+    const entry = lookup && this.#lookups.get(lookup, commands.state.catalog, context.client.clock.monotonicMs())
+    const keys = entry?.readKeys(lookup!.literals)
+    return keys && { prepared: entry!.prepared, keys }
+  }
+
+  /** Returns whether reading the table by keys yields only their rows, so that the plan needs no WHERE clause. */
+  #findsKeys(plan: PullPlan): boolean {
+    const table = plan.owner && this.#parts.persistent.runners.get(plan.owner.id)?.current?.table
+    return table?.findsKeys === true && isReusable(plan)
+  }
+
+  /** Prepares the lookup without its WHERE clause, which the keys replace. */
+  #remember(lookup: LookupRequest, readKeys: KeyReader, query: Query, session: Session, catalog: Catalog): void {
     const { context } = this.#parts
     const planContext = session.toPlanContext(context, catalog)
     const settings = { ...planContext.settings, 'ksql.query.pull.table.scan.enabled': 'true' }
@@ -102,6 +126,7 @@ export class QueryDispatcher {
       { ...query, selects: [{ ...query.selects[0], where: undefined }] },
       { ...planContext, settings },
     )
-    this.#lookups.set(lookup, catalog, this.#pull.prepare(plan, session.settings), context.client.clock.monotonicMs())
+    const prepared = this.#pull.prepare(plan, session.settings)
+    this.#lookups.set(lookup, catalog, { prepared, readKeys }, context.client.clock.monotonicMs())
   }
 }
