@@ -2106,6 +2106,9 @@ importers:
       '@ottla/rig':
         specifier: workspace:*
         version: link:../rig
+      '@ottla/sql-client':
+        specifier: workspace:*
+        version: link:../../packages/sql-client
       commander:
         specifier: 'catalog:'
         version: 14.0.3

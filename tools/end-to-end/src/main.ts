@@ -1,4 +1,4 @@
-import { apacheKafka } from '@ottla/rig'
+import { apacheKafka, ottla } from '@ottla/rig'
 import { Command } from 'commander'
 import { addClusterCommands } from './cluster/commands.ts'
 import { killConnectWorkers } from './connect/index.ts'
@@ -14,7 +14,9 @@ import { growFromOne } from './quorum/grow.ts'
 import { troubleNodes } from './quorum/index.ts'
 import { killRegistries } from './registry/index.ts'
 import { letFilesRot, type RotFinding } from './rot/index.ts'
-import { killSqlServers } from './sql/index.ts'
+import { killSqlServers } from './sql/kills.ts'
+import { checkLogins } from './sql/logins.ts'
+import { readStandbys } from './sql/standby.ts'
 import { killStreams } from './streams/index.ts'
 
 interface EosOptions {
@@ -90,15 +92,18 @@ export async function main(argv: readonly string[]): Promise<number> {
 
   program
     .command('sql')
-    .description('kill -9 one of two SQL servers under load, and check the results of their queries')
+    .description('kill -9 one of two SQL servers under load, read from standbys, and check the logins of users')
     .option('--rounds <count>', 'number of kills', Number, 4)
     .option('--kafka <version>', 'run on Apache Kafka; needs Java')
     .action(async ({ rounds, kafka }: { rounds: number; kafka?: string }) => {
-      const program = kafka === undefined ? {} : { program: await apacheKafka(kafka) }
-      const { records, duplicates } = await killSqlServers({ rounds, say, ...program })
+      const program = kafka === undefined ? ottla() : await apacheKafka(kafka)
+      const { records, duplicates } = await killSqlServers({ rounds, say, program })
       say(
         `${rounds} kills, ${records} records: none lost; duplicates: 0 with exactly-once, ${duplicates} with at-least-once`,
       )
+      const timesMs = await readStandbys(program)
+      say(`${timesMs.length} lookups without the owner, in ms: ${timesMs.map(Math.round).join(' ')}`)
+      await checkLogins(say)
     })
 
   program

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Client, connect } from '@ottla/client'
 import { BrokerProcess, type BrokerProgram, freePorts, lastLines, ottla, SqlProcess } from '@ottla/rig'
+import { until, WITHIN_MS } from './until.ts'
 
 export interface SqlKillOptions {
   readonly rounds: number
@@ -18,7 +19,6 @@ export interface SqlKillReport {
 
 const PARTITIONS = 4
 const ACCOUNTS = 20
-const WITHIN_MS = 180_000
 const STATEMENTS = `
   CREATE STREAM payments (id BIGINT KEY, account STRING, amount DECIMAL(12, 2)) WITH (KAFKA_TOPIC='payments', VALUE_FORMAT='JSON', PARTITIONS=${PARTITIONS});
   CREATE STREAM loose_copy AS SELECT * FROM payments;
@@ -171,17 +171,4 @@ async function listLeftovers({ admin }: Client): Promise<string[]> {
 
 function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, number) => total + number, 0)
-}
-
-/** A check that throws counts as not yet true, because a scan fails if a partition moves while it is read. */
-async function until(condition: string, isTrue: () => Promise<boolean>): Promise<void> {
-  let cause: unknown
-  for (const deadlineMs = performance.now() + WITHIN_MS; performance.now() < deadlineMs; await delay(250)) {
-    try {
-      if (await isTrue()) return
-    } catch (error) {
-      cause = error
-    }
-  }
-  throw new Error(`timed out waiting until ${condition}`, { cause })
 }
