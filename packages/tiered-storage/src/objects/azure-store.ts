@@ -89,7 +89,12 @@ export class AzureObjectStore implements ObjectStore {
         const response = await this.#container
           .getBlockBlobClient(key)
           .download(range?.position ?? 0, range?.sizeBytes, options)
-        return await readBody(response.readableStreamBody, { key, range, declaredBytes: response.contentLength })
+        return await readBody(response.readableStreamBody, {
+          clock: this.#clock,
+          key,
+          range,
+          declaredBytes: response.contentLength,
+        })
       } catch (error) {
         // The status 416 means that the range starts after the end of the object.
         if ((error as { statusCode?: number }).statusCode === 416) return new Uint8Array(0)

@@ -151,6 +151,7 @@ function isNotFound(error: unknown): boolean {
 function translate(error: unknown, action: string, key: string): unknown {
   if (!(error instanceof DiskError)) return error
   const reason = error.cause instanceof Error ? error.cause.message : error.message
-  const kind = error.kind === 'denied' ? 'denied' : 'unavailable'
+  const isWrongPath = error.kind === 'exists' || error.kind === 'not-directory'
+  const kind = error.kind === 'denied' ? 'denied' : isWrongPath ? 'settings' : 'unavailable'
   return new RemoteStorageError(kind, `cannot ${action} ${key}: ${reason}`, { cause: error })
 }

@@ -1,7 +1,8 @@
 import type { Readable } from 'node:stream'
-import type { Clock } from '@ottla/platform'
+import { type Clock, nextTurn } from '@ottla/platform'
 import { corruptObject, RemoteStorageError } from '../errors.ts'
 import { allocate, type ByteRange } from './object-store.ts'
+import { TURN_BYTES } from './request-bodies.ts'
 
 /** Only manifests and indexes are read as whole objects, and none of them comes near this size. */
 const WHOLE_OBJECT_BYTES_MAX = 256 * 1024 * 1024
@@ -39,11 +40,16 @@ export async function callStore<T>(options: CallOptions, call: (signal: AbortSig
   }
 }
 
+interface BodyOptions {
+  readonly clock: Clock
+  readonly key: string
+  readonly range: ByteRange | undefined
+  /** The response's Content-Length. */
+  readonly declaredBytes: number | undefined
+}
+
 /** Reads a response body into one buffer. A server cannot make it allocate more than the caller asked for. */
-export async function readBody(
-  body: Readable,
-  { key, range, declaredBytes }: { key: string; range: ByteRange | undefined; declaredBytes: number | undefined },
-): Promise<Uint8Array> {
+export async function readBody(body: Readable, { clock, key, range, declaredBytes }: BodyOptions): Promise<Uint8Array> {
   const sizeBytes = declaredBytes ?? range?.sizeBytes
   if (sizeBytes === undefined || sizeBytes > (range?.sizeBytes ?? WHOLE_OBJECT_BYTES_MAX)) {
     body.destroy()
@@ -53,9 +59,14 @@ export async function readBody(
   }
   const bytes = range?.target ?? allocate(sizeBytes)
   let position = 0
+  let turnPosition = 0
   for await (const piece of body as AsyncIterable<Uint8Array>) {
     bytes.set(piece, position)
     position += piece.length
+    if (position - turnPosition < TURN_BYTES) continue
+    // Node would otherwise read up to 2 MiB from each socket before it handles the next produce request.
+    await nextTurn(clock)
+    turnPosition = position
   }
   return bytes.subarray(0, position)
 }

@@ -1,9 +1,12 @@
+import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
 import { CreateMultipartUploadCommand, ListMultipartUploadsCommand } from '@aws-sdk/client-s3'
 import { NodeDisk } from '@ottla/platform/node'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -94,9 +97,10 @@ describe('a directory', () => {
 
   it('fails the check if the path is a file', async () => {
     writeFileSync(join(directory, 'file'), '')
-    await expect((await open(join(directory, 'file'))).check()).rejects.toThrow(
-      /file failed the write check: cannot write .*EEXIST/,
-    )
+    await expect((await open(join(directory, 'file'))).check()).rejects.toMatchObject({
+      kind: 'settings',
+      message: expect.stringMatching(/file failed the write check: cannot write .*EEXIST/),
+    })
   })
 })
 
@@ -178,6 +182,53 @@ describe('an S3 server that misbehaves', () => {
         expect(objects.get('key')).rejects.toMatchObject({
           kind: 'unavailable',
           message: 'cannot read key: no response within 200 ms',
+        }),
+    ))
+
+  it('is asked again if it cuts a body', () => {
+    let requestCount = 0
+    return withServer(
+      (_request, response) => {
+        requestCount += 1
+        if (requestCount > 1) response.end('0123456789')
+        else response.writeHead(200, { 'content-length': 10 }).write('half', () => response.socket?.end())
+      },
+      {},
+      async ({ objects }) => expect(Buffer.from(await objects.get('key')).toString()).toBe('0123456789'),
+    )
+  })
+
+  it('gets the whole body again after it has throttled an upload', () => {
+    const content = randomBytes(MIB + 7)
+    const received: boolean[] = []
+    return withServer(
+      async (request, response) => {
+        const body = await buffer(request)
+        const hash = createHash('sha256').update(body).digest('hex')
+        received.push(body.equals(content) && request.headers['x-amz-content-sha256'] === hash)
+        response.writeHead(received.length === 1 ? 503 : 200).end()
+      },
+      {},
+      async ({ objects }) => {
+        await objects.put('key', content)
+        expect(received).toEqual([true, true])
+      },
+    )
+  })
+
+  it('is unavailable if it no longer knows an upload at its completion', () =>
+    withServer(
+      (request, response) =>
+        request.resume().on('end', () => {
+          if (request.method === 'PUT') response.end()
+          else if (request.url!.includes('?uploads')) response.end('<Result><UploadId>1</UploadId></Result>')
+          else response.writeHead(404).end('<Error><Code>NoSuchUpload</Code></Error>')
+        }),
+      { 'storage.s3.multipart.upload.part.size': String(5 * MIB) },
+      ({ objects }) =>
+        expect(objects.put('key', Readable.from([new Uint8Array(5 * MIB)]))).rejects.toMatchObject({
+          kind: 'unavailable',
+          message: expect.stringContaining('the response to its completion was lost'),
         }),
     ))
 

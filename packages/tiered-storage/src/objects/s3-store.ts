@@ -1,6 +1,5 @@
-import { webcrypto } from 'node:crypto'
 import type { Readable } from 'node:stream'
-import type { S3ClientConfig, StorageClass } from '@aws-sdk/client-s3'
+import type { GetObjectCommandOutput, S3ClientConfig, StorageClass } from '@aws-sdk/client-s3'
 import { type Platform, parseProperties } from '@ottla/platform'
 import { environmentVariable } from '@ottla/platform/node'
 import { hasKind, missingObject, RemoteStorageError } from '../errors.ts'
@@ -8,12 +7,14 @@ import type { S3Config } from '../settings/tables.ts'
 import { callStore, describeFailure, readBody } from './http-calls.ts'
 import type { ByteRange, ObjectContent, ObjectEntry, ObjectStore } from './object-store.ts'
 import { PartUploads } from './part-uploads.ts'
+import { RequestBodies, TURN_BYTES } from './request-bodies.ts'
 import * as sdk from './s3-sdk.ts'
 
 type S3Platform = Pick<Platform, 'clock' | 'disk' | 'logger'>
 
 const CONNECT_TIMEOUT_MS = 5000
 const ABORT_TIMEOUT_MS = 3000
+const BODY_ATTEMPTS = 3
 /** The SDK asks again for credentials that expire within five minutes, so a credentials file is read once a minute. */
 const CREDENTIALS_FILE_VALID_MS = 6 * 60_000
 
@@ -56,16 +57,26 @@ export class S3ObjectStore implements ObjectStore {
         httpsAgent: { rejectUnauthorized: config.storageAwsCertificateCheckEnabled },
       },
     })
-    // The signer would hash each part on the main thread. It takes the hash from this header if the request has it.
+    const bodies = new RequestBodies(platform.clock)
+    // The signer would hash a whole part at once. It takes the hash from this header if the request has it.
     this.#client.middlewareStack.add(
       (next) => async (call) => {
         const { body, headers } = call.request as { body?: unknown; headers: Record<string, string> }
-        if (body instanceof Uint8Array) {
-          headers['x-amz-content-sha256'] = Buffer.from(await webcrypto.subtle.digest('SHA-256', body)).toString('hex')
-        }
+        if (body instanceof Uint8Array) headers['x-amz-content-sha256'] = await bodies.hash(body)
         return next(call)
       },
       { step: 'build' },
+    )
+    // The SDK does not retry a stream. This step runs once for each attempt, so the retries still see the bytes.
+    this.#client.middlewareStack.add(
+      (next) => (call) => {
+        const request = call.request as { body?: unknown }
+        if (!(request.body instanceof Uint8Array) || request.body.length <= TURN_BYTES) return next(call)
+        const body = bodies.stream(request.body)
+        const streamed = Object.assign(Object.create(Object.getPrototypeOf(request)), request, { body })
+        return next({ ...call, request: streamed }).finally(() => body.destroy())
+      },
+      { step: 'deserialize' },
     )
   }
 
@@ -104,23 +115,29 @@ export class S3ObjectStore implements ObjectStore {
       // If this attempt fails too, the deletion of the segment aborts the upload later.
       if (UploadId !== undefined)
         await Promise.allSettled([this.#abort(key, UploadId, AbortSignal.timeout(ABORT_TIMEOUT_MS))])
-      throw error
+      if (UploadId === undefined || !hasKind(error, 'not-found')) throw error
+      const reason = 'the upload was aborted, or the response to its completion was lost'
+      throw new RemoteStorageError('unavailable', `cannot write ${key}: ${reason}`, { cause: error })
     }
   }
 
   get(key: string, range?: ByteRange, signal?: AbortSignal): Promise<Uint8Array> {
+    const { clock } = this.#platform
     const Range = range && `bytes=${range.position}-${range.position + range.sizeBytes - 1}`
     return this.#call('read', key, signal, async (options) => {
-      try {
-        const response = await this.#client.send(
-          new sdk.GetObjectCommand({ Bucket: this.#bucket, Key: key, Range }),
-          options,
-        )
-        return await readBody(response.Body as Readable, { key, range, declaredBytes: response.ContentLength })
-      } catch (error) {
-        // The status 416 means that the range starts after the end of the object.
-        if (statusOf(error) === 416) return new Uint8Array(0)
-        throw error
+      for (let attempt = 1; ; attempt += 1) {
+        let response: GetObjectCommandOutput | undefined
+        try {
+          const command = new sdk.GetObjectCommand({ Bucket: this.#bucket, Key: key, Range })
+          response = await this.#client.send(command, options)
+          return await readBody(response.Body as Readable, { clock, key, range, declaredBytes: response.ContentLength })
+        } catch (error) {
+          // The status 416 means that the range starts after the end of the object.
+          if (statusOf(error) === 416) return new Uint8Array(0)
+          // The SDK retries a request only until the response's headers have arrived.
+          const isBodyCut = response !== undefined && !(error instanceof RemoteStorageError)
+          if (!isBodyCut || attempt === BODY_ATTEMPTS || options.abortSignal.aborted) throw error
+        }
       }
     })
   }
@@ -139,6 +156,7 @@ export class S3ObjectStore implements ObjectStore {
       )
       for (const { Key, UploadId } of Uploads) if (Key === key) await this.#abort(key, UploadId, signal)
     } catch (error) {
+      if (hasKind(error, 'not-found')) return
       if (!hasKind(error, 'denied') && !hasKind(error, 'settings')) throw error
       this.#mayListUploads = false
       this.#platform.logger.warn(
