@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { replaceContent } from '@ottla/platform'
+import { NodeClock } from '@ottla/platform/node'
 import { batches } from '@ottla/protocol/record'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { RemoteStorageError } from './errors.ts'
 import { CUSTOM_FIELDS, encodeCustomMetadata } from './layouts/aiven/custom-metadata.ts'
 import type { SegmentData } from './layouts/layout.ts'
@@ -179,6 +180,36 @@ describe('reading', () => {
         storage.readBatches(segment, { offset: 1010, maxBytes: MIB, minOneBatch: true }),
       ).rejects.toMatchObject({ kind: 'corrupt' })
     }
+  })
+
+  /** Stores a segment, and changes the header of its batch with the offsets 1020 and 1021. */
+  async function damaged(valueBytes: number, damage: (batch: Buffer) => void) {
+    const found = await stored({}, { valueBytes })
+    const log = Buffer.from(found.log)
+    damage(log.subarray((log.length / 50) * 10))
+    await found.store.put(found.storage.layout.keysOf(found.segment).at(-1)!, log)
+    return found
+  }
+
+  it.each([1004, 1084])('reports a batch whose base offset has changed to %i, which no checksum covers', async (to) => {
+    const { storage, segment } = await damaged(50, (batch) => batch.writeInt32BE(to, 4))
+    await expect(readToEnd(storage, segment)).rejects.toMatchObject({ kind: 'corrupt' })
+  })
+
+  it('does not download what a corrupt batch size claims, or anything for each retry of a consumer', async () => {
+    const { storage, store, segment } = await damaged(100_000, (batch) => batch.writeInt32BE(7 * MIB, 8))
+    const get = vi.spyOn(store, 'get')
+    const read = () => storage.readBatches(segment, { offset: 1020, maxBytes: 1000, minOneBatch: true })
+    for (const _attempt of [1, 2]) await expect(read()).rejects.toThrow('overlap the next batch')
+    expect(get.mock.calls.filter(([, range]) => (range?.position ?? 0) >= 4 * MIB)).toEqual([])
+    get.mockClear()
+    vi.spyOn(NodeClock.prototype, 'monotonicMs').mockReturnValue(0)
+    onTestFinished(() => void vi.restoreAllMocks())
+    await expect(read()).rejects.toThrow('overlap the next batch')
+    expect(get).not.toHaveBeenCalled()
+    vi.spyOn(NodeClock.prototype, 'monotonicMs').mockReturnValue(Number.MAX_SAFE_INTEGER)
+    await expect(read()).rejects.toThrow('overlap the next batch')
+    expect(get).toHaveBeenCalled()
   })
 
   it('prefetches into the next segment, and downloads each byte once', async () => {

@@ -13,6 +13,12 @@ export function findPosition(index: Uint8Array, segment: RemoteSegment, offset: 
   return at < 0 ? 0 : readInt32(index, at + 4)
 }
 
+/** Returns whether the index has a batch that starts after `position` and before `end`. */
+export function hasBatchWithin(index: Uint8Array, position: number, end: number): boolean {
+  const at = findLast(index, OFFSET_ENTRY_BYTES, (entry) => readInt32(index, entry + 4) < end)
+  return at >= 0 && readInt32(index, at + 4) > position
+}
+
 /** Returns an offset before which no record has a timestamp of `timestampMs` or later. */
 export function findOffsetBefore(index: Uint8Array, segment: RemoteSegment, timestampMs: number): number {
   const at = findLast(index, TIME_ENTRY_BYTES, (entry) => readInt64(index, entry) < timestampMs)

@@ -2,12 +2,12 @@ import { type Clock, type Logger, RecentMap, SharedMemory } from '@ottla/platfor
 import { DECOMPRESSED_BYTES_MAX } from '@ottla/protocol/compression'
 import { BATCH_HEADER_BYTES, BatchView, batches, batchSizeAt, CorruptBatchError } from '@ottla/protocol/record'
 import type { TimestampedOffset } from '@ottla/storage'
-import { corruptObject, hasKind } from '../errors.ts'
+import { corruptObject, hasKind, type RemoteStorageError } from '../errors.ts'
 import { formatFileName, INDEX_KINDS, type IndexKind, type Layout } from '../layouts/layout.ts'
 import type { RemoteSegment } from '../metadata/remote-segment.ts'
 import { type CacheSettings, LoadingCache } from '../objects/loading-cache.ts'
 import { BlockReader, type BlockSettings, type SizedLog } from './block-reader.ts'
-import { findIndexDamage, findOffsetBefore, findPosition } from './index-search.ts'
+import { findIndexDamage, findOffsetBefore, findPosition, hasBatchWithin } from './index-search.ts'
 
 export interface ReadBatchesOptions {
   readonly offset: number
@@ -34,6 +34,15 @@ const SEEK_BYTES = 16 * 1024
 const SCAN_BYTES = 1024 * 1024
 /** The estimated memory of a cache entry itself, so that empty indexes count too. */
 const ENTRY_BYTES = 400
+/** The size in a batch's header has no checksum. Above this, it is compared with the index before memory is allocated. */
+const TRUSTED_BATCH_BYTES = 4 * 1024 * 1024
+/** How long a read that has found corruption twice fails without asking the store. */
+const CORRUPT_BACKOFF_MS = 5_000
+
+interface Corruption {
+  readonly error: RemoteStorageError
+  readonly retryAtMs: number
+}
 
 /** Reads batches and indexes of remote segments, and checks them. */
 export class SegmentReader {
@@ -44,6 +53,7 @@ export class SegmentReader {
   readonly #indexes: LoadingCache<Uint8Array>
   /** The position at which each recent read ended. A read that continues there needs no index, and starts a prefetch. */
   readonly #resumePositions = new RecentMap<number>({ sizeMax: 4096, idleMsMax: 60_000 })
+  readonly #corruptions = new RecentMap<Corruption>({ sizeMax: 1024, idleMsMax: 60_000 })
 
   constructor(
     { clock, logger }: { clock: Clock; logger: Logger },
@@ -79,8 +89,19 @@ export class SegmentReader {
     )
   }
 
-  readBatches(segment: RemoteSegment, options: ReadBatchesOptions): Promise<RemoteBatches> {
-    return this.#forgetIfCorrupt(segment, () => this.#readBatches(segment, options))
+  /** A consumer retries a corrupt offset many times a second, and without a backoff each try would download it again. */
+  async readBatches(segment: RemoteSegment, options: ReadBatchesOptions): Promise<RemoteBatches> {
+    const key = `${segment.id}:${options.offset}`
+    const known = this.#corruptions.get(key, this.#clock.monotonicMs())
+    if (known !== undefined && this.#clock.monotonicMs() < known.retryAtMs) throw known.error
+    try {
+      return await this.#forgetIfCorrupt(segment, () => this.#readBatches(segment, options, known === undefined))
+    } catch (error) {
+      const nowMs = this.#clock.monotonicMs()
+      const retryAtMs = known === undefined ? nowMs : nowMs + CORRUPT_BACKOFF_MS
+      if (hasKind(error, 'corrupt')) this.#corruptions.set(key, { error, retryAtMs }, nowMs)
+      throw error
+    }
   }
 
   async findTimestamp(
@@ -113,7 +134,11 @@ export class SegmentReader {
     this.#layout.forget(segment)
   }
 
-  async #readBatches(segment: RemoteSegment, options: ReadBatchesOptions): Promise<RemoteBatches> {
+  async #readBatches(
+    segment: RemoteSegment,
+    options: ReadBatchesOptions,
+    mayPrefetch: boolean,
+  ): Promise<RemoteBatches> {
     const { offset, maxBytes, minOneBatch } = options
     const log = await this.#open(segment)
     const resumed = this.#resumePositions.get(`${segment.id}:${offset}`, this.#clock.monotonicMs())
@@ -124,8 +149,9 @@ export class SegmentReader {
 
     let position = from
     const reading = read(position, maxBytes + (isExact ? 0 : SEEK_BYTES))
-    if (resumed !== undefined) this.#prefetch(log, position, options)
+    if (resumed !== undefined && mayPrefetch) this.#prefetch(log, position, options)
     let bytes = await reading
+    let minOffset = resumed === undefined ? segment.startOffset : offset
     // Skip the batches before the offset. Each is checked, because a damaged header could otherwise hide the wanted batch.
     for (;;) {
       if (position === log.sizeBytes) return { bytes: bytes.subarray(0, 0), nextOffset: offset, isAtEnd: true }
@@ -141,13 +167,22 @@ export class SegmentReader {
       if (lastOffset >= offset && sizeBytes > maxBytes && !minOneBatch) {
         return { bytes: bytes.subarray(0, 0), nextOffset: offset, isAtEnd: false }
       }
+      if (sizeBytes > Math.max(bytes.length, TRUSTED_BATCH_BYTES)) {
+        const index = await this.fetchIndex(segment, 'offset')
+        if (hasBatchWithin(index, position, position + sizeBytes))
+          throw corruptObject(
+            log.key,
+            `the batch at byte ${position} claims ${sizeBytes} bytes, which overlap the next batch`,
+          )
+      }
       if (bytes.length < sizeBytes)
         bytes = await read(position, lastOffset >= offset ? Math.max(sizeBytes, maxBytes) : sizeBytes + maxBytes)
-      const damage = findBatchDamage(new BatchView(bytes), segment, segment.startOffset)
+      const damage = findBatchDamage(new BatchView(bytes), segment, minOffset)
       if (damage !== undefined) throw corruptObject(log.key, `the batch at byte ${position} ${damage}`)
       if (lastOffset >= offset) break
       bytes = bytes.subarray(sizeBytes)
       position += sizeBytes
+      minOffset = lastOffset + 1
     }
     if (bytes.length < Math.min(maxBytes, log.sizeBytes - position)) bytes = await read(position, maxBytes)
 
@@ -207,7 +242,7 @@ function findBatchDamage(batch: BatchView, segment: RemoteSegment, minOffset: nu
   if (!batch.isCrcValid()) return 'does not match its checksum'
   const firstOffset = batch.magic === 2 ? batch.baseOffset : batch.lastOffset
   if (firstOffset >= minOffset && batch.lastOffset <= segment.endOffset) return undefined
-  return `has offset ${firstOffset}, but the segment has ${segment.startOffset} to ${segment.endOffset}`
+  return `has offset ${firstOffset}, but only ${minOffset} to ${segment.endOffset} can be there`
 }
 
 /**
