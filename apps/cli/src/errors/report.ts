@@ -32,6 +32,7 @@ const advice: Advice = {
   login: ACCESS_FILE,
   UNKNOWN_TOPIC_OR_PARTITION: 'ottla topics list shows the existing topics',
   KAFKA_STORAGE_ERROR: 'see the broker log for the directory; the disk may be full',
+  UNKNOWN_SERVER_ERROR: 'see the broker log, or ottla tiered status if the records are in remote storage',
   SASL_AUTHENTICATION_FAILED: ACCESS_FILE,
   UNSUPPORTED_SASL_MECHANISM: ACCESS_FILE,
   ILLEGAL_SASL_STATE: ACCESS_FILE,

@@ -27,9 +27,8 @@ export async function verify(options: VerifyOptions): Promise<void> {
   if (findings.length > 0 || output !== 'table')
     printRows(findings, ['problem', 'topic', 'partition', 'detail'], output)
   const checked = `checked ${counted(segmentCount, 'segment')} and ${counted(objectCount, 'object')}`
-  printNotice(
-    `${checked}: ${findings.length === 0 ? 'the store matches the metadata' : counted(findings.length, 'problem')}`,
-  )
+  const matches = `the store matches the metadata${isDeep ? '' : '; --deep also checks the records'}`
+  printNotice(`${checked}: ${findings.length === 0 ? matches : counted(findings.length, 'problem')}`)
   if (findings.length > 0) process.exitCode = exitCode.failed
 }
 

@@ -36,6 +36,11 @@ const tieredColumns: typeof topicColumns = topicColumns.flatMap((column) =>
         { ...column, title: 'Local' },
         { title: 'Remote', sort: 'remoteBytes', look: 'number', cell: ({ remoteBytes }) => size(remoteBytes) },
         { title: 'Copy lag', look: 'number wide', cell: ({ tiering }) => size(tiering?.copyLagBytes) },
+        {
+          title: 'Store errors',
+          look: 'number wide',
+          cell: ({ tiering }) => exact(tiering && tiering.copyErrors + tiering.fetchErrors + tiering.deleteErrors),
+        },
       ],
 )
 

@@ -97,7 +97,8 @@ async function listTopics(client: Client): Promise<Topics> {
     const partitions = known.map((one): PartitionSample => Object.assign({}, one))
     topics.set(name, {
       name,
-      isInternal,
+      // Kafka does not mark this topic as internal, but deleting it loses every remote segment.
+      isInternal: isInternal || name === '__remote_log_metadata',
       partitions,
       groups: [],
       records: 0,
