@@ -23,6 +23,7 @@ export {
 export { RemoteMetadata } from './metadata/remote-metadata.ts'
 export { RemotePartition, type SegmentFilter } from './metadata/remote-partition.ts'
 export {
+  BORROWED_BROKER_ID,
   RESTORED_BROKER_ID,
   type RemoteSegment,
   type SegmentState,

@@ -66,6 +66,7 @@ it('shows the sizes of tiered topics, and finds nothing wrong with their store',
     err: expect.stringContaining('checked 6 segments and 20 objects'),
   })
   expect((await kafka.ottla('tiered', 'verify')).err).toContain('name the store with --url')
+  expect((await kafka.ottla('tiered', 'restore', 'orders', '--url', store)).err).toContain('nothing to restore')
   expect((await kafka.ottla('migrate', 'check')).code).toBe(0)
 })
 
@@ -102,5 +103,10 @@ it('restores a topic in a new cluster, and accepts a lost segment only on reques
   }
   expect(await kafka.contents('orders')).toEqual(written.toSpliced(4, 1))
   expect((await kafka.client.topic('orders')).partitions).toHaveLength(3)
-  expect(await json('verify', '--url', store)).toMatchObject([{ problem: 'orphan' }, { problem: 'orphan' }])
+  // The remains of the lost segment count as orphans only once the objects belong to this cluster.
+  expect(await json('verify', '--url', store)).toEqual([])
+  expect((await kafka.ottla('tiered', 'restore', 'orders', '--url', store, '--allow-gaps', '--take-over')).code).toBe(0)
+  await eventually(async () =>
+    expect(await json('verify', '--url', store)).toMatchObject([{ problem: 'orphan' }, { problem: 'orphan' }]),
+  )
 })

@@ -34,7 +34,7 @@ export function tieredCommand(): Command {
 
   confirmOptions(storeOptions(accessOptions(tiered.command('restore'))))
     .description(
-      'Bring a topic of a lost cluster back from the store, with its offsets and settings. The new cluster must use the same store, and the old one must never run again.',
+      'Bring a topic of a lost cluster back from the store, with its offsets and settings. The new cluster must use the same store. Without --take-over, the topic changes nothing there.',
     )
     .argument('<topic>', 'the name of the topic')
     .option('--topic-id <id>', 'the id of the topic, if the store has several topics of this name')
@@ -53,6 +53,7 @@ export function tieredCommand(): Command {
       'a topic setting that replaces the saved one; can be repeated',
       assignments('--config'),
     )
+    .option('--take-over', 'let the topic copy and delete segments; the old cluster must never run again')
     .option('--allow-gaps', 'restore even if segments are missing or corrupt; consumers skip their offsets')
     .option('--timeout <duration>', 'how long to wait for the brokers; by default 10m', duration('--timeout'))
     .addOption(outputOption())

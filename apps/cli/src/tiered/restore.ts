@@ -16,6 +16,7 @@ export interface RestoreOptions extends ClusterAccess, StoreAccess, ConfirmOptio
   readonly replicationFactor?: number
   readonly partitions?: number
   readonly config?: Readonly<Record<string, string>>
+  readonly takeOver?: boolean
   readonly allowGaps?: boolean
   readonly timeout?: number
   readonly output: OutputFormat
@@ -23,6 +24,8 @@ export interface RestoreOptions extends ClusterAccess, StoreAccess, ConfirmOptio
 
 const TIMEOUT_MS = 600_000
 const POLL_MS = 200
+const SOURCE_SETTING = 'remote.log.restore.from'
+const TAKEOVER_SETTING = 'remote.log.restore.takeover'
 
 /**
  * Creates the topic with its old id and with `remote.log.restore.from`. The partitions' leaders do the rest, because only
@@ -33,31 +36,27 @@ export async function restore(topic: string, options: RestoreOptions): Promise<v
   reportLosses(plans, options)
   const partitions = countPartitions(plans, options)
   const leaderEpoch = plans.reduce((highest, plan) => Math.max(highest, plan.highestEpoch), -1) + 1
-  const configs = { ...restoredConfigs(plans, options), 'remote.log.restore.from': `${topicId}:${leaderEpoch}` }
+  const configs = { ...restoredConfigs(plans, options), [SOURCE_SETTING]: `${topicId}:${leaderEpoch}` }
 
-  if (await isConfirmed(options, `restore ${topic} with ${counted(partitions, 'partition')} and the id ${topicId}`)) {
-    await withClient(options, async (client) => {
-      const existing = await findTopic(client, topic)
-      if (existing !== undefined && existing.id !== topicId) {
-        throw new InputError(
-          `the cluster has another topic named ${topic}, with the id ${existing.id}. Delete it first, and keep clients from creating it`,
-        )
-      }
-      const { replicationFactor } = options
-      if (existing === undefined) {
-        const [created] = succeeded(
-          await client.admin.topics.create([
-            { name: topic, partitions, configs, ...(replicationFactor && { replicationFactor }) },
-          ]),
-        )
-        if (created!.id !== topicId)
-          throw new InputError(`the controller created ${topic} with a new id, so it does not support a restore`)
-      }
+  const action = `restore ${topic} with ${counted(partitions, 'partition')} and the id ${topicId}`
+  if (await isConfirmed(options, options.takeOver ? `${action}, and take its objects from the old cluster` : action)) {
+    const isTakenOver = await withClient(options, async (client) => {
+      const wasTakenOver = await createOnce(client, { name: topic, topicId, partitions, configs }, options)
       await waitUntilServed(client, plans, options.timeout ?? TIMEOUT_MS)
+      if (wasTakenOver || !options.takeOver) return wasTakenOver
+      // This comes last, so that a topic from a failed restore can be deleted without deleting the objects.
+      const changes = [{ name: TAKEOVER_SETTING, operation: 'set' as const, value: 'true' }]
+      succeeded(await client.admin.configs.alter([{ resource: { type: 'topic', name: topic }, changes }]))
+      return true
     })
     printNotice(
       `restored ${topic}. Records that were not yet in the store are lost, and new records reuse their offsets`,
     )
+    if (!isTakenOver) {
+      printNotice(
+        'until it is taken over, the topic only reads the store and keeps new records on disk. If the old cluster will never run again, repeat this command with --take-over',
+      )
+    }
   }
   const rows = plans.map(({ partition: { partition }, startOffset, endOffset, segments }) => ({
     topic,
@@ -67,6 +66,34 @@ export async function restore(topic: string, options: RestoreOptions): Promise<v
     segments: segments.length,
   }))
   printRows(rows, ['topic', 'partition', 'startOffset', 'endOffset', 'segments'], options.output)
+}
+
+/** Creates the topic unless an earlier run has, and returns whether it is taken over already. */
+async function createOnce(
+  client: Client,
+  { topicId, ...topic }: { name: string; topicId: string; partitions: number; configs: Record<string, string> },
+  { replicationFactor }: RestoreOptions,
+): Promise<boolean> {
+  const { name } = topic
+  const existing = await findTopic(client, name)
+  if (existing === undefined) {
+    const [created] = succeeded(
+      await client.admin.topics.create([{ ...topic, ...(replicationFactor && { replicationFactor }) }]),
+    )
+    if (created!.id !== topicId)
+      throw new InputError(`the controller created ${name} with a new id, so it does not support a restore`)
+    return topic.configs[TAKEOVER_SETTING] === 'true'
+  }
+  if (existing.id !== topicId) {
+    throw new InputError(
+      `the cluster has another topic named ${name}, with the id ${existing.id}. Delete it first, and keep clients from creating it`,
+    )
+  }
+  const [described] = succeeded(await client.admin.configs.describe([{ type: 'topic', name }]))
+  const findValue = (wanted: string) => described!.settings.find((setting) => setting.name === wanted)?.value
+  if (!findValue(SOURCE_SETTING))
+    throw new InputError(`this cluster has ${name} already, so there is nothing to restore; use -b for the new cluster`)
+  return findValue(TAKEOVER_SETTING) === 'true'
 }
 
 async function planTopic(storage: RemoteStorage, topic: string, wantedId: string | undefined) {
@@ -123,7 +150,9 @@ function restoredConfigs(plans: readonly RestorePlan[], { config }: RestoreOptio
     // The lost cluster's default retention is unknown, and a shorter default here would delete the restored records.
     'retention.ms': '-1',
     'retention.bytes': '-1',
-    ...Object.fromEntries(saved.filter(([name]) => !name.endsWith('.replication.throttled.replicas'))),
+    ...Object.fromEntries(
+      saved.filter(([name]) => name !== TAKEOVER_SETTING && !name.endsWith('.replication.throttled.replicas')),
+    ),
     ...config,
     'remote.storage.enable': 'true',
   }
@@ -147,7 +176,7 @@ async function waitUntilServed(
       const { endOffset } = plans[index]!
       if (found.offset >= endOffset) return false
       throw new InputError(
-        `partition ${found.partition} ends at offset ${found.offset} instead of ${endOffset}. Check that the brokers use the same store and prefix as this command, and that the topic was not deleted in this cluster, which deletes its segments too`,
+        `partition ${found.partition} ends at offset ${found.offset} instead of ${endOffset}. Check that the old cluster has stopped, that the brokers use the same store and prefix as this command, and that the topic was not deleted in this cluster, which deletes its segments too. Unless it was taken over, delete the topic before you try again`,
       )
     })
     if (waiting.length === 0) return

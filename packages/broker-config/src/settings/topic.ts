@@ -209,6 +209,12 @@ export const topicSettings = {
     'Set by ottla tiered restore. The topic is created with this id and leader epoch, and its empty partitions take over the segments in remote storage. Apache Kafka does not have this setting.',
     { isInternal: true },
   ),
+  'remote.log.restore.takeover': setting(
+    boolean().default('false'),
+    'cluster-wide',
+    'Whether a restored topic owns its objects in remote storage. Until then it only reads them, and copies and deletes nothing. Set it only if the original cluster will never run again. Apache Kafka does not have this setting.',
+    { isInternal: true },
+  ),
   'errors.deadletterqueue.group.enable': setting(
     boolean().default('false'),
     'cluster-wide',

@@ -3,6 +3,7 @@ import { apisByKey, errorNameOf } from '@ottla/protocol'
 import {
   addPartitionsToTxnApi,
   consumerGroupHeartbeatApi,
+  createTopicsApi,
   describeClusterApi,
   findCoordinatorApi,
   initProducerIdApi,
@@ -125,6 +126,19 @@ describe('authorization on a broker', () => {
     await answer.catch(() => undefined)
     await expect(served.send(metadataApi, { topics: [] })).rejects.toThrow()
     await served.reconnect()
+  })
+
+  it('requires ALTER on the cluster to create a topic that is restored from remote storage', async () => {
+    const configs = [{ name: 'remote.log.restore.from', value: 'q9cVnW3kS1u0bXh2dGZpZQ:4' }]
+    const topics = [{ name: 'new', numPartitions: 1, replicationFactor: 1, configs }]
+    const create = async (...allowed: string[]) => {
+      authorizer.allowed = allowed
+      return errorNameOf((await served.send(createTopicsApi, { topics, timeoutMs: 5_000 })).topics[0]!.errorCode)
+    }
+    expect(await create('CREATE TOPIC new', 'CREATE CLUSTER kafka-cluster')).toBe('CLUSTER_AUTHORIZATION_FAILED')
+    expect(await create('ALTER CLUSTER kafka-cluster')).toBe('TOPIC_AUTHORIZATION_FAILED')
+    // The request reaches the controller, which rejects it because the topic is not tiered.
+    expect(await create('CREATE TOPIC new', 'ALTER CLUSTER kafka-cluster')).toBe('INVALID_CONFIG')
   })
 
   it("receives the caller's principal and address", async () => {

@@ -33,6 +33,7 @@ export interface PartitionSettings {
   readonly leaderReplicationThrottledReplicas?: readonly string[]
   readonly followerReplicationThrottledReplicas?: readonly string[]
   readonly remoteLogRestoreFrom?: string | undefined
+  readonly remoteLogRestoreTakeover?: boolean
 }
 
 /** A leader's access to broker state and to ISR changes. */
@@ -108,6 +109,11 @@ export class Partition {
   /** The topic of a lost cluster that this topic continues, if there is one. */
   get restoredFrom(): RestoreSource | undefined {
     return parseRestoreSource(this.#settings.remoteLogRestoreFrom)
+  }
+
+  /** Whether an operator has allowed this restored topic to write and delete the original topic's remote objects. */
+  get mayTakeOver(): boolean {
+    return this.#settings.remoteLogRestoreTakeover === true
   }
 
   /**

@@ -5,6 +5,7 @@ import type { FaultyBucket } from '../testing/faulty-bucket.ts'
 import { range, TieredStage, TOPIC } from '../testing/tiered-stage.ts'
 
 const [COMMITTED, ABORTED, LOST_MARKER] = [1, 2, 3]
+const TAKEOVER = { 'remote.log.restore.takeover': 'true' }
 let objects: FaultyBucket['objects']
 let source: string
 let endOffset: number
@@ -90,7 +91,7 @@ it('restores a partition on all replicas, and continues it', () =>
 it('serves and deletes nothing while the store is down, and restores on the next leader', () =>
   inNewCluster(async (stage) => {
     stage.bucket.fault = () => ({ outcome: 'fail' })
-    await create(stage, TOPIC)
+    await create(stage, TOPIC, TAKEOVER)
     await stage.settle()
     expect(await stage.offsetAt(-1)).toBe('NOT_LEADER_OR_FOLLOWER')
     await stage.cluster.stop([2])
@@ -105,13 +106,49 @@ it('restores again on a follower that is elected while it has only the log start
     const isRestored = () =>
       stage.world.log.lines().some(({ message }) => message === 'restored a partition from remote storage')
     stage.bucket.fault = () => (isRestored() ? { outcome: 'fail' } : undefined)
-    await create(stage, TOPIC)
+    await create(stage, TOPIC, TAKEOVER)
     await stage.settle()
     await stage.cluster.stop([2])
     stage.bucket.fault = () => undefined
     await stage.settle()
     expect([...stage.bucket.objects.keys()].sort()).toEqual([...objects.keys()].sort())
     await expectRestored(stage)
+  }))
+
+it('changes nothing in the store until the topic is taken over', () =>
+  inNewCluster(async (stage) => {
+    const settings = { 'internal.segment.bytes': '1000', 'remote.log.delete.on.disable': 'true' }
+    const changed: string[] = []
+    stage.bucket.fault = ({ operation, key }) => {
+      if (operation !== 'get' && !key.includes('ottla-check')) changed.push(key)
+      return undefined
+    }
+    await create(stage, TOPIC, settings)
+    await stage.settle()
+    await stage.write(12)
+    await stage.deleteRecords(12)
+    await stage.alter({ 'retention.ms': '1' })
+    await stage.settle()
+    expect(stage.world.log.lines().map(({ message }) => message)).toContain(
+      'a restored topic keeps its new segments on disk',
+    )
+    await stage.alter({ 'remote.storage.enable': 'false' })
+    await stage.settle()
+    await stage.deleteTopic()
+    await stage.restart(1)
+    await stage.settle()
+    expect(changed).toEqual([])
+
+    await create(stage, TOPIC, settings)
+    await stage.settle()
+    await expectRestored(stage)
+    await stage.write(6)
+    await stage.alter(TAKEOVER)
+    await stage.settle()
+    expect(stage.stored).toContain(endOffset)
+    await stage.deleteTopic()
+    await stage.settle()
+    expect([...stage.bucket.objects.keys()]).toEqual([])
   }))
 
 it('does not abort a new transaction whose first records were deleted', () =>

@@ -1,7 +1,8 @@
-import type { Uuid } from '@ottla/protocol'
+import { KafkaError, type Uuid } from '@ottla/protocol'
 import { endTransactionBatch } from '@ottla/protocol/record'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '@ottla/storage'
 import {
+  BORROWED_BROKER_ID,
   changeState,
   RESTORED_BROKER_ID,
   type RemoteSegment,
@@ -29,6 +30,7 @@ export class PartitionRestorer {
   readonly #context: TieringContext
   readonly #pool = new TaskPool(() => CONCURRENT_RESTORES)
   readonly #running = new Set<RemoteLog>()
+  readonly #takingOver = new Set<RemoteLog>()
 
   constructor(context: TieringContext) {
     this.#context = context
@@ -46,6 +48,36 @@ export class PartitionRestorer {
       logFailure(this.#context, { topic, partition }, error, 'cannot restore a partition from remote storage; retrying')
     } finally {
       this.#running.delete(remote)
+    }
+  }
+
+  /** Makes a leader's borrowed segments its own if an operator has allowed that. This never rejects. */
+  async takeOver(remote: RemoteLog): Promise<void> {
+    const { metadata, clock, logger } = this.#context
+    const fields = { topic: remote.id.topic, partition: remote.id.partition }
+    if (!remote.partition.mayTakeOver) {
+      if (remote.log.config.tiering?.isCopying !== true || remote.uncopied.length === 0) return
+      const remedy = 'once the original cluster is gone for good, set remote.log.restore.takeover=true on the topic'
+      const error = new KafkaError('POLICY_VIOLATION', remedy)
+      return logFailure(this.#context, fields, error, 'a restored topic keeps its new segments on disk')
+    }
+    if (this.#takingOver.has(remote)) return
+    this.#takingOver.add(remote)
+    try {
+      const borrowed = [...(remote.segments?.segments() ?? [])].filter(
+        ({ brokerId }) => brokerId === BORROWED_BROKER_ID,
+      )
+      // The first segment decides whether the partition is borrowed, so it changes last.
+      while (borrowed.length > 0) {
+        const by = { brokerId: RESTORED_BROKER_ID, nowMs: clock.now() }
+        const events = borrowed.splice(-SEGMENTS_PER_WRITE).map((segment) => changeState(segment, 'copy-finished', by))
+        await metadata.write(remote.id, events.reverse())
+      }
+      logger.info(fields, 'took over the remote segments of a restored partition')
+    } catch (error) {
+      logFailure(this.#context, fields, error, 'cannot take over the remote segments of a restored partition; retrying')
+    } finally {
+      this.#takingOver.delete(remote)
     }
   }
 
@@ -93,13 +125,14 @@ export class PartitionRestorer {
       )
     }
     const missing = segments.filter(({ id }) => states.get(id) !== 'copy-finished')
+    const brokerId = remote.partition.mayTakeOver ? RESTORED_BROKER_ID : BORROWED_BROKER_ID
     for (let at = 0; at < missing.length && !signal.aborted; at += SEGMENTS_PER_WRITE) {
       // Kafka's reader accepts a new segment only in the state `copy-started`.
       const events = missing
         .slice(at, at + SEGMENTS_PER_WRITE)
         .flatMap((segment) => [
-          { type: 'segment' as const, segment: { ...segment, state: 'copy-started' as const } },
-          changeState(segment, 'copy-finished', { brokerId: RESTORED_BROKER_ID, nowMs: clock.now() }),
+          { type: 'segment' as const, segment: { ...segment, brokerId, state: 'copy-started' as const } },
+          changeState(segment, 'copy-finished', { brokerId, nowMs: clock.now() }),
         ])
       await metadata.write(remote.id, events)
     }
@@ -134,8 +167,8 @@ function statesOf({ segments }: RemoteLog): SegmentStates {
 
 /**
  * Reads the producer state at the end of a remote segment. The cluster that restores a topic may hand out the same
- * producer ids as the cluster that wrote it, and would take a new producer's first batch for a duplicate. A restored segment therefore keeps only its open
- * transactions, without epochs and sequence numbers.
+ * producer ids as the cluster that wrote it, and would take a new producer's first batch for a duplicate. A restored
+ * segment therefore keeps only its open transactions, without epochs and sequence numbers.
  */
 export async function readProducerSnapshot(storage: RemoteStorage, segment: RemoteSegment): Promise<Uint8Array> {
   const bytes = await storage.fetchIndex(segment, 'producerSnapshot')
@@ -143,7 +176,7 @@ export async function readProducerSnapshot(storage: RemoteStorage, segment: Remo
   if (producers === undefined) {
     throw new RemoteStorageError('corrupt', `the producer snapshot of the remote segment ${segment.id} is invalid`)
   }
-  if (segment.brokerId !== RESTORED_BROKER_ID) return bytes
+  if (segment.brokerId !== RESTORED_BROKER_ID && segment.brokerId !== BORROWED_BROKER_ID) return bytes
   const open = producers.filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0)
   const reset = open.map((producer) => ({ ...producer, producerEpoch: 0, coordinatorEpoch: -1, batches: [] }))
   return encodeProducerSnapshot(reset, reset.length)

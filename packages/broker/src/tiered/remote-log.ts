@@ -56,6 +56,15 @@ export class RemoteLog {
   }
 
   /**
+   * Whether the partition was restored and not yet taken over. The original cluster may still be running, so this one
+   * must neither delete objects nor add any: a later restore would prefer them to the original's newer segments.
+   */
+  get isBorrowed(): boolean {
+    const { partition, segments } = this
+    return segments?.isBorrowed === true || (partition.restoredFrom !== undefined && !partition.mayTakeOver)
+  }
+
+  /**
    * The offset below which every local record is also in a remote segment that wholly belongs to this log. It is
    * computed from the segments that exist now, without gaps, so a copy that was deleted never counts.
    */

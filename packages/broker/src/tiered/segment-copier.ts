@@ -75,7 +75,7 @@ export class SegmentCopier {
 
   #mayCopy(remote: RemoteLog): boolean {
     const isWanted = remote.isLeader && remote.log.config.tiering?.isCopying === true
-    return isWanted && !this.#context.signal.aborted && !this.#stopped.has(remote)
+    return isWanted && !this.#context.signal.aborted && !this.#stopped.has(remote) && !remote.isBorrowed
   }
 
   /** A segment is copied only after all its transactions have ended, so remote records are always stable. */

@@ -43,7 +43,7 @@ export class SegmentExpiry {
   async expire(remote: RemoteLog): Promise<void> {
     const { log, id, segments, partition } = remote
     if (log.config.tiering !== undefined) this.#advanceStart(remote)
-    if (segments === undefined) return
+    if (segments === undefined || remote.isBorrowed) return
     if (log.config.tiering !== undefined) this.#undescribed.delete(segments)
     else if (!this.#hasRemains(segments, partition.leaderEpoch)) return
     await this.#run(id, async () => {
@@ -83,6 +83,7 @@ export class SegmentExpiry {
     const removed = [...state.partitions()].filter(
       (segments) =>
         !topicsById.has(segments.partition.topicId) &&
+        !segments.isBorrowed &&
         (isLeader || segments.segmentCount === 0) &&
         this.#hasRemains(segments, NO_EPOCH),
     )

@@ -321,6 +321,7 @@ export class TieredStorage implements RemoteRecords {
         return
       }
       if (!remote.isLeader) return
+      if (remote.isBorrowed) this.#track(this.#restorer.takeOver(remote))
       this.#track(this.#expiry.expire(remote))
       this.#track(this.#copier.copy(remote))
     })

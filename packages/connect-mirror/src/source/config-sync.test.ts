@@ -3,10 +3,11 @@ import type { Flow } from '../flow.ts'
 import type { SourceConfig } from '../settings.ts'
 import { wantedConfigs } from './config-sync.ts'
 
-it('never copies remote.log.restore.from, even if no config is excluded', async () => {
+it('never copies the configs of a restore, even if no config is excluded', async () => {
   const settings = [
     { name: 'retention.ms', value: '-1', source: 'topic' },
     { name: 'remote.log.restore.from', value: 'q9cVnW3kS1u0bXh2dGZpZQ:4', source: 'topic' },
+    { name: 'remote.log.restore.takeover', value: 'true', source: 'topic' },
   ]
   const configs = { describe: async () => [{ resource: { type: 'topic', name: 'orders' }, settings }] }
   const flow = {

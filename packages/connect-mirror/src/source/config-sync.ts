@@ -7,8 +7,8 @@ import { partitionCounts, replicatedTopics } from './replicated-topics.ts'
 /** Topic config values by name. Null means that the target's default applies. */
 type TopicConfigs = ReadonlyMap<string, string | null>
 
-/** A topic that is created with this config takes the source topic's id, and with it the source's remote segments. */
-const RESTORE_CONFIG = 'remote.log.restore.from'
+/** A topic that is created with these configs takes the source topic's id, and with it the source's remote segments. */
+const RESTORE_PREFIX = 'remote.log.restore.'
 
 /** Returns the configs that the remote topics should have, keyed by source topic. */
 export async function wantedConfigs(flow: Flow<SourceConfig>, topics: readonly string[]) {
@@ -25,7 +25,11 @@ export async function wantedConfigs(flow: Flow<SourceConfig>, topics: readonly s
     const entries = outcome.settings
       .filter(
         ({ name, isReadOnly, isSensitive, source }) =>
-          isCopied(name) && name !== RESTORE_CONFIG && !isReadOnly && !isSensitive && source !== 'static-broker',
+          isCopied(name) &&
+          !name.startsWith(RESTORE_PREFIX) &&
+          !isReadOnly &&
+          !isSensitive &&
+          source !== 'static-broker',
       )
       .map(({ name, value, source }) => [name, source === 'default' && !copiesDefaults ? null : value] as const)
     found.set(outcome.resource.name, new Map(entries))

@@ -1,7 +1,7 @@
 import type { Uuid } from '@ottla/protocol'
 import type { SegmentUpdated } from './events.ts'
 import { epochRangeIn, type Lineage } from './lineage.ts'
-import type { RemoteSegment, SegmentState, TopicIdPartition } from './remote-segment.ts'
+import { BORROWED_BROKER_ID, type RemoteSegment, type SegmentState, type TopicIdPartition } from './remote-segment.ts'
 import { SegmentTable, type TableContent } from './segment-table.ts'
 
 /** Selects segments without creating an object for each one that is skipped. */
@@ -62,6 +62,11 @@ export class RemotePartition {
   /** The total size of the segments in the state `copy-finished`, of any lineage. */
   get finishedBytes(): number {
     return this.#finishedBytes
+  }
+
+  /** Whether the objects belong to another cluster. A takeover changes the first segment last, so that one decides. */
+  get isBorrowed(): boolean {
+    return this.#table.count > 0 && this.#table.segmentAt(0).brokerId === BORROWED_BROKER_ID
   }
 
   get content(): PartitionContent {
@@ -159,7 +164,8 @@ export class RemotePartition {
     const index = this.#table.indexOf(id)
     if (index < 0) return false
     const before = this.#table.segmentAt(index)
-    if (!NEXT_STATES[before.state].includes(state)) return false
+    const isTakeover = before.brokerId === BORROWED_BROKER_ID && state === 'copy-finished'
+    if (!isTakeover && !NEXT_STATES[before.state].includes(state)) return false
     if (before.state === 'copy-finished') this.#countFinished(before.sizeBytes, -1)
     if (state === 'copy-finished') this.#noteFinished(before)
     const changes = { state, brokerId, eventTimestampMs, customMetadata: customMetadata ?? before.customMetadata }

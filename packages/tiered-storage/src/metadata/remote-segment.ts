@@ -13,6 +13,11 @@ export type SegmentState = (typeof SEGMENT_STATES)[number]
 
 /** The broker id in the metadata of a restored segment. Its producer ids are those of the lost cluster. */
 export const RESTORED_BROKER_ID = -1
+/**
+ * The broker id of a borrowed segment: one that was restored, but whose objects still belong to the original cluster. The
+ * mark is in the metadata because it must outlast the topic and its settings.
+ */
+export const BORROWED_BROKER_ID = -2
 
 /** One copy of a log segment in remote storage. Each attempt to copy a segment has its own `id`. */
 export interface RemoteSegment {

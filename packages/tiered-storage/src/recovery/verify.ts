@@ -4,7 +4,7 @@ import { corruptObject, hasKind, missingObject } from '../errors.ts'
 import { formatFileName, INDEX_KINDS } from '../layouts/layout.ts'
 import { parseEpochs } from '../metadata/lineage.ts'
 import type { RemoteMetadata } from '../metadata/remote-metadata.ts'
-import type { RemoteSegment, TopicIdPartition } from '../metadata/remote-segment.ts'
+import { type RemoteSegment, type TopicIdPartition, topicIdPartitionKey } from '../metadata/remote-segment.ts'
 import type { RemoteStorage } from '../remote-storage.ts'
 import { listPartitionObjects, type PartitionObject } from './stored-topics.ts'
 
@@ -60,18 +60,20 @@ export async function verifyRemoteStorage(
   const partitions = [...before.partitions()].filter(
     ({ partition }) => (options.topic ?? partition.topic) === partition.topic,
   )
-  const segments = partitions.flatMap((each) => [...each.segments({ state: 'copy-finished' })])
+  const starts = new Map(rangesBefore.map((range) => [topicIdPartitionKey(range), range.startOffset]))
+  const segments = partitions.flatMap((each) => {
+    // Borrowed segments stay in the metadata after they have expired here, or after their topic was deleted.
+    const fromOffset = each.isBorrowed ? starts.get(topicIdPartitionKey(each.partition)) : 0
+    return fromOffset === undefined ? [] : [...each.segments({ state: 'copy-finished', fromOffset })]
+  })
 
   const sizes = new Map<string, number>()
   const unknown: PartitionObject[] = []
-  const isKnown = (
-    metadata: RemoteMetadata,
-    ranges: readonly RemoteRange[],
-    { partition, segment }: PartitionObject,
-  ) =>
-    segment === undefined
+  const isKnown = (metadata: RemoteMetadata, ranges: readonly RemoteRange[], { partition, segment }: PartitionObject) =>
+    metadata.partition(partition)?.isBorrowed === true ||
+    (segment === undefined
       ? ranges.some(({ topicId }) => topicId === partition.topicId)
-      : metadata.partition(partition)?.get(segment.id) !== undefined
+      : metadata.partition(partition)?.get(segment.id) !== undefined)
   for await (const object of listPartitionObjects(storage, options.topic)) {
     sizes.set(object.key, object.sizeBytes)
     if (!isKnown(before, rangesBefore, object)) unknown.push(object)
@@ -99,11 +101,9 @@ export async function verifyRemoteStorage(
       report(problem, segment.partition, detail)
   }
   // The local start from before the metadata was read, and the log start from after it, exclude what changed in between.
-  const localStarts = new Map(
-    rangesBefore.map((range) => [`${range.topicId}:${range.partition}`, range.localStartOffset]),
-  )
+  const localStarts = new Map(rangesBefore.map((range) => [topicIdPartitionKey(range), range.localStartOffset]))
   for (const range of rangesAfter) {
-    const end = localStarts.get(`${range.topicId}:${range.partition}`) ?? 0
+    const end = localStarts.get(topicIdPartitionKey(range)) ?? 0
     for (const gap of findGaps(after, range, end)) report('gap', range, gap)
   }
   for (const object of unknown) {
