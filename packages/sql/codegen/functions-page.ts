@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { BUILT_IN_FUNCTIONS } from '../src/functions/builtin/index.ts'
 import { FunctionCatalog, type FunctionDescription } from '../src/functions/catalog.ts'
 import type { FunctionCategory } from '../src/functions/definition.ts'
@@ -41,6 +43,11 @@ A scalar function returns null if an argument is null, unless its description sa
 | \`UNIT\` | \`MILLISECONDS\`, \`SECONDS\`, \`MINUTES\`, \`HOURS\` or \`DAYS\` |
 | \`(T) => U\` | a lambda, such as \`x => x + 1\` |
 `
+
+export function main(root: string): number {
+  writeFileSync(join(root, PAGE_PATH), formatFunctionsPage())
+  return 0
+}
 
 export function formatFunctionsPage(): string {
   const functions = new FunctionCatalog().list()
