@@ -1,4 +1,4 @@
-import { maskUrlPasswords } from '@ottla/platform'
+import { maskUrlPasswords, measureEditDistance } from '@ottla/platform'
 import type { ConfigProblem, Setting, SettingTexts, Support } from '@ottla/platform/config'
 import type { ConfigWarning } from './broker-config.ts'
 import { brokerDefinition, brokerSettingOf, topicDefinition } from './definitions.ts'
@@ -104,30 +104,11 @@ export function nearestOf(name: string, names: Iterable<string>): string | undef
   let nearest: string | undefined
   let fewest = Math.floor(name.length / 4) + 1
   for (const candidate of names) {
-    if (Math.abs(candidate.length - name.length) >= fewest) continue
-    const edits = editDistance(name, candidate, fewest)
+    const edits = measureEditDistance(name, candidate, fewest)
     if (edits < fewest) {
       fewest = edits
       nearest = candidate
     }
   }
   return nearest
-}
-
-/** Computes the Levenshtein distance of two strings. Stops early and returns `limit` once the distance reaches it. */
-function editDistance(from: string, to: string, limit: number): number {
-  let above = Array.from({ length: to.length + 1 }, (_, column) => column)
-  for (let row = 1; row <= from.length; row++) {
-    const current = [row]
-    let lowest = row
-    for (let column = 1; column <= to.length; column++) {
-      const replaced = (above[column - 1] as number) + (from[row - 1] === to[column - 1] ? 0 : 1)
-      const cost = Math.min(replaced, (above[column] as number) + 1, (current[column - 1] as number) + 1)
-      current.push(cost)
-      if (cost < lowest) lowest = cost
-    }
-    if (lowest >= limit) return limit
-    above = current
-  }
-  return above[to.length] as number
 }

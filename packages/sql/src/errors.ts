@@ -1,3 +1,5 @@
+import { measureEditDistance } from '@ottla/platform'
+
 /** A position in the text of a request. Lines and columns count from 1. */
 export interface Position {
   readonly line: number
@@ -107,24 +109,12 @@ export function suggestName(name: string, candidates: Iterable<string>): string 
     if (upper === wanted && candidate !== name) {
       return `Did you mean \`${candidate}\`? Names keep their letter case only inside backticks.`
     }
-    if (wanted.length > 100 || Math.abs(upper.length - wanted.length) > bestDistance) continue
-    const distance = measureEditDistance(wanted, upper)
+    if (wanted.length > 100) continue
+    const distance = measureEditDistance(wanted, upper, bestDistance + 1)
     if (distance > 0 && (distance < bestDistance || (distance === bestDistance && best === undefined))) {
       best = candidate
       bestDistance = distance
     }
   }
   return best === undefined || bestDistance >= name.length ? undefined : `Did you mean ${best}?`
-}
-
-function measureEditDistance(a: string, b: string): number {
-  let previous = Array.from({ length: b.length + 1 }, (_, index) => index)
-  for (let i = 1; i <= a.length; i++) {
-    const current = [i]
-    for (let j = 1; j <= b.length; j++) {
-      current.push(Math.min(previous[j]! + 1, current[j - 1]! + 1, previous[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1)))
-    }
-    previous = current
-  }
-  return previous[b.length]!
 }

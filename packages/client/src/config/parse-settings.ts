@@ -1,3 +1,4 @@
+import { measureEditDistance } from '@ottla/platform'
 import type { CamelCase } from '@ottla/platform/config'
 import { ClientError } from '../errors.ts'
 import type { Setting, SettingTable } from './setting.ts'
@@ -79,26 +80,13 @@ export function nearest(name: string, candidates: readonly string[]): string | u
   let best: string | undefined
   let bestDistance = Math.floor(Math.min(name.length, 60) / 3) + 1
   for (const candidate of candidates) {
-    const distance = distanceBetween(name.slice(0, 60).toLowerCase(), candidate.toLowerCase())
+    const distance = measureEditDistance(name.slice(0, 60).toLowerCase(), candidate.toLowerCase(), bestDistance)
     if (distance < bestDistance) {
       best = candidate
       bestDistance = distance
     }
   }
   return best
-}
-
-function distanceBetween(left: string, right: string): number {
-  let row = Array.from({ length: right.length + 1 }, (_, index) => index)
-  for (let i = 1; i <= left.length; i += 1) {
-    const next = [i]
-    for (let j = 1; j <= right.length; j += 1) {
-      const replaced = row[j - 1]! + (left[i - 1] === right[j - 1] ? 0 : 1)
-      next.push(Math.min(replaced, row[j]! + 1, next[j - 1]! + 1))
-    }
-    row = next
-  }
-  return row[right.length]!
 }
 
 function shown(input: unknown): string {

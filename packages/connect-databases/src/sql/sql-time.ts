@@ -1,6 +1,8 @@
 /** Parses and formats SQL dates and times in the proleptic Gregorian calendar. */
+
 import { DataError } from '@ottla/connect'
 import type { TimeZone } from '@ottla/java-compat/time-zone'
+import { shorten } from '@ottla/platform'
 
 export const DAY_MS = 86_400_000
 
@@ -114,6 +116,5 @@ export function unitsOfInstant({ ms, nanos }: Instant, perMs: bigint): bigint {
 
 /** Quotes and truncates a value for an error message. */
 export function shown(value: unknown): string {
-  const text = String(value)
-  return JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}...` : text)
+  return JSON.stringify(shorten(String(value), 60))
 }

@@ -1,5 +1,6 @@
 import { type ConnectSchema, type ConnectValue, DataError, Decimal, int64 } from '@ottla/connect'
 import { logicalTypeOf, scaleOf } from '@ottla/connect/formats'
+import { shorten } from '@ottla/platform'
 import type { DateReader } from './date-reader.ts'
 
 export interface Spelling {
@@ -34,7 +35,7 @@ export function absentValue(schema: ConnectSchema): ConnectValue {
 }
 
 export function quoted(text: string): string {
-  return JSON.stringify(text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text)
+  return JSON.stringify(shorten(text, SHOWN_MAX))
 }
 
 function typedReader(schema: ConnectSchema, { dates, decimalSeparator }: Spelling): (text: string) => ConnectValue {

@@ -1,5 +1,5 @@
 import { HttpError } from '@ottla/http-server'
-import { maskUrlPasswords } from '@ottla/platform'
+import { maskUrlPasswords, shorten } from '@ottla/platform'
 import { elementsOf, membersOf } from '@ottla/record-io'
 import type { CallContext } from '../calls/call.ts'
 import { buildRequest, runStatements, type SqlEntity, type SqlInput } from './sql-requests.ts'
@@ -106,7 +106,7 @@ class ResultParser {
     }
     if (line === '') return undefined
     if (this.#isPrint) {
-      if (!line.startsWith('{"@type"')) return { cells: [shorten(line)] }
+      if (!line.startsWith('{"@type"')) return { cells: [shorten(line, CELL_LENGTH_MAX)] }
       this.error = JSON.parse(line).message
       return undefined
     }
@@ -127,11 +127,7 @@ function memberOf(json: string, name: string): string {
 }
 
 function toCell(json: string): string | null {
-  return json === 'null' ? null : shorten(json[0] === '"' ? JSON.parse(json) : json)
-}
-
-function shorten(text: string): string {
-  return text.length > CELL_LENGTH_MAX ? `${text.slice(0, CELL_LENGTH_MAX)}…` : text
+  return json === 'null' ? null : shorten(json[0] === '"' ? JSON.parse(json) : json, CELL_LENGTH_MAX)
 }
 
 /** Splits a list such as `` `ID` BIGINT KEY, `PRICE` DECIMAL(9, 2) `` at the commas outside names and brackets. */

@@ -9,6 +9,7 @@ import {
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
 import { FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt'
 import { isJsonObject, type Json, JsonNumber, type JsonObject } from '@ottla/java-compat/json'
+import { shorten } from '@ottla/platform'
 import {
   type AnyField,
   cached,
@@ -271,5 +272,5 @@ function describe(json: Json): string {
     return isJsonObject(json) ? 'an object' : 'an array'
   }
   const text = json instanceof JsonNumber ? json.text : JSON.stringify(json)
-  return text.length > 100 ? `${text.slice(0, 100)}…` : text
+  return shorten(text, 100)
 }

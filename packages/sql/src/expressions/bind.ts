@@ -1,4 +1,5 @@
 /** Resolves the names in an expression, checks its types, and makes every implicit conversion explicit. */
+import { shorten } from '@ottla/platform'
 import { SqlError, type SqlErrorCode, suggestName } from '../errors.ts'
 import type { FunctionCatalog } from '../functions/catalog.ts'
 import type { Overload } from '../functions/definition.ts'
@@ -79,8 +80,7 @@ function locating<T>(node: Expression, run: () => T): T {
 }
 
 function excerpt(node: Expression): string {
-  const text = formatExpression(node)
-  return text.length > 80 ? `${text.slice(0, 80)}...` : text
+  return shorten(formatExpression(node), 80)
 }
 
 function describe(node: Expression, type: SqlType | undefined): string {

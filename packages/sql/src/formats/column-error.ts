@@ -1,3 +1,4 @@
+import { shorten } from '@ottla/platform'
 import { formatType, type SqlType } from '../types/sql-type.ts'
 
 /** A value in a record does not fit its column. The message names the column and the position inside it. */
@@ -16,7 +17,7 @@ export class ColumnError extends Error {
   static within(error: unknown, step: { field: string } | { index: number } | { key: unknown }): unknown {
     if (!(error instanceof ColumnError)) return error
     if ('field' in step) error.#path = `->${step.field}${error.#path}`
-    else error.#path = `[${'index' in step ? step.index + 1 : `'${shorten(String(step.key))}'`}]${error.#path}`
+    else error.#path = `[${'index' in step ? step.index + 1 : `'${shorten(String(step.key), 40)}'`}]${error.#path}`
     error.message = `Column ${error.#path.replace(/^->/, '')}: ${error.#problem}`
     return error
   }
@@ -28,8 +29,4 @@ export class ColumnError extends Error {
  */
 export function mismatchError(found: string, type: SqlType): ColumnError {
   return new ColumnError(`${found} cannot be converted to ${type.kind === 'STRUCT' ? 'a STRUCT' : formatType(type)}.`)
-}
-
-function shorten(text: string): string {
-  return text.length > 40 ? `${text.slice(0, 40)}...` : text
 }

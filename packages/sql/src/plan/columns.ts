@@ -1,10 +1,10 @@
+import { shorten } from '@ottla/platform'
 import { SqlError, suggestName } from '../errors.ts'
 import { type BoundExpression, bindExpression } from '../expressions/bind.ts'
 import type { Scope, Slot } from '../expressions/scope.ts'
 import type { FunctionCatalog } from '../functions/catalog.ts'
 import { type Expression, type ExpressionOf, findParts, mapChildren } from '../syntax/expression.ts'
 import { formatExpression, formatName } from '../syntax/format-expression.ts'
-import { shorten } from '../syntax/token-reader.ts'
 import { formatType, type SqlType } from '../types/sql-type.ts'
 import type { RelationColumn } from './relation.ts'
 
@@ -72,7 +72,7 @@ export class Columns {
   describe(node: Expression): string {
     const strip = (part: Expression): Expression =>
       part.kind === 'column' ? { ...part, source: undefined } : mapChildren(part, strip)
-    return shorten(formatExpression(this.sources.length > 1 ? node : strip(node)))
+    return shorten(formatExpression(this.sources.length > 1 ? node : strip(node)), 60)
   }
 }
 

@@ -1,9 +1,10 @@
+import { shorten } from '@ottla/platform'
 import { type Position, SqlError } from '../errors.ts'
 import { findTimeUnit } from './duration.ts'
 import { type CaseBranch, type Expression, mapChildren } from './expression.ts'
 import { MAX_DECIMAL_PRECISION, MAX_EXPRESSION_HEIGHT } from './limits.ts'
 import { parseType, type TypeLookup } from './parse-type.ts'
-import { shorten, type TokenReader } from './token-reader.ts'
+import type { TokenReader } from './token-reader.ts'
 
 /** The first argument of these functions is a unit even in the singular, which is otherwise a column name. */
 const TAKES_UNIT = /^(DATE|TIME|TIMESTAMP)(ADD|SUB)$/
@@ -168,7 +169,10 @@ export class ExpressionParser {
     if (fits) return { kind: 'number', form, text, position }
     const type = { integer: 'BIGINT', decimal: 'DECIMAL', double: 'DOUBLE' }[form]
     const hint = form === 'integer' ? 'Add a decimal point to make it a DECIMAL.' : undefined
-    throw new SqlError('invalid-literal', `The number ${shorten(text)} does not fit in a ${type}.`, { position, hint })
+    throw new SqlError('invalid-literal', `The number ${shorten(text, 60)} does not fit in a ${type}.`, {
+      position,
+      hint,
+    })
   }
 
   #primary(): Expression {

@@ -1,3 +1,4 @@
+import { shorten } from '@ottla/platform'
 import { type Position, SqlError, suggestName } from '../errors.ts'
 import type { Token } from './lexer.ts'
 import { MAX_NESTING } from './limits.ts'
@@ -93,7 +94,7 @@ export class TokenReader {
     if (kind !== 'integer') return this.fail(what)
     this.next()
     if (Number.isSafeInteger(Number(value))) return Number(value)
-    throw new SqlError('invalid-literal', `The number ${shorten(value)} is too large.`, { position })
+    throw new SqlError('invalid-literal', `The number ${shorten(value, 60)} is too large.`, { position })
   }
 
   /** Reads one or more items with commas between them. */
@@ -126,12 +127,10 @@ export class TokenReader {
   fail(expected: string, hint?: string): never {
     const { kind, text, value, position } = this.peek()
     const found =
-      kind === 'end' || text === ';' ? 'the statement ends' : `found ${kind === 'symbol' ? `"${text}"` : shorten(text)}`
+      kind === 'end' || text === ';'
+        ? 'the statement ends'
+        : `found ${kind === 'symbol' ? `"${text}"` : shorten(text, 60)}`
     const suggestion = kind === 'word' ? suggestName(value, ['SELECT', ...this.#tried]) : undefined
     throw new SqlError('syntax', `Expected ${expected}, but ${found}.`, { position, hint: hint ?? suggestion })
   }
-}
-
-export function shorten(text: string): string {
-  return text.length > 60 ? `${text.slice(0, 57)}...` : text
 }

@@ -1,3 +1,5 @@
+import { shorten } from '@ottla/platform'
+
 /** An expression cannot be computed for one row. The query logs the error and continues with a null. */
 export class EvaluationError extends Error {
   override readonly name = 'EvaluationError'
@@ -5,7 +7,7 @@ export class EvaluationError extends Error {
 
 /** Quotes a string from a record for an error message, and shortens it if it is long. */
 export function quoteExcerpt(text: string): string {
-  return `'${text.length > 100 ? `${text.slice(0, 100)}...` : text}'`
+  return `'${shorten(text, 100)}'`
 }
 
 export function divisionByZero(): EvaluationError {

@@ -1,4 +1,5 @@
 import { isJsonObject, type Json, type JsonObject, stringifyJson } from '@ottla/java-compat/json'
+import { shorten } from '@ottla/platform'
 import type { AvroType, Field, RecordType, UnionType } from '../type.ts'
 import { formatDecimal } from './decimal.ts'
 import {
@@ -222,7 +223,7 @@ function unexpected(json: Json, type: AvroType): Mismatch {
       const text = stringifyJson(json, (number) => number.text)
       const expected =
         type.kind === 'union' ? `one of ${type.branches.map(branchName).join(', ')}` : describeExpected(type)
-      return `${text.length > 50 ? `${text.slice(0, 50)}...` : text} is not ${expected}`
+      return `${shorten(text, 50)} is not ${expected}`
     },
   }
 }
