@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findMariadb, findPostgres } from '@ottla/connect-databases/testing'
-import { runProgram } from '@ottla/rig'
+import { RUNS_SLOW_TESTS, runProgram, SLOW_TEST } from '@ottla/rig'
 import { describe, expect, test } from 'vitest'
 import { runBatches } from './batches.ts'
 import { replayConnect } from './connect/replay.ts'
@@ -47,9 +47,6 @@ const toolCommands = Array.from({ length: TOOL_GROUPS }, (_, group) => {
   return `tools tools --in-process --quick --setup ${setups.join(' ')}`
 })
 
-const runsAll = Boolean(process.env.OTTLA_TEST_ALL)
-const SLOW = 'slow: runs with OTTLA_TEST_ALL=1'
-
 const slowCommands = ['acl-matrix security/acl-matrix.jsonl', ...toolCommands.slice(1)]
 /** The parts of the names of the PostgreSQL scenarios that always run. */
 const MAIN_SCENARIOS = 'basic,numbers,times,texts,keys,defaults,transactions,outbox,incremental'
@@ -67,7 +64,7 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
     'quotas security/quotas.jsonl --quick',
     'metrics metrics/metrics-broker.jsonl',
   ])('matches Kafka: conformance %s', async (command, { expect, skip }) => {
-    skip(!runsAll && slowCommands.includes(command), SLOW)
+    skip(!RUNS_SLOW_TESTS && slowCommands.includes(command), SLOW_TEST)
     const [name, path, ...flags] = command.split(' ')
     const args = [join(import.meta.dirname, '../bin/conformance.js'), name!, recording(path!), ...flags]
     const replay = () => runProgram(process.execPath, args, { timeoutMs: 600_000 })
@@ -87,7 +84,7 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
     "the PostgreSQL CDC connector writes Debezium's bytes in $scenarios",
     async ({ only, count }, { expect, skip }) => {
       skip(findPostgres() === undefined, 'PostgreSQL is not installed')
-      skip(!runsAll && only === '', SLOW)
+      skip(!RUNS_SLOW_TESTS && only === '', SLOW_TEST)
       const results = [...(await replayDebezium(recording('debezium'), { databases: [postgres], only }))]
       const problems = results.flatMap(([name, { notes, differences }]) =>
         [...notes, ...differences].map((line) => `${name}: ${line}`),

@@ -1,3 +1,4 @@
+import { RUNS_SLOW_TESTS, SLOW_TEST } from '@ottla/rig'
 import { describe, expect, it } from 'vitest'
 import { failedSeeds } from './failed-seeds.ts'
 import { runSeed, runTwice, seedsBetween, swarm } from './swarm.ts'
@@ -15,9 +16,6 @@ const SEED_COUNTS: Readonly<Record<string, number>> = {
   groups: 0,
   transactions: 0,
 }
-
-const runsAll = Boolean(process.env.OTTLA_TEST_ALL)
-const SLOW = 'slow: runs with OTTLA_TEST_ALL=1'
 
 /** Creates a workload that only runs `step`. */
 function workloadOf(step: (seed: number) => Promise<string>): Workload {
@@ -37,13 +35,17 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
   const failed = failedSeeds().filter(({ workload: name }) => name === workload.name)
   it.for(failed)('regression seed $seed: $remark', async ({ seed }, { skip }) => {
     // A cluster seed costs as much as dozens of others, so only the latest ones always run.
-    skip(!runsAll && workloadName === 'cluster' && !failed.slice(-4).some((one) => one.seed === seed), SLOW)
+    skip(
+      !RUNS_SLOW_TESTS && workloadName === 'cluster' && !failed.slice(-4).some((one) => one.seed === seed),
+      SLOW_TEST,
+    )
+    skip(!RUNS_SLOW_TESTS && workloadName === 'sql', SLOW_TEST)
     await runSeed(workload, seed)
   })
 
   it('produces the same run for the same seed', async ({ skip }) => {
-    // main.test.ts also replays a seed of these two workloads.
-    skip(!runsAll && ['share', 'streams'].includes(workloadName), SLOW)
+    // These seeds are slow, and main.test.ts also replays a seed of `share` and `streams`.
+    skip(!RUNS_SLOW_TESTS && ['share', 'streams', 'sql'].includes(workloadName), SLOW_TEST)
     const { traceHash } = await runTwice(workload, 1)
     expect((await runSeed(workload, 2)).traceHash).not.toBe(traceHash)
   })
