@@ -2,6 +2,8 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Client, connect } from '@ottla/client'
 import { BrokerProcess, type BrokerProgram, freePorts, lastLines, ottla, SqlProcess } from '@ottla/rig'
+import { checkFeatures } from './features.ts'
+import { listNames } from './list-names.ts'
 import { until, WITHIN_MS } from './until.ts'
 
 export interface SqlKillOptions {
@@ -27,7 +29,10 @@ const STATEMENTS = `
   CREATE STREAM exact_copy AS SELECT * FROM payments;
   CREATE TABLE exact_counts AS SELECT account, COUNT(*) AS n FROM payments GROUP BY account;`
 
-/** Kills two SQL servers in turn while records arrive, and checks that their queries have lost and duplicated nothing. */
+/**
+ * Tries each kind of query on two SQL servers. Then kills them in turn while records arrive, and checks that their
+ * queries have lost and duplicated nothing.
+ */
 export async function killSqlServers({
   rounds,
   program = ottla(),
@@ -51,6 +56,7 @@ export async function killSqlServers({
   const load = new Load(client)
   try {
     for (const index of [0, 1]) servers.push(await start(index))
+    await checkFeatures(client, [servers[0]!, servers[1]!], say)
     await servers[0]!.execute(STATEMENTS)
     load.start()
     for (let round = 0; round < rounds; round++) {
@@ -61,7 +67,7 @@ export async function killSqlServers({
         .text()
         .catch((error: Error) => error.message)
       await until('the push query has topics', async () =>
-        (await listLeftovers(client)).some((name) => name.endsWith('-changelog')),
+        (await listNames(client, /transient/)).some((name) => name.endsWith('-changelog')),
       )
       await victim.process.kill()
       await push
@@ -72,7 +78,10 @@ export async function killSqlServers({
     }
     await load.stop()
     const duplicates = await checkResults(servers, load.count)
-    await until('the push queries have left nothing behind', async () => (await listLeftovers(client)).length === 0)
+    await until(
+      'the push queries have left nothing behind',
+      async () => (await listNames(client, /transient/)).length === 0,
+    )
     for (const server of servers) await server.process.stop()
     return { records: load.count, duplicates }
   } catch (cause) {
@@ -159,14 +168,6 @@ async function areBothBusy(server: SqlProcess): Promise<boolean> {
     Object.values(activeStandbyPerQuery),
   )
   return queries.filter(({ activePartitions }) => activePartitions.length > 0).length === 8
-}
-
-async function listLeftovers({ admin }: Client): Promise<string[]> {
-  const names = [
-    ...(await admin.topics.list()).map(({ name }) => name),
-    ...(await admin.groups.list()).map(({ groupId }) => groupId),
-  ]
-  return names.filter((name) => name.includes('transient'))
 }
 
 function sum(numbers: readonly number[]): number {
