@@ -2192,6 +2192,9 @@ importers:
       '@ottla/rig':
         specifier: workspace:*
         version: link:../rig
+      '@ottla/sql':
+        specifier: workspace:*
+        version: link:../../packages/sql
       '@ottla/storage':
         specifier: workspace:*
         version: link:../../packages/storage

@@ -6,6 +6,7 @@ import { metadataWorkload } from './workload/metadata.ts'
 import { produceWorkload } from './workload/produce.ts'
 import { quorumWorkload } from './workload/quorum.ts'
 import { shareWorkload } from './workload/share.ts'
+import { sqlWorkload } from './workload/sql.ts'
 import { compactionWorkload, storageWorkload } from './workload/storage.ts'
 import { streamsWorkload } from './workload/streams.ts'
 import { tieredWorkload } from './workload/tiered.ts'
@@ -27,4 +28,5 @@ export const workloads: readonly Workload[] = [
   shareWorkload,
   tieredWorkload,
   streamsWorkload,
+  sqlWorkload,
 ]

@@ -6,7 +6,8 @@ import { checkResults } from '../checkers/streams-results.ts'
 import { demand } from '../checkers/violation.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { createWorld } from './create-world.ts'
-import { injectAll } from './streams/streams-faults.ts'
+import { injectAll } from './instance-faults.ts'
+import { streamsInjections } from './streams/streams-faults.ts'
 import { drawInput, writeInput } from './streams/streams-input.ts'
 import { StreamsInspector } from './streams/streams-inspector.ts'
 import { type InstanceParts, StreamsInstance } from './streams/streams-instance.ts'
@@ -73,7 +74,10 @@ async function play(broker: SimulatedBroker, parts: InstanceParts): Promise<RunR
   const instances = Array.from({ length: plan.instanceCount }, (_, index) => new StreamsInstance(`app-${index}`, parts))
   for (const instance of instances) instance.start()
   const faultsMs = plan.faults.reduce((sum, { afterMs, lengthMs }) => sum + afterMs + lengthMs, 0)
-  await Promise.all([writeInput(client, input, faultsMs), injectAll(plan.faults, { world, broker, instances })])
+  await Promise.all([
+    writeInput(client, input, faultsMs),
+    injectAll(plan.faults, streamsInjections, { world, broker, instances }),
+  ])
 
   const inspector = new StreamsInspector(client, plan)
   await settle(world, inspector, instances)

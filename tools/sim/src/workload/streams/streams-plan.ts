@@ -1,5 +1,6 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
 import type { KafkaStreamsOptions } from '@ottla/streams'
+import type { Fault } from '../instance-faults.ts'
 
 const instanceFaults = ['close', 'kill', 'crash', 'lose disk', 'rot', 'throw', 'add thread', 'remove thread'] as const
 const quietFaults = ['pause processing', 'reset connections', 'kill broker', 'stop broker'] as const
@@ -7,13 +8,6 @@ const quietFaults = ['pause processing', 'reset connections', 'kill broker', 'st
 const zombieFaults = ['freeze', 'cut'] as const
 
 export type FaultKind = (typeof instanceFaults | typeof quietFaults | typeof zombieFaults)[number]
-
-export interface Fault {
-  readonly afterMs: number
-  readonly kind: FaultKind
-  readonly instance: number
-  readonly lengthMs: number
-}
 
 /** The parameters that a seed determines before the run starts. */
 export interface StreamsPlan {
@@ -28,7 +22,7 @@ export interface StreamsPlan {
   /** The maximum duration of the application's async function. 0 makes the function synchronous. */
   readonly workMs: number
   readonly settings: Omit<KafkaStreamsOptions, 'applicationId'>
-  readonly faults: readonly Fault[]
+  readonly faults: readonly Fault<FaultKind>[]
 }
 
 export const SESSION_TIMEOUT_MS = 6_000

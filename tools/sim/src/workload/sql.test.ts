@@ -1,0 +1,43 @@
+import { describe, expect, it } from 'vitest'
+import { checkCommands, type Outcome, type QueryModel, type Request } from '../checkers/sql-catalog.ts'
+import { checkRows } from '../checkers/sql-results.ts'
+import { itRunsSeeds } from './seed-tests.ts'
+import { sqlWorkload } from './sql.ts'
+
+describe('sql', () => itRunsSeeds(sqlWorkload, 1, 1))
+
+describe('the checkers of the sql workload', () => {
+  const view = { kind: 'LARGE', name: 'V' } as const
+  const operation = { action: 'CREATE', view, start: 'earliest' } as const
+  const request = (text: string, outcome: Outcome): Request => ({ operation, text, paymentsBefore: 0, outcome })
+  const acknowledged = request('A', { kind: 'acknowledged', offset: 0, paymentsAfter: 0 })
+
+  it.each([
+    ['is at no offset', [acknowledged], []],
+    ['was applied at the offsets 0 and 1', [acknowledged], ['A', 'A']],
+    ['was rejected, but applied', [request('A', { kind: 'rejected' })], ['A']],
+    ['earlier commands forbid it', [acknowledged, request('B', { kind: 'unknown' })], ['A', 'B']],
+  ])('report a statement with "%s"', (message, requests, statements) => {
+    const commands = statements.map((statement, offset) => ({ offset, statement, queryId: `Q${offset}` }))
+    expect(() => checkCommands(requests, commands)).toThrow(message)
+  })
+
+  it('report missing, repeated and wrong rows', () => {
+    const payments = [{ id: 0, account: 'a', region: 'north', amount: 50, timestampMs: 0, hasReceipt: false }]
+    const expected = { payments, isExact: true, hasReliableState: true, firstSettledId: 1 }
+    const query: QueryModel = {
+      id: 'Q',
+      view,
+      createdBy: acknowledged,
+      statement: 'A',
+      hasExtra: false,
+      state: 'RUNNING',
+    }
+    const row = { key: 'a', value: { ID: 0, AMOUNT: 50 } }
+    expect(checkRows(query, [row], expected)).toBeUndefined()
+    expect(checkRows(query, [], expected)).toBe('Q has no row for payment 0')
+    expect(() => checkRows(query, [row, row], expected)).toThrow('twice')
+    const totals: QueryModel = { ...query, view: { kind: 'TOTALS', name: 'T' } }
+    expect(() => checkRows(totals, [{ key: 'north', value: { N: 2, TOTAL: 100 } }], expected)).toThrow('the input has')
+  })
+})
