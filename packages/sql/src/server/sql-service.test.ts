@@ -1,5 +1,5 @@
 import { type DiskBroker, listenerSettings, plainSettings } from '@ottla/broker/testing'
-import { type Client, connect, type NewAcl, succeeded } from '@ottla/client'
+import { type Client, connect, type NewAcl, Producer, succeeded } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { FunctionCatalog } from '../functions/catalog.ts'
@@ -110,6 +110,18 @@ it.each([
     ])
   },
 )
+
+it('does not start a query at the offsets of an earlier statement that could not be written', async () => {
+  const server = await start('retried_')
+  await server.execute(`CREATE STREAM early ${STREAM}'early');`)
+  await client.produce('early', [{ key: 'a', value: '{"n":1}' }])
+  const commit = vi.spyOn(Producer.prototype, 'commit').mockRejectedValueOnce(new KafkaError('UNKNOWN_SERVER_ERROR'))
+  onTestFinished(() => commit.mockRestore())
+  const create = 'CREATE STREAM early_copy AS SELECT * FROM early;'
+  await expect(server.execute(create)).rejects.toThrow('UNKNOWN_SERVER_ERROR')
+  await server.execute(create, { 'auto.offset.reset': 'earliest' })
+  await vi.waitFor(async () => expect(await server.rows('SELECT * FROM early_copy;')).toEqual([['a', 1]]), PATIENCE)
+})
 
 it('removes what the push query of a crashed server has left behind', async () => {
   const old = '_confluent-ksql-swept_transient_ORDERS_1700000000000123456'

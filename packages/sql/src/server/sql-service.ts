@@ -253,7 +253,9 @@ export class SqlService {
     let isReplayed = false
     const onChange = () => isReplayed && this.#reconcile()
     const commands: CommandStore =
-      statements === undefined ? await CommandTopic.open({ client, settings, logger, onChange }) : new LocalCommands()
+      statements === undefined
+        ? await CommandTopic.open({ client, settings, logger, onChange })
+        : new LocalCommands(client)
     this.#parts = {
       context,
       commands,

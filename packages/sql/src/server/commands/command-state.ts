@@ -1,5 +1,7 @@
+import type { Client } from '@ottla/client'
 import { Catalog } from '../../catalog/catalog.ts'
 import type { Command } from '../../catalog/command.ts'
+import { commitStartOffsets, type StartOffsets } from '../cluster/start-offsets.ts'
 
 /** A command with the result that its author received. `GET /status` reports that result on every server. */
 export interface LoggedCommand extends Command {
@@ -16,6 +18,12 @@ export interface Termination {
 }
 
 export type LogEntry = LoggedCommand | Termination
+
+/** An entry to append, if any, with the offsets at which its new query starts. */
+export interface PreparedEntry {
+  readonly entry: LogEntry | undefined
+  readonly start?: StartOffsets | undefined
+}
 
 export interface CommandStatus {
   readonly status: 'SUCCESS'
@@ -63,15 +71,18 @@ export interface CommandStore {
    * Calls `prepare` with all earlier commands applied, and appends its entry unless another command has come between.
    * In that case it calls `prepare` again. Resolves when the entry is applied on this server.
    */
-  append<T extends { readonly entry: LogEntry | undefined }>(
-    prepare: () => Promise<T>,
-  ): Promise<T & { readonly offset: number }>
+  append<T extends PreparedEntry>(prepare: () => Promise<T>): Promise<T & { readonly offset: number }>
   close(): Promise<void>
 }
 
 /** The commands of a headless server, which reads them from its file at each start. */
 export class LocalCommands implements CommandStore {
   readonly state = new CommandState()
+  readonly #client: Client
+
+  constructor(client: Client) {
+    this.#client = client
+  }
 
   async catchUp(): Promise<void> {
     // There is no other writer.
@@ -81,10 +92,9 @@ export class LocalCommands implements CommandStore {
     return offset <= this.state.lastOffset
   }
 
-  async append<T extends { readonly entry: LogEntry | undefined }>(
-    prepare: () => Promise<T>,
-  ): Promise<T & { readonly offset: number }> {
+  async append<T extends PreparedEntry>(prepare: () => Promise<T>): Promise<T & { readonly offset: number }> {
     const prepared = await prepare()
+    await commitStartOffsets(this.#client, prepared.start)
     if (prepared.entry !== undefined) this.state.apply(prepared.entry, this.state.lastOffset + 1)
     return { ...prepared, offset: this.state.lastOffset }
   }

@@ -4,9 +4,10 @@ import { backoffAfter, Lane, type Logger } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { COMMAND_VERSION } from '../../catalog/command.ts'
 import { ensureTopic } from '../cluster/kafka-cluster.ts'
+import type { StartOffsets } from '../cluster/start-offsets.ts'
 import { messageOf, ServiceError } from '../service-error.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
-import { CommandState, type CommandStore, type LogEntry } from './command-state.ts'
+import { CommandState, type CommandStore, type LogEntry, type PreparedEntry } from './command-state.ts'
 
 export interface CommandTopicOptions {
   readonly client: Client
@@ -95,9 +96,7 @@ export class CommandTopic implements CommandStore {
     )
   }
 
-  append<T extends { readonly entry: LogEntry | undefined }>(
-    prepare: () => Promise<T>,
-  ): Promise<T & { readonly offset: number }> {
+  append<T extends PreparedEntry>(prepare: () => Promise<T>): Promise<T & { readonly offset: number }> {
     return this.#mutex.runExclusive(async () => {
       const { clock, random } = this.#options.client
       const deadlineMs = clock.monotonicMs() + WRITE_WITHIN_MS
@@ -113,7 +112,8 @@ export class CommandTopic implements CommandStore {
           isPreparing = true
           if (!isWritten) prepared = await this.#prepareOrAbort(producer, prepare)
           isPreparing = false
-          if (!isWritten && prepared!.entry !== undefined) await this.#commit(producer, prepared!.entry, pending.id)
+          if (!isWritten && prepared!.entry !== undefined)
+            await this.#commit(producer, prepared!.entry, prepared!.start, pending.id)
           else await producer.abort()
           return { ...prepared!, offset: pending.offset ?? this.state.lastOffset }
         } catch (error) {
@@ -163,13 +163,15 @@ export class CommandTopic implements CommandStore {
     }
   }
 
-  async #commit(producer: Producer, entry: LogEntry, writeId: string): Promise<void> {
+  async #commit(producer: Producer, entry: LogEntry, start: StartOffsets | undefined, writeId: string): Promise<void> {
     const record = {
       key: JSON.stringify(entry.commandId),
       value: JSON.stringify(entry),
       headers: { [WRITE_ID_HEADER]: writeId },
     }
     const { offset } = await producer.send(this.#topic, record)
+    // The next command gets the same query id if this one fails, so the offsets must not outlast the transaction.
+    if (start !== undefined) await producer.sendOffsets(start.offsets, start.groupId)
     await producer.commit()
     if (await this.waitFor(offset, WRITE_WITHIN_MS)) return
     throw new ServiceError(

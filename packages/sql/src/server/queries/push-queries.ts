@@ -9,6 +9,7 @@ import { buildPushTopology } from '../../run/streams/topologies.ts'
 import type { StatementOf } from '../../syntax/statement.ts'
 import type { Row } from '../../types/value.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
+import { commitStartOffsets } from '../cluster/start-offsets.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { ServiceError } from '../service-error.ts'
 import type { Session } from '../statements/session.ts'
@@ -16,7 +17,7 @@ import { createPushId, pushApplicationIdOf, removeApplication } from './leftover
 import { checkCacheRoom, measureCache } from './memory-limits.ts'
 import { printTopic } from './print-topic.ts'
 import { toRunEnvironment } from './processing-logs.ts'
-import { pinLatestOffsets, toStreamsOptions } from './query-application.ts'
+import { findStartOffsets, toStreamsOptions } from './query-application.ts'
 import type { QueryEnding, QuerySink } from './query-sink.ts'
 import { decodeRecords } from './source-records.ts'
 import { TimeSlice } from './time-slice.ts'
@@ -234,7 +235,7 @@ export class PushQueries {
     const topology = buildPushTopology(plan, toRunEnvironment(context, settings, application.log), emit)
     const app = new KafkaStreams(topology, toStreamsOptions(context, application))
     const running = (async () => {
-      await pinLatestOffsets(context, topology, application)
+      await commitStartOffsets(context.client, await findStartOffsets(context, topology, application))
       await start()
       await this.#waitUnlessAborted(
         app.start().then(() => app.waitUntil('stopped')),

@@ -1,8 +1,8 @@
-import { KafkaError } from '@ottla/protocol'
 import type { FailureHandler, KafkaStreamsOptions, Topology } from '@ottla/streams'
 import type { PersistentQuery } from '../../catalog/command.ts'
 import { listSteps } from '../../catalog/query-plan.ts'
 import { formatHost } from '../cluster/peers.ts'
+import type { StartOffsets } from '../cluster/start-offsets.ts'
 import type { ServiceContext } from '../service-context.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
 import type { QueryLog } from './processing-logs.ts'
@@ -90,16 +90,16 @@ export function toStreamsOptions(
 }
 
 /**
- * Commits the current end offsets for a new query that starts at `latest`. Otherwise the query would look them up only
- * when it gets its tasks, and again after a crash before its first commit, and would miss the records in between.
- * Returns whether it has committed offsets, which creates the query's group.
+ * Returns the current end offsets for a new query that starts at `latest`, which must be committed before it starts.
+ * Otherwise the query would look them up only when it gets its tasks, and again after a crash before its first commit,
+ * and would miss the records in between.
  */
-export async function pinLatestOffsets(
+export async function findStartOffsets(
   { client }: ServiceContext,
   topology: Topology,
   { applicationId, settings }: Pick<Application, 'applicationId' | 'settings'>,
-): Promise<boolean> {
-  if (settings.get('ksql.streams.auto.offset.reset') !== 'latest') return false
+): Promise<StartOffsets | undefined> {
+  if (settings.get('ksql.streams.auto.offset.reset') !== 'latest') return undefined
   const topics = [...topology.nodes.values()]
     .flatMap((node) =>
       node.kind === 'source' && (node.reset ?? 'latest') === 'latest' && Array.isArray(node.topics)
@@ -107,24 +107,13 @@ export async function pinLatestOffsets(
         : [],
     )
     .filter((topic) => !topology.internalTopics.has(topic))
-  if (topics.length === 0) return false
-  const { groups, partitions } = client.admin
-  if ((await groups.committed(applicationId)).length > 0) return false
+  if (topics.length === 0) return undefined
   const described = await client.retrying(() => client.admin.topics.metadata(topics))
   const places = described.flatMap(({ name, partitions }) =>
     partitions.map(({ partition }) => ({ topic: name, partition })),
   )
   const isCommittedOnly = settings.get('ksql.streams.consumer.isolation.level') === 'read_committed'
-  const ends = await partitions.offsetsAt(places, 'latest', isCommittedOnly ? 'read-committed' : 'read-uncommitted')
-  try {
-    await groups.commit(
-      applicationId,
-      places.map((place, index) => ({ ...place, offset: ends[index]! })),
-    )
-    return true
-  } catch (error) {
-    // Another headless server has started the query in the meantime, and has pinned the offsets before it did.
-    if (!(error instanceof KafkaError && /MEMBER|GENERATION|REBALANCE/.test(error.errorName))) throw error
-    return false
-  }
+  const isolation = isCommittedOnly ? 'read-committed' : 'read-uncommitted'
+  const ends = await client.admin.partitions.offsetsAt(places, 'latest', isolation)
+  return { groupId: applicationId, offsets: places.map((place, index) => ({ ...place, offset: ends[index]! })) }
 }

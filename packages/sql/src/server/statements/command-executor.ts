@@ -8,11 +8,11 @@ import { SqlError } from '../../errors.ts'
 import { quoteName } from '../../types/sql-type.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
 import { describeTopic, KafkaCluster } from '../cluster/kafka-cluster.ts'
+import type { StartOffsets } from '../cluster/start-offsets.ts'
 import type { CommandStore, LoggedCommand } from '../commands/command-state.ts'
-import { removeApplication } from '../queries/leftovers.ts'
 import { checkCacheRoom, measureCache } from '../queries/memory-limits.ts'
 import type { PersistentQueries } from '../queries/persistent-queries.ts'
-import { applicationIdOf, inputTopicsOf, pinLatestOffsets } from '../queries/query-application.ts'
+import { findStartOffsets, inputTopicsOf } from '../queries/query-application.ts'
 import { buildQuery } from '../queries/query-runner.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { ServiceError } from '../service-error.ts'
@@ -57,8 +57,7 @@ export class CommandExecutor {
     const { client, settings } = context
     const cluster = new KafkaCluster(context, session.caller)
     const commandId = toCommandId(statement)
-    const pinnedIds = new Set<string>()
-    const appending = commands.append(async () => {
+    const { entry, message, effects, offset, before } = await commands.append(async () => {
       const { catalog, lastOffset, isTerminated } = commands.state
       if (isTerminated) throw new ServiceError('stopping', 'The service was terminated.')
       const prepared = await this.#prepare(statement, text, {
@@ -68,19 +67,15 @@ export class CommandExecutor {
         sequence: sequence ?? lastOffset + 1,
       })
       const { command, message } = prepared
-      if (command !== undefined)
-        await this.#provide(command.change, prepared.effects, { session, catalog, cluster }, pinnedIds)
+      const start = command && (await this.#provide(command.change, prepared.effects, { session, catalog, cluster }))
       const entry: LoggedCommand | undefined = command && {
         ...command,
         commandId,
         message,
         queryId: queryOf(command.change)?.id,
       }
-      return { ...prepared, entry, before: catalog }
+      return { ...prepared, entry, start, before: catalog }
     })
-    const { entry, message, effects, offset, before } = await appending.finally(() =>
-      this.#deleteUnusedGroups(pinnedIds),
-    )
     // A query that still wrote to a deleted topic would create it again.
     const endedIds = [...before.queries.keys()].filter((id) => !commands.state.catalog.queries.has(id))
     await endsWithin(
@@ -127,16 +122,12 @@ export class CommandExecutor {
     return prepared
   }
 
-  /**
-   * Creates the topics, schemas and start offsets that must exist before any server applies the command. If it creates
-   * a group for the offsets, it adds the query's id to `pinnedIds`.
-   */
+  /** Creates the topics and schemas that must exist before any server applies the command, and finds its start offsets. */
   async #provide(
     change: CatalogChange,
     effects: readonly Effect[],
     { session: { caller }, catalog, cluster }: Omit<Planning, 'sequence'>,
-    pinnedIds: Set<string>,
-  ): Promise<void> {
+  ): Promise<StartOffsets | undefined> {
     const { context } = this.#parts
     const query = queryOf(change)
     const built = query && buildQuery(context, query)
@@ -157,30 +148,8 @@ export class CommandExecutor {
       if (await context.permissions.allows(caller, 'write', effect.topic))
         await applyEffects({ effects: [effect] }, cluster)
     }
-    if (built === undefined || catalog.queries.has(query!.id)) return
-    if (await pinLatestOffsets(context, built.topology, built.application)) pinnedIds.add(query!.id)
-  }
-
-  /**
-   * Deletes, in the background, the groups of queries that were prepared but never created. That happens if the command
-   * could not be written, or if another server wrote first, so that the next attempt gave the query another id.
-   */
-  #deleteUnusedGroups(pinnedIds: ReadonlySet<string>): void {
-    const { context, commands } = this.#parts
-    const findUnused = () => [...pinnedIds].filter((id) => !commands.state.catalog.queries.has(id))
-    if (findUnused().length === 0) return
-    // A write that reported an error may have succeeded, so only a writer that has read all commands can decide.
-    commands
-      .append(async () => {
-        for (const id of findUnused()) await removeApplication(context, applicationIdOf(context.settings, id))
-        return { entry: undefined }
-      })
-      .catch((error: unknown) =>
-        context.logger.warn(
-          { queryIds: findUnused(), error },
-          'could not delete the group of a query that was not created',
-        ),
-      )
+    if (built === undefined || catalog.queries.has(query!.id)) return undefined
+    return findStartOffsets(context, built.topology, built.application)
   }
 
   /**

@@ -1,0 +1,19 @@
+import type { Client, TopicPartition } from '@ottla/client'
+import { KafkaError } from '@ottla/protocol'
+
+/** The offsets at which the group of a new query starts. */
+export interface StartOffsets {
+  readonly groupId: string
+  readonly offsets: readonly (TopicPartition & { readonly offset: number })[]
+}
+
+/** Commits the start offsets of a query that has no command topic, unless its group has offsets already. */
+export async function commitStartOffsets({ admin }: Client, start: StartOffsets | undefined): Promise<void> {
+  if (start === undefined || (await admin.groups.committed(start.groupId)).length > 0) return
+  try {
+    await admin.groups.commit(start.groupId, start.offsets)
+  } catch (error) {
+    // Another headless server has started the query in the meantime, and has committed the offsets before it did.
+    if (!(error instanceof KafkaError && /MEMBER|GENERATION|REBALANCE/.test(error.errorName))) throw error
+  }
+}
