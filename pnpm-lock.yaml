@@ -105,6 +105,9 @@ catalogs:
     fastify:
       specifier: 5.12.10
       version: 5.12.10
+    fzstd:
+      specifier: 0.1.1
+      version: 0.1.1
     hyparquet:
       specifier: 1.35.0
       version: 1.35.0
@@ -288,6 +291,9 @@ importers:
       fastify:
         specifier: 5.12.10
         version: 5.12.10
+      fzstd:
+        specifier: 0.1.1
+        version: 0.1.1
       hyparquet:
         specifier: 1.35.0
         version: 1.35.0
@@ -1120,6 +1126,9 @@ importers:
       '@ottla/security':
         specifier: workspace:*
         version: link:../security
+      fzstd:
+        specifier: 'catalog:'
+        version: 0.1.1
       iconv-lite:
         specifier: 'catalog:'
         version: 0.7.3
@@ -4671,6 +4680,9 @@ packages:
 
   function-bind@1.1.2:
     resolution: {integrity: sha512-7XHNxH7qX9xG5mIwxkhumTox/MIRNcOgDrxWsMt2pAr23WHp6MrRlN7FBSFpCpr+oVO0F744iUgR82nJMfG2SA==}
+
+  fzstd@0.1.1:
+    resolution: {integrity: sha512-dkuVSOKKwh3eas5VkJy1AW1vFpet8TA/fGmVA5krThl8YcOVE/8ZIoEA1+U1vEn5ckxxhLirSdY837azmbaNHA==}
 
   generate-function@2.3.1:
     resolution: {integrity: sha512-eeB5GfMNeevm/GRYq20ShmsaGcmI81kIX2K9XQx5miC8KdHaC6Jm0qQ8ZNeGOi7wYB8OsdxKs+Y2oVuTFuVwKQ==}
@@ -8284,6 +8296,8 @@ snapshots:
     optional: true
 
   function-bind@1.1.2: {}
+
+  fzstd@0.1.1: {}
 
   generate-function@2.3.1:
     dependencies:

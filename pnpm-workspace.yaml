@@ -40,6 +40,7 @@ catalog:
   esbuild: 0.28.2
   fast-check: 4.10.2
   fastify: 5.12.10
+  fzstd: 0.1.1
   hyparquet: 1.35.0
   hyparquet-writer: 0.17.0
   iconv-lite: 0.7.3

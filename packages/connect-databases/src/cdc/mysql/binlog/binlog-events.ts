@@ -27,6 +27,8 @@ export const EventType = {
   compressedQuery: 165,
 } as const
 
+export const HEADER_BYTES = 19
+
 export interface BinlogEvent {
   readonly type: number
   readonly timestampSeconds: number

@@ -1,9 +1,9 @@
 import { ConnectError } from '@ottla/connect'
 import { SqlError } from '../../../sql/sql-error.ts'
-import { ByteCursor } from '../server/byte-cursor.ts'
 import type { ServerConnection } from '../server/server-connection.ts'
-import { type BinlogEvent, EventType } from './binlog-events.ts'
+import { type BinlogEvent, EventType, HEADER_BYTES } from './binlog-events.ts'
 import type { GtidSet } from './gtid-set.ts'
+import { isStreamed, TransactionPayload } from './transaction-payload.ts'
 
 export interface DumpRequest {
   readonly isMariadb: boolean
@@ -19,14 +19,11 @@ export interface DumpRequest {
 
 /** The position of the first event in a binlog file. */
 export const FILE_START = 4
-const HEADER_BYTES = 19
 const CHECKSUM_BYTES = 4
 const COM_BINLOG_DUMP = 0x12
 const COM_BINLOG_DUMP_GTID = 0x1e
 const SEND_ANNOTATE_ROWS = 2
 const THROUGH_GTID = 4
-const PAYLOAD_COMPRESSION_FIELD = 2
-const PAYLOAD_BYTES_MAX = 2 ** 31 - 1
 
 /** Reads the binlog as a replica does. It handles checksums, changes of file and compressed transactions itself. */
 export class BinlogStream {
@@ -42,7 +39,7 @@ export class BinlogStream {
   #silentMs = 0
   /** A compressed transaction that `wait` must decompress before `next` can continue. */
   #compressed: BinlogEvent | undefined
-  #decompressed: { readonly outer: BinlogEvent; readonly cursor: ByteCursor } | undefined
+  #payload: TransactionPayload | undefined
 
   static async open(connection: ServerConnection, request: DumpRequest): Promise<BinlogStream> {
     const { isMariadb, gtids, silenceMaxMs } = request
@@ -67,13 +64,19 @@ export class BinlogStream {
 
   /** Returns the next event, or undefined if the caller must `wait` for it. */
   next(): BinlogEvent | undefined {
-    if (this.#decompressed !== undefined) return this.#nextDecompressed()
     while (this.#compressed === undefined) {
-      const packet = this.#connection.nextRow()
+      if (this.#payload !== undefined) {
+        const event = this.#nextOfPayload(this.#payload)
+        if (event !== null) return event
+        this.#payload = undefined
+      }
+      const packet = this.#connection.nextRow(isStreamedPayload)
       if (packet === undefined) break
       if (packet === null) throw new SqlError('the server ended the binlog stream', { kind: 'transient' })
       const event = this.#parse(packet)
-      if (event.type === EventType.transactionPayload) this.#compressed = event
+      if (isStreamedPayload(packet))
+        this.#payload = TransactionPayload.inPieces(event, packet.subarray(1 + HEADER_BYTES))
+      else if (event.type === EventType.transactionPayload) this.#compressed = event
       else if (event.type !== EventType.heartbeat && event.type !== EventType.heartbeatV2) return event
     }
     return undefined
@@ -82,7 +85,7 @@ export class BinlogStream {
   /** Waits until `next` may have an event. Returns false if `timeoutMs` passes first. */
   async wait(timeoutMs: number): Promise<boolean> {
     if (this.#compressed !== undefined) {
-      this.#decompressed = { outer: this.#compressed, cursor: await decompress(this.#compressed) }
+      this.#payload = await TransactionPayload.atOnce(this.#compressed)
       this.#compressed = undefined
       return true
     }
@@ -120,13 +123,22 @@ export class BinlogStream {
     return { type, timestampSeconds, serverId: packet.readUInt32LE(6), start: end - size, end, body }
   }
 
-  #nextDecompressed(): BinlogEvent {
-    const { outer, cursor } = this.#decompressed!
-    const header = cursor.view(HEADER_BYTES)
-    const body = cursor.view(header.readUInt32LE(9) - HEADER_BYTES)
-    if (cursor.isAtEnd) this.#decompressed = undefined
-    return { ...outer, type: header[4]!, body }
+  /** Returns null only after the last part of the payload, which may hold nothing but the checksum. */
+  #nextOfPayload(payload: TransactionPayload): BinlogEvent | null | undefined {
+    for (;;) {
+      const event = payload.next()
+      if (event) return event
+      const part = this.#connection.nextPart()
+      if (part === null && event === undefined)
+        throw new ConnectError(`the compressed transaction before ${this.file}:${this.#position} is truncated`)
+      if (!part) return part
+      payload.push(part)
+    }
   }
+}
+
+function isStreamedPayload(packet: Buffer): boolean {
+  return packet[5] === EventType.transactionPayload && isStreamed(packet.subarray(1 + HEADER_BYTES))
 }
 
 function dumpByPosition({ isMariadb, serverId, file, position, gtids }: DumpRequest): Buffer {
@@ -147,22 +159,4 @@ function dumpByGtids({ serverId }: DumpRequest, gtids: GtidSet): Buffer {
   head.writeUInt32LE(FILE_START, 11)
   head.writeUInt32LE(set.length, 19)
   return Buffer.concat([head, set])
-}
-
-/** Returns the events in a transaction payload. Its header is a list of fields, each with a type and a length. */
-async function decompress({ body, start }: BinlogEvent): Promise<ByteCursor> {
-  const cursor = new ByteCursor(body)
-  let isZstd = false
-  for (let field = cursor.packed(); field !== 0; field = cursor.packed()) {
-    const value = cursor.view(cursor.packed())
-    if (field === PAYLOAD_COMPRESSION_FIELD) isZstd = value[0] === 0
-  }
-  if (!isZstd) return new ByteCursor(cursor.rest())
-  const compression = await import('@ottla/protocol/compression')
-  try {
-    const content = await compression.decompress('zstd', cursor.rest(), { limitBytes: PAYLOAD_BYTES_MAX })
-    return new ByteCursor(Buffer.from(content.buffer, content.byteOffset, content.length))
-  } catch (cause) {
-    throw new ConnectError(`the compressed transaction at position ${start} cannot be decompressed`, { cause })
-  }
 }

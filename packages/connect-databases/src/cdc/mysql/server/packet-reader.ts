@@ -1,5 +1,6 @@
 import type { Readable } from 'node:stream'
 import { messageOf, SqlError } from '../../../sql/sql-error.ts'
+import { ByteQueue } from './byte-queue.ts'
 
 const HEADER_BYTES = 4
 /** A packet of exactly this length is continued by the next packet. */
@@ -10,11 +11,10 @@ const READ_AHEAD_BYTES = 2 ** 20
 
 /** Splits a socket's bytes into MySQL packets. It pauses the socket when the caller does not keep up. */
 export class PacketReader {
+  /** Whether the last result of `next` was a part of a packet whose other parts follow. */
+  hasMoreParts = false
   readonly #socket: Readable
-  readonly #chunks: Buffer[] = []
-  #chunkBytes = 0
-  #buffer: Buffer = Buffer.alloc(0)
-  #position = 0
+  readonly #bytes = new ByteQueue()
   #parts: Buffer[] = []
   #failure: SqlError | undefined
   #wake: (() => void) | undefined
@@ -22,24 +22,29 @@ export class PacketReader {
   constructor(socket: Readable) {
     this.#socket = socket
     socket.on('data', (chunk: Buffer) => {
-      this.#chunks.push(chunk)
-      this.#chunkBytes += chunk.length
-      if (this.#chunkBytes >= READ_AHEAD_BYTES) socket.pause()
+      this.#bytes.push(chunk)
+      if (this.#bytes.length >= READ_AHEAD_BYTES) socket.pause()
       this.#wake?.()
     })
     socket.on('error', (error) => this.#fail(messageOf(error)))
     socket.on('close', () => this.#fail('it was closed'))
   }
 
-  /** Returns the payload of the next packet, or undefined if it has not arrived completely. */
-  next(): Buffer | undefined {
-    while (this.#has(HEADER_BYTES)) {
-      const length = this.#buffer.readUIntLE(this.#position, 3)
-      if (!this.#has(HEADER_BYTES + length)) break
-      const start = this.#position + HEADER_BYTES
-      this.#position = start + length
-      const part = this.#buffer.subarray(start, this.#position)
-      if (length < PART_BYTES_MAX && this.#parts.length === 0) return part
+  /**
+   * Returns the payload of the next packet, or undefined if it has not arrived completely. A packet of 16 MiB or more
+   * arrives in parts. If `isReadInParts` accepts its first part, each call returns one part instead of the whole.
+   */
+  next(isReadInParts?: (firstPart: Buffer) => boolean): Buffer | undefined {
+    const bytes = this.#bytes
+    while (bytes.has(HEADER_BYTES)) {
+      const length = bytes.peekUint(0, 3)
+      if (!bytes.has(HEADER_BYTES + length)) break
+      const part = bytes.take(length, HEADER_BYTES)
+      if (bytes.length < READ_AHEAD_BYTES / 2 && this.#socket.isPaused()) this.#socket.resume()
+      if (this.#parts.length === 0 && (length < PART_BYTES_MAX || this.hasMoreParts || isReadInParts?.(part))) {
+        this.hasMoreParts = length === PART_BYTES_MAX
+        return part
+      }
       if (this.#parts.push(part) * PART_BYTES_MAX > PACKET_BYTES_MAX + PART_BYTES_MAX) {
         throw new SqlError('the server sent a packet of more than 1 GiB', { kind: 'other' })
       }
@@ -63,24 +68,6 @@ export class PacketReader {
     clearTimeout(timer)
     this.#wake = undefined
     return hasWoken
-  }
-
-  /** Makes the next `length` bytes contiguous, if they have arrived. */
-  #has(length: number): boolean {
-    let available = this.#buffer.length - this.#position
-    if (available >= length) return true
-    if (available + this.#chunkBytes < length) return false
-    const pieces = available === 0 ? [] : [this.#buffer.subarray(this.#position)]
-    while (available < length) {
-      const chunk = this.#chunks.shift()!
-      pieces.push(chunk)
-      available += chunk.length
-      this.#chunkBytes -= chunk.length
-    }
-    this.#buffer = pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces)
-    this.#position = 0
-    if (this.#chunkBytes < READ_AHEAD_BYTES / 2) this.#socket.resume()
-    return true
   }
 
   #fail(reason: string): void {

@@ -97,11 +97,19 @@ export class ServerConnection {
     this.#socket.write(Buffer.concat([header, command]))
   }
 
-  /** Returns the next row or binlog event, null after the last one, or undefined if the caller must wait for it. */
-  nextRow(): Buffer | null | undefined {
-    const packet = this.#packets.next()
+  /**
+   * Returns the next row or binlog event, null after the last one, or undefined if the caller must wait for it. If
+   * `isReadInParts` accepts the first 16 MiB of a larger one, only those are returned, and `nextPart` returns the rest.
+   */
+  nextRow(isReadInParts?: (firstPart: Buffer) => boolean): Buffer | null | undefined {
+    const packet = this.#packets.next(isReadInParts)
     if (packet?.[0] === ERROR) throw errorOf(packet)
     return packet?.[0] === EOF && packet.length < 9 ? null : packet
+  }
+
+  /** Returns the next part of the current event, null after the last one, or undefined if the caller must wait for it. */
+  nextPart(): Buffer | null | undefined {
+    return this.#packets.hasMoreParts ? this.#packets.next() : null
   }
 
   /** Waits for more bytes. Returns false if none arrive in time. */
