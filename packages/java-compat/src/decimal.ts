@@ -50,12 +50,20 @@ export function formatPlainDecimal(unscaled: bigint | number, scale: number): st
 
 /** Encodes an integer like `BigInteger.toByteArray`: big-endian two's complement, by default in as few bytes as possible. */
 export function bigintToBytes(value: bigint, sizeBytes = bigintSizeBytes(value)): Buffer {
+  const small = Number(value)
+  if (small === (small | 0) && sizeBytes <= 4) {
+    const bytes = Buffer.allocUnsafe(sizeBytes)
+    for (let index = 0; index < sizeBytes; index += 1) bytes[index] = small >> (8 * (sizeBytes - 1 - index))
+    return bytes
+  }
   const hex = BigInt.asUintN(sizeBytes * 8, value).toString(16)
   return Buffer.from(hex.padStart(sizeBytes * 2, '0'), 'hex')
 }
 
 /** The number of bytes that an integer needs in two's complement. */
 export function bigintSizeBytes(value: bigint): number {
+  const small = Number(value)
+  if (small === (small | 0)) return ((32 - Math.clz32(small < 0 ? ~small : small)) >> 3) + 1
   return ((value < 0n ? ~value : value).toString(2).length >> 3) + 1
 }
 

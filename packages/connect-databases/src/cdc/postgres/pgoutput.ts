@@ -1,4 +1,5 @@
 /** Logical replication messages, in version 1 of the pgoutput protocol. */
+import { isAscii } from 'node:buffer'
 import { ConnectError } from '@ottla/connect'
 
 /** A row in text format. `undefined` marks a TOAST value that an update did not change, which the WAL omits. */
@@ -48,6 +49,8 @@ export type Message =
 
 /** PostgreSQL's epoch, 2000-01-01, in microseconds since the Unix epoch. */
 const EPOCH_US = 946_684_800_000_000
+/** A substring keeps its whole string in memory, so the columns of a longer row are decoded separately. */
+const PLAIN_BYTES_MAX = 2048
 
 /**
  * Decodes the payload of one CopyData message. Returns undefined for Type and Origin messages, which are not needed.
@@ -175,9 +178,15 @@ class Input {
 
   tuple(): Tuple {
     const tuple: Tuple = new Array(this.uint16())
+    const start = this.#position
+    // A short row in ASCII is decoded with one call, which is much faster than one call for each column.
+    const isPlain = this.#bytes.length - start <= PLAIN_BYTES_MAX && isAscii(this.#bytes.subarray(start))
+    const plain = isPlain ? this.#bytes.toString('latin1', start) : undefined
     for (let index = 0; index < tuple.length; index += 1) {
       const form = this.letter()
-      tuple[index] = form === 't' ? this.#text(this.uint32()) : form === 'n' ? null : undefined
+      if (form !== 't') tuple[index] = form === 'n' ? null : undefined
+      else if (plain === undefined) tuple[index] = this.#text(this.uint32())
+      else tuple[index] = plain.slice(this.#take(this.uint32()) - start, this.#position - start)
     }
     return tuple
   }

@@ -32,3 +32,20 @@ test('rejects a truncated record with a DataError at every length', () => {
     expect(() => read(converter, wide.subarray(0, size))).toThrow(DataError)
   }
 })
+
+test('writes each struct correctly, whichever of its fields are the same as in earlier records', () => {
+  const converter = new JsonConverter({ 'schemas.enable': 'false' })
+  const names = ['a', 'b', 'c', 'd', 'e']
+  const schema = {
+    type: 'struct',
+    fields: names.map((name) => ({ name, schema: { type: 'int32' } as const })),
+  } as const
+  const value = Object.fromEntries(names.map((name) => [name, 0]))
+  // The bits of each digit of the step select the fields that change, so every pair of selections follows each other.
+  for (let step = 0; step < 1024; step += 1) {
+    for (const changes of [step >> 5, step & 31]) {
+      for (const [index, name] of names.entries()) value[name]! += (changes >> index) & 1
+      expect(String(converter.fromConnectData('orders', schema, { ...value }))).toBe(JSON.stringify(value))
+    }
+  }
+})

@@ -141,23 +141,45 @@ export class JsonWriter {
       // Many fields have the same value in consecutive records, such as most fields of a change event's `source`.
       lastValue: NO_VALUE as unknown,
       lastText: '',
+      changedAt: 0,
+      run: { end: 0, joinedAt: 0, text: '' },
     }))
+    let changeCount = 0
+    // Encoding a string costs time for each piece that it was built from, so consecutive unchanged fields are joined once.
+    const unchangedText = (start: number, end: number, changedAt: number) => {
+      if (end - start < 2) return start === end ? '' : fields[start]!.lastText
+      const { run } = fields[start]!
+      if (run.end !== end || run.joinedAt < changedAt) {
+        const texts = fields.slice(start, end).map(({ lastText }) => lastText)
+        run.end = end
+        run.joinedAt = changeCount
+        run.text = texts.join('')
+      }
+      return run.text
+    }
     return (struct) => {
       let text = '{'
-      for (const field of fields) {
+      let start = 0
+      let changedAt = 0
+      for (let index = 0; index < fields.length; index += 1) {
+        const field = fields[index]!
         const value = field.isInherited ? getOwn(struct, field.name) : struct[field.name]
         if (Object.is(value, field.lastValue)) {
-          text += field.lastText
+          if (field.changedAt > changedAt) changedAt = field.changedAt
           continue
         }
+        text += unchangedText(start, index, changedAt)
+        start = index + 1
+        changedAt = 0
         const fieldText = field.prefix + field.write(value)
         text += fieldText
         // An object may have changed by the next record, and a long string should not stay in memory.
         if ((typeof value === 'object' && value !== null) || fieldText.length > REMEMBERED_LENGTH_MAX) continue
         field.lastValue = value
         field.lastText = fieldText
+        field.changedAt = ++changeCount
       }
-      return `${text}}`
+      return `${text}${unchangedText(start, fields.length, changedAt)}}`
     }
   }
 }
