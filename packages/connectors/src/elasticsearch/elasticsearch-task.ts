@@ -63,13 +63,18 @@ class ElasticsearchTask implements SinkTask {
    * order.
    */
   async #write(actions: readonly Action[]): Promise<void> {
+    const conflictBehavior = this.#settings['behavior.on.version.conflict'] ?? 'IGNORE'
     let rest = actions
     for (let attempt = 0; rest.length > 0; attempt += 1) {
       const items = await this.#client.bulk(rest.map(({ lines }) => lines))
       const isUpsert = this.#settings['write.method'] === 'UPSERT'
       const retryAt = items.findIndex(({ status }) => isRetriable(status) || (isUpsert && status === 409))
-      for (const [index, item] of (retryAt < 0 ? items : items.slice(0, retryAt)).entries())
-        if (isRefused(item, rest[index]!.record)) await this.#refused(rest[index]!.record, item)
+      for (const [index, item] of (retryAt < 0 ? items : items.slice(0, retryAt)).entries()) {
+        const { record } = rest[index]!
+        if (isRefused(item, record)) await this.#refused(record, item)
+        else if (item.status === 409 && conflictBehavior !== 'IGNORE')
+          await this.#handle(record, new DataError(reasonOf(item)), conflictBehavior)
+      }
       if (retryAt < 0) return
       if (retryAt > 0) attempt = 0
       rest = rest.slice(retryAt)
@@ -87,8 +92,11 @@ class ElasticsearchTask implements SinkTask {
     // A closed or blocked index rejects every document, so fail the task instead of skipping them all.
     if (item.status !== 400 || /index_closed|invalid_index_name/.test(item.error!.type))
       throw new ConnectError(recordError(record, error).message)
-    const behavior = this.#settings['behavior.on.malformed.documents']
-    if (behavior === 'FAIL') await reportBadRecord(this.#context, record, error)
+    await this.#handle(record, error, this.#settings['behavior.on.malformed.documents'])
+  }
+
+  async #handle(record: SinkRecord, error: DataError, behavior: 'FAIL' | 'REPORT' | 'WARN' | 'IGNORE'): Promise<void> {
+    if (behavior === 'FAIL' || behavior === 'REPORT') await reportBadRecord(this.#context, record, error)
     else await this.#skip(record, error, behavior === 'WARN' ? 'warn' : 'debug')
   }
 

@@ -58,6 +58,23 @@ describe('with scripted responses', () => {
     ])
   })
 
+  test.each([
+    [{}, 1],
+    [{ 'behavior.on.malformed.documents': 'report', 'behavior.on.version.conflict': 'report' }, 2],
+    [{ 'behavior.on.malformed.documents': 'warn', 'behavior.on.version.conflict': 'warn' }, 0],
+  ])('reports conflicts and malformed documents to OpenSearch as %j says', async (settings, reportCount) => {
+    const { url } = await scripted([409, 400, 201])
+    const errors: Error[] = []
+    const reportError = async (_record: unknown, error: unknown) => void errors.push(error as Error)
+    await (await start(url, settings, { reportError }, openSearchSink)).put(documents('a', 'b', 'c'))
+    expect(errors).toHaveLength(reportCount)
+  })
+
+  test("reads the trust store from the OpenSearch connector's own setting", async () => {
+    const settings = { 'connection.ssl.truststore.location': '/absent/trust.pem' }
+    await expect(start('https://127.0.0.1:1', settings, {}, openSearchSink)).rejects.toThrow('/absent/trust.pem')
+  })
+
   test('retries from the first throttled action, and reports a malformed one once', async () => {
     const { url, ids } = await scripted(503, [400, 429, 201], [201, 201], [201])
     const errors: string[] = []

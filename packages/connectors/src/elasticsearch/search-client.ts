@@ -26,10 +26,12 @@ export class SearchClient {
   #node: number
 
   static async open(settings: ElasticsearchSettings, context: SinkContext): Promise<SearchClient> {
+    // Only the OpenSearch connector accepts TLS settings with this prefix.
+    const hasOwnTls = Object.keys(context.properties).some((name) => name.startsWith('connection.ssl.'))
     const options: RetryingClientOptions = {
       connectTimeoutMs: settings['connection.timeout.ms'],
       requestTimeoutMs: settings['read.timeout.ms'],
-      tlsPrefix: 'elastic.https.',
+      tlsPrefix: hasOwnTls ? 'connection.' : 'elastic.https.',
       retriesMax: settings['max.retries'],
       isRetried: isRetriable,
       pauseMs: (attempt) =>

@@ -60,9 +60,17 @@ export const openSearchSettings = {
   ...elasticsearchSettings,
   'index.write.method': writeMethod,
   'behavior.on.null.values': choice(['IGNORE', 'FAIL', 'DELETE'], 'What happens to a tombstone.'),
-  'behavior.on.version.conflict': only('ignore'),
+  'behavior.on.malformed.documents': choice(
+    ['FAIL', 'WARN', 'IGNORE', 'REPORT'],
+    'How to handle a document that the server rejects. FAIL and REPORT both pass it to the error handling of the worker.',
+  ),
+  'behavior.on.version.conflict': choice(
+    ['IGNORE', 'WARN', 'FAIL', 'REPORT'],
+    'How to handle a record whose document already has the same or a newer version, as it does after a redelivery.',
+  ),
   'key.ignore.id.strategy': only('topic.partition.offset'),
   'data.stream.enabled': only('false'),
+  ...tlsSettings('connection.'),
 }
 
 const { fixed, noEffect, unsupported } = originalSetting
@@ -82,6 +90,8 @@ const otherSettings: Original['settings'] = {
   'external.resource.usage': fixed('DISABLED', 'Rename the topic to the index, alias or data stream with RegexRouter.'),
   'max.external.resource.mappings': noEffect('It applies only to external resources.'),
   'topic.index.map': unsupported('Rename the topic with RegexRouter.'),
+  'data.stream.namespace': noEffect('It applies only to data streams, which are rejected.'),
+  'data.stream.timestamp.field': noEffect('It applies only to data streams, which are rejected.'),
   'proxy.host': unsupported('The connector connects to the nodes directly.'),
   'proxy.port': noEffect('It applies only to proxy.host, which is rejected.'),
   ...otherTlsSettings('elastic.https.'),
@@ -102,12 +112,18 @@ export const openSearchOriginal: Original = {
   name: "Aiven's OpenSearch sink",
   settings: {
     'max.batch.payload.bytes': unsupported('Set bulk.size.bytes.'),
+    ...otherTlsSettings('connection.'),
     ...otherSettings,
     ...rejectedPrefixes('routing.', 'existing.resource.'),
   },
 }
 
-export type ElasticsearchSettings = SettingsOf<typeof elasticsearchSettings>
+type OpenSearchSettings = SettingsOf<typeof openSearchSettings>
+
+/** The settings of either connector. */
+export type ElasticsearchSettings = Omit<SettingsOf<typeof elasticsearchSettings>, 'behavior.on.malformed.documents'> &
+  Pick<OpenSearchSettings, 'behavior.on.malformed.documents'> &
+  Partial<Pick<OpenSearchSettings, 'behavior.on.version.conflict'>>
 
 export function elasticsearchProblems(settings: ElasticsearchSettings): SettingProblems {
   const isPlain = settings['connection.url'].some((url) => !url.startsWith('https:'))

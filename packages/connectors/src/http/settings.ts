@@ -132,6 +132,7 @@ const otherApiSettings: Original['settings'] = {
   'https.host.verifier.enabled': fixed('true', 'Set https.ssl.endpoint.identification.algorithm to an empty value.'),
   'retry.backoff.policy': fixed('CONSTANT_VALUE'),
   'oauth2.jwt.enabled': fixed('false'),
+  'oauth2.jwt.keystore.type': noEffect('It applies only to oauth2.jwt.enabled=true, which is rejected.'),
   'oauth2.client.header.separator': noEffect('It applies only to oauth2.client.headers, which is rejected.'),
   'http.proxy.host': unsupported('The connector connects to the API directly.'),
   'http.proxy.port': fixed('0'),

@@ -116,7 +116,13 @@ export class S3Bucket {
   async tag(key: string, tags: Readonly<Record<string, number>>): Promise<void> {
     const TagSet = Object.entries(tags).map(([Key, value]) => ({ Key, Value: String(value) }))
     const input = { ...this.#object(key), Tagging: { TagSet } }
-    await this.#retried(key, () => this.#client.send(new PutObjectTaggingCommand(input), this.#options))
+    try {
+      await this.#retried(key, () => this.#client.send(new PutObjectTaggingCommand(input), this.#options))
+    } catch (error) {
+      if (error instanceof RetriableError || this.#settings['s3.object.behavior.on.tagging.error'] === 'fail')
+        throw error
+      this.#context.logger.warn({ error, key }, 'could not tag an object')
+    }
   }
 
   /** Aborts a multipart upload. It works while the task is stopping, and never rejects. */

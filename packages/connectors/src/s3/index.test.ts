@@ -78,11 +78,12 @@ async function newBucket(settings: Properties) {
   }
 }
 
-/** Starts a proxy in front of the store that drops a request or its response when `fault` says so. */
-async function faultyStore(fault: (request: SeenRequest) => 'request' | 'answer' | undefined) {
+/** Starts a proxy in front of the store that drops or denies a request, or drops its response, when `fault` says so. */
+async function faultyStore(fault: (request: SeenRequest) => 'request' | 'answer' | 'denied' | undefined) {
   const endpoint = await httpEndpoint(async (request) => {
     const lost = fault(request)
     if (lost === 'request') return { status: 503 }
+    if (lost === 'denied') return { status: 403 }
     const { method, url, body } = request
     const response = await fetch(storeUrl + url, { method, ...(body.length > 0 && { body }) })
     const answer = {
@@ -291,6 +292,14 @@ test('requests encryption, an ACL and tags, and aborts the upload of a lost part
   expect(String(tags!.body)).toContain('<Key>endOffset</Key><Value>1</Value>')
   expect(store.requests.at(-1)).toMatchObject({ method: 'DELETE', url: expect.stringContaining('uploadId=') })
   expect(await bucket.keys()).toHaveLength(1)
+})
+
+test('fails if the store rejects the tags, unless told to ignore that', async () => {
+  const store = await faultyStore(({ url }) => (url.includes('tagging') ? 'denied' : undefined))
+  const bucket = await newBucket({ ...store.settings, 's3.object.tagging': 'true' })
+  await expect((await bucket.start()).put(numbered(2))).rejects.toThrow('could not write')
+  await (await bucket.start({ 's3.object.behavior.on.tagging.error': 'ignore' })).put(numbered(4))
+  expect(await bucket.keys()).toHaveLength(2)
 })
 
 test.each([1, 2])('writes the same objects with and without crashes and lost requests, seed %i', async (seed) => {

@@ -68,6 +68,10 @@ export const s3Settings = {
     'The canned ACL of the objects.',
   ),
   's3.object.tagging': flag(false, 'Whether objects get the tags startOffset, endOffset and recordCount.'),
+  's3.object.behavior.on.tagging.error': choice(
+    ['fail', 'ignore'],
+    'Whether a task fails or logs a warning if the store rejects the tags.',
+  ),
   's3.http.send.expect.continue': flag(true, 'Whether large uploads wait for 100 Continue.'),
   'storage.class': only('io.confluent.connect.s3.storage.S3Storage'),
 
@@ -153,7 +157,7 @@ export const s3Original: Original = {
     'schema.generator.class': noEffect('Current versions of the Java connector ignore it too.'),
     'shutdown.timeout.ms': noEffect('A stopping task aborts its open uploads.'),
     'max.write.duration.ms': noEffect('A task uploads after each batch.'),
-    's3.object.behavior.on.tagging.error': fixed('fail'),
+    'partitioner.max.open.files': fixed('-1'),
     's3.schema.partition.affix.type': fixed('NONE'),
     'rotate.file.on.partition.change': fixed('true'),
     'enable.conditional.writes': fixed('false', 'A restarted task overwrites its objects.'),
