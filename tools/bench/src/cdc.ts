@@ -23,7 +23,7 @@ export interface CdcOptions extends CommonOptions {
   readonly debeziumVersion: string
   /** Whether each JSON record includes its schema. */
   readonly schemas?: true
-  /** A limit for the heap of Ottla's worker. */
+  /** A limit for the heap of each worker. */
   readonly heapMb?: number
 }
 
@@ -72,6 +72,7 @@ export async function benchCdc(options: CdcOptions, onRound: (round: Round) => v
       const measures = new Map<Contender, Measures>()
       for (const contender of inTurn(contenders, round)) {
         const name = `${part}_${round}_${contenders.indexOf(contender)}`
+        process.stderr.write(`measuring ${TITLES[part]}, ${contender.name} ...\n`)
         measures.set(contender, await measure({ options, server, broker, client }, contender, part, name))
       }
       for (const contender of contenders)
@@ -94,7 +95,8 @@ async function contendersOf({
   const settings = {
     'plugin.path': await debeziumPluginPath(cdcDatabases[database].debeziumConnector, debeziumVersion),
   }
-  return [first, { name: `debezium ${debeziumVersion}`, program: await kafkaConnect(kafkaVersion), settings }]
+  const program = await kafkaConnect(kafkaVersion, heapMb === undefined ? undefined : [`-Xmx${heapMb}M`])
+  return [first, { name: `debezium ${debeziumVersion}`, program, settings }]
 }
 
 /** Each run has a new worker, so that its peak memory belongs to that run. */

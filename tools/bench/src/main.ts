@@ -174,11 +174,11 @@ export async function main(argv: readonly string[]): Promise<number> {
     .addOption(
       new Option('--database <name>', 'the database to capture').choices(Object.keys(cdcDatabases)).default('postgres'),
     )
-    .option('--rows <count>', 'rows to capture per round', Number, 2_000_000)
+    .option('--rows <count>', 'rows to capture per round', Number, 1_000_000)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(cdcParts))
     .option('--debezium-version <version>', 'the Debezium version to use as the peer', '2.7.4.Final')
     .option('--schemas', 'include the schema in each JSON record')
-    .option('--heap-mb <size>', "limit the heap of Ottla's worker", Number)
+    .option('--heap-mb <size>', 'limit the heap of each worker; Kafka defaults to 2,048', Number)
     .action((options: CdcOptions) => report(options, cdcColumns, (onRound) => benchCdc(options, onRound)))
   command(program, 'connectors', 'the CSV source and the S3 sink compared with their underlying libraries').action(
     (options: CommonOptions) => report(options, connectorColumns, (onRound) => benchConnectors(options, onRound)),
