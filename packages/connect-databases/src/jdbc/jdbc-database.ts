@@ -54,7 +54,7 @@ const TLS_PARAMETERS = 'sslmode sslrootcert serversslcert sslcert sslkey sslpass
 /** The driver parameters that each dialect reads, in lower case. */
 const usedParameters: Readonly<Record<Dialect['name'], string>> = {
   PostgreSQL: `user password ${TLS_PARAMETERS} ssl currentschema options applicationname connecttimeout sockettimeout preparethreshold`,
-  MySQL: `user password ${TLS_PARAMETERS} usessl requiressl verifyservercertificate connecttimeout zerodatetimebehavior`,
+  MySQL: `user password ${TLS_PARAMETERS} usessl requiressl verifyservercertificate allowpublickeyretrieval connecttimeout zerodatetimebehavior`,
   SQLite: 'busy_timeout',
 }
 

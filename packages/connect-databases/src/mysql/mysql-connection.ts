@@ -55,6 +55,7 @@ export class MysqlConnection implements Connection {
       database,
       user,
       password,
+      allowPublicKeyRetrieval: parameters.get('allowpublickeyretrieval')?.toLowerCase() === 'true',
       charset: 'utf8mb4',
       connectTimeout: Number(parameters.get('connecttimeout') ?? 30_000),
       rowsAsArray: true,

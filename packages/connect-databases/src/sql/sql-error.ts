@@ -35,6 +35,15 @@ export function isTransient(error: unknown): error is SqlError {
   return error instanceof SqlError && error.kind === 'transient'
 }
 
+/** Returns a rejection handler that adds what failed, and optionally what to do, to the message of an SqlError. */
+export function explainFailure(action: string, advice?: string): (error: unknown) => never {
+  return (error) => {
+    if (!(error instanceof SqlError) || error.kind === 'transient') throw error
+    const message = `${action}: ${error.message}${advice === undefined ? '' : `. ${advice}`}`
+    throw new SqlError(message, { kind: error.kind, code: error.code })
+  }
+}
+
 export function messageOf(error: unknown): string {
   // When all addresses of a host fail, Node throws an AggregateError with an empty message.
   if (error instanceof AggregateError) return error.errors.map(messageOf).join('; ')

@@ -3,8 +3,20 @@ import { type ConnectSchema, schemas } from '@ottla/connect'
 
 const optional = { optional: true }
 
-/** Creates the schema of the `source` field from the fields that all connectors have and the connector's `own`. */
-export function sourceSchemaOf(name: string, own: Readonly<Record<string, ConnectSchema>>): ConnectSchema {
+const SNAPSHOT_MARKS = {
+  2: 'true,last,false,incremental',
+  3: 'true,first,first_in_data_collection,last_in_data_collection,last,false,incremental',
+}
+
+/**
+ * Creates the schema of the `source` field from the fields that all connectors have and the connector's `own`. The schema
+ * of Debezium 3 has a version, and lists more snapshot marks.
+ */
+export function sourceSchemaOf(
+  name: string,
+  own: Readonly<Record<string, ConnectSchema>>,
+  release: 2 | 3 = 2,
+): ConnectSchema {
   return schemas.struct(
     {
       version: schemas.string(),
@@ -15,7 +27,7 @@ export function sourceSchemaOf(name: string, own: Readonly<Record<string, Connec
         optional: true,
         name: 'io.debezium.data.Enum',
         version: 1,
-        parameters: { allowed: 'true,last,false,incremental' },
+        parameters: { allowed: SNAPSHOT_MARKS[release] },
         default: 'false',
       }),
       db: schemas.string(),
@@ -24,7 +36,7 @@ export function sourceSchemaOf(name: string, own: Readonly<Record<string, Connec
       ts_ns: schemas.int64(optional),
       ...own,
     },
-    { name },
+    release === 2 ? { name } : { name, version: 1 },
   )
 }
 

@@ -67,7 +67,7 @@ export class BinlogCapture implements Capture {
     this.hasDatabase = (database) => !isSystemDatabase(database) && isListed(database)
     this.hasTable = tableFilter(settings, this.hasDatabase)
     this.hasGtidSource = nameFilter(settings['gtid.source.includes'], settings['gtid.source.excludes'])
-    this.sourceSchema = sourceSchemaOf(`io.debezium.connector.${connector}.Source`, {
+    const sourceFields = {
       table: schemas.string(optional),
       server_id: schemas.int64(),
       gtid: schemas.string(optional),
@@ -76,7 +76,12 @@ export class BinlogCapture implements Capture {
       row: schemas.int32(),
       thread: schemas.int64(optional),
       query: schemas.string(optional),
-    })
+    }
+    this.sourceSchema = sourceSchemaOf(
+      `io.debezium.connector.${connector}.Source`,
+      sourceFields,
+      connector === 'mariadb' ? 3 : 2,
+    )
     this.#changeSchemas = schemaChangeSchemas(`io.debezium.connector.${connector}`, this.sourceSchema)
   }
 

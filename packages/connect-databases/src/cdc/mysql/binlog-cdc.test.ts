@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
@@ -10,7 +11,9 @@ import {
   sourceRecord,
 } from '@ottla/connect'
 import { TestAuthority } from '@ottla/platform/testing'
+import { compress } from '@ottla/protocol/compression'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { MysqlConnection } from '../../mysql/mysql-connection.ts'
 import {
   BINLOG_FLAGS,
   type DatabaseServer,
@@ -20,6 +23,7 @@ import {
 } from '../../testing/database-server.ts'
 import { type MysqlSession, openMysqlSession } from '../../testing/mysql-session.ts'
 import { isMissing } from '../../testing/test-database.ts'
+import { isStreamed, TransactionPayload } from './binlog/transaction-payload.ts'
 import { mariadbCdc, mysqlCdc } from './binlog-cdc.ts'
 import { FILE_HISTORY } from './binlog-settings.ts'
 
@@ -52,6 +56,34 @@ function ignoreRetriable(error: unknown): [] {
   if (error instanceof RetriableError) return []
   throw error
 }
+
+it('decompresses a large transaction only as far as its events are read', async () => {
+  const [count, size] = [1100, 8019]
+  const content = Buffer.alloc(count * size)
+  for (let index = 0; index < count; index += 1) {
+    content.writeUInt32LE(size, index * size + 9)
+    content.writeUInt32LE(index, (index + 1) * size - 4)
+  }
+  const frame = await compress('zstd', content)
+  const sizeField = (type: number, value: number) => [type, 4, 0xfd, value, value >> 8, value >> 16]
+  const header = Buffer.from([2, 1, 0, ...sizeField(3, content.length), ...sizeField(1, frame.length), 0])
+  const body = Buffer.concat([header, frame, Buffer.from('csum')])
+  const outer = { type: 40, timestampSeconds: 0, serverId: 1, start: 4, end: 0, body }
+  const middle = body.length >> 1
+  const payload = TransactionPayload.inPieces(outer, body.subarray(0, middle))
+  const indexes: number[] = []
+  const readAvailable = () => {
+    let event = payload.next()
+    for (; event; event = payload.next()) indexes.push(event.body.readUInt32LE(event.body.length - 4))
+    return event
+  }
+  expect(isStreamed(body)).toBe(true)
+  expect(readAvailable()).toBeUndefined()
+  expect(indexes.length).toBeGreaterThan(0)
+  payload.push(body.subarray(middle))
+  expect(readAvailable()).toBeNull()
+  expect(indexes).toEqual([...Array(count).keys()])
+})
 
 if (findMysql() === undefined) process.stderr.write('OTTLA_MYSQLD is not set: the tests that need MySQL are skipped\n')
 
@@ -241,6 +273,55 @@ describe.for([
     expect(rows.map(({ name, body }) => `${name} ${(body as Buffer).length}`)).toEqual(['é 1000', 'é 17000000'])
   })
 
+  it.skipIf(isSkipped || isMariadb)('reads a compressed transaction that spans several packets', async () => {
+    await sql('ALTER TABLE t ADD body varbinary(1024), ADD hash char(32)')
+    const offset = await snapshot()
+    await sql(`SET binlog_transaction_compression = 1, cte_max_recursion_depth = 20000; BEGIN;
+      INSERT INTO t WITH RECURSIVE s (n) AS (SELECT 2 UNION ALL SELECT n + 1 FROM s WHERE n < 20000)
+      SELECT n, 'a', RANDOM_BYTES(1024), NULL FROM s; UPDATE t SET hash = MD5(body) WHERE id > 19000; COMMIT;
+      INSERT INTO t (id) VALUES (0)`)
+    const rows = (await take(await start({}, offset), 21_000)).map((record) => eventOf(record).after!)
+    const updated = rows.slice(19_999, -1)
+    expect(
+      updated.map(({ body }) =>
+        createHash('md5')
+          .update(body as Buffer)
+          .digest('hex'),
+      ),
+    ).toEqual(updated.map(({ hash }) => hash))
+    expect(rows.at(-1)!.id).toBe(0)
+  })
+
+  test('streams from the first attempt after an interrupted snapshot, so that no deleted row stays', async () => {
+    await sql("INSERT INTO t VALUES (2, 'b'), (3, 'c')")
+    const [first] = await take(await start({ 'max.batch.size': '1' }), 1)
+    await stopAll()
+    await sql('DELETE FROM t WHERE id = 1; ALTER TABLE t ADD n int DEFAULT 5; INSERT INTO t (id) VALUES (4)')
+    const records = await take(await start({}, first!.sourceOffset), 6)
+    expect(records.map(summarize)).toEqual(['r 2', 'r 3', 'r 4', 'd 1', '- 1', 'c 4'])
+    await sql('INSERT INTO t (id) VALUES (5)')
+    const [later] = await take(await start({}, records.at(-1)!.sourceOffset), 1)
+    expect(eventOf(later!).after).toEqual({ id: 5, name: null, n: 5 })
+
+    await stopAll()
+    rmSync(join(folder, database))
+    const task = await start({}, first!.sourceOffset)
+    expect((await take(task, 4)).map(summarize)).toEqual(['r 2', 'r 3', 'r 4', 'r 5'])
+    await sql('INSERT INTO t (id) VALUES (6)')
+    expect((await take(task, 1)).map(summarize)).toEqual(['c 6'])
+  })
+
+  test('accepts the leftovers that Debezium ignores, and names the setting behind a failed query', async () => {
+    const leftovers = {
+      'database.server.name': 'old',
+      'database.history.kafka.topic': 'old',
+      'database.useSSL': 'false',
+    }
+    const offset = await snapshot({ ...leftovers, 'database.characterEncoding': 'UTF-8' })
+    const heartbeat = { 'heartbeat.interval.ms': '1', 'heartbeat.action.query': 'SELECT nothing' }
+    await expect(take(await start(heartbeat, offset), 1)).rejects.toThrow(/heartbeat.action.query failed: .*nothing/)
+  })
+
   test('returns a large transaction in batches', async () => {
     const offset = await snapshot()
     await sql(`INSERT INTO t VALUES ${Array.from({ length: 5000 }, (_, index) => `(${index + 2}, 'a name')`)}`)
@@ -360,6 +441,26 @@ describe.for([
     await snapshot({ ...verifying('verify_identity'), 'database.hostname': 'localhost' })
     await expect(start({ 'database.password': 'wrong' })).rejects.toThrow('Access denied')
   })
+
+  it.skipIf(isSkipped || isMariadb)(
+    'lets a JDBC connector log in without TLS only with allowPublicKeyRetrieval',
+    async () => {
+      await sql("CREATE USER sink IDENTIFIED WITH caching_sha2_password BY 'p'")
+      const open = (allowpublickeyretrieval: string) => {
+        const parameters = new Map(Object.entries({ usessl: 'false', allowpublickeyretrieval }))
+        return MysqlConnection.open({
+          host: '127.0.0.1',
+          port: server.port,
+          database: '',
+          user: 'sink',
+          password: 'p',
+          parameters,
+        })
+      }
+      await expect(open('false')).rejects.toThrow('public key')
+      await (await open('true')).close()
+    },
+  )
 
   test('continues without a gap or a repetition after the server crashes', async () => {
     const task = await start()

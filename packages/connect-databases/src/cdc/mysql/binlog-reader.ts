@@ -143,7 +143,8 @@ export class BinlogReader {
     } catch (error) {
       if (!(error instanceof SqlError) || error.code !== FATAL_BINLOG_ERROR) throw error
       if (LOST_POSITION.test(error.message)) throw new PositionLostError(error.message)
-      throw new ConnectError(`the server cannot send its binlog: ${error.message}`, { cause: error })
+      const advice = /same server_uuid\/server_id/.test(error.message) ? ' Choose another database.server.id.' : ''
+      throw new ConnectError(`the server cannot send its binlog: ${error.message}${advice}`, { cause: error })
     }
   }
 

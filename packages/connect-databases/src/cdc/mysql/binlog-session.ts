@@ -45,8 +45,13 @@ export class BinlogSession {
     this.control = control
     this.server = server
     this.#options = options
-    const { variables } = server
-    this.catalog = new Catalog(variables.get('character_set_server')!, Number(variables.get('lower_case_table_names')))
+    this.catalog = this.createCatalog()
+  }
+
+  /** Creates a catalog without tables. */
+  createCatalog(): Catalog {
+    const { variables } = this.server
+    return new Catalog(variables.get('character_set_server')!, Number(variables.get('lower_case_table_names')))
   }
 
   /** Whether offsets have GTIDs. Debezium's connector for MySQL cannot read those of MariaDB, so it gets none. */

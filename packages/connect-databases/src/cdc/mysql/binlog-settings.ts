@@ -126,6 +126,14 @@ export type BinlogSettings = SettingsOf<typeof binlogSettings>
 const { fixed, unsupported, noEffect, supported } = originalSetting
 const USES_UTC = noEffect("TIMESTAMP values are always read in UTC, so the server's time zone does not matter.")
 const NO_JDBC = noEffect('The connector does not use a JDBC driver.')
+/** The properties of the JDBC driver that are common in Debezium's configurations, and that do not change its records. */
+const HARMLESS_DRIVER_PROPERTIES = [
+  'useUnicode',
+  'characterEncoding',
+  'autoReconnect',
+  'tcpKeepAlive',
+  'useCursorFetch',
+]
 const HISTORY_CLIENT = noEffect("The history is read to its end, within the Kafka client's own timeouts.")
 
 /** The other settings of Debezium's connectors for MySQL and MariaDB. */
@@ -134,6 +142,8 @@ export function otherBinlogSettings(sourceMaker: string): Original['settings'] {
   const driverSettings = (prefix: string) => ({
     [`${prefix}.connectionTimeZone`]: USES_UTC,
     [`${prefix}.serverTimezone`]: USES_UTC,
+    [`${prefix}.useSSL`]: fixed('false', 'database.ssl.mode chooses TLS.'),
+    ...Object.fromEntries(HARMLESS_DRIVER_PROPERTIES.map((name) => [`${prefix}.${name}`, NO_JDBC])),
   })
   return {
     ...shared,
@@ -143,8 +153,7 @@ export function otherBinlogSettings(sourceMaker: string): Original['settings'] {
     'schema.history.internal.kafka.*.timeout.ms': HISTORY_CLIENT,
     'schema.history.internal.name': noEffect('The history has no metrics of its own.'),
     'schema.history.internal.*': unsupported(),
-    'database.history*': unsupported('Use the schema.history.internal settings.'),
-    'database.server.name': unsupported('Use topic.prefix.'),
+    'database.dbname': noEffect('Debezium ignores it too. database.include.list selects the databases.'),
     'database.server.id.offset': noEffect('A snapshot does not connect as a replica.'),
     'database.jdbc.driver': NO_JDBC,
     'database.protocol': fixed(['jdbc:mysql', 'jdbc:mariadb']),

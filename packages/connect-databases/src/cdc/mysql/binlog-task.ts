@@ -8,9 +8,9 @@ import {
 } from '@ottla/connect'
 import { pause } from '../../sql/pause.ts'
 import type { RowValue } from '../../sql/row-struct.ts'
-import { isTransient, SqlError } from '../../sql/sql-error.ts'
+import { explainFailure, isTransient, SqlError } from '../../sql/sql-error.ts'
 import type { ChangeEvent } from '../events/change-events.ts'
-import { isSignalTable, nameOfTable, orderForSnapshot } from '../events/table-selection.ts'
+import { isSignalTable, nameOfTable, orderForSnapshot, type TableId } from '../events/table-selection.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
 import { Signals } from '../signals/signals.ts'
 import { BinlogCapture, type ConnectorName } from './binlog-capture.ts'
@@ -30,7 +30,9 @@ import type { Cell } from './values/cell.ts'
 interface Work {
   readonly session: BinlogSession
   /** The initial snapshot, with the offset from which streaming continues after it. */
-  snapshot?: { readonly reader: SnapshotReader; readonly offset: SourcePosition } | undefined
+  snapshot?:
+    | { readonly reader: SnapshotReader; readonly offset: SourcePosition; readonly isRepeated: boolean }
+    | undefined
   stream?: Stream
 }
 
@@ -52,6 +54,11 @@ export class BinlogTask implements SourceTask {
   /** The offset after everything that `poll` has returned. It is undefined until the snapshot is complete. */
   #offset: SourcePosition | undefined
   #reportedOffset: SourcePosition | undefined
+  /**
+   * The position of the first attempt at an unfinished snapshot. Streaming starts there after a later attempt, because
+   * only the binlog shows which of the rows that were already written have been deleted since.
+   */
+  #firstAttempt: SourcePosition | undefined
   #work: Work | undefined
   #closing: AbortController | undefined
   #channels: SignalChannels | undefined
@@ -65,6 +72,11 @@ export class BinlogTask implements SourceTask {
       const stored = await context.offsetOf(task.#capture.events.partition)
       const isResuming = stored !== null && !parseBinlogOffset(stored).isInSnapshot
       if (isResuming && settings['snapshot.mode'] !== 'always') task.#offset = task.#reportedOffset = stored
+      // Debezium's offsets do not qualify, because it can store one before its schema history is complete.
+      if (!isResuming && stored?.history_complete === true) {
+        const { snapshot: _snapshot, history_complete: _history, ...position } = stored
+        task.#firstAttempt = position
+      }
       if (!task.#isFinished) await task.#connect()
     } catch (error) {
       if (context.signal.aborted) return task
@@ -164,10 +176,10 @@ export class BinlogTask implements SourceTask {
   async #readSnapshot(work: Work): Promise<ChangeEvent[]> {
     const { settings, context, events: builder } = this.#capture
     const schemaEvents = work.snapshot === undefined ? await this.#beginSnapshot(work) : []
-    const { reader, offset } = work.snapshot!
+    const { reader, offset, isRepeated } = work.snapshot!
     const rows = await reader.read()
     const events = schemaEvents.length > 0 ? [...schemaEvents, ...rows] : rows
-    const unfinished = { ...offset, snapshot: true }
+    const unfinished = { ...offset, snapshot: true, history_complete: true }
     for (const event of events) event.sourceOffset = unfinished
     if (!reader.isDone) return events
     await work.session.control.query('UNLOCK TABLES')
@@ -178,7 +190,9 @@ export class BinlogTask implements SourceTask {
       ;(last.value as { source: RowValue }).source.snapshot = 'last'
     }
     this.#offset = offset
-    if (this.#isFinished) this.#disconnect()
+    this.#firstAttempt = undefined
+    // After a repeated snapshot, a new session restores the table definitions that were valid at the first attempt.
+    if (this.#isFinished || isRepeated) this.#disconnect()
     if (settings['heartbeat.interval.ms'] > 0) events.push(builder.heartbeat(offset))
     return events
   }
@@ -189,17 +203,46 @@ export class BinlogTask implements SourceTask {
     await pause(context, settings['snapshot.delay.ms'])
     const connection = await session.connectForRows()
     const schemas = await beginSnapshot(session, connection)
-    const events = await recordSchemas(session, schemas)
+    const earlier = await this.#findFirstAttempt(session, schemas.tables.filter(hasTable))
+    // The history gets the DDL since the first attempt from the binlog, so it must not get the newer definitions too.
+    const events = await recordSchemas(session, schemas, { isStored: earlier === undefined })
     const captured = schemas.tables.filter(hasTable).map((id) => session.catalog.find(id)!)
-    if (captured.length === 0) context.logger.warn({}, 'the settings capture no existing table')
+    if (captured.length === 0) {
+      const advice = 'table.include.list needs the form database.table, and the user needs SELECT to see a table'
+      context.logger.warn({ advice }, 'the settings capture no existing table')
+    }
     const readsRows = this.#mode !== 'no_data' && this.#mode !== 'schema_only'
     const tables = (readsRows ? orderForSnapshot(settings, captured) : [])
       .filter((table) => !isSignalTable(settings, table))
       .map((table) => ({ table }))
     session.position = schemas.position
-    const offset = formatBinlogOffset(schemas.position, Math.floor(context.platform.clock.now() / 1000))
-    work.snapshot = { reader: new SnapshotReader(session, connection, tables), offset }
+    const offset = earlier ?? formatBinlogOffset(schemas.position, Math.floor(context.platform.clock.now() / 1000))
+    this.#firstAttempt = offset
+    work.snapshot = {
+      reader: new SnapshotReader(session, connection, tables),
+      offset,
+      isRepeated: earlier !== undefined,
+    }
     return events
+  }
+
+  /** Returns the position of the first attempt if the connector can still stream from there. */
+  async #findFirstAttempt(session: BinlogSession, tables: readonly TableId[]): Promise<SourcePosition | undefined> {
+    if (this.#firstAttempt === undefined) return undefined
+    const position = parseBinlogOffset(this.#firstAttempt)
+    let reason = 'the schema history does not describe all captured tables at that position'
+    try {
+      await checkOffset(session, { ...position, gtids: session.server.isMariadb ? undefined : position.gtids })
+      const catalog = session.createCatalog()
+      await this.#history.recover(catalog, position)
+      if (tables.every((table) => catalog.find(table) !== undefined)) return this.#firstAttempt
+    } catch (error) {
+      if (!(error instanceof PositionLostError)) throw error
+      reason = error.reason
+    }
+    const message = 'cannot stream from the interrupted snapshot, so rows that were deleted since then get no event'
+    this.#capture.context.logger.warn({ reason }, message)
+    return undefined
   }
 
   async #readChanges(work: Work): Promise<ChangeEvent[]> {
@@ -211,7 +254,10 @@ export class BinlogTask implements SourceTask {
     const events = await (isBlocked ? this.#readBlocking(work.session, work.stream) : reader.read())
     const offset = reader.takeBoundaryOffset() ?? events.at(-1)?.sourceOffset ?? this.#offset!
     if (builder.isHeartbeatDue) {
-      if (settings['heartbeat.action.query'] !== '') await work.stream.reads.query(settings['heartbeat.action.query'])
+      if (settings['heartbeat.action.query'] !== '')
+        await work.stream.reads
+          .query(settings['heartbeat.action.query'])
+          .catch(explainFailure('heartbeat.action.query failed'))
       events.push(builder.heartbeat(offset))
     }
     this.#offset = offset

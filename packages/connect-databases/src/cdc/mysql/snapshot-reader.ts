@@ -85,7 +85,11 @@ export class SnapshotReader {
 }
 
 /** Applies a snapshot's statements to the session's catalog, stores them, and returns their schema change records. */
-export async function recordSchemas(session: BinlogSession, schemas: SnapshotSchemas): Promise<ChangeEvent[]> {
+export async function recordSchemas(
+  session: BinlogSession,
+  schemas: SnapshotSchemas,
+  { isStored = true } = {},
+): Promise<ChangeEvent[]> {
   const { capture, catalog } = session
   const place = snapshotPlace(session, schemas.position)
   const position = { ...formatBinlogOffset(schemas.position, Math.floor(place.timeMicros / 1e6)), snapshot: true }
@@ -97,7 +101,7 @@ export async function recordSchemas(session: BinlogSession, schemas: SnapshotSch
     }
     return capture.describe(changes, catalog, { place, position, defaultDatabase })
   })
-  await session.history.append(described.flatMap(({ history }) => history))
+  if (isStored) await session.history.append(described.flatMap(({ history }) => history))
   return described.flatMap(({ events }) => events)
 }
 

@@ -2,7 +2,7 @@
 
 import { ConnectError } from '@ottla/connect'
 import { backQuoted } from '../../mysql/mysql-text.ts'
-import { SqlError } from '../../sql/sql-error.ts'
+import { explainFailure, SqlError } from '../../sql/sql-error.ts'
 import { inHashMapOrder } from '../events/hash-map-order.ts'
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
 import type { BinlogSession } from './binlog-session.ts'
@@ -53,7 +53,11 @@ async function lock(session: BinlogSession): Promise<boolean> {
   }
   capture.context.logger.info({}, 'the global read lock is not permitted, so the snapshot locks the captured tables')
   const tables = (await listTables(session)).map((table) => `${quoteTable(table)} READ`)
-  if (tables.length > 0) await control.query(`LOCK TABLES ${tables.join(', ')}`)
+  const advice = 'The user needs RELOAD or LOCK TABLES, unless snapshot.locking.mode=none'
+  if (tables.length > 0)
+    await control
+      .query(`LOCK TABLES ${tables.join(', ')}`)
+      .catch(explainFailure('the snapshot cannot lock its tables', advice))
   return false
 }
 

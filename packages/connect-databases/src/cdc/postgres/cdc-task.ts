@@ -10,7 +10,7 @@ import {
   type SourceTask,
 } from '@ottla/connect'
 import { pause } from '../../sql/pause.ts'
-import { isTransient, SqlError } from '../../sql/sql-error.ts'
+import { explainFailure, isTransient, SqlError } from '../../sql/sql-error.ts'
 import { type ChangeEvent, ChangeEvents } from '../events/change-events.ts'
 import { isSignalTable, nameOfTable, orderForSnapshot, snapshotQueryOf } from '../events/table-selection.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
@@ -18,7 +18,13 @@ import { type CdcOffset, parseCdcOffset } from './cdc-offset.ts'
 import { type CdcSettings, connectionOptions, type SnapshotPlan, snapshotPlanOf } from './cdc-settings.ts'
 import { ChangeReader } from './change-reader.ts'
 import { formatLsn } from './pgoutput.ts'
-import { capturedTables, ensurePublication, publishedTables, setReplicaIdentities } from './publication.ts'
+import {
+  capturedTables,
+  ensurePublication,
+  publishedTables,
+  setReplicaIdentities,
+  warnOfUnpublishedTables,
+} from './publication.ts'
 import { dropSlot, ReplicationSlot, type SlotState } from './replication-slot.ts'
 import { ReplicationStream, StreamReleased } from './replication-stream.ts'
 import { openSession, type Session, type TaskParts } from './session.ts'
@@ -166,7 +172,7 @@ export class CdcTask implements SourceTask {
     const offset = session.events.isHeartbeatDue ? changes.offsetBetweenTransactions : undefined
     if (offset === undefined) return events
     const query = session.settings['heartbeat.action.query']
-    if (query !== '') await session.client.query(query)
+    if (query !== '') await session.client.query(query).catch(explainFailure('heartbeat.action.query failed'))
     return [...events, session.events.heartbeat(offset)]
   }
 
@@ -195,13 +201,12 @@ export class CdcTask implements SourceTask {
       this.#offset = undefined
     }
     await setReplicaIdentities(client, settings)
-    await ensurePublication(client, settings)
-    if ((await publishedTables(client, settings)).length === 0) {
-      context.logger.warn(
-        { publication: settings['publication.name'] },
-        'the publication has no table that the settings capture',
-      )
-    }
+    const advice =
+      'The user needs CREATE on the database and has to own the tables, or be a superuser for all_tables. Alternatively, let an administrator manage the publication, and set publication.autocreate.mode=disabled'
+    await ensurePublication(client, settings).catch(
+      explainFailure(`cannot set up the publication ${settings['publication.name']}`, advice),
+    )
+    await warnOfUnpublishedTables(client, settings, context.logger)
     const begin = async (lsn: bigint, exported?: string) => {
       connections.slotLsn = lsn
       if (this.#needsSnapshot) await this.#beginSnapshot(connections, exported)

@@ -65,6 +65,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     tables: string,
     settings: Record<string, string> = {},
     offset: SourcePosition | null = null,
+    logger = sourceContext().logger,
   ): Promise<SourceTask> {
     const { port, user, password } = database.server!
     const properties = {
@@ -80,7 +81,9 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
       ...settings,
     }
     stored = offset
-    tasks.push(await postgresCdc.startTask(properties, sourceContext({ properties, offsetOf: async () => stored })))
+    tasks.push(
+      await postgresCdc.startTask(properties, sourceContext({ properties, logger, offsetOf: async () => stored })),
+    )
     return tasks.at(-1)!
   }
 
@@ -506,6 +509,26 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
       'event.processing.failure.handling.mode': 'warn',
     })
     expect(summaryOf(await take(tolerant, 2))).toEqual(['c 1', 'c 3'])
+  })
+
+  it('warns of named tables that the publication lacks, and explains a missing permission', async () => {
+    await sql(`CREATE TABLE listed (id int PRIMARY KEY); CREATE TABLE forgotten (id int PRIMARY KEY);
+      CREATE PUBLICATION partial FOR TABLE listed; CREATE USER reader REPLICATION PASSWORD 'p'`)
+    const warn = vi.fn()
+    const logger = Object.create(sourceContext().logger, { warn: { value: warn } })
+    const settings = {
+      'publication.name': 'partial',
+      'signal.data.collection': 'public.absent',
+      'snapshot.mode': 'never',
+    }
+    await start('listed|forgotten', { ...settings, 'slot.drop.on.stop': 'true' }, null, logger)
+    expect(warn.mock.calls.map(([fields]) => fields)).toEqual([
+      { publication: 'partial', signalTable: 'public.absent' },
+      { publication: 'partial', tables: ['public.forgotten'] },
+    ])
+    await stopAll()
+    const reader = { 'database.user': 'reader', 'database.password': 'p', 'publication.name': 'denied' }
+    await expect(start('listed', reader)).rejects.toThrow(/cannot set up the publication denied: permission.*CREATE/)
   })
 
   it('fails to start if it would lose changes or share a slot', async () => {

@@ -1,8 +1,8 @@
-import { ConfigError } from '@ottla/connect'
+import { ConfigError, type ConnectorContext } from '@ottla/connect'
 import type { PostgresClient } from '../../postgres/postgres-client.ts'
 import { nameFilter } from '../../sql/settings.ts'
 import { doubleQuoted } from '../../sql/standard-sql.ts'
-import { nameOfTable, type TableId, tableFilter } from '../events/table-selection.ts'
+import { isSignalTable, nameOfTable, type TableId, tableFilter } from '../events/table-selection.ts'
 import { type CdcSettings, parseIdentityRule } from './cdc-settings.ts'
 
 interface CatalogTable extends TableId {
@@ -94,6 +94,33 @@ export async function ensurePublication(client: PostgresClient, settings: CdcSet
   await (found === undefined
     ? create(`FOR TABLE ${tables}`)
     : client.query(`ALTER PUBLICATION ${doubleQuoted(name)} SET TABLE ${tables}`))
+}
+
+/** Logs the tables that the settings name but whose changes the server will not send. */
+export async function warnOfUnpublishedTables(
+  client: PostgresClient,
+  settings: CdcSettings,
+  logger: ConnectorContext['logger'],
+): Promise<void> {
+  const { 'publication.name': publication, 'signal.data.collection': signalTable } = settings
+  const published = await publishedTables(client, settings)
+  if (published.length === 0) logger.warn({ publication }, 'the publication has no table that the settings capture')
+  if (signalTable !== '' && !published.some((table) => isSignalTable(settings, table)))
+    logger.warn(
+      { publication, signalTable },
+      'the signal table is missing or not in the publication, so it has no effect',
+    )
+  // Without an include list, the publication is the user's way to select the tables.
+  if (published.length === 0 || settings['table.include.list'].length === 0) return
+  const oids = new Set(published.map(({ oid }) => oid))
+  const tables = (await capturedTables(client, settings)).filter(
+    ({ oid, isPartitioned }) => !isPartitioned && !oids.has(oid),
+  )
+  if (tables.length > 0)
+    logger.warn(
+      { publication, tables: tables.map(nameOfTable) },
+      'these tables are not in the publication, so they are not captured',
+    )
 }
 
 /** Applies `replica.identity.autoset.values`. A table that already has its identity is left alone, because ALTER TABLE locks it. */

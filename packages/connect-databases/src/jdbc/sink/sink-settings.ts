@@ -49,6 +49,9 @@ export const sinkOriginal: Original = {
   settings: {
     'table.types': noEffect('The sink writes to any table or view that allows it.'),
     'mssql.use.merge.holdlock': noEffect('SQL Server is not supported.'),
+    'string.output.value.column.name': noEffect(
+      'A value has to be a struct. Wrap a string with the HoistField transform.',
+    ),
     'trim.sensitive.log': fixed('false', 'Error messages quote the value that the database rejected.'),
     ...otherConnectionSettings,
   },

@@ -1,7 +1,8 @@
 import { open } from 'node:fs/promises'
 import { Client, type ClientOptions, type Producer, settingsByOwner } from '@ottla/client'
-import type { ConnectorContext } from '@ottla/connect'
+import { ConnectError, type ConnectorContext } from '@ottla/connect'
 import { definedEntries, ensureTopic, withPrefix } from '@ottla/connect/parts'
+import { messageOf } from '../../../sql/sql-error.ts'
 import { type BinlogSettings, FILE_HISTORY } from '../binlog-settings.ts'
 
 /** Stores the records of the schema history, each of which is a JSON document. */
@@ -51,6 +52,7 @@ const CLOSE_MS = 2_000
 class TopicStore implements HistoryStore {
   readonly description: string
   readonly #topic: string
+  readonly #servers: string
   readonly #signal: AbortSignal
   readonly #reader: Client
   readonly #writer: Client
@@ -59,6 +61,7 @@ class TopicStore implements HistoryStore {
   constructor(settings: BinlogSettings, { properties, platform, signal }: ConnectorContext) {
     this.#topic = settings['schema.history.internal.kafka.topic']
     this.description = `the topic ${this.#topic}`
+    this.#servers = settings['schema.history.internal.kafka.bootstrap.servers']
     this.#signal = signal
     const settingsOf = (role: string) =>
       settingsByOwner(
@@ -77,7 +80,12 @@ class TopicStore implements HistoryStore {
 
   async *read(): AsyncIterable<string> {
     const topic = this.#topic
-    const isNew = await ensureTopic(this.#writer, { name: topic, partitions: 1, configs: TOPIC_CONFIGS })
+    const isNew = await ensureTopic(this.#writer, { name: topic, partitions: 1, configs: TOPIC_CONFIGS }).catch(
+      (cause: unknown) => {
+        const message = `cannot open the schema history topic ${topic} at ${this.#servers}: ${messageOf(cause)}`
+        throw new ConnectError(`${message}. Check the schema.history.internal settings`, { cause })
+      },
+    )
     if (isNew) return
     const range = { topic, partition: 0, from: 'earliest', until: 'end', signal: this.#signal } as const
     for await (const { value } of this.#reader.read(range)) if (value?.length) yield Buffer.from(value).toString()
