@@ -7,7 +7,7 @@ export function orderId(index: number): string {
   return `ord-${String(index).padStart(12, '0')}`
 }
 
-/** Builds an order as one line of JSON, of 250 to 350 bytes. The same index always results in the same order. */
+/** Builds an order as one line of JSON, of 230 to 340 bytes. The same index always results in the same order. */
 export function orderEvent(index: number): string {
   const hash = Math.imul(index + 1, 0x9e3779b1) >>> 8
   const items = Array.from({ length: 1 + (hash % 3) }, (_, item) => ({

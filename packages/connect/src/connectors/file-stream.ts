@@ -7,6 +7,7 @@ import { ConnectError } from '../errors.ts'
 import type { SinkRecord } from '../record.ts'
 import { schemas } from '../values/schema.ts'
 import { isPlainObject } from '../values/struct.ts'
+import { LineEncoder } from './line-encoder.ts'
 import { LineReader } from './line-reader.ts'
 
 const valueSchema = schemas.string()
@@ -75,10 +76,11 @@ async function appendTo(path: string): Promise<SinkTask> {
   const handle = await open(path, 'a')
   // Devices and pipes cannot be synced.
   const isFile = (await handle.stat()).isFile()
+  const encoder = new LineEncoder()
   return {
     put: async (records) => {
       // Write the batch at once, so that lines from tasks that share the file do not interleave.
-      const bytes = Buffer.from(linesOf(records))
+      const bytes = encoder.encode(records.map(lineOf))
       for (let written = 0; written < bytes.length; ) written += (await handle.write(bytes, written)).bytesWritten
     },
     flush: () => (isFile ? handle.sync() : undefined),
@@ -87,13 +89,10 @@ async function appendTo(path: string): Promise<SinkTask> {
 }
 
 function print(records: readonly SinkRecord[]): Promise<void> {
-  return new Promise((resolve, reject) =>
-    process.stdout.write(linesOf(records), (error) => (error ? reject(error) : resolve())),
-  )
+  const text = records.map((record) => `${lineOf(record)}\n`).join('')
+  return new Promise((resolve, reject) => process.stdout.write(text, (error) => (error ? reject(error) : resolve())))
 }
 
-function linesOf(records: readonly SinkRecord[]): string {
-  let text = ''
-  for (const { value } of records) text += `${isPlainObject(value) ? stringifyExactJson(value) : String(value)}\n`
-  return text
+function lineOf({ value }: SinkRecord): string {
+  return isPlainObject(value) ? stringifyExactJson(value) : String(value)
 }

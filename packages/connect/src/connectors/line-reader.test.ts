@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { defaultPlatform } from '../define/context.ts'
+import { LineEncoder } from './line-encoder.ts'
 import { LineReader } from './line-reader.ts'
 
 function readerOf(content: string | Buffer) {
@@ -34,4 +35,10 @@ test('reports a file that is not UTF-8', async () => {
   const { read, warn } = readerOf(Buffer.from('ä\n', 'latin1'))
   await read()
   expect(warn).toHaveBeenCalledWith(expect.anything(), expect.stringContaining('not valid UTF-8'))
+})
+
+test('encodes batches of any size as lines in UTF-8', () => {
+  const encoder = new LineEncoder()
+  for (const lines of [[], ['', 'Jürgen 😀'], ['a', '€'.repeat(400_000), 'b'], ['short']])
+    expect(encoder.encode(lines).toString()).toBe(lines.map((line) => `${line}\n`).join(''))
 })
