@@ -7,6 +7,8 @@ export interface HttpLoad {
   readonly seconds: number
   /** Returns the complete HTTP request with this sequence number. */
   readonly request: (count: number) => string | Buffer
+  /** Checks the response to the request with this sequence number, in addition to its status. */
+  readonly isExpected?: (response: string, count: number) => boolean
 }
 
 export interface HttpLoadResult {
@@ -16,9 +18,12 @@ export interface HttpLoadResult {
 }
 
 const CHECKED_STATUS = 'HTTP/1.1 200'
+/** The end of a response that has no `content-length`. */
+const LAST_CHUNK = '\r\n0\r\n\r\n'
 
 /** Generates HTTP load with one request in flight per connection and minimal client overhead. */
-export async function runHttpLoad({ port, connections, seconds, request }: HttpLoad): Promise<HttpLoadResult> {
+export async function runHttpLoad(load: HttpLoad): Promise<HttpLoadResult> {
+  const { port, connections, seconds, request, isExpected } = load
   const latencies = new Latencies()
   let count = 0
   let sent = 0
@@ -26,9 +31,15 @@ export async function runHttpLoad({ port, connections, seconds, request }: HttpL
   const endMs = startedMs + seconds * 1000
   const work = async () => {
     const socket = connect({ port, host: '127.0.0.1', noDelay: true })
+    let current = 0
     try {
       await run(socket, {
-        next: () => (performance.now() < endMs ? request(sent++) : undefined),
+        next: () => {
+          if (performance.now() >= endMs) return undefined
+          current = sent++
+          return request(current)
+        },
+        isExpected: (response) => isExpected?.(response, current) ?? true,
         onAnswer: (ms) => {
           latencies.add(ms)
           count += 1
@@ -44,10 +55,11 @@ export async function runHttpLoad({ port, connections, seconds, request }: HttpL
 
 interface Exchange {
   readonly next: () => string | Buffer | undefined
+  readonly isExpected: (response: string) => boolean
   readonly onAnswer: (ms: number) => void
 }
 
-function run(socket: Socket, { next, onAnswer }: Exchange): Promise<void> {
+function run(socket: Socket, { next, isExpected, onAnswer }: Exchange): Promise<void> {
   return new Promise((resolve, reject) => {
     let text = ''
     let sentMs = 0
@@ -66,8 +78,8 @@ function run(socket: Socket, { next, onAnswer }: Exchange): Promise<void> {
       const end = text.indexOf('\r\n\r\n')
       if (end < 0) return
       const length = Number(/\r\ncontent-length: (\d+)/i.exec(text)?.[1])
-      if (text.length < end + 4 + length) return
-      if (!text.startsWith(CHECKED_STATUS)) return reject(new Error(`the server answered ${text}`))
+      if (Number.isNaN(length) ? !text.endsWith(LAST_CHUNK) : text.length < end + 4 + length) return
+      if (!text.startsWith(CHECKED_STATUS) || !isExpected(text)) return reject(new Error(`the server answered ${text}`))
       text = ''
       onAnswer(performance.now() - sentMs)
       send()

@@ -23,9 +23,10 @@ import { benchNative, nativeColumns } from './native.ts'
 import { type CommonOptions, parseBytes, type ThroughputOptions } from './options.ts'
 import { benchQuorum, type QuorumOptions, quorumColumns } from './quorum/index.ts'
 import { benchRegistry, type RegistryOptions, registryColumns } from './registry.ts'
-import { type Column, type Round, renderSummaries, summarize } from './report.ts'
+import { type Column, compareFirstWithEach, type Round, renderSummaries, summarize } from './report.ts'
 import { benchSecurity, type SecurityOptions, securityColumns, securityParts } from './security.ts'
 import { benchShare, type ShareOptions, shareColumns } from './share.ts'
+import { benchSql, type SqlOptions, sqlColumns } from './sql/index.ts'
 import { benchStartup, type StartupOptions, startupColumns } from './startup.ts'
 import { benchStoreEngines, type StoreEnginesOptions } from './store-engines.ts'
 import { benchStreams, type StreamsOptions, streamsColumns } from './streams.ts'
@@ -155,6 +156,17 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--keys <count>', 'keys in the store that is written and restored', Number, 1_000_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: StreamsOptions) => report(options, streamsColumns, (onRound) => benchStreams(options, onRound)))
+  command(program, 'sql', 'the SQL server: Nexmark-style queries, lookups, startup and idle cost; the peer is flink')
+    .option('--records <count>', 'bids that are measured; slow queries read a half or a quarter', Number, 1_000_000)
+    .option('--seconds <seconds>', 'duration of the lookups and of the idle measurement', Number, 4)
+    .option('--only <row...>', 'only rows whose name contains one of these')
+    .option('--no-hand-written', 'skip the topologies that are written by hand in @ottla/streams')
+    .option('--profile <directory>', 'write a CPU profile of each Node process, named after its row')
+    .option('--flink-version <version>', 'the Flink version to use as the peer', '2.3.0')
+    .option('--flink-connector-version <version>', "the version of Flink's Kafka connector", '5.1.0-2.3')
+    .action((options: SqlOptions) =>
+      report(options, sqlColumns, (onRound) => benchSql(options, onRound), { hasSeveralPeers: true }),
+    )
   command(
     program,
     'store-engines',
@@ -256,21 +268,26 @@ async function report(
   options: CommonOptions,
   columns: readonly Column[],
   contest: (onRound: (round: Round) => void) => Promise<void>,
-  { hasPeer = true } = {},
+  { hasPeer = true, hasSeveralPeers = false } = {},
 ): Promise<void> {
   const rounds: Round[] = []
   await contest((round) => {
     rounds.push(round)
     process.stderr.write(`${round.row}, ${round.broker}: ${describeRound(round, columns)}\n`)
   })
-  const summary = summarize(rounds, columns, hasPeer)
+  const summary = hasSeveralPeers ? compareFirstWithEach(rounds, columns) : summarize(rounds, columns, hasPeer)
   process.stdout.write(
     options.json === true ? `${JSON.stringify({ summary, rounds }, null, 2)}\n` : renderSummaries(summary, columns),
   )
 }
 
 function describeRound({ measures }: Round, columns: readonly Column[]): string {
-  return columns.map(({ measure, title, digits }) => `${measures[measure]?.toFixed(digits) ?? '-'} ${title}`).join(', ')
+  return columns
+    .flatMap(({ measure, title, digits }) => {
+      const value = measures[measure]
+      return value === undefined ? [] : `${value.toFixed(digits)} ${title}`
+    })
+    .join(', ')
 }
 
 async function runPackageBench(name: string, args: readonly string[]): Promise<number> {

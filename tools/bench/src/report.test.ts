@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { summarize } from './report.ts'
+import { compareFirstWithEach, summarize } from './report.ts'
 
 const columns = [
   { measure: 'rate', title: 'rate', digits: 0, better: 'more' as const },
@@ -15,6 +15,16 @@ it('computes ratios per round, so that a change in machine speed does not affect
   const [ours, peer] = summarize(rounds, columns)
   expect(ours).toMatchObject({ broker: 'ours', rounds: 3, median: { rate: 800 }, ratio: { rate: 2, cost: 3 } })
   expect(peer?.ratio).toBeUndefined()
+})
+
+it('compares the first contestant with each of the others', () => {
+  const rounds = Object.entries({ ours: 6, slow: 2, fast: 12 }).map(([broker, rate]) => ({
+    row: 'in',
+    broker,
+    measures: { rate },
+  }))
+  const ratios = compareFirstWithEach(rounds, columns).map((summary) => summary.ratios)
+  expect(ratios).toEqual([{ slow: { rate: 3 }, fast: { rate: 0.5 } }, undefined, undefined])
 })
 
 it('omits a broker that did not run a row', () => {

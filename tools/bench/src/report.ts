@@ -31,6 +31,8 @@ export interface Summary {
    * over all rounds. Above 1 is better.
    */
   readonly ratio?: Record<string, number>
+  /** The same ratios against each of the other contestants, by name. Only `compareFirstWithEach` sets them. */
+  readonly ratios?: Record<string, Record<string, number>>
 }
 
 /** Summarizes the rounds. If `hasPeer` is set, the other brokers are compared with the last one. */
@@ -50,15 +52,28 @@ export function summarize(rounds: readonly Round[], columns: readonly Column[], 
   })
 }
 
+/** Summarizes the rounds, and compares the first contestant of each benchmark with each of the others. */
+export function compareFirstWithEach(rounds: readonly Round[], columns: readonly Column[]): Summary[] {
+  return summarize(rounds, columns, false).map((summary, _index, all) => {
+    const [first, ...others] = all.filter(({ row }) => row === summary.row)
+    if (summary !== first) return summary
+    const own = roundsOf(rounds, first.row, first.broker)
+    const ratios = others.map(({ row, broker }) => [broker, ratiosOf(own, roundsOf(rounds, row, broker), columns)])
+    return { ...summary, ratios: Object.fromEntries(ratios) }
+  })
+}
+
 export function renderSummaries(summaries: readonly Summary[], columns: readonly Column[]): string {
   const table = new Table({
     head: ['', 'broker', ...columns.map(({ title }) => title)],
     style: { head: [], border: [], compact: true },
     colAligns: ['left', 'left', ...columns.map(() => 'right' as const)],
   })
-  for (const { row, broker, median: values, ratio } of summaries) {
+  for (const { row, broker, median: values, ratio, ratios = {} } of summaries) {
     table.push([row, broker, ...columns.map(({ measure, digits }) => formatted(values[measure], digits))])
     if (ratio !== undefined) table.push(['', '  ahead by', ...columns.map(({ measure }) => times(ratio[measure]))])
+    for (const [peer, each] of Object.entries(ratios))
+      table.push(['', `  ahead of ${peer}`, ...columns.map(({ measure }) => times(each[measure]))])
   }
   return `${table.toString()}\n`
 }

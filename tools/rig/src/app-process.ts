@@ -45,7 +45,7 @@ export class AppProcess {
 
   /** Waits until the process's output matches the pattern. */
   async printed(pattern: RegExp, withinMs: number): Promise<RegExpExecArray> {
-    for (const startMs = performance.now(); performance.now() - startMs < withinMs; await delay(50)) {
+    for (const startMs = performance.now(); performance.now() - startMs < withinMs; await delay(10)) {
       const match = pattern.exec(this.output)
       if (match !== null) return match
       this.requireAlive()

@@ -20,6 +20,7 @@ export { freePort, freePortRange, freePorts } from './free-port.ts'
 export {
   debeziumPluginPath,
   findJava,
+  flinkJars,
   type JavaTools,
   kafkaJars,
   kafkaShellJars,

@@ -13,18 +13,29 @@ export class SqlProcess {
   readonly url: string
   readonly process: AppProcess
 
-  /** Builds the app at most once per run, starts it, and waits until it serves. It listens on a free port by default. */
-  static async start(settings: Readonly<Record<string, string | number>>): Promise<SqlProcess> {
-    const folder = join(workspaceFolder(), 'apps/sql-server')
-    build ??= runProgram(process.execPath, [join(folder, 'build.mjs')], { timeoutMs: 600_000 }).then(
+  /** Builds the app, at most once per run. */
+  static build(): Promise<void> {
+    build ??= runProgram(process.execPath, [appPathOf('build.mjs')], { timeoutMs: 600_000 }).then(
       ({ code, stderr }) => {
         if (code !== 0) throw new ToolError(`ottla-sql does not build:\n${lastLines(stderr, 10)}`)
       },
     )
-    await build
+    return build
+  }
+
+  /** Builds the app, starts it, and waits until it serves. It listens on a free port by default. */
+  static async start(
+    settings: Readonly<Record<string, string | number>>,
+    nodeFlags: readonly string[] = [],
+  ): Promise<SqlProcess> {
+    await SqlProcess.build()
     const all = { listeners: 'http://127.0.0.1:0', 'ksql.connect.url': '', ...settings }
     const overrides = Object.entries(all).flatMap(([name, value]) => ['--override', `${name}=${value}`])
-    const app = new AppProcess('ottla-sql', process.execPath, [join(folder, 'bin/ottla-sql.js'), ...overrides])
+    const app = new AppProcess('ottla-sql', process.execPath, [
+      ...nodeFlags,
+      appPathOf('bin/ottla-sql.js'),
+      ...overrides,
+    ])
     try {
       return new SqlProcess((await app.printed(/ottla-sql on (\S+)/, READY_WITHIN_MS))[1]!, app)
     } catch (error) {
@@ -60,4 +71,8 @@ export class SqlProcess {
     if (response.ok) return (await response.json()) as T[]
     throw new Error(`${this.url}${path} responded with ${response.status}: ${await response.text()}`)
   }
+}
+
+function appPathOf(file: string): string {
+  return join(workspaceFolder(), 'apps/sql-server', file)
 }

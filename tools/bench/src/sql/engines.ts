@@ -1,0 +1,87 @@
+import { join, resolve } from 'node:path'
+import { AppProcess, type BrokerProcess, compile, SqlProcess, workspaceFolder } from '@ottla/rig'
+import { PARTITION_COUNT, type Source } from './input.ts'
+import { type Query, sourceColumns } from './queries.ts'
+
+export interface Engine {
+  readonly name: string
+  /** Starts a query that reads the topics `RUN-SOURCE` from their beginning, and writes to `RUN-out`. */
+  start(query: Query, run: string): Promise<RunningQuery>
+}
+
+export interface RunningQuery {
+  readonly process: AppProcess
+  stop(): Promise<void>
+}
+
+export interface EngineSetup {
+  readonly broker: BrokerProcess
+  /** The directory for CPU profiles. */
+  readonly profile?: string | undefined
+}
+
+export const SERVER_NAME = 'ottla-sql'
+/** The SQL server's default. The other engines commit or checkpoint at the same interval. */
+export const COMMIT_INTERVAL_MS = 2000
+
+export function driverPathOf(name: string): string {
+  return join(workspaceFolder(), 'tools/bench/drivers/sql', name)
+}
+
+/** Starts the SQL server of a new service, with default settings. `row` names its CPU profile. */
+export function startServer(setup: EngineSetup, run: string, row: string): Promise<SqlProcess> {
+  const settings = {
+    'bootstrap.servers': setup.broker.bootstrap,
+    'ksql.service.id': `${run}-`,
+    'ksql.streams.state.dir': join(setup.broker.folder, `${run}-state`),
+    'ksql.streams.auto.offset.reset': 'earliest',
+  }
+  return SqlProcess.start(settings, listProfileFlags(setup, `sql ${row}`))
+}
+
+export function declareSource(source: Source, run: string): string {
+  const { key, values } = sourceColumns[source]
+  const [kind, constraint] = source === 'persons' ? ['TABLE', 'PRIMARY KEY'] : ['STREAM', 'KEY']
+  return `CREATE ${kind} ${source} (${key} BIGINT ${constraint}, ${values}, date_time TIMESTAMP)
+    WITH (KAFKA_TOPIC='${run}-${source}', VALUE_FORMAT='JSON');`
+}
+
+export function declareQuery({ results, ksql }: Query, name: string, topic: string): string {
+  return `CREATE ${'groupsOf' in results ? 'TABLE' : 'STREAM'} ${name}
+    WITH (KAFKA_TOPIC='${topic}', PARTITIONS=${PARTITION_COUNT}) AS ${ksql};`
+}
+
+export function createServerEngine(setup: EngineSetup): Engine {
+  return {
+    name: SERVER_NAME,
+    async start(query, run) {
+      const server = await startServer(setup, run, query.name)
+      const sources = query.sources.map((source) => declareSource(source, run))
+      await server.execute([...sources, declareQuery(query, 'results', `${run}-out`)].join('\n'))
+      return { process: server.process, stop: () => server.process.stop() }
+    },
+  }
+}
+
+export async function createHandWrittenEngine(setup: EngineSetup): Promise<Engine> {
+  await compile('packages/streams')
+  const name = '@ottla/streams'
+  return {
+    name,
+    async start(query, run) {
+      const stateDir = join(setup.broker.folder, `${run}-state`)
+      const app = new AppProcess(name, process.execPath, [
+        ...listProfileFlags(setup, `streams ${query.name}`),
+        driverPathOf('topologies.mjs'),
+        ...[query.name, setup.broker.bootstrap, stateDir, run, String(COMMIT_INTERVAL_MS)],
+      ])
+      return { process: app, stop: () => app.stop() }
+    },
+  }
+}
+
+function listProfileFlags({ profile }: EngineSetup, title: string): string[] {
+  if (profile === undefined) return []
+  const file = `${title.replace(/\W+/g, '-')}.cpuprofile`
+  return ['--cpu-prof', `--cpu-prof-dir=${resolve(profile)}`, `--cpu-prof-name=${file}`]
+}

@@ -1,0 +1,85 @@
+import { connect } from '@ottla/client'
+import { BrokerProcess, ottla, SqlProcess, ToolError } from '@ottla/rig'
+import { type CommonOptions, inTurn, parentFolderOf, settingsOf } from '../options.ts'
+import type { Column, Round } from '../report.ts'
+import { createHandWrittenEngine, createServerEngine, SERVER_NAME } from './engines.ts'
+import { type FlinkVersions, startFlink } from './flink.ts'
+import { Input } from './input.ts'
+import { queries } from './queries.ts'
+import { serverRows } from './server.ts'
+import { measureThroughput, prepareWork, type Stage } from './throughput.ts'
+
+export interface SqlOptions extends CommonOptions, FlinkVersions {
+  readonly records: number
+  readonly seconds: number
+  readonly only?: readonly string[]
+  readonly handWritten: boolean
+  readonly profile?: string
+}
+
+export const sqlColumns: readonly Column[] = [
+  { measure: 'perSecond', title: 'per s', digits: 0, better: 'more' },
+  { measure: 'perCpuSecond', title: 'per CPU s', digits: 0, better: 'more' },
+  { measure: 'cpuMicros', title: 'CPU µs each', digits: 2, better: 'less' },
+  { measure: 'peakMb', title: 'peak MB', digits: 0, better: 'less' },
+  { measure: 'residentMb', title: 'resident MB', digits: 0, better: 'less' },
+  { measure: 'cpuPercent', title: 'idle CPU %', digits: 1, better: 'less' },
+  { measure: 'readyMs', title: 'ready ms', digits: 0, better: 'less' },
+]
+
+/** Runs the same queries on the SQL server, as hand-written topologies and on Flink SQL, against one Ottla broker. */
+export async function benchSql(options: SqlOptions, onRound: (round: Round) => void): Promise<void> {
+  if (options.bootstrap !== undefined || (options.peer ?? 'flink') !== 'flink')
+    throw new ToolError('sql starts its own broker, and its only peer is flink')
+  if (!(options.records >= 1000 && options.records <= 100e6))
+    throw new ToolError(`--records must be a number from 1000 to 100000000, not ${options.records}`)
+  const rows = [...queries, ...serverRows]
+  const unknown = options.only?.find((part) => !rows.some(({ name }) => name.includes(part)))
+  if (unknown !== undefined)
+    throw new ToolError(`--only ${unknown}: the rows are ${rows.map(({ name }) => name).join('; ')}`)
+  await SqlProcess.build()
+  const settings = { 'group.initial.rebalance.delay.ms': '0', ...settingsOf(options) }
+  const broker = await BrokerProcess.launch(ottla(), { settings, ...parentFolderOf(options) })
+  try {
+    const client = await connect({ bootstrapServers: broker.bootstrap })
+    try {
+      const stage = { broker, client, input: new Input(client), profile: options.profile }
+      await compareEngines(stage, options, onRound)
+      for (let round = 0; round < options.rounds; round++) {
+        for (const { name, measure } of choose(serverRows, options))
+          onRound({ row: name, broker: SERVER_NAME, measures: await measure(stage, name, options.seconds) })
+      }
+    } finally {
+      await client.close()
+    }
+  } finally {
+    await broker.dispose()
+  }
+}
+
+async function compareEngines(stage: Stage, options: SqlOptions, onRound: (round: Round) => void): Promise<void> {
+  const works = choose(queries, options).map((query) => prepareWork(query, options.records))
+  if (works.length === 0) return
+  const engines = [createServerEngine(stage)]
+  if (options.handWritten) engines.push(await createHandWrittenEngine(stage))
+  const flink = options.peer === undefined ? undefined : await startFlink(stage.broker, options)
+  try {
+    if (flink !== undefined) {
+      engines.push(flink)
+      // A new JVM needs more than the warm-up of one row to compile the code that all queries share.
+      await measureThroughput(flink, works[0]!, stage)
+    }
+    for (let round = 0; round < options.rounds; round++) {
+      for (const work of works) {
+        for (const engine of inTurn(engines, round))
+          onRound({ row: work.query.name, broker: engine.name, measures: await measureThroughput(engine, work, stage) })
+      }
+    }
+  } finally {
+    await flink?.process.kill()
+  }
+}
+
+function choose<Row extends { readonly name: string }>(rows: readonly Row[], { only }: SqlOptions): Row[] {
+  return rows.filter(({ name }) => only?.some((part) => name.includes(part)) ?? true)
+}
