@@ -1,4 +1,4 @@
-import { COMMAND_VERSION, type Command } from '../catalog/command.ts'
+import { COMMAND_VERSION, type Command, type PersistentQuery } from '../catalog/command.ts'
 import { listSteps } from '../catalog/query-plan.ts'
 import { recordPartOf, type Source } from '../catalog/source.ts'
 import { SqlError } from '../errors.ts'
@@ -212,13 +212,22 @@ async function prepareCreateAs(
     ...planSchemas(plan.target, ['key', 'value'], true),
     ...(await planTopic(plan.target, properties, { ...inherited, retentionMs }, cluster)),
   ]
-  const query =
-    oldQuery === undefined ? planned.query : { ...planned.query, id: oldQuery.id, isPaused: oldQuery.isPaused }
+  const query = oldQuery === undefined ? planned.query : continueQuery(oldQuery, planned.query)
   return {
     change: { kind: 'putSource', source: plan.target, query },
     message: `Created query with ID ${query.id}`,
     effects,
   }
+}
+
+/**
+ * Returns a query that takes the place of another. It keeps the old `auto.offset.reset`, because the old query may not
+ * have committed an offset for every partition yet, and `latest` would then skip records.
+ */
+function continueQuery({ id, isPaused, settings: old }: PersistentQuery, next: PersistentQuery): PersistentQuery {
+  const isReset = ([name]: readonly [string, string]) => name === 'ksql.streams.auto.offset.reset'
+  const own = Object.entries(next.settings).filter((entry) => !isReset(entry))
+  return { ...next, id, isPaused, settings: Object.fromEntries([...own, ...Object.entries(old).filter(isReset)]) }
 }
 
 function planSchemas(source: Source, parts: readonly ('key' | 'value')[], replaces: boolean): Effect[] {

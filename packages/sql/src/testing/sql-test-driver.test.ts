@@ -68,3 +68,18 @@ test('rejects a call that it cannot carry out, and says why', async () => {
     'after it has processed records',
   )
 })
+
+test('keeps the start position of a query that is replaced', async () => {
+  const sql = new SqlTestDriver()
+  await sql.execute(`
+    CREATE STREAM events (n INT) WITH (KAFKA_TOPIC='events', VALUE_FORMAT='JSON');
+    SET 'auto.offset.reset' = 'earliest';
+    CREATE STREAM copied AS SELECT * FROM events;
+    UNSET 'auto.offset.reset';
+    SET 'commit.interval.ms' = '100';
+    CREATE OR REPLACE STREAM copied AS SELECT * FROM events WHERE n > 0;`)
+  expect(sql.catalog.creatorOf('COPIED')?.settings).toEqual({
+    'ksql.streams.auto.offset.reset': 'earliest',
+    'ksql.streams.commit.interval.ms': '100',
+  })
+})
