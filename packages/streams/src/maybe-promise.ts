@@ -15,9 +15,17 @@ export function whenReady<T, R>(value: MaybePromise<T>, next: (value: T) => Mayb
 
 /** Calls `act` for each item in turn, waiting for any promise before the next item. */
 export function inOrder<T>(items: Iterable<T>, act: (item: T) => MaybePromise<void>): MaybePromise<void> {
+  if (Array.isArray(items)) return inOrderFrom(items as T[], 0, act)
   const iterator = items[Symbol.iterator]()
   for (let item = iterator.next(); !item.done; item = iterator.next()) {
     const acted = act(item.value)
     if (isPromise(acted)) return acted.then(() => inOrder({ [Symbol.iterator]: () => iterator }, act))
+  }
+}
+
+function inOrderFrom<T>(items: readonly T[], start: number, act: (item: T) => MaybePromise<void>): MaybePromise<void> {
+  for (let index = start; index < items.length; index++) {
+    const acted = act(items[index]!)
+    if (isPromise(acted)) return acted.then(() => inOrderFrom(items, index + 1, act))
   }
 }

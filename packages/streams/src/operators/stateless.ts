@@ -1,6 +1,6 @@
 import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
-import type { StreamRecord } from '../record.ts'
+import { StreamRecord } from '../record.ts'
 import { operator } from './operator.ts'
 
 /** A function of a record's value and, optionally, its key. It may be asynchronous. */
@@ -87,5 +87,5 @@ export function branching<K, V>(
 }
 
 function withPair<K, V>(record: StreamRecord<unknown, unknown>, [key, value]: Pair<K, V>): StreamRecord<K, V> {
-  return record.withKey(key).withValue(value)
+  return new StreamRecord(key, value, record.timestamp, record.headers)
 }

@@ -1,4 +1,4 @@
-import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
+import { inOrder, isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
 import type { Change, StreamRecord } from '../record.ts'
 import type { ValueAndTimestamp } from '../state/value-form.ts'
@@ -113,9 +113,9 @@ export class WindowUpdates<K, V, A> {
     const { begin, add } = this.options
     const before = found === null ? begin() : found.value
     const timestamp = Math.max(record.timestamp, found?.timestamp ?? -1)
-    return whenReady(add(record.key, record.value, before), (value) =>
-      this.put(record, window, value, timestamp, before),
-    )
+    const added = add(record.key, record.value, before)
+    if (!isPromise(added)) return this.put(record, window, added, timestamp, before)
+    return added.then((value) => this.put(record, window, value, timestamp, before))
   }
 
   put(
@@ -126,7 +126,9 @@ export class WindowUpdates<K, V, A> {
     oldValue: A | null,
   ): MaybePromise<void> {
     this.store.put(record.key, value === null ? null : { value, timestamp }, startMs)
+    if (this.store.isCached) return
     const key = new Windowed(record.key, startMs, endMs)
+
     return this.#forwarder.update({ key, newValue: value, oldValue, timestamp, headers: record.headers })
   }
 }

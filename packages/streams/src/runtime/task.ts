@@ -165,7 +165,9 @@ export class Task implements StoreContext, TaskWork {
     // The input record is no longer available, because its update was delayed in a cache or buffer. Rebuild it from the
     // saved metadata and bytes.
     const { timestamp, headers } = this.record
-    return { ...this.metadata, key: null, value: null, ...this.#sourceBytes, timestamp, headers }
+    const { topic, partition, offset } = this.metadata
+    const bytes = this.#sourceBytes
+    return { topic, partition, offset, timestamp, key: bytes?.key ?? null, value: bytes?.value ?? null, headers }
   }
 
   /** Runs the stream-time punctuations that are due. */

@@ -41,7 +41,7 @@ export class SerdeKeyValueStore<K, E> extends SerdeStore<K, K, E> implements Key
   protected override readonly kind = 'keyValue'
 
   get(key: K): E | null {
-    return this.entryOf(this.rows.get(this.rowKeyOf(key)))
+    return this.getRow(this.rowKeyOf(key))
   }
 
   /** Like `get`, but ignores updates that are still in the cache. */

@@ -2,6 +2,7 @@ import type { Serde } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import { asyncSerdeError, deserializeNow, prepareSerdes, toBytes } from '../serde-calls.ts'
+import type { RetainingSerde } from './retaining-serde.ts'
 import { fromRowKey, type RowKey, type RowRange, toRowKey } from './rows/rows.ts'
 import type { StoredRows } from './rows/stored-rows.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext, StoreWatcher } from './state-store.ts'
@@ -32,8 +33,11 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
   isOpen = true
   protected readonly rows: StoredRows
   protected topic = ''
-  readonly #key: Serde<K>
+  readonly #key: RetainingSerde<K>
   readonly #form: ValueForm<E>
+  /** The last key that was serialized, and its bytes. An aggregate reads and then writes the same key. */
+  #lastKey: K | undefined
+  #lastRowKey: RowKey | undefined
 
   constructor({ name, isPersistent, rows, key, form }: SerdeStoreParts<K, E>) {
     this.name = name
@@ -41,6 +45,7 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
     this.rows = rows
     this.#key = key
     this.#form = form
+    rows.serialize = (entry) => form.toRow(entry as E, this.topic)!
   }
 
   get isCached(): boolean {
@@ -136,7 +141,14 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
     }
   }
 
+  protected getRow(rowKey: RowKey): E | null {
+    const retained = this.#form.canRetain === undefined ? undefined : this.rows.getRetained(rowKey)
+    return retained === undefined ? this.entryOf(this.rows.get(rowKey)) : (retained as E)
+  }
+
   protected putRow(rowKey: RowKey, entry: E | null): void {
+    if (entry !== null && this.#form.canRetain?.(entry) && this.rows.retain(rowKey, entry)) return
+
     this.rows.put(rowKey, entry === null ? null : this.#form.toRow(entry, this.topic))
   }
 
@@ -147,7 +159,13 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
   }
 
   protected rowKeyOf(key: K): RowKey {
-    return rowKeyOf(this.#key, key, this.topic)
+    if (this.#lastRowKey !== undefined && Object.is(key, this.#lastKey)) return this.#lastRowKey
+    const rowKey = rowKeyOf(this.#key, key, this.topic)
+    if (typeof key !== 'object' || this.#key.canRetain?.(key)) {
+      this.#lastKey = key
+      this.#lastRowKey = rowKey
+    }
+    return rowKey
   }
 
   protected keyOf(rowKey: RowKey): K {

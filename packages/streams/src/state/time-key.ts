@@ -19,7 +19,15 @@ export function timeAt(key: RowKey, position: number): number {
 
 /** Builds the stored key of a window: key, window start, and a sequence number that separates duplicates. */
 export function windowRowKey(key: RowKey, startMs: number, sequence = 0): RowKey {
-  return key + timeBytes(startMs) + int32Bytes(sequence)
+  const time = Math.max(0, startMs)
+  const high = Math.floor(time / 2 ** 32)
+  // One call builds a flat string, whereas concatenating the parts would build a tree that each use must flatten.
+  // biome-ignore format: one line for each 32-bit number
+  return key + String.fromCharCode(
+    high >>> 24, (high >>> 16) & 0xff, (high >>> 8) & 0xff, high & 0xff,
+    time >>> 24, (time >>> 16) & 0xff, (time >>> 8) & 0xff, time & 0xff,
+    sequence >>> 24, (sequence >>> 16) & 0xff, (sequence >>> 8) & 0xff, sequence & 0xff,
+  )
 }
 
 export function windowStartOf(row: RowKey): number {

@@ -2,6 +2,7 @@ import type { Serde } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { allocate, copyBytes, readInt64, writeInt64 } from '../bytes.ts'
 import { deserializeNow, serializeNow } from '../serde-calls.ts'
+import type { RetainingSerde } from './retaining-serde.ts'
 import type { LoggedForm } from './rows/stored-rows.ts'
 import type { RecordContext } from './state-store.ts'
 import { readStoredHeaders, writeStoredHeaders } from './stored-headers.ts'
@@ -27,6 +28,8 @@ export interface ValueForm<E> {
    */
   readonly name: 'plain' | 'timestamped' | 'headers'
   readonly serde: Serde<unknown>
+  /** Returns whether the record cache may keep the entry in place of its bytes. */
+  readonly canRetain?: ((entry: E) => boolean) | undefined
   toRow(entry: E, topic: string): Uint8Array | null
   fromRow(row: Uint8Array, topic: string): E
   toLogged(row: Uint8Array | null, record: RecordContext): LoggedForm
@@ -53,10 +56,11 @@ export function plainForm<V>(serde: Serde<V>): ValueForm<V> {
  * The storage format that keeps the timestamp and the value. In the changelog, the timestamp is that of the changelog
  * record.
  */
-export function timestampedForm<V>(serde: Serde<V>): ValueForm<ValueAndTimestamp<V>> {
+export function timestampedForm<V>(serde: RetainingSerde<V>): ValueForm<ValueAndTimestamp<V>> {
   return {
     name: 'timestamped',
     serde,
+    canRetain: serde.canRetain && (({ value }) => value !== null && serde.canRetain!(value)),
     toRow: ({ value, timestamp }, topic) => {
       const bytes = serializeNow(serde, value, { topic, part: 'value' })
       return bytes === null ? null : withTimestamp(bytes, timestamp)

@@ -53,7 +53,7 @@ export interface WindowStoreParts<K, E> extends SerdeStoreParts<K, E> {
 export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implements WindowStore<K, E> {
   protected override readonly kind = 'window'
   readonly #parts: WindowStoreParts<K, E>
-  readonly #last = { key: '', startMs: -1, suffix: windowRowKey('', -1), rowKey: windowRowKey('', -1) }
+  readonly #last = { key: '', startMs: -1, rowKey: windowRowKey('', -1) }
 
   constructor(parts: WindowStoreParts<K, E>) {
     super(parts)
@@ -90,7 +90,7 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
   fetch(key: K, fromMs: number, toMs?: number): E | null | Iterable<readonly [number, E]> {
     const rowKey = this.rowKeyOf(key)
     if (toMs !== undefined) return this.#ofKey(rowKey, fromMs, toMs, false)
-    return this.entryOf(this.rows.get(this.#rowKeyAt(rowKey, fromMs)))
+    return this.getRow(this.#rowKeyAt(rowKey, fromMs))
   }
 
   backwardFetch(key: K, fromMs: number, toMs: number): Iterable<readonly [number, E]> {
@@ -146,10 +146,10 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
   #rowKeyAt(key: RowKey, startMs: number): RowKey {
     const last = this.#last
     if (startMs === last.startMs && key === last.key) return last.rowKey
-    if (startMs !== last.startMs) last.suffix = windowRowKey('', startMs)
+
     last.key = key
     last.startMs = startMs
-    last.rowKey = key + last.suffix
+    last.rowKey = windowRowKey(key, startMs)
     return last.rowKey
   }
 

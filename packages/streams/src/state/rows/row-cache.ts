@@ -13,6 +13,8 @@ export interface CachedChange {
   order: number
   /** True if the new value has already been copied from the cache to the underlying `Rows`. */
   isStaged: boolean
+  /** A newer value than the one at `newAddress`, which is serialized only when its bytes are needed. */
+  retained: unknown
 }
 
 const NO_ROW = -1
@@ -25,6 +27,7 @@ export class RowCache {
   bytes = 0
   readonly #rows: Rows
   readonly #counts: { cacheHit: number }
+  readonly #serialize: (entry: unknown) => Uint8Array
   readonly #changes = new Map<RowKey, CachedChange>()
   #arena = new ValueArena()
   #unstaged: CachedChange[] = []
@@ -35,17 +38,40 @@ export class RowCache {
    */
   #missedKey: RowKey | undefined
   #missedRow: Uint8Array | undefined
+  /** The key of the last lookup in `#changes`, and its result. */
+  #foundKey: RowKey | undefined
+  #found: CachedChange | undefined
 
-  constructor(rows: Rows, counts: { cacheHit: number }) {
+  constructor(rows: Rows, counts: { cacheHit: number }, serialize: (entry: unknown) => Uint8Array) {
     this.#rows = rows
     this.#counts = counts
+    this.#serialize = serialize
+  }
+
+  /** Returns the entry that `retain` has kept for a key, unless it has been serialized since. */
+  getRetained(key: RowKey): unknown {
+    return this.bytes === 0 ? undefined : this.#find(key)?.retained
+  }
+
+  /**
+   * Replaces a cached value with an entry of about the same size, without serializing it. Returns false if the key has
+   * no cached value.
+   */
+  retain(key: RowKey, entry: unknown, record: RecordContext): boolean {
+    const change = this.#find(key)
+    if (change === undefined || change.newAddress === NO_ROW || record.sourceBytes !== undefined) return false
+    change.retained = entry
+    this.#touch(change, record)
+    return true
   }
 
   get(key: RowKey): Uint8Array | undefined {
     if (this.bytes === 0) return this.#rows.get(key)
-    const change = this.#changes.get(key)
+    const change = this.#find(key)
     if (change !== undefined) {
       this.#counts.cacheHit++
+      this.#settle(change)
+
       return this.rowAt(change.newAddress)
     }
     this.#missedRow = this.#rows.get(key)
@@ -65,20 +91,16 @@ export class RowCache {
 
   /** Caches a change and returns by how many bytes the cache grew. */
   put(key: RowKey, row: Uint8Array | null, record: RecordContext): number {
-    const change = this.#changes.get(key) ?? this.#begin(key, record)
+    const change = this.#find(key) ?? this.#begin(key, record)
     const { metadata, sourceBytes } = record
     let bytes = key.length + (row?.length ?? 0) + (metadata?.topic.length ?? 0) + CHANGE_OVERHEAD_BYTES
     if (sourceBytes !== undefined) bytes += (sourceBytes.key?.length ?? 0) + (sourceBytes.value?.length ?? 0)
     const growth = bytes - change.bytes
-    if (change.newAddress !== NO_ROW) this.#arena.release(change.newAddress)
-    if (change.isStaged) this.#unstaged.push(change)
-    change.newAddress = row === null ? NO_ROW : this.#arena.add(row)
-    change.record = record
     change.bytes = bytes
-    change.order = this.#putCount++
-    change.isStaged = false
     this.bytes += growth
-    if (this.#arena.allocatedBytes > 2 * this.#arena.liveBytes + this.bytes + GARBAGE_BYTES_MIN) this.#compact()
+    this.#touch(change, record)
+    this.#setRow(change, row)
+
     return growth
   }
 
@@ -90,6 +112,7 @@ export class RowCache {
   stage(): void {
     if (this.#unstaged.length === 0) return
     for (const change of this.#unstaged) {
+      this.#settle(change)
       const row = this.rowAt(change.newAddress)
       if (row === undefined) this.#rows.delete(change.key)
       else if (this.#rows.stage !== undefined) this.#rows.stage(change.key, row)
@@ -102,14 +125,52 @@ export class RowCache {
   /** Returns the changes in the order of each key's last write. */
   changes(): CachedChange[] {
     const changes = [...this.#changes.values()]
+    for (const change of changes) this.#settle(change)
+
     return changes.length === this.#putCount ? changes : changes.sort((a, b) => a.order - b.order)
+  }
+
+  #find(key: RowKey): CachedChange | undefined {
+    if (key !== this.#foundKey) {
+      this.#foundKey = key
+      this.#found = this.#changes.get(key)
+    }
+    return this.#found
+  }
+
+  #touch(change: CachedChange, record: RecordContext): void {
+    if (change.isStaged) this.#unstaged.push(change)
+    change.isStaged = false
+    change.record = record
+    change.order = this.#putCount++
+  }
+
+  #settle(change: CachedChange): void {
+    if (change.retained !== undefined) this.#setRow(change, this.#serialize(change.retained))
+  }
+
+  #setRow(change: CachedChange, row: Uint8Array | null): void {
+    if (change.newAddress !== NO_ROW) this.#arena.release(change.newAddress)
+    change.newAddress = row === null ? NO_ROW : this.#arena.add(row)
+    change.retained = undefined
+    if (this.#arena.allocatedBytes > 2 * this.#arena.liveBytes + this.bytes + GARBAGE_BYTES_MIN) this.#compact()
   }
 
   #begin(key: RowKey, record: RecordContext): CachedChange {
     const oldRow = key === this.#missedKey ? this.#missedRow : this.#rows.get(key)
     const oldAddress = oldRow === undefined ? NO_ROW : this.#arena.add(oldRow)
-    const change = { key, oldAddress, newAddress: NO_ROW, record, bytes: 0, order: 0, isStaged: true }
+    const change = {
+      key,
+      oldAddress,
+      newAddress: NO_ROW,
+      record,
+      bytes: 0,
+      order: 0,
+      isStaged: true,
+      retained: undefined,
+    }
     this.#changes.set(key, change)
+    this.#found = change
     return change
   }
 

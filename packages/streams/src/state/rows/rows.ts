@@ -47,7 +47,10 @@ export function isInRange(key: RowKey, { from, to }: RowRange): boolean {
 }
 
 export function toRowKey(bytes: Uint8Array): RowKey {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1')
+  // Most keys that are not strings are 64-bit numbers, for which a native call costs several times as much.
+  if (bytes.length === 8)
+    return String.fromCharCode(bytes[0]!, bytes[1]!, bytes[2]!, bytes[3]!, bytes[4]!, bytes[5]!, bytes[6]!, bytes[7]!)
+  return (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)).toString('latin1')
 }
 
 export function fromRowKey(key: RowKey): Buffer {

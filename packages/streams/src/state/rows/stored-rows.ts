@@ -44,6 +44,8 @@ export class StoredRows {
   readonly watchers = new Set<(key: RowKey, row: Uint8Array | null) => void>()
   readonly counts = { get: 0, put: 0, delete: 0, scan: 0, cacheHit: 0 }
   readonly timings = { get: noTiming(), put: noTiming(), delete: noTiming() }
+  /** Converts an entry that `retain` has kept to its bytes. A store that calls `retain` sets it. */
+  serialize: ((entry: unknown) => Uint8Array) | undefined
   readonly #rows: Rows
   readonly #options: StoredRowsOptions
   #cache: RowCache
@@ -57,7 +59,7 @@ export class StoredRows {
   constructor(options: StoredRowsOptions) {
     this.#options = options
     this.#rows = options.rows
-    this.#cache = new RowCache(options.rows, this.counts)
+    this.#cache = this.#newCache()
     this.isCached = options.isCached
   }
 
@@ -94,6 +96,22 @@ export class StoredRows {
     return row
   }
 
+  /** Returns the entry that `retain` has kept for a key. If it returns undefined, `get` has the key's bytes. */
+  getRetained(key: RowKey): unknown {
+    const entry = this.#cache.getRetained(key)
+    if (entry === undefined) return undefined
+    this.counts.get++
+    this.counts.cacheHit++
+    return entry
+  }
+
+  /** Updates a key that is in the cache, without serializing the entry. If it returns false, use `put`. */
+  retain(key: RowKey, entry: unknown): boolean {
+    if (!this.isCached || !this.#cache.retain(key, entry, this.#context!.record)) return false
+    this.counts.put++
+    return true
+  }
+
   /** Like `get`, but ignores changes that are still in the cache. */
   getFlushed(key: RowKey): Uint8Array | undefined {
     return this.#cache.getFlushed(key)
@@ -128,7 +146,7 @@ export class StoredRows {
     if (cache.bytes === 0) return
     const context = this.#context!
     const changes = cache.changes()
-    this.#cache = new RowCache(this.#rows, this.counts)
+    this.#cache = this.#newCache()
     context.cacheRoom.usedBytes -= cache.bytes
     // Write all cached changes to the store before forwarding any, because a downstream processor may read any key
     // while it processes one change.
@@ -150,8 +168,12 @@ export class StoredRows {
 
   close(): void {
     if (this.#context !== undefined) this.#context.cacheRoom.usedBytes -= this.#cache.bytes
-    this.#cache = new RowCache(this.#rows, this.counts)
+    this.#cache = this.#newCache()
     this.#rows.close()
+  }
+
+  #newCache(): RowCache {
+    return new RowCache(this.#rows, this.counts, (entry) => this.serialize!(entry))
   }
 
   #startOf(callCount: number): number | undefined {

@@ -1,0 +1,59 @@
+// @ts-nocheck
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { timestampedKeyValueStore } from './key-value-stores.ts'
+import { MemoryRows } from './rows/memory-rows.ts'
+
+/** Opens a cached store, and records all that leaves it. Values above 900 cannot be retained. */
+function open(retains) {
+  const seen = []
+  const calls = { serialize: 0 }
+  const text = { serialize: (value) => String(value), deserialize: (bytes) => Buffer.from(bytes).toString() }
+  const value = {
+    serialize(number) {
+      calls.serialize++
+      return String(number).padStart(3, '0')
+    },
+    deserialize: (bytes) => Number(text.deserialize(bytes)),
+    ...(retains && { canRetain: (number) => number <= 900 }),
+  }
+  const host = { cacheMaxBytes: 1, persistentRows: () => new MemoryRows() }
+  const store = timestampedKeyValueStore('totals', { key: text, value, isCached: true }).build(host)
+  const context = {
+    record: { timestamp: 0, headers: [], metadata: undefined },
+    cacheRoom: { maxBytes: 200, usedBytes: 0 },
+    changelogTopic: () => 'totals-changelog',
+    log: (_, { key, value, timestamp }) => seen.push([String(key), value && text.deserialize(value), timestamp]),
+    runFor: (_, act) => act(),
+  }
+  store.init(context)
+  store.onChange((change, record) => void seen.push([change, record.timestamp]))
+  return { store, context, seen, calls }
+}
+
+test('a store that retains values reads, logs and forwards the same as one that serializes them', () => {
+  const kind = fc.constantFrom('put', 'put', 'put', 'put', 'get', 'get', 'getFlushed', 'delete', 'scan', 'flush')
+  const steps = fc.array(fc.tuple(kind, fc.constantFrom('a', 'a', 'b', 'c', 'd'), fc.nat(999)), { size: 'large' })
+  const run = (retains, all) => {
+    const { store, context, seen } = open(retains)
+    for (const [timestamp, [kind, key, value]] of all.entries()) {
+      context.record = { ...context.record, timestamp }
+      if (kind === 'put') store.put(key, { value, timestamp })
+      else seen.push(kind === 'scan' ? [...store.all()] : store[kind](key), context.cacheRoom.usedBytes)
+    }
+    store.flush()
+    return seen
+  }
+  fc.assert(
+    fc.property(steps, (all) => void expect(run(true, all)).toEqual(run(false, all))),
+    { seed: 1, numRuns: 200 },
+  )
+})
+
+test('serializes only the first and the last update of a key between two flushes', () => {
+  const { store, seen, calls } = open(true)
+  for (let count = 0; count < 100; count++)
+    store.put('a', { value: (store.get('a')?.value ?? 0) + 1, timestamp: count })
+  store.flush()
+  expect([seen[0], calls.serialize]).toEqual([['a', '100', 99], 2])
+})
