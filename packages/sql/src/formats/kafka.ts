@@ -9,8 +9,8 @@ const TWO_TO_32 = 2 ** 32
 
 /** Creates the codec of the format KAFKA, which stores one column as Kafka's standard serializers do. */
 export function createKafkaCodec({ name, type }: Field): RowCodec {
-  const sized = (bytes: Uint8Array, sizeBytes: number): Buffer => {
-    if (bytes.length === sizeBytes) return asBuffer(bytes)
+  const sized = (bytes: Uint8Array, sizeBytes: number): Uint8Array => {
+    if (bytes.length === sizeBytes) return bytes
     const problem = `the format KAFKA stores ${type.kind} in ${sizeBytes} bytes, but the record has ${bytes.length}.`
     throw ColumnError.within(new ColumnError(problem), { field: name })
   }
@@ -26,13 +26,13 @@ export function createKafkaCodec({ name, type }: Field): RowCodec {
         (bytes) => Buffer.from(bytes),
       )
     case 'INTEGER':
-      return codecOf(writeInt32, (bytes) => sized(bytes, 4).readInt32BE(0))
+      return codecOf(writeInt32, (bytes) => readInt32(sized(bytes, 4), 0))
     case 'BIGINT':
       return codecOf(writeInt64, (bytes) => readInt64(sized(bytes, 8)))
     case 'TIMESTAMP':
       return codecOf(writeInt64, (bytes) => checkTime(readInt64(sized(bytes, 8)), type))
     case 'DOUBLE':
-      return codecOf(writeDouble, (bytes) => sized(bytes, 8).readDoubleBE(0))
+      return codecOf(writeDouble, (bytes) => asBuffer(sized(bytes, 8)).readDoubleBE(0))
     default:
       throw ColumnError.within(mismatchError('the format KAFKA', type), { field: name })
   }
@@ -58,9 +58,13 @@ function writeInt64(integer: number | bigint): Buffer {
   return bytes
 }
 
-function readInt64(bytes: Buffer): number | bigint {
-  const integer = bytes.readInt32BE(0) * TWO_TO_32 + bytes.readUInt32BE(4)
-  return Number.isSafeInteger(integer) ? integer : toBigintValue(bytes.readBigInt64BE(0))
+function readInt32(bytes: Uint8Array, at: number): number {
+  return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!
+}
+
+function readInt64(bytes: Uint8Array): number | bigint {
+  const integer = readInt32(bytes, 0) * TWO_TO_32 + (readInt32(bytes, 4) >>> 0)
+  return Number.isSafeInteger(integer) ? integer : toBigintValue(asBuffer(bytes).readBigInt64BE(0))
 }
 
 function writeDouble(value: number): Buffer {

@@ -1,5 +1,5 @@
 import type { Serde } from '@ottla/client'
-import { sessionWindowedSerde, timeWindowedSerde, Windowed } from '@ottla/streams'
+import { type RetainingSerde, sessionWindowedSerde, timeWindowedSerde, Windowed } from '@ottla/streams'
 import type { KeyEncoding } from '../catalog/query-plan.ts'
 import type { KeyWindow } from '../catalog/source.ts'
 import { createRowSerde } from '../formats/row-serde.ts'
@@ -22,7 +22,15 @@ export function withWindow(inner: Serde<Row>, window: KeyWindow | undefined): Se
 
 /** Creates the serde for keys in stores and repartition topics. Its format never uses a registry. */
 export function createKeySerde({ part, window }: KeyEncoding): Serde<RecordKey> {
-  return withWindow(part === undefined ? rowSerde : createRowSerde(part, '', undefined), window)
+  const inner = part === undefined ? rowSerde : createRowSerde(part, '', undefined)
+  const retaining: RetainingSerde<Row> = {
+    ...(inner.isImmediate && { isImmediate: true }),
+    serialize: inner.serialize.bind(inner),
+    deserialize: inner.deserialize.bind(inner),
+    prepare: (context) => inner.prepare?.(context),
+    canRetain: () => true,
+  }
+  return withWindow(retaining, window)
 }
 
 /** Converts a key to a value, so that it can travel inside a row. */

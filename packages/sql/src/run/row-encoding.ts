@@ -1,6 +1,8 @@
 import type { Serde } from '@ottla/client'
 import { bigintFromBytes, bigintToBytes } from '@ottla/java-compat/decimal'
+import type { RetainingSerde } from '@ottla/streams'
 import { Decimal } from '../types/decimal.ts'
+import { asBuffer } from '../types/text.ts'
 import type { Row, Value } from '../types/value.ts'
 
 // The encoding of rows in stores, changelogs and repartition topics. docs/formats/sql.md describes it. Equal values have
@@ -130,17 +132,23 @@ function writeObject(value: Exclude<Value, null | boolean | number | bigint | st
   }
 }
 
-let input: Buffer = buffer
+let input: Uint8Array = buffer
 let offset = 0
 
 export function decodeRow(bytes: Uint8Array): Value[] {
-  input = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  input = bytes
   offset = 0
   const row: Value[] = []
   while (offset < input.length) row.push(readValue())
   // The bytes may be a view of a whole fetch response, which must not be kept alive.
   input = buffer
   return row
+}
+
+/** Converts the input to a Buffer on first use, because a row of small numbers does not need one. */
+function inputBuffer(): Buffer {
+  input = asBuffer(input)
+  return input as Buffer
 }
 
 function readNatural(): number {
@@ -182,12 +190,12 @@ function readValue(): Value {
     case NEGATIVE:
       return -readNatural()
     case DOUBLE:
-      return input.readDoubleBE(skip(8))
+      return inputBuffer().readDoubleBE(skip(8))
     case BIGINT:
-      return input.readBigInt64BE(skip(8))
+      return inputBuffer().readBigInt64BE(skip(8))
     case STRING:
     case UTF16:
-      return input.toString(tag === STRING ? undefined : 'utf16le', skip(readSize()), offset)
+      return inputBuffer().toString(tag === STRING ? undefined : 'utf16le', skip(readSize()), offset)
     case BYTES:
       return Buffer.from(input.subarray(skip(readSize()), offset))
     case DECIMAL:
@@ -208,6 +216,17 @@ function readValue(): Value {
 }
 
 export const rowSerde: Serde<Row> = { isImmediate: true, serialize: encodeRow, deserialize: decodeRow }
+
+/**
+ * The serde for the states of aggregates, which are never changed in place. Streams may keep those that have only numbers,
+ * such as counts and sums. A string could be a slice that keeps its whole record in memory.
+ */
+export const stateSerde: RetainingSerde<Row> = { ...rowSerde, canRetain: (state) => state.every(isNumeric) }
+
+function isNumeric(value: Value): boolean {
+  if (typeof value !== 'object') return typeof value !== 'string'
+  return value === null || value instanceof Decimal
+}
 
 /** Creates a serde that pads the rows that it reads with nulls, because columns may have been added since they were stored. */
 export function paddedRowSerde(width: number): Serde<Row> {

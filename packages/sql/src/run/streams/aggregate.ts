@@ -5,7 +5,7 @@ import { compileProjection } from '../../expressions/compile.ts'
 import type { Row } from '../../types/value.ts'
 import type { RunEnvironment } from '../environment.ts'
 import { createKeySerde, type RecordKey } from '../record-key.ts'
-import { rowSerde } from '../row-encoding.ts'
+import { rowSerde, stateSerde } from '../row-encoding.ts'
 import { compileAggregates, type RowAggregator } from '../row-functions.ts'
 import type { RowStream, RowTable } from './flow.ts'
 
@@ -28,7 +28,7 @@ export function buildAggregate(
   const aggregator = compileAggregates(step, environment)
   const key = createKeySerde(step.key) as Serde<Row>
   const serdes = { key, value: rowSerde }
-  const store = { ...serdes, store: aggregateStoreOf(step) }
+  const store = { key, value: stateSerde, store: aggregateStoreOf(step) }
   const groupOf = compileGroupKey(step, environment)
   const add = (_key: Row, row: Row, state: Row) => aggregator.add(state, row)
   let states: KTable<RecordKey, Row>

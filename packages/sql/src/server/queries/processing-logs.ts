@@ -1,6 +1,6 @@
 import type { Client, Producer } from '@ottla/client'
 import { type Logger, rateLimited } from '@ottla/platform'
-import type { FailedRecord } from '@ottla/streams'
+import { type FailedRecord, StreamsError } from '@ottla/streams'
 import type { RunEnvironment } from '../../run/environment.ts'
 import { Decimal } from '../../types/decimal.ts'
 import type { Row } from '../../types/value.ts'
@@ -149,6 +149,8 @@ export class QueryLog {
   }
 
   threadError(error: unknown): void {
+    if (error instanceof StreamsError && error.kind === 'production') this.productionError(error)
+
     this.#logs.write(this.#queryId, 'kafkaStreamsThreadError', error, () => ({ threadName: this.#queryId }))
   }
 }

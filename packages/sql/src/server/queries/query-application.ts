@@ -45,14 +45,14 @@ export function toStreamsOptions(
   const { kafka } = settings
   const processingGuarantee = isPersistent ? settings.get('ksql.streams.processing.guarantee') : 'at_least_once'
   const failsOnInput = settings.get('ksql.fail.on.deserialization.error')
-  const failsOnOutput = settings.get('ksql.fail.on.production.error')
+
   const deserializationExceptionHandler: FailureHandler = (failed, error) => {
     log.deserializationError(failed, error)
     return failsOnInput ? 'fail' : 'continue'
   }
   const productionExceptionHandler: FailureHandler = (_failed, error) => {
     log.productionError(error)
-    return failsOnOutput ? 'fail' : 'continue'
+    return 'continue'
   }
   return {
     'poll.ms': POLL_MS,
@@ -62,7 +62,8 @@ export function toStreamsOptions(
     client,
     processingGuarantee,
     deserializationExceptionHandler,
-    productionExceptionHandler,
+    // Streams keeps the input of every pending result for a handler, which is slow. Without one, the query fails.
+    ...(!settings.get('ksql.fail.on.production.error') && { productionExceptionHandler }),
     ...(disk !== undefined && { disk }),
     ...(isPersistent && {
       applicationServer: host && formatHost(host),
