@@ -103,7 +103,11 @@ export class RemoteLog {
     // A log that begins with a compaction gap has no leader epoch before its first batch.
     const first = Math.max(offset, epochs[0]?.startOffset ?? 0)
     const segment = this.segments?.find(this.log.epochAt(first), first)
-    return segment && { segment, endOffset: this.matchingEndOf(segment) }
+    if (segment !== undefined) return { segment, endOffset: this.matchingEndOf(segment) }
+    // A copy lists no leader epochs below the log start offset of the broker that made it. This replica may never have
+    // learned of that start, and may have deleted its local records because of the copy.
+    const [next] = this.matching({ fromOffset: offset })
+    return next !== undefined && next.segment.startOffset <= offset ? next : undefined
   }
 
   /** Yields the finished segments that have records of this log, by start offset. */

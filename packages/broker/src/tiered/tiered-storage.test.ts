@@ -449,6 +449,24 @@ describe('a leader that does not know the remote records', () => {
     },
   )
 
+  story(
+    'reads the whole of a segment that was copied after a DeleteRecords that it missed',
+    { replicas: [2, 3], topic: { 'unclean.leader.election.enable': 'true' } },
+    async (stage) => {
+      stage.bucket.fault = on('put', FAIL)
+      await fill(stage, 11)
+      await stage.cluster.stop([3])
+      await stage.deleteRecords(7)
+      stage.bucket.fault = healthy
+      await stage.settle()
+      await stage.cluster.stop([2])
+      await stage.cluster.start([3])
+      await stage.cluster.until('broker 3 leads', async () => (await stage.describe()).partitions[0]!.leaderId === 3)
+      await stage.settle()
+      expect([await stage.offsetAt(-4), await stage.readAll()]).toEqual([10, range(0, 11)])
+    },
+  )
+
   story('keeps the start if their metadata was deleted before it read it', { replicas: [2, 3] }, async (stage) => {
     await fill(stage)
     await stage.cluster.stop([3])
