@@ -97,6 +97,8 @@ export class SegmentCopier {
     this.#quota.record(sizeBytes)
     meter.of(topic).copyRequests += 1
     const contents = await remote.log.readSegmentContents(closed)
+    // The log start offset may have passed the segment meanwhile, which also removes its leader epochs.
+    if (this.#nextOf(remote)?.baseOffset !== baseOffset) return
     if (contents.epochs.length === 0) {
       throw new RemoteStorageError(
         'settings',

@@ -104,6 +104,22 @@ describe("a segment's life", () => {
     },
   )
 
+  story(
+    'is skipped without an error if DeleteRecords passes it while it is read for its copy',
+    { topic: { 'remote.storage.enable': 'false' } },
+    async (stage) => {
+      await fill(stage, 7)
+      const { disk } = stage.cluster.node(1).node
+      disk.latency = { ...disk.latency, read: [1_000, 1_000] }
+      await stage.alter({ 'remote.storage.enable': 'true' })
+      // The copier reads the segment in the first second, and its producer snapshot in the next.
+      await stage.world.sleep(1_500)
+      await stage.deleteRecords(6)
+      await stage.settle()
+      expect([stage.stored, stage.errors]).toEqual([[], []])
+    },
+  )
+
   story('is not copied while a transaction in it is open', {}, async (stage) => {
     await stage.write(7)
     await stage.write(1, { producerId: 7 })
@@ -577,7 +593,10 @@ describe('past faults of Kafka and Redpanda', () => {
 
   story(
     'KAFKA-17062, KAFKA-17428: a hundred half-failed copies do not count as size, and go later',
-    { topic: { 'retention.bytes': `${20 * BATCH_BYTES}` } },
+    {
+      settings: { 'remote.log.manager.task.interval.ms': '50' },
+      topic: { 'retention.bytes': `${20 * BATCH_BYTES}` },
+    },
     async (stage) => {
       await fill(stage, 11)
       stage.bucket.fault = (request) => on('put', FAIL, '.indexes')(request) ?? on('delete', FAIL)(request)
