@@ -187,3 +187,15 @@ it("keeps its position after a follower's error, even if the preferred replica w
   expect(events).toEqual([])
   fetcher.close()
 })
+
+it('waits longer while no records arrive, and briefly again after the next one', async () => {
+  const { fetcher, partition } = reading({ maxWaitMs: 100, idleWaitMs: 1_000 })
+  await world.advance(3_000)
+  expect([requests()[0].maxWaitMs, requests().at(-1).maxWaitMs]).toEqual([100, 1_000])
+  stub.append('t', 0, ['a'])
+  await world.until(() => partition.chunks.length === 1)
+  partition.shiftChunk()
+  await world.advance(300)
+  expect(requests().at(-1).maxWaitMs).toBe(100)
+  fetcher.close()
+})

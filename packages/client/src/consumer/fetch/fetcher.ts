@@ -24,6 +24,9 @@ export interface FetcherOptions {
   /** The limit for one response, and for all buffered data. */
   readonly maxBytes: number
   readonly maxWaitMs: number
+  /** Replaces `maxWaitMs` once no records have arrived for this long, so that an idle fetcher sends fewer requests. */
+  readonly idleWaitMs?: number | undefined
+
   readonly partitionMaxBytes: number
   readonly isCommittedOnly: boolean
   readonly isCrcChecked: boolean
@@ -95,7 +98,10 @@ export class Fetcher {
   readonly #partitions = new Set<AssignedPartition>()
   readonly #channels = new Map<number, Channel[]>()
   #retry: Timer | undefined
+  /** When records last arrived or a partition was added, on the monotonic clock. */
+  #activeMs = 0
   #isPumping = false
+
   #isClosed = false
   readonly #stopListening: () => void
 
@@ -106,6 +112,8 @@ export class Fetcher {
 
   add(partition: AssignedPartition): void {
     this.#partitions.add(partition)
+    this.#activeMs = this.#options.cluster.clock.monotonicMs()
+
     this.pump()
   }
 
@@ -246,7 +254,8 @@ export class Fetcher {
   }
 
   async #fetch(channel: Channel, asked: ReadonlyMap<AssignedPartition, Asked>, room: number): Promise<void> {
-    const { cluster, minBytes, maxBytes, maxWaitMs, isCommittedOnly, rackId } = this.#options
+    const { cluster, minBytes, maxBytes, isCommittedOnly, rackId } = this.#options
+    const maxWaitMs = this.#chooseWaitMs()
     const { nodeId, purpose, session } = channel
     const connection = cluster.openedConnection(nodeId, purpose) ?? (await cluster.connection(nodeId, purpose))
     const known = [...asked.values()].map((one) => one.wanted)
@@ -275,6 +284,14 @@ export class Fetcher {
       session.accept(response.sessionId)
       this.#handleResponse(asked, response)
     } else this.#sessionFailed(channel, errorNameOf(response.errorCode))
+  }
+
+  #chooseWaitMs(): number {
+    const { cluster, maxWaitMs, idleWaitMs = 0 } = this.#options
+    // A partition with buffered records is fetched again soon, and must then find a free connection.
+    const isIdle =
+      idleWaitMs > maxWaitMs && cluster.clock.monotonicMs() - this.#activeMs >= idleWaitMs && this.#bufferedBytes === 0
+    return isIdle ? idleWaitMs : maxWaitMs
   }
 
   #wantedOf(partition: AssignedPartition): WantedPartition | undefined {
@@ -336,7 +353,9 @@ export class Fetcher {
     }
     if (hints.length > 0) this.#options.cluster.learnLeaders(hints, response.nodeEndpoints)
     if (stale.size > 0) this.#refresh(stale)
-    if (hasData) this.#options.onData()
+    if (!hasData) return
+    this.#activeMs = this.#options.cluster.clock.monotonicMs()
+    this.#options.onData()
   }
 
   #handlePartition(

@@ -29,6 +29,9 @@ export interface PartitionFeedsOptions {
   readonly onFailed: (error: unknown) => void
 }
 
+/** A newly opened partition may have to wait this long for a connection. */
+const IDLE_WAIT_MS = 1000
+
 /**
  * Fetches several partitions without a consumer group, combining them in the same Fetch requests. The caller chooses
  * which partition to read next.
@@ -59,6 +62,8 @@ export class PartitionFeeds {
       onData,
       onFailed,
       purpose: `fetch:${name}`,
+      // With a minimum of one byte, the broker responds to the first record, so a longer wait delays none.
+      idleWaitMs: settings.minBytes <= 1 ? IDLE_WAIT_MS : undefined,
       onLostPosition: (partition, truncatedTo) => this.#losePosition(partition, truncatedTo),
     })
   }
