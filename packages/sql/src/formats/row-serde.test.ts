@@ -10,6 +10,7 @@ import type { Row } from '../types/value.ts'
 import { checkRecordPart, parseFormatName } from './formats.ts'
 import { FormatGuesser } from './guess-format.ts'
 import { convertJson } from './json/convert-json.ts'
+import { JsonCodec } from './json/json-codec.ts'
 import { JsonScanner } from './json/json-scanner.ts'
 import { JsonShape } from './json/json-shape.ts'
 import type { Format, FormatName, RecordPart } from './record-part.ts'
@@ -178,9 +179,21 @@ describe('JSON', () => {
     expect(results.map((bytes) => JSON.parse(Buffer.from(bytes).toString()).S)).toEqual(texts)
   })
 
+  test('writes every digit of a decimal', () => {
+    const unscaled = fc.oneof(fc.bigInt(-2000n, 2000n), fc.bigInt(-(2n ** 54n), 2n ** 54n))
+    const property = fc.property(unscaled, fc.nat(12), (digits, scale) => {
+      const codec = new JsonCodec([{ name: 'D', type: sql.decimalType(30, scale) }], true)
+      const decimal = new Decimal(digits, scale)
+      expect(String(codec.serialize([decimal]))).toBe(decimal.toString())
+    })
+    fc.assert(property, { seed: 2, numRuns: 500 })
+  })
+
   test('the scanner returns what the general parser returns, or gives up', () => {
     const type = structType(fieldsOf({ ...scalarTypes, ...nestedTypes, SMALL: sql.decimalType(4, 2), id: INTEGER }))
     const shape = new JsonShape(type)
+    const unusedShape = new JsonShape(type)
+    for (const child of unusedShape.children) child.isUnused = true
     const scanner = new JsonScanner()
     const number = fc.stringMatching(/^-?(0|[1-9]\d{0,3}|[1-9]\d{13,19})(\.\d{1,3}|\.\d{12,17})?([eE]-?\d)?$/)
     const string = fc
@@ -208,6 +221,7 @@ describe('JSON', () => {
     const agrees = fc.property(object, damage, (intact, change) => {
       const bytes = Buffer.from(change ? intact.slice(0, change[0]) + change[1] + intact.slice(change[0] + 1) : intact)
       const scanned = scanner.scan(bytes, 0, shape)
+      expect(scanner.scan(bytes, 0, unusedShape) === undefined, 'checks unused columns too').toBe(scanned === undefined)
       if (scanned === undefined) return
       scannedCount++
       expect(scanned).toEqual(convertJson(parseJson(bytes.toString()), type))

@@ -16,8 +16,16 @@ import type { RowCodec } from './row-codec.ts'
  * `deserialize` returns a new array with one value for each column, or null for a bare null. It throws for a bad record;
  * an outage of the registry is an error for which `isTransientFailure` is true. `serialize` ignores the values after
  * the last column. AVRO, JSON_SR and both Protobuf formats return promises while they load their code or a schema.
+ *
+ * `unused` has the positions of the columns that the caller does not read. They are checked, but may come back as null.
+
  */
-export function createRowSerde(part: RecordPart, topic: string, registry: RegistryClient | undefined): Serde<Row> {
+export function createRowSerde(
+  part: RecordPart,
+  topic: string,
+  registry: RegistryClient | undefined,
+  unused?: readonly number[],
+): Serde<Row> {
   const { format, columns } = part
   if (columns.length === 0 || format.name === 'NONE') return toSerde({ serialize: () => null, deserialize: () => [] })
   switch (format.name) {
@@ -26,7 +34,7 @@ export function createRowSerde(part: RecordPart, topic: string, registry: Regist
     case 'DELIMITED':
       return toSerde(createDelimitedCodec(columns, format.delimiter))
     case 'JSON':
-      return toSerde(new JsonCodec(columns, isUnwrapped(part)))
+      return toSerde(new JsonCodec(columns, isUnwrapped(part), unused))
     case 'PROTOBUF_NOSR':
       return loadLazily(async () => toSerde((await import('./schemas/protobuf.ts')).createProtobufCodec(part)))
     default: {

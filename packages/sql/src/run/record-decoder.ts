@@ -24,9 +24,12 @@ export interface RawRecord {
 export function createTopicSerdes(
   source: Source,
   registry: RunEnvironment['registry'],
+  unusedValues?: readonly number[],
 ): { key: Serde<RecordKey>; value: Serde<Row> } {
-  const create = (part: 'key' | 'value') => createRowSerde(recordPartOf(source, part), source.topic, registry)
-  return { key: withWindow(create('key'), source.window), value: create('value') }
+  return {
+    key: withWindow(createRowSerde(recordPartOf(source, 'key'), source.topic, registry), source.window),
+    value: createRowSerde(recordPartOf(source, 'value'), source.topic, registry, unusedValues),
+  }
 }
 
 /**

@@ -18,9 +18,10 @@ export class JsonCodec implements RowCodec {
   readonly #shape: JsonShape
   readonly #bareColumn: Field | undefined
 
-  constructor(columns: readonly Field[], isUnwrapped: boolean) {
+  constructor(columns: readonly Field[], isUnwrapped: boolean, unused: readonly number[] = []) {
     this.#bareColumn = isUnwrapped ? columns[0] : undefined
     this.#shape = new JsonShape(this.#bareColumn?.type ?? structType(columns))
+    if (!isUnwrapped) for (const index of unused) this.#shape.children[index]!.isUnused = true
   }
 
   serialize(row: Row): Uint8Array | null {

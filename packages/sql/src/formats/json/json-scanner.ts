@@ -62,7 +62,11 @@ export class JsonScanner {
     const first = this.#peek()
     const { kind } = shape
     if (first === QUOTE) {
-      if (kind === Kind.String) return this.#string()
+      if (kind === Kind.String) {
+        if (!shape.isUnused) return this.#string()
+        this.#skipString()
+        return null
+      }
     } else if (first <= NINE) {
       if (kind <= Kind.Decimal) return this.#number(shape)
     } else if (first === OPENING_BRACE) {
@@ -192,10 +196,12 @@ export class JsonScanner {
         if (scale === 0 && digits >= shape.min && digits <= shape.max) return digits
       } else if (scale <= shape.scale && integerDigits + shape.scale <= EXACT_DIGITS) {
         const unscaled = digits * POWERS_OF_TEN[shape.scale - scale]!
-        if (unscaled >= shape.min && unscaled <= shape.max) return new Decimal(BigInt(unscaled), shape.scale)
+        if (unscaled >= shape.min && unscaled <= shape.max)
+          return shape.isUnused ? null : new Decimal(BigInt(unscaled), shape.scale)
       }
     } else if (kind === Kind.Double) return Number(this.#ascii(start, position)) + 0
     else if (kind === Kind.Bigint && scale === 0 && integerDigits <= 19) {
+      if (shape.isUnused && Math.abs(digits) < 9e18) return null
       return Number.isSafeInteger(digits) ? digits : toBigintValue(BigInt(this.#ascii(start, position)))
     }
     return convertJson(new JsonNumber(this.#ascii(start, position)), shape.type)

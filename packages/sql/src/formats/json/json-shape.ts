@@ -65,6 +65,9 @@ export class JsonShape {
   readonly properties: Property[] = []
   readonly knownProperties = new Map<string, Property>()
 
+  /** Whether nobody reads the value. It is still checked, but the scanner may return null in its place. */
+  isUnused = false
+
   constructor(type: SqlType) {
     const fields = type.kind === 'STRUCT' ? type.fields : []
     this.type = type

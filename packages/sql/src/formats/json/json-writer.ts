@@ -1,4 +1,5 @@
 import { formatJsonDouble, quoteJsonUtf8 } from '@ottla/java-compat/json'
+import type { Decimal } from '../../types/decimal.ts'
 import { asBuffer } from '../../types/text.ts'
 import type { MapValue, Row, Value } from '../../types/value.ts'
 import { type JsonShape, Kind } from './json-shape.ts'
@@ -7,6 +8,8 @@ import { type JsonShape, Kind } from './json-shape.ts'
 const SLAB_BYTES = 16 * 1024
 /** For a longer string, the native encoder is faster than a loop in JavaScript. */
 const LOOP_LENGTH_MAX = 96
+/** The units of the decimal scales whose fractions fit 32 bits. */
+const POWERS_OF_TEN = Array.from({ length: 10 }, (_, exponent) => Number(`1e${exponent}`))
 
 /** Writes SQL values as JSON directly into bytes, with ksqlDB's notation for numbers and strings. */
 export class JsonWriter {
@@ -37,6 +40,7 @@ export class JsonWriter {
     else if (shape.kind === Kind.Array) this.#array(value as Row, shape.children[0]!)
     else if (shape.kind === Kind.Bytes) this.#string(asBuffer(value as Uint8Array).toString('base64'))
     else if (shape.kind >= Kind.Map) this.#map(value as MapValue, shape.children[0]!)
+    else if (shape.kind === Kind.Decimal) this.#decimal(value as Decimal)
     else this.#ascii(value.toString())
   }
 
@@ -74,6 +78,22 @@ export class JsonWriter {
       this.#value(value, shape)
     }
     this.#byte(0x7d)
+  }
+
+  #decimal(decimal: Decimal): void {
+    const unit = POWERS_OF_TEN[decimal.scale]
+    const unscaled = Number(decimal.unscaled)
+    if (unit === undefined || !Number.isSafeInteger(unscaled)) {
+      this.#ascii(decimal.toString())
+      return
+    }
+    if (unscaled < 0) this.#byte(0x2d)
+    const size = Math.abs(unscaled)
+    const fraction = size % unit
+    this.#integer((size - fraction) / unit)
+    if (unit === 1) return
+    this.#byte(0x2e)
+    this.#digits(fraction, decimal.scale)
   }
 
   #integer(integer: number): void {

@@ -5,7 +5,7 @@ import {
   StreamsBuilder,
   type TimestampExtractor,
 } from '@ottla/streams'
-import type { Step, StepOf } from '../../catalog/query-plan.ts'
+import { listSteps, type Step, type StepOf } from '../../catalog/query-plan.ts'
 import { compileExpression, compilePredicate, compileProjection } from '../../expressions/compile.ts'
 import { MAX_COLUMNS } from '../../syntax/limits.ts'
 import type { Row } from '../../types/value.ts'
@@ -21,6 +21,7 @@ import { buildDeduplicate } from './deduplicate.ts'
 import type { RowStream, RowTable } from './flow.ts'
 import { buildJoin } from './join.ts'
 import { buildRank } from './rank.ts'
+import { findUnusedValues, readsTopic } from './unused-values.ts'
 
 /** The columns of a null key, however many it has. */
 const NULL_KEY: Row = new Array(MAX_COLUMNS).fill(null)
@@ -29,12 +30,13 @@ const NULL_KEY: Row = new Array(MAX_COLUMNS).fill(null)
 export class StepBuilder {
   readonly streams = new StreamsBuilder()
   readonly #environment: RunEnvironment
-  readonly #sourceSteps: readonly StepOf<'source'>[]
+  readonly #steps: readonly Step[]
+
   /** A topology can have only one source node for each topic, even if the query reads it several times. */
   readonly #sources = new Map<string, RowStream>()
 
-  constructor(sourceSteps: readonly StepOf<'source'>[], environment: RunEnvironment) {
-    this.#sourceSteps = sourceSteps
+  constructor(lastStep: Step, environment: RunEnvironment) {
+    this.#steps = listSteps(lastStep)
     this.#environment = environment
   }
 
@@ -98,9 +100,9 @@ export class StepBuilder {
     const readTimestamp = createTimestampReader(source, this.#environment)
     const timestamps: TimestampExtractor<RecordKey, Row> | undefined =
       readTimestamp && (({ key, value, timestamp }) => readTimestamp(key, value, timestamp))
-    const reset = chooseReset(this.#sourceSteps.filter((step) => step.source.topic === source.topic))
+    const reset = chooseReset(this.#steps.filter((step) => readsTopic(step, source.topic)))
     const stream = this.streams.stream(source.topic, {
-      ...createTopicSerdes(source, this.#environment.registry),
+      ...createTopicSerdes(source, this.#environment.registry, findUnusedValues(this.#steps, source)),
       timestamps,
       reset,
       tombstones: 'keep',

@@ -1,6 +1,5 @@
 import { type FixedKeyProcessorContext, type MaybePromise, type Topology, Windowed } from '@ottla/streams'
 import type { PersistentQuery } from '../../catalog/command.ts'
-import { listSteps, type Step } from '../../catalog/query-plan.ts'
 import { isStoredIn, type Source } from '../../catalog/source.ts'
 import type { PushPlan } from '../../plan/push-query.ts'
 import type { Row } from '../../types/value.ts'
@@ -23,7 +22,7 @@ export function buildPersistentTopology(
   environment: RunEnvironment,
 ): PersistentTopology {
   const { step, target } = plan
-  const builder = createBuilder(step, environment)
+  const builder = new StepBuilder(step, environment)
   if (plan.writesTopic) {
     const rows = withTimestamps(withKeyCopy(builder.stream(step), target), target, environment)
     rows.to(target.topic, createTopicSerdes(target, environment.registry) as never)
@@ -40,7 +39,7 @@ export function buildPushTopology(
   environment: RunEnvironment,
   emit: (row: Row, isTombstone: boolean) => MaybePromise<void>,
 ): Topology {
-  const builder = createBuilder(plan.step, environment)
+  const builder = new StepBuilder(plan.step, environment)
   builder.stream(plan.step).foreach((row, key) => {
     if (row !== null) return emit(row, false)
     if (!plan.isTable) return
@@ -52,13 +51,6 @@ export function buildPushTopology(
     )
   })
   return builder.streams.build()
-}
-
-function createBuilder(step: Step, environment: RunEnvironment): StepBuilder {
-  return new StepBuilder(
-    listSteps(step).filter((one) => one.kind === 'source'),
-    environment,
-  )
 }
 
 /** Copies the key into the value of a stream that was declared with the older `KEY='column'` property. */
