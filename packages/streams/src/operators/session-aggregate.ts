@@ -90,6 +90,8 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
           )
         }
         const isLate = endMs < closeTime
+        if (isLate) context.dropLate(timestamp)
+
         return whenReady(isLate ? undefined : work(), () =>
           isFinalOnly ? results.emit(closeTime, record.headers) : undefined,
         )

@@ -50,6 +50,7 @@ export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
       clock.time = Math.max(clock.time, record.timestamp)
       const closeTime = clock.time - graceMs
       const isLate = record.timestamp + 1 + differenceMs <= closeTime
+      if (isLate) updates.context.dropLate(record.timestamp)
       const add = record.timestamp < differenceMs ? this.#addEarly : this.#add
       const added = isLate ? undefined : add.call(this, updates, record, closeTime)
       return whenReady(added, () => results?.emit(closeTime, record.headers))

@@ -1,7 +1,7 @@
 import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
 import { StreamRecord } from '../record.ts'
-import type { WindowStore } from '../state/window-store.ts'
+import type { SerdeWindowStore, WindowStore } from '../state/window-store.ts'
 import type { JoinWindows } from '../windows.ts'
 import { operator } from './operator.ts'
 import { UnmatchedEmitter } from './unmatched-emitter.ts'
@@ -26,10 +26,12 @@ export interface StreamJoinSideOptions<K> {
  */
 export function keepingWindow<K, V>(storeName: string): Processor<K, V, K, V> {
   return operator((context) => {
-    const store = context.getStateStore<WindowStore<K, V>>(storeName)
+    const store = context.getStateStore<SerdeWindowStore<K, V>>(storeName)
     return (record) =>
       whenReady(context.forward(record), () => {
-        if (record.key !== null) store.put(record.key, record.value, record.timestamp)
+        if (record.key === null) return
+        store.put(record.key, record.value, record.timestamp)
+        if (store.hasExpired(record.timestamp)) context.dropLate(record.timestamp)
       })
   })
 }

@@ -1,7 +1,8 @@
 import { string, topic } from '@ottla/client'
 import fc from 'fast-check'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { SessionWindows, SlidingWindows, StreamsBuilder, TimeWindows, type WindowStore } from '../index.ts'
+import { Step } from '../runtime/step.ts'
 import { TopologyTestDriver } from '../testing/index.ts'
 
 const values = topic('values', { key: string(), value: string() })
@@ -84,4 +85,15 @@ test('sessions hold records that follow each other within the gap', async () => 
     }),
     seeded,
   )
+})
+
+test.each([
+  ['fixed', TimeWindows.ofSizeAndGrace(10, 5)],
+  ['sliding', SlidingWindows.ofTimeDifferenceAndGrace(10, 5)],
+  ['session', SessionWindows.ofInactivityGapAndGrace(10, 5)],
+])('%s windows report the records that arrive after their grace period', async (_, windows) => {
+  const dropLate = vi.spyOn(Step.prototype, 'dropLate')
+  onTestFinished(() => dropLate.mockRestore())
+  await lastResults(windows, [100, 98, 20, 101])
+  expect(dropLate.mock.calls).toEqual([[20]])
 })

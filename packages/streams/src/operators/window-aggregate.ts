@@ -7,7 +7,7 @@ import { type Window, Windowed } from '../windowed.ts'
 import { type FixedWindows, TimeWindows } from '../windows.ts'
 import type { Aggregator, Initializer } from './aggregate.ts'
 import { FinalResults } from './final-results.ts'
-import { operator, type StreamClock } from './operator.ts'
+import { type OperatorContext, operator, type StreamClock } from './operator.ts'
 import type { TableOperator } from './table-operator.ts'
 import type { TableView } from './table-view.ts'
 import { WindowForwarder } from './window-forwarder.ts'
@@ -69,7 +69,7 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
       )
       const clock = context.streamClock(context.name, store.latestTime)
       const process = this.work(
-        new WindowUpdates(store, forwarder, this.options),
+        new WindowUpdates(context, store, forwarder, this.options),
         isFinalOnly ? results : undefined,
         clock,
       )
@@ -98,11 +98,20 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
 
 /** Updates the aggregate of one window in the store and forwards the change. */
 export class WindowUpdates<K, V, A> {
+  readonly context: Pick<OperatorContext<never, never>, 'dropLate'>
+
   readonly store: AggregateStore<K, A>
   readonly options: WindowAggregateOptions<K, V, A>
   readonly #forwarder: WindowForwarder<K, A>
 
-  constructor(store: AggregateStore<K, A>, forwarder: WindowForwarder<K, A>, options: WindowAggregateOptions<K, V, A>) {
+  constructor(
+    context: Pick<OperatorContext<never, never>, 'dropLate'>,
+    store: AggregateStore<K, A>,
+    forwarder: WindowForwarder<K, A>,
+    options: WindowAggregateOptions<K, V, A>,
+  ) {
+    this.context = context
+
     this.store = store
     this.#forwarder = forwarder
     this.options = options
@@ -159,6 +168,7 @@ export class FixedWindowAggregate<K, V, A> extends WindowAggregate<K, V, A> {
       const added = inOrder(windows.windowsFor(record.timestamp), (window) => {
         if (window.endMs > closeTime)
           return updates.add(record, window, updates.store.fetch(record.key, window.startMs))
+        updates.context.dropLate(record.timestamp)
       })
       return whenReady(added, () => results?.emit(closeTime, record.headers))
     }

@@ -15,6 +15,8 @@ export class Step implements OperatorContext<unknown, unknown> {
   readonly children: Step[] = []
   readonly stores = new Map<string, StateStore>()
   processedCount = 0
+  #lateCount = 0
+
   protected readonly task: TaskWork
   protected readonly processor: Processor<unknown, unknown, unknown, unknown>
 
@@ -99,8 +101,15 @@ export class Step implements OperatorContext<unknown, unknown> {
     return this.task.processorMetadata
   }
 
-  countDropped(): void {
+  dropLate(timestamp: number): void {
     this.task.droppedCount++
+    const count = ++this.#lateCount
+    // A replay can drop millions of records, so only the 1st, 10th, 100th and so on are logged.
+    if (!Number.isInteger(Math.log10(count))) return
+    this.task.host.warn(
+      `${this.name} in task ${this.task.id} skipped a record with the timestamp ${timestamp}, because its window had ` +
+        `closed at the stream time ${this.task.streamTime} (${count} so far); a longer grace period accepts such records`,
+    )
   }
 
   get recordContext(): RecordContext {

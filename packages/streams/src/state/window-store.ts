@@ -65,6 +65,10 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     return this.#parts.times.latest
   }
 
+  hasExpired(startMs: number): boolean {
+    return startMs <= this.#parts.times.expiredBefore
+  }
+
   expiresSegment(fromMs: number, toMs: number): boolean {
     return this.#parts.times.expiresSegment(fromMs, toMs)
   }
