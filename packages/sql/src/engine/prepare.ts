@@ -221,13 +221,14 @@ async function prepareCreateAs(
 }
 
 /**
- * Returns a query that takes the place of another. It keeps the old `auto.offset.reset`, because the old query may not
- * have committed an offset for every partition yet, and `latest` would then skip records.
+ * Returns a query that takes the place of another. It keeps the old overrides, such as exactly-once processing, unless
+ * the session sets others. `auto.offset.reset` never changes, because the old query may not have committed an offset for
+ * every partition yet, and `latest` would then skip records.
  */
 function continueQuery({ id, isPaused, settings: old }: PersistentQuery, next: PersistentQuery): PersistentQuery {
   const isReset = ([name]: readonly [string, string]) => name === 'ksql.streams.auto.offset.reset'
   const own = Object.entries(next.settings).filter((entry) => !isReset(entry))
-  return { ...next, id, isPaused, settings: Object.fromEntries([...own, ...Object.entries(old).filter(isReset)]) }
+  return { ...next, id, isPaused, settings: { ...old, ...Object.fromEntries(own) } }
 }
 
 function planSchemas(source: Source, parts: readonly ('key' | 'value')[], replaces: boolean): Effect[] {

@@ -156,6 +156,11 @@ describe('statements', () => {
       40001,
       'read-only',
     ],
+    [
+      "SET 'errors.dead.letter.queue.topic.name' = 'orders'; CREATE STREAM looping AS SELECT * FROM orders;",
+      40001,
+      'cannot be its dead-letter topic',
+    ],
     [`-- ${'x'.repeat(100_000)}`, 41300, 'ksql.server.request.max.bytes'],
   ])('rejects statement %#', async (ksql, code, message) => {
     expect(await sql.ask('/ksql', { ksql })).toMatchObject({

@@ -69,17 +69,20 @@ test('rejects a call that it cannot carry out, and says why', async () => {
   )
 })
 
-test('keeps the start position of a query that is replaced', async () => {
+test('keeps the start position and the overrides of a query that is replaced', async () => {
   const sql = new SqlTestDriver()
   await sql.execute(`
     CREATE STREAM events (n INT) WITH (KAFKA_TOPIC='events', VALUE_FORMAT='JSON');
     SET 'auto.offset.reset' = 'earliest';
+        SET 'processing.guarantee' = 'exactly_once_v2';
     CREATE STREAM copied AS SELECT * FROM events;
     UNSET 'auto.offset.reset';
+    UNSET 'processing.guarantee';
     SET 'commit.interval.ms' = '100';
     CREATE OR REPLACE STREAM copied AS SELECT * FROM events WHERE n > 0;`)
   expect(sql.catalog.creatorOf('COPIED')?.settings).toEqual({
     'ksql.streams.auto.offset.reset': 'earliest',
     'ksql.streams.commit.interval.ms': '100',
+    'ksql.streams.processing.guarantee': 'exactly_once_v2',
   })
 })

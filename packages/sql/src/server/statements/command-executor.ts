@@ -135,6 +135,15 @@ export class CommandExecutor {
     if (deadLetterTopic !== undefined && (await describeTopic(context.client, deadLetterTopic)) === undefined) {
       throw new SqlError('invalid-topic', `The dead-letter topic ${deadLetterTopic} does not exist.`)
     }
+    if (deadLetterTopic !== undefined && inputTopicsOf(query!).includes(deadLetterTopic)) {
+      throw new SqlError(
+        'invalid-topic',
+        `The query reads ${deadLetterTopic}, so that cannot be its dead-letter topic.`,
+        {
+          hint: 'It would read each bad record again without end.',
+        },
+      )
+    }
     const schemas = effects.filter((effect) => effect.kind === 'registerSchema')
     const topics = effects.filter((effect) => effect.kind === 'createTopic')
     if (topics.length > 0) {
