@@ -69,7 +69,7 @@ export function bigintSizeBytes(value: bigint): number {
 
 /** Decodes big-endian two's complement like `new BigInteger(bytes)`. An empty array, which Java rejects, is 0. */
 export function bigintFromBytes(bytes: Uint8Array): bigint {
-    // A double holds six bytes exactly, and is much faster to convert than a hexadecimal string.
+  // A double holds six bytes exactly, and is much faster to convert than a hexadecimal string.
   if (bytes.length >= 1 && bytes.length <= 6) {
     let value = (bytes[0]! << 24) >> 24
     for (let index = 1; index < bytes.length; index++) value = value * 256 + bytes[index]!
