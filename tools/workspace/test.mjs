@@ -32,10 +32,12 @@ const turboTest = [
 const failedSteps = []
 
 // One incremental build of the whole workspace is several times faster than `turbo run check`, which starts tsc for each member.
-await step('types', bin('tsc'), ['-b'])
+const checkingTypes = step('types', bin('tsc'), ['-b'])
+// tsc uses only one core, so the other checks run beside it.
 await step('lint', bin('biome'), ['check', '--diagnostic-level=warn', '.'])
 await step('layers', bin('turbo'), ['boundaries', '--no-color'])
 await step('tidy', process.execPath, [join('tools', 'tidy', 'bin', 'tidy.js')])
+await checkingTypes
 
 // The cache holds resolved import paths, which would be stale in a later run if files had moved.
 const moduleCache = join(root, 'node_modules', '.cache', 'ottla', 'vitest-modules')
