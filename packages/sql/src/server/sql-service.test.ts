@@ -58,10 +58,10 @@ const topicNames = async (part: string) =>
 it('shares queries between two servers, routes lookups to the owner, and survives the loss of one', async () => {
   const [a, b] = await Promise.all([start('pair_'), start('pair_')])
   const create = (server: TestServer) => server.ask('/ksql', { ksql: `CREATE STREAM events ${STREAM}'events');` })
-  expect((await Promise.all([create(a), create(b)])).map((result) => result.code ?? 'created').sort()).toEqual([
-    'already-exists',
-    'created',
-  ])
+  const results = await Promise.all([create(a), create(b)])
+  // A response is an array only if the statement has succeeded.
+  expect(results.filter(Array.isArray), JSON.stringify(results)).toHaveLength(1)
+  for (const server of [a, b]) expect(await create(server)).toMatchObject({ code: 'already-exists' })
   await b.execute('CREATE TABLE sums AS SELECT id, SUM(n) AS n FROM events GROUP BY id;', {
     'processing.guarantee': 'exactly_once_v2',
   })
