@@ -7,6 +7,7 @@ export {
   resourceNames,
   type SettingChanges,
 } from './configs/resource-settings.ts'
+export { expandAllUnits, expandUnits, parseDuration, parseSize } from './configs/units.ts'
 export { deleteGroupOffsets, type OffsetDeletion } from './groups/delete-offsets.ts'
 export { findGroups, type GroupFilter, groupsOfType } from './groups/find-groups.ts'
 export { type OffsetRow, offsetRows } from './groups/offset-rows.ts'

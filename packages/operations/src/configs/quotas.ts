@@ -1,13 +1,12 @@
 import { type Admin, type QuotaEntity, type QuotaValues, succeeded } from '@ottla/client'
 import { InputError, UsageError } from '@ottla/record-io'
 import type { SettingChanges } from './resource-settings.ts'
+import { parseSize } from './units.ts'
 
 export interface StoredQuota {
   readonly entity: QuotaEntity
   readonly values: QuotaValues
 }
-
-const BYTE_UNITS = new Map(Object.entries({ kb: 1e3, mb: 1e6, gb: 1e9, kib: 2 ** 10, mib: 2 ** 20, gib: 2 ** 30 }))
 
 /** Returns the quotas that are set on exactly this entity. */
 export async function findQuotas(admin: Admin, entity: QuotaEntity): Promise<QuotaValues> {
@@ -62,10 +61,10 @@ function valuesAt(all: readonly StoredQuota[], wanted: QuotaEntity): QuotaValues
 
 function numberOf(name: string, text: string): number {
   const isBytes = name.endsWith('_byte_rate')
-  const [, digits, unit = ''] = /^([-+]?[\d.]+(?:e[-+]?\d+)?) *([a-z]*)$/.exec(text.trim().toLowerCase()) ?? []
-  const factor = isBytes ? BYTE_UNITS.get(unit) : undefined
-  const value = unit === '' ? Number(digits) : Math.round(Number(digits) * (factor ?? Number.NaN))
-  if (Number.isFinite(value)) return value
+  const trimmed = text.trim()
+  const isPlain = /^[-+]?[\d.]+(e[-+]?\d+)?$/i.test(trimmed)
+  const value = isPlain ? Number(trimmed) : isBytes ? parseSize(trimmed) : undefined
+  if (value !== undefined && Number.isFinite(value)) return value
   throw new UsageError(
     `${name}: '${text}' is not a number${isBytes ? ' of bytes, such as 1048576, 500kB or 10MiB' : ''}`,
   )
