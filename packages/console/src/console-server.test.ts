@@ -150,6 +150,34 @@ describe('without sign-in', () => {
     expect(copy.status).toBe(403)
   })
 
+  it("masks the secrets in Connect's config topic on every path, whatever the topic's name", async () => {
+    const topic = 'worker-settings'
+    const properties = { 'connector.class': 'JdbcSink', 'connection.password': 'hunter2', topics: 'orders' }
+    const task = { 'task.class': 'JdbcSinkTask', 'connection.url': 'postgres://shop:hunter2@db/shop' }
+    const unrelated = '{"properties":{"token":"visible"}}'
+    await client.admin.topics.create([{ name: topic }])
+    await client.produce(topic, [
+      { key: 'connector-out', value: JSON.stringify({ properties }) },
+      { key: 'task-out-0', value: JSON.stringify({ properties: task }) },
+      { key: 'session-key', value: '{"key":"hunter2","algorithm":"HmacSHA256","creation-timestamp":1}' },
+      { key: 'connector-cut', value: JSON.stringify({ properties }).slice(0, -2) },
+      { key: 'task-17', value: unrelated },
+    ])
+    const shown = valuesOf(await served.search({ topic, from: 'oldest' }))
+    expect(JSON.parse(shown[0]!)).toEqual({ properties: { ...properties, 'connection.password': '(hidden)' } })
+    expect(shown.slice(3)).toEqual(['(hidden)', unrelated])
+    for (const probe of [{ text: 'hunter' }, { filter: 'valueText.includes("hunter")' }]) {
+      expect(valuesOf(await served.search({ topic, ...probe }))).toEqual([])
+    }
+    for (const path of ['export?format=csv', 'export?format=ndjson', 'download?part=value', 'message?']) {
+      const { text } = await served.ask(`/api/${path}&topic=${topic}&partition=0&offset=0`)
+      expect(text).toContain('(hidden)')
+      expect(text).not.toContain('hunter2')
+    }
+    const copy = await served.ask('/api/copy-message', { topic, partition: 0, offset: 0, to: 'imported' })
+    expect(copy.status).toBe(403)
+  })
+
   it('imports a spreadsheet in UTF-16, and nothing of a file with a wrong line', async () => {
     const send = (format: string, bytes: Buffer) =>
       served.ask('/api/import-messages', {

@@ -1,4 +1,5 @@
 import { type ConfigSetting, succeeded } from '@ottla/client'
+import { HIDDEN_SECRET, isSecretSetting } from '@ottla/operations'
 import { z } from 'zod'
 import { isUnhealthy, largestOf, type Sample, sumOf } from '../watch/sample.ts'
 import { call, listing, name, pageOf, whole } from './call.ts'
@@ -168,7 +169,7 @@ export const clusterChanges = {
         ]),
       )
     },
-    (input) => (isSecretName(input.setting) ? { ...input, value: '(hidden)' } : input),
+    (input) => (isSecretSetting(input.setting) ? { ...input, value: HIDDEN_SECRET } : input),
   ),
 
   /** Reassigns a partition. Without `replicas`, cancels the reassignment in progress. */
@@ -183,10 +184,4 @@ export const clusterChanges = {
     const outcomes = await client.admin.partitions.electLeaders('preferred')
     succeeded(outcomes.filter(({ error }) => !/NOT_NEEDED|NOT_AVAILABLE/.test(error?.errorName ?? '')))
   }),
-}
-
-export function isSecretName(setting: string): boolean {
-  return /pass(word|wd|phrase)|secret|token|credential|jaas|user\.info|[._]key(\.id)?$|api.?key|keyfile|authorization|header/i.test(
-    setting,
-  )
 }

@@ -1,16 +1,9 @@
 import { HttpError } from '@ottla/http-server'
+import { HIDDEN_SECRET, isSecretSetting } from '@ottla/operations'
 import { parseProperties } from '@ottla/platform'
-import { isSecretName } from './cluster.ts'
 
 export type ConnectorSettings = Readonly<Record<string, string>>
 
-const HIDDEN = '(hidden)'
-/**
- * Matches credentials in a setting's value, as in `://user:password@`, Oracle's `thin:user/password@` and `?token=`.
- * The bounded repetitions keep the matching time linear.
- */
-const LOGIN =
-  /:\/\/[^/@:\s]*:([^/@\s]*|[^@\s]{0,256})@|:(thin|oci):[^@\s]{1,256}@|(password|pwd|secret|token|key|sig)=/i
 const isObject = (value: unknown) => typeof value === 'object' && value !== null
 
 function mapped(settings: ConnectorSettings, replace: (setting: string, value: string) => string): ConnectorSettings {
@@ -18,15 +11,15 @@ function mapped(settings: ConnectorSettings, replace: (setting: string, value: s
 }
 
 export function withoutSecrets(settings: ConnectorSettings): ConnectorSettings {
-  return mapped(settings, (setting, value) => (isSecretName(setting) || LOGIN.test(value) ? HIDDEN : value))
+  return mapped(settings, (setting, value) => (isSecretSetting(setting, value) ? HIDDEN_SECRET : value))
 }
 
 /** Restores the real value of each setting that the user left as `(hidden)`. */
 export function withSecretsOf(present: ConnectorSettings, edited: ConnectorSettings): ConnectorSettings {
   return mapped(edited, (setting, value) => {
-    if (value !== HIDDEN) return value
+    if (value !== HIDDEN_SECRET) return value
     if (Object.hasOwn(present, setting)) return present[setting]!
-    throw new HttpError(400, `${setting} needs its real value instead of ${HIDDEN}`)
+    throw new HttpError(400, `${setting} needs its real value instead of ${HIDDEN_SECRET}`)
   })
 }
 

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer'
+import { maskConnectSecrets } from '@ottla/operations'
 import { bufferOf, endOfString, type ReadableAvro, type ShownRecord, UsageError } from '@ottla/record-io'
 
 export type MaskedRecord = ShownRecord & { readonly isMasked?: true }
@@ -43,8 +44,16 @@ export class Masks {
   }
 }
 
-/** Returns a masked copy of the record without the original bytes, or the record itself if nothing needs masking. */
+/**
+ * Returns a masked copy of the record without the original bytes, or the record itself if nothing needs masking. The
+ * secrets in Kafka Connect's config records are masked whatever `fields` contains.
+ */
 export function masked(record: ShownRecord, fields: ReadonlySet<string>): MaskedRecord {
+  const value = maskConnectSecrets(record.key, record.value)
+  return maskFields(value === undefined ? record : { ...record, value, valueJson: undefined, isMasked: true }, fields)
+}
+
+function maskFields(record: MaskedRecord, fields: ReadonlySet<string>): MaskedRecord {
   if (fields.size === 0 || record.isControl) return record
   const key = maskedPart(record.key, record.keyJson, fields)
   const value = maskedPart(record.value, record.valueJson, fields)

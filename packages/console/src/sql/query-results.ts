@@ -1,4 +1,5 @@
 import { HttpError } from '@ottla/http-server'
+import { maskConnectSecrets } from '@ottla/operations'
 import { maskUrlPasswords, shorten } from '@ottla/platform'
 import { elementsOf, membersOf } from '@ottla/record-io'
 import type { CallContext } from '../calls/call.ts'
@@ -106,7 +107,7 @@ class ResultParser {
     }
     if (line === '') return undefined
     if (this.#isPrint) {
-      if (!line.startsWith('{"@type"')) return { cells: [shorten(line, CELL_LENGTH_MAX)] }
+      if (!line.startsWith('{"@type"')) return { cells: [shorten(maskPrintedLine(line), CELL_LENGTH_MAX)] }
       this.error = JSON.parse(line).message
       return undefined
     }
@@ -120,6 +121,17 @@ class ResultParser {
     const cells = elementsOf(memberOf(memberOf(json, 'row'), 'columns')).map(toCell)
     return { cells, ...(row.tombstone && { isTombstone: true }) }
   }
+}
+
+/** Hides connector secrets in a line of `PRINT`, which has the form `rowtime: …, key: …, value: …, partition: …`. */
+function maskPrintedLine(line: string): string {
+  const [keyLabel, valueLabel] = [', key: ', ', value: ']
+  const [keyAt, valueAt, end] = [line.indexOf(keyLabel), line.indexOf(valueLabel), line.lastIndexOf(', partition: ')]
+  if (keyAt < 0 || valueAt < 0) return line
+  const start = valueAt + valueLabel.length
+  const key = Buffer.from(line.slice(keyAt + keyLabel.length, valueAt))
+  const value = maskConnectSecrets(key, Buffer.from(line.slice(start, end)))
+  return value === undefined ? line : line.slice(0, start) + value + line.slice(end)
 }
 
 function memberOf(json: string, name: string): string {

@@ -1,0 +1,48 @@
+import { bufferOf } from '@ottla/record-io'
+
+/** The string that replaces a secret value. */
+export const HIDDEN_SECRET = '(hidden)'
+
+const SECRET_NAME =
+  /pass(word|wd|phrase)|[._](pwd|pass)$|secret|token|credential|jaas|user\.info|[._]key(\.id)?$|api.?key|keyfile|authorization|header(?!\.converter)/i
+/**
+ * Matches credentials in a setting's value, as in `://user:password@`, Oracle's `thin:user/password@` and `?token=`.
+ * The bounded repetitions keep the matching time linear.
+ */
+const LOGIN =
+  /:\/\/[^/@:\s]*:([^/@\s]*|[^@\s]{0,256})@|:(thin|oci):[^@\s]{1,256}@|(password|pwd|secret|token|key|sig)=/i
+
+const SESSION_KEY = 'session-key'
+const KEY_PREFIXES = ['connector-', 'task-', SESSION_KEY].map((prefix) => Buffer.from(prefix))
+
+/** Whether a setting's name or value suggests that it contains a password or another secret. */
+export function isSecretSetting(name: string, value = ''): boolean {
+  return SECRET_NAME.test(name) || LOGIN.test(value)
+}
+
+/**
+ * Hides the secrets in a record of Kafka Connect's config topic: passwords in the settings of a connector or task, and
+ * the key with which workers sign their requests. Returns the masked value, or `undefined` if nothing needs masking.
+ * The record is recognized by its content, because each Connect cluster chooses its own name for the topic.
+ */
+export function maskConnectSecrets(key: Uint8Array | null, value: Uint8Array | null): Buffer | undefined {
+  if (key === null || value === null) return undefined
+  if (!KEY_PREFIXES.some((prefix) => prefix.every((byte, index) => key[index] === byte))) return undefined
+  const text = bufferOf(value).toString()
+  const isSessionKey = bufferOf(key).toString() === SESSION_KEY
+  if (!(isSessionKey ? /"creation-timestamp"/ : /"(connector|task)\.class"/).test(text)) return undefined
+  let isChanged = false
+  const hide = (name: string, member: unknown) => {
+    if (typeof member !== 'string' || !(isSecretSetting(name, member) || (isSessionKey && name === 'key')))
+      return member
+    isChanged = true
+    return HIDDEN_SECRET
+  }
+  try {
+    const masked = JSON.stringify(JSON.parse(text, hide))
+    return isChanged ? Buffer.from(masked) : undefined
+  } catch {
+    // The secrets could be anywhere in a value that is not valid JSON.
+    return Buffer.from(HIDDEN_SECRET)
+  }
+}
