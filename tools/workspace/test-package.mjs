@@ -13,7 +13,6 @@ process.exitCode = await run(
     'run',
     // With the slash, `packages/connect` does not also select `packages/connect-mirror`.
     `${relative(root, folder).replaceAll(sep, '/')}/`,
-    '--passWithNoTests',
     '--reporter=minimal',
     `--reporter=${join(import.meta.dirname, 'test-report.mjs')}`,
     ...process.argv.slice(2),

@@ -6,6 +6,7 @@
  * With arguments, it builds and passes them to vitest.
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { TestSummary } from './test-summary.mjs'
 import { buildProgram, hashOf, install, pnpmCommand, requireNode, root, run, runQuietly } from './workspace.mjs'
@@ -45,13 +46,20 @@ rmSync(moduleCache, { recursive: true, force: true })
 
 const summary = new TestSummary()
 const timer = setInterval(() => summary.printNewReports(), 500)
-const testCode = await runQuietly(pnpm, turboTest, {
-  env: { ...process.env, OTTLA_TEST_MACHINE: describeMachine(), VITEST_MODULE_CACHE: moduleCache },
-})
+const env = { ...process.env, OTTLA_TEST_MACHINE: describeMachine(), VITEST_MODULE_CACHE: moduleCache }
+const testCodes = await Promise.all([
+  // The tools' tests are the longest and often wait for other processes. In one run, turbo would start them last.
+  runQuietly(pnpm, [...turboTest, '--filter=./tools/*', '--concurrency=2'], { env }),
+  // Several members run at once, and every further worker of a member would load and compile the same modules again.
+  runQuietly(pnpm, [...turboTest, '--filter=!./tools/*'], {
+    env: { VITEST_MAX_WORKERS: String(Math.ceil(availableParallelism() / 3)), ...env },
+  }),
+])
 clearInterval(timer)
 summary.printNewReports()
 for (const member of summary.pending) failedSteps.push(`${member} (no test report)`)
-if (testCode !== 0 && summary.total.failed === 0 && summary.pending.size === 0) failedSteps.push('tests')
+if (testCodes.some((code) => code !== 0) && summary.total.failed === 0 && summary.pending.size === 0)
+  failedSteps.push('tests')
 
 const { passed, failed, skipped } = summary.total
 // CI services often keep only the end of a long log.

@@ -5,7 +5,7 @@
  * This is plain JavaScript that uses only Node's built-in modules, because it runs before anything is installed.
  */
 import { spawn, spawnSync } from 'node:child_process'
-import { createHash } from 'node:crypto'
+import { createHash, randomUUID } from 'node:crypto'
 import {
   closeSync,
   existsSync,
@@ -77,7 +77,7 @@ export function run(command, args, options = {}) {
 /** Like `run`, but prints the command's output only if it fails. Ends this process if a signal ended the command. */
 export async function runQuietly(command, args, options = {}) {
   mkdirSync(stateFolder, { recursive: true })
-  const file = join(stateFolder, `output-${process.pid}.log`)
+  const file = join(stateFolder, `output-${randomUUID()}.log`)
   const descriptor = openSync(file, 'w')
   try {
     const code = await run(command, args, { stdio: ['ignore', descriptor, descriptor], ...options })
