@@ -1,3 +1,4 @@
+export type { Place, PlacedPartition } from '@ottla/placement'
 export { liveBrokerIds } from './brokers.ts'
 export { alterQuotas, findQuotas, quotaEntityText, quotasInForce, type StoredQuota } from './configs/quotas.ts'
 export {
@@ -25,7 +26,6 @@ export { findShareGroup, type ShareGroup, shareGroup, shareOffsets } from './gro
 export { inputTopicsOf, internalTopicsOf, type StreamsGroup, streamsGroup } from './groups/streams-groups.ts'
 export type { TopicScope } from './groups/topic-scope.ts'
 export { comparePartitions, compareText, groupByTopic, partitionName, sortPartitions } from './partition-order.ts'
-export type { Place, PlacedPartition } from './reassignment/balance.ts'
 export { currentAssignment, topicAssignment, withLogDirs } from './reassignment/current-assignment.ts'
 export { ANY_DIRECTORY, type PlannedPartition, plannedLogDirs } from './reassignment/plan.ts'
 export {

@@ -1,0 +1,1 @@
+export { balance, type Place, type PlacedPartition, TooFewBrokersError } from './balance.ts'
