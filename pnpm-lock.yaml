@@ -1342,6 +1342,9 @@ importers:
       '@ottla/metadata':
         specifier: workspace:*
         version: link:../metadata
+      '@ottla/placement':
+        specifier: workspace:*
+        version: link:../placement
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -1506,6 +1509,9 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
+      '@ottla/placement':
+        specifier: workspace:*
+        version: link:../placement
       '@ottla/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -1519,6 +1525,12 @@ importers:
       '@ottla/broker':
         specifier: workspace:*
         version: link:../broker
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
+  packages/placement:
+    devDependencies:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))

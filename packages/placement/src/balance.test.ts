@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { balance, type Place, type PlacedPartition, TooFewBrokersError } from './balance.ts'
+import { type Place, type PlacedPartition, runSteps } from './assignment.ts'
+import { balance, TooFewBrokersError } from './balance.ts'
+import { planNextMoves } from './next-moves.ts'
 
 const places = (...racks: (string | null)[]): Place[] =>
   racks.map((rack, index) => ({ id: index + 1, rack, host: `h${index}` }))
@@ -85,5 +87,43 @@ describe('balance', () => {
     expect([Math.min(...replicas), Math.max(...replicas)]).toEqual([300, 300])
     expect(Math.max(...leaders) - Math.min(...leaders)).toBeLessThanOrEqual(1)
     for (const { replicas } of after) expect(new Set(replicas.map((id) => id % 3)).size).toBe(3)
+  })
+})
+
+describe('planNextMoves', () => {
+  /** Applies plans until there is none, and returns the goal of each plan and the bytes on each broker. */
+  function converge(lists: number[][], sizes: number[], disks: number[]) {
+    const targets = places(...disks.map(() => null)).map((place, index) => ({ ...place, totalBytes: disks[index] }))
+    const partitions = topic('a', ...lists).map((one, index) => {
+      return { ...one, replicas: [...one.replicas], leaving: [], averageBytes: sizes[index] ?? 0 }
+    })
+    const all = ['racks', 'replicas', 'disks', 'leaders'] as const
+    const tolerances = { countTolerance: 0.25, diskTolerance: 0.2, diskToleranceBytes: 5 }
+    const goals: string[] = []
+    while (goals.length < 10) {
+      const { goal } = runSteps(planNextMoves({ partitions, targets, others: [], goals: all, ...tolerances }))
+      if (goal === undefined) break
+      goals.push(goal)
+    }
+    const bytes = targets.map(({ id }) =>
+      partitions.filter(({ replicas }) => replicas.includes(id)).reduce((sum, one) => sum + one.averageBytes, 0),
+    )
+    return { goals, bytes, replicas: shares(partitions, targets).replicas }
+  }
+  const on = (...counts: number[]) => counts.flatMap((count, index) => Array.from({ length: count }, () => [index + 1]))
+
+  it('tolerates a small difference in counts, and removes a larger one completely', () => {
+    expect(converge(on(11, 9), [], [100, 100])).toMatchObject({ goals: [], replicas: [11, 9] })
+    expect(converge(on(12, 8), [], [100, 100])).toMatchObject({ goals: ['replicas'], replicas: [10, 10] })
+  })
+
+  it('evens out disk use without changing the counts, in proportion to the disks', () => {
+    const sizes = [50, 50, 50, 50, 1, 1, 1, 1]
+    expect(converge(on(4, 4), sizes, [1000, 1000])).toEqual({ goals: ['disks'], bytes: [102, 102], replicas: [4, 4] })
+    expect(converge(on(4, 4), sizes, [3000, 1000])).toEqual({ goals: ['disks'], bytes: [151, 53], replicas: [4, 4] })
+  })
+
+  it('does not pass one huge partition back and forth', () => {
+    expect(converge(on(2, 2), [500, 1, 1, 1], [1000, 1000]).goals).toEqual([])
   })
 })
