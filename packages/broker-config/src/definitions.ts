@@ -1,6 +1,7 @@
 import { type ConfigOf, camelCase, defineConfig, type Setting, type SettingTable } from '@ottla/platform/config'
 import { auditSettings } from './settings/audit.ts'
 import { authorizationSettings } from './settings/authorization.ts'
+import { balancerSettings } from './settings/balancer.ts'
 import { clientMetricsSettings } from './settings/client-metrics.ts'
 import { groupSettings } from './settings/group.ts'
 import { groupKindsSettings, warmupSettings } from './settings/group-kinds.ts'
@@ -18,6 +19,7 @@ import { schemaRegistrySettings } from './settings/schema-registry.ts'
 import { securitySettings } from './settings/security.ts'
 import { socketsSettings } from './settings/sockets.ts'
 import { topicSettings } from './settings/topic.ts'
+import { topicPolicySettings } from './settings/topic-policy.ts'
 import { transactionsSettings } from './settings/transactions.ts'
 import { zookeeperSettings } from './settings/zookeeper.ts'
 
@@ -28,6 +30,8 @@ export const brokerSubjects = {
   log: logSettings,
   'log-cleaner': logCleanerSettings,
   replication: replicationSettings,
+  balancer: balancerSettings,
+  'topic-policy': topicPolicySettings,
   quorum: quorumSettings,
   groups: groupsSettings,
   'group-kinds': { ...groupKindsSettings, ...warmupSettings },
@@ -49,6 +53,8 @@ const brokerTable = {
   ...logSettings,
   ...logCleanerSettings,
   ...replicationSettings,
+  ...balancerSettings,
+  ...topicPolicySettings,
   ...quorumSettings,
   ...groupsSettings,
   ...groupKindsSettings,

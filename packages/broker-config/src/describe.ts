@@ -10,7 +10,9 @@ import {
 } from './definitions.ts'
 import { UNLIMITED } from './limits.ts'
 import { auditSettings } from './settings/audit.ts'
+import { balancerSettings } from './settings/balancer.ts'
 import { warmupSettings } from './settings/group-kinds.ts'
+import { topicPolicySettings } from './settings/topic-policy.ts'
 
 /** The source of a config value, numbered as in DescribeConfigs. */
 export const configSources = {
@@ -157,6 +159,8 @@ const UNLISTED: readonly string[] = [
   'allow.insecure.listeners',
   'socket.sendfile.enable',
   ...Object.keys(auditSettings),
+  ...Object.keys(balancerSettings),
+  ...Object.keys(topicPolicySettings),
   ...Object.keys(warmupSettings),
   'super.users',
   'allow.everyone.if.no.acl.found',

@@ -11,6 +11,7 @@ export {
 } from './alter.ts'
 export { type AuditFacts, type AuditRules, parseAuditRules } from './audit-rules.ts'
 export type { BrokerConfig, ConfigLayers, ConfigWarning } from './broker-config.ts'
+export { type ConfigRule, parseConfigRule } from './config-rules.ts'
 export {
   type BrokerSettings,
   brokerDefinition,
@@ -56,4 +57,5 @@ export { singleNodeSettings } from './single-node.ts'
 export { type SubjectStrategy, subjectStrategies } from './subject-strategies.ts'
 export { SAME_AS_TOTAL } from './tiering-rules.ts'
 export { resolveTopicConfig } from './topic-config.ts'
+export { matchesTopicPattern } from './topic-patterns.ts'
 export { refusedSettings } from './unsupported-settings.ts'

@@ -8,6 +8,8 @@ const SUBJECTS: Readonly<Record<keyof typeof brokerSubjects, string>> = {
   log: 'Logs',
   'log-cleaner': 'Compaction',
   replication: 'Replication',
+  balancer: 'Balancer (Ottla only)',
+  'topic-policy': 'Topic policies (Ottla only)',
   quorum: 'Controller quorum',
   groups: 'Groups and their offsets',
   'group-kinds': 'Share groups and streams groups',

@@ -1,4 +1,4 @@
-import { controllerMetrics } from '@ottla/controller'
+import { balancerMetrics, controllerMetrics } from '@ottla/controller'
 import { loaderMetrics } from '@ottla/metadata/log'
 import { quotaMetrics } from '@ottla/metadata/quota'
 import type { MetricDefinition } from '@ottla/platform'
@@ -45,6 +45,7 @@ const SECTIONS: Readonly<Record<string, readonly Table[]>> = {
     Object.entries(SUBJECTS).map(([subject, title]) => [title, [brokerMetrics[subject as keyof typeof brokerMetrics]]]),
   ),
   'Controller and metadata loading': [controllerMetrics, loaderMetrics],
+  'Balancer (only while it runs)': [balancerMetrics],
   'Node and disks': [{ nodeStateMetric }, nodeMetrics, diskUsageMetrics, flushMetrics, processMetrics],
 }
 

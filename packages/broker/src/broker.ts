@@ -12,6 +12,7 @@ import { NodeDenials } from './node/node-denials.ts'
 import { type OpenFolders, openFolders } from './node/node-folders.ts'
 import type { OpenListener } from './node/node-listeners.ts'
 import { NodeMonitor } from './node/node-monitor.ts'
+import { withSocketSettings } from './node/node-network.ts'
 import type { NodeParts } from './node/node-parts.ts'
 import { ObserverRole } from './node/observer-role.ts'
 import { observeFetchSessions, observeNode, observeReplicas } from './node-gauges.ts'
@@ -38,7 +39,8 @@ export class Broker {
   static async start(options: BrokerOptions): Promise<Broker> {
     const start = new AbortController()
     const stopSignal = options.stopSignal ? AbortSignal.any([options.stopSignal, start.signal]) : start.signal
-    const broker = new Broker({ ...options, stopSignal })
+    const platform = { ...options.platform, network: withSocketSettings(options.platform.network, options.config) }
+    const broker = new Broker({ ...options, platform, stopSignal })
     const endWatch = abortStartWithoutStorage(broker.#monitor.metadataStorage, start)
     await broker.#start().finally(endWatch)
     return broker

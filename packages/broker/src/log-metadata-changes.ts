@@ -1,4 +1,10 @@
-import { ConfigResourceType, type ImageChanges, type MetadataImage, parseConfigKey } from '@ottla/metadata'
+import {
+  BALANCER_STATE,
+  ConfigResourceType,
+  type ImageChanges,
+  type MetadataImage,
+  parseConfigKey,
+} from '@ottla/metadata'
 import type { Logger } from '@ottla/platform'
 
 /** The most names listed in one log line. */
@@ -36,6 +42,7 @@ export function logMetadataChanges(logger: Logger, image: MetadataImage, delta: 
 /** Lists the changed configs by name only, because values may be secrets. */
 function alteredSettings(image: MetadataImage, { base, changedConfigs }: ImageChanges): string[] {
   return [...changedConfigs].flatMap((key) => {
+    if (key === BALANCER_STATE.key) return []
     const { resourceType, resourceName } = parseConfigKey(key)
     const isOldTopic = (each: MetadataImage) => each.topicsByName.has(resourceName)
     if (resourceType === ConfigResourceType.TOPIC && !(isOldTopic(base) && isOldTopic(image))) return []

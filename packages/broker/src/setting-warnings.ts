@@ -5,7 +5,7 @@ import {
   supportWarnings,
   topicDefinition,
 } from '@ottla/broker-config'
-import { ConfigResourceType, type MetadataImage, parseConfigKey } from '@ottla/metadata'
+import { BALANCER_STATE, ConfigResourceType, type MetadataImage, parseConfigKey } from '@ottla/metadata'
 import type { Logger } from '@ottla/platform'
 import type { Setting } from '@ottla/platform/config'
 import { describeResource, firstFew } from './log-metadata-changes.ts'
@@ -22,6 +22,7 @@ export function warnOfSettings(
 ): void {
   const lines = new Map<string, { settings: Set<string>; resources: string[] }>()
   for (const key of keys) {
+    if (key === BALANCER_STATE.key) continue
     const before = base.configs.get(key)
     const set = [...(image.configs.get(key) ?? [])].filter(([name, text]) => before?.get(name) !== text)
     if (set.length === 0) continue

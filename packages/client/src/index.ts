@@ -44,7 +44,14 @@ export type {
 export type { BrokerStorage, LogDirectory, ReplicaPlace, StoredReplica, TopicTiering } from './admin/log-dirs.ts'
 export type { Outcome } from './admin/outcome.ts'
 export { succeeded } from './admin/outcome.ts'
-export type { FoundPlace, MoveOptions, OngoingMove, PartitionMove, WantedPlace } from './admin/partitions.ts'
+export type {
+  BalancerStatus,
+  FoundPlace,
+  MoveOptions,
+  OngoingMove,
+  PartitionMove,
+  WantedPlace,
+} from './admin/partitions.ts'
 export {
   QuorumAdmin,
   type QuorumDescription,

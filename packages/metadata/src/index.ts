@@ -1,3 +1,4 @@
+export { BALANCER_STATE } from './image/balancer-state.ts'
 export {
   isPartyTo,
   ownerOf,

@@ -26,6 +26,14 @@ export { findShareGroup, type ShareGroup, shareGroup, shareOffsets } from './gro
 export { inputTopicsOf, internalTopicsOf, type StreamsGroup, streamsGroup } from './groups/streams-groups.ts'
 export type { TopicScope } from './groups/topic-scope.ts'
 export { comparePartitions, compareText, groupByTopic, partitionName, sortPartitions } from './partition-order.ts'
+export {
+  checkDrain,
+  describeBalancer,
+  enableBalancer,
+  endDrain,
+  pauseBalancer,
+  startDrain,
+} from './reassignment/balancer.ts'
 export { currentAssignment, topicAssignment, withLogDirs } from './reassignment/current-assignment.ts'
 export { ANY_DIRECTORY, type PlannedPartition, plannedLogDirs } from './reassignment/plan.ts'
 export {

@@ -17,10 +17,18 @@ export interface Network {
   validateTls?(options: TlsServerOptions): Promise<void>
 }
 
-export interface ListenOptions {
+/** Fixed sizes for the kernel's socket buffers. By default, the kernel adapts them to each connection. */
+export interface SocketBuffers {
+  sendBufferBytes?: number | undefined
+  receiveBufferBytes?: number | undefined
+}
+
+export interface ListenOptions extends SocketBuffers {
   host: string
   port: number
   onConnection: (socket: Socket) => void
+  /** The number of connections that may wait to be accepted. */
+  backlog?: number | undefined
   /**
    * Enables TLS. The function is called for each handshake. `onConnection` receives the socket before the handshake,
    * which starts once the socket has handlers and is not paused. Write to the socket only after `onSecured`.
@@ -28,7 +36,7 @@ export interface ListenOptions {
   tls?: (() => TlsServerOptions) | undefined
 }
 
-export interface ConnectOptions {
+export interface ConnectOptions extends SocketBuffers {
   host: string
   port: number
   timeoutMs: number

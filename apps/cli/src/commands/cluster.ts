@@ -1,20 +1,51 @@
 import { Command } from 'commander'
+import { holdBalancer, showBalancer, switchBalancer } from '../cluster/run-balancer.ts'
 import { checkHealth, describeCluster, unregisterBroker } from '../cluster/run-cluster.ts'
+import { decommissionBroker, drainBroker } from '../cluster/run-drain.ts'
 import { accessOptions } from '../connection/cluster-access.ts'
 import { integerAtLeast } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import { confirmOptions } from '../prompts/confirm.ts'
 
-/** `ottla cluster describe|health|unregister` */
+/** `ottla cluster describe|health|balancer|drain|decommission|unregister` */
 export function clusterCommand(): Command {
-  const cluster = new Command('cluster').description("Show a cluster's brokers and health.")
+  const cluster = new Command('cluster').description(
+    "Show a cluster's brokers and health; balance, drain and remove brokers.",
+  )
   const add = (name: string, description: string, isDefault = false) =>
     accessOptions(cluster.command(name, { isDefault }).description(description)).addOption(outputOption())
 
   add('describe', 'Show the cluster id and the brokers with their partition counts.', true).action(describeCluster)
   add('health', 'List offline and under-replicated partitions; exits with 1 if there are any.').action(checkHealth)
+  addBalancer(cluster)
+  confirmOptions(add('drain', 'Move all replicas away from a broker, and show the progress. Repeat it to resume.'))
+    .argument('<broker>', 'the broker id', integerAtLeast('the broker'))
+    .option('--no-wait', 'start the drain and exit')
+    .option('--cancel', 'end the drain, so that the broker may receive replicas again')
+    .action(drainBroker)
+  confirmOptions(add('decommission', 'Drain a broker, wait until you stop it, and unregister it. Repeat it to resume.'))
+    .argument('<broker>', 'the broker id', integerAtLeast('the broker'))
+    .action(decommissionBroker)
   confirmOptions(add('unregister', 'Permanently remove a stopped broker from the cluster.'))
     .argument('<broker>', 'the broker id', integerAtLeast('the broker'))
     .action(unregisterBroker)
   return cluster
+}
+
+function addBalancer(cluster: Command): void {
+  const balancer = cluster.command('balancer').description("Show and control the controller's balancer.")
+  const add = (name: string, description: string, isDefault = false) =>
+    accessOptions(balancer.command(name, { isDefault }).description(description)).addOption(outputOption())
+
+  add('status', 'Show the moves in flight, the drains, and what the balancer waits for.', true).action(showBalancer)
+  add('enable', 'Keep the cluster balanced, and replace dead brokers.').action((options) =>
+    switchBalancer(true, options),
+  )
+  add('disable', 'Stop balancing. Moves in flight and drains continue.').action((options) =>
+    switchBalancer(false, options),
+  )
+  add('pause', "Cancel the balancer's moves in flight, and start none until resume.")
+    .alias('cancel')
+    .action((options) => holdBalancer(true, options))
+  add('resume', 'Continue after a pause.').action((options) => holdBalancer(false, options))
 }

@@ -193,3 +193,47 @@ describe('ottla partitions', () => {
     expect(await reassign('--verify', '--cancel')).toMatchObject({ code: 2 })
   })
 })
+
+// This group stops the second broker, so it comes last.
+describe('cluster drain and decommission', () => {
+  it('rejects a drain that cannot succeed, and changes nothing in a dry run', async () => {
+    expect(await run('cluster', 'drain', '7')).toMatchObject({
+      code: 1,
+      err: expect.stringMatching('there is no broker 7'),
+    })
+    expect(await run('cluster', 'drain', '2', '--cancel')).toMatchObject({
+      code: 1,
+      err: expect.stringMatching('not being drained'),
+    })
+    expect((await run('cluster', 'drain', '2', '--dry-run')).err).toMatch(
+      /^would move \d+ replicas? away from broker 2/,
+    )
+    expect((await run('cluster', 'balancer')).out).toBe('balancer: off\n')
+  })
+
+  it('resumes a drain after a pause, and unregisters the broker once it has stopped', {
+    timeout: WAIT_MS,
+  }, async () => {
+    await client.admin.topics.create([{ name: 'leaving', assignment: [[2]] }])
+    await client.produce('leaving', [{ value: 'kept' }])
+    await run('cluster', 'balancer', 'pause')
+    expect(await run('cluster', 'drain', '2')).toMatchObject({
+      code: 1,
+      err: expect.stringMatching('the balancer is paused'),
+    })
+    expect(await run('cluster', 'drain', '1')).toMatchObject({
+      code: 1,
+      err: expect.stringMatching('add a broker first'),
+    })
+    await run('cluster', 'balancer', 'resume')
+    expect(await run('cluster', 'drain', '2')).toMatchObject({
+      code: 0,
+      err: expect.stringMatching('broker 2 has no replicas'),
+    })
+    const [ended] = await Promise.all([run('cluster', 'decommission', '2', '--yes'), second.broker.stop()])
+    expect(ended).toMatchObject({ code: 0, err: expect.stringMatching('decommissioned broker 2') })
+    expect((await client.admin.cluster.describe({ includeFencedBrokers: true })).brokers).toMatchObject([{ id: 1 }])
+    expect((await client.admin.partitions.balancer())?.drains).toEqual([])
+    expect(await client.admin.partitions.offsetAt({ topic: 'leaving', partition: 0 }, 'latest')).toBe(1)
+  })
+})

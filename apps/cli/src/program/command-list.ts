@@ -69,7 +69,7 @@ export const commandList: readonly ListedCommand[] = [
   },
   {
     name: 'cluster',
-    summary: "Show a cluster's brokers and health.",
+    summary: "Show a cluster's brokers and health; balance, drain and remove brokers.",
     load: async () => (await import('../commands/cluster.ts')).clusterCommand,
   },
   {

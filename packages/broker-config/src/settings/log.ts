@@ -1,6 +1,8 @@
 import { boolean, className, int32, int64, list, setting, string } from '@ottla/platform/config'
 import { isGzipLevel, isNamed } from '../limits.ts'
 
+const NO_POLICY_CLASSES = 'Ottla loads no Java classes; use the topic.policy settings instead'
+
 /** Settings for log directories, segments and retention. */
 export const logSettings = {
   'log.dir': setting(
@@ -217,13 +219,13 @@ export const logSettings = {
     className().unset(),
     'read-only',
     'The policy class that validates topic creation.',
-    { importance: 'low', support: 'not-yet', refusal: { when: isNamed, because: 'there are no policies yet' } },
+    { importance: 'low', support: 'no-effect', refusal: { when: isNamed, because: NO_POLICY_CLASSES } },
   ),
   'alter.config.policy.class.name': setting(
     className().unset(),
     'read-only',
     'The policy class that validates config changes.',
-    { importance: 'low', support: 'not-yet', refusal: { when: isNamed, because: 'there are no policies yet' } },
+    { importance: 'low', support: 'no-effect', refusal: { when: isNamed, because: NO_POLICY_CLASSES } },
   ),
   'delete.topic.enable': setting(boolean().default('true'), 'read-only', 'Whether topics can be deleted.', {
     importance: 'high',

@@ -25,8 +25,8 @@ export const replicationSettings = {
   'replica.socket.receive.buffer.bytes': setting(
     int32().default('65536'),
     'read-only',
-    'The socket receive buffer size of follower fetches. Ottla leaves it to the operating system.',
-    { importance: 'high', support: 'no-effect' },
+    'The receive buffer size of follower fetches. Unless it is set explicitly, the operating system tunes it, as with -1.',
+    { importance: 'high' },
   ),
   'replica.fetch.max.bytes': setting(
     int32().min(0).default('1048576'),
@@ -135,8 +135,7 @@ export const replicationSettings = {
   'controller.socket.timeout.ms': setting(
     int32().default('30000'),
     'read-only',
-    'How long a broker waits for a response from the controller.',
-    { support: 'not-yet' },
+    'How long a broker waits for a response from the controller before it retries. Unless it is set explicitly, only the timeout of each request applies.',
   ),
   'inter.broker.protocol.version': setting(
     string().default('3.9-IV0'),

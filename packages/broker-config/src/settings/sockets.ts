@@ -39,14 +39,14 @@ export const socketsSettings = {
   'socket.send.buffer.bytes': setting(
     int32().default('102400'),
     'read-only',
-    'The socket send buffer size. Ottla leaves it to the operating system, as with -1.',
-    { importance: 'high', support: 'no-effect' },
+    'The send buffer size of accepted connections. Unless it is set explicitly, the operating system tunes it, as with -1.',
+    { importance: 'high' },
   ),
   'socket.receive.buffer.bytes': setting(
     int32().default('102400'),
     'read-only',
-    'The socket receive buffer size. Ottla leaves it to the operating system, as with -1.',
-    { importance: 'high', support: 'no-effect' },
+    'The receive buffer size of accepted connections. Unless it is set explicitly, the operating system tunes it, as with -1.',
+    { importance: 'high' },
   ),
   'socket.request.max.bytes': setting(
     int32().min(1).default('104857600'),
@@ -62,8 +62,7 @@ export const socketsSettings = {
   'socket.listen.backlog.size': setting(
     int32().min(1).default('50'),
     'read-only',
-    'The number of connections that may wait to be accepted.',
-    { support: 'not-yet' },
+    'The number of connections that may wait to be accepted. Unless it is set explicitly, Ottla uses 1024.',
   ),
   'max.connections.per.ip': setting(
     int32().min(0).default('2147483647'),
@@ -122,19 +121,17 @@ export const socketsSettings = {
   'socket.connection.setup.timeout.ms': setting(
     int64().default('10000'),
     'read-only',
-    'The initial timeout for connecting to another node.',
-    { support: 'not-yet' },
+    'The initial timeout for connecting to another node. The request timeout of the connection also limits it.',
   ),
   'socket.connection.setup.timeout.max.ms': setting(
     int64().default('30000'),
     'read-only',
     'The maximum to which the connection timeout grows after repeated failures.',
-    { support: 'not-yet' },
   ),
   'request.timeout.ms': setting(
     int32().default('30000'),
     'read-only',
-    'How long to wait for a response from another node before retrying.',
-    { importance: 'high', support: 'not-yet' },
+    'How long a coordinator waits for a response from another broker, and a broker for an active controller.',
+    { importance: 'high' },
   ),
 }

@@ -40,6 +40,7 @@ import type { Cluster } from './cluster.ts'
 import { DynamicListeners } from './dynamic-listeners.ts'
 import { suspendWithoutStorage } from './metadata-storage-guards.ts'
 import { NodeListeners, type OpenListener } from './node-listeners.ts'
+import { withFollowerBuffer } from './node-network.ts'
 import type { NodeParts } from './node-parts.ts'
 
 /** The broker role of a node: its replicas, coordinators, client listeners and registration with the controller. */
@@ -90,7 +91,7 @@ export class BrokerRole {
     const brokerEpoch = () => this.brokerEpoch
     const config = () => this.#config
     this.#fetchers = new ReplicaFetchers({
-      network,
+      network: withFollowerBuffer(network, this.#config),
       protection: parts.security.toBrokers,
       clock,
       logger: logger.child({ logger: 'kafka.server.ReplicaFetcher' }),
@@ -396,6 +397,7 @@ export class BrokerRole {
       directoryIds: this.#directoryIds(),
       offlineDirectoryIds: () => this.#offlineDirectoryIds(),
       cordonedDirectoryIds: () => this.#cordonedDirectoryIds(),
+      describeDirectories: () => this.#logs.describe(),
       directoryFailureTimeoutMs: this.#config.logDirFailureTimeoutMs,
       onDirectoryUnheard: (id) => this.#onDirectoryReportTimeout(id),
       previousBrokerEpoch: this.#logs.previousBrokerEpoch ?? -1,

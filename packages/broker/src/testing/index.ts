@@ -1,4 +1,4 @@
-export type { RunningController } from '@ottla/controller'
+export { loadBalancer, type RunningController } from '@ottla/controller'
 export { startLoneController as startController } from '@ottla/controller/testing'
 export {
   logStoreOn,

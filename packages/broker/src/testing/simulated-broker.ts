@@ -1,5 +1,6 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 import { Connection } from '@ottla/client/connection'
+import { loadBalancer } from '@ottla/controller'
 import type { Platform } from '@ottla/platform'
 import type { SimulatedNode, World } from '@ottla/platform/simulated'
 import { SpoilingPool } from '@ottla/platform/testing'
@@ -73,6 +74,7 @@ export class SimulatedBroker {
     await Promise.all([
       loadSyncCodecs(),
       loadAuthentication(),
+      loadBalancer(),
       loadLagModules(),
       loadShareLag(),
       loadSettingTimes(),

@@ -1,10 +1,11 @@
-import { KafkaError } from '@ottla/protocol'
+import { asExtension, extensionIn, KafkaError } from '@ottla/protocol'
 import {
   alterPartitionReassignmentsApi,
   electLeadersApi,
   listOffsetsApi,
   listPartitionReassignmentsApi,
 } from '@ottla/protocol/messages'
+import { balancerQuery, balancerReport } from '@ottla/protocol/records'
 import type { Connection } from '../connection/connection.ts'
 import { byTopic, placeOf, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import type { ReadOptions } from '../consumer/partition-reader.ts'
@@ -59,6 +60,30 @@ export interface OngoingMove extends TopicPartition {
   readonly replicas: readonly number[]
   readonly adding: readonly number[]
   readonly removing: readonly number[]
+}
+
+/** The state of the balancer in Ottla's controller. */
+export interface BalancerStatus {
+  /** The balancer is `waiting` if it moves nothing because of `obstacles`. A drain is `moving` even if it is not enabled. */
+  readonly state: 'off' | 'paused' | 'planning' | 'moving' | 'waiting' | 'balanced'
+  readonly isEnabled: boolean
+  /** Sentences that say what the balancer cannot do now, and why. */
+  readonly obstacles: readonly string[]
+  /** The number of planned moves that have not started. */
+  readonly plannedCount: number
+  /** The number of partitions with a replica that should leave a drained or dead broker but cannot. */
+  readonly blockedCount: number
+  /** The brokers that are being drained, with their remaining replicas. The count is -1 while the balancer starts. */
+  readonly drains: readonly { readonly brokerId: number; readonly replicaCount: number; readonly sizeBytes: number }[]
+  readonly deadBrokers: readonly number[]
+  /** The reassignments in progress that the balancer started. */
+  readonly moves: readonly (TopicPartition & {
+    readonly replicas: readonly number[]
+    readonly newReplicas: readonly number[]
+    /** Why the partition moves: `evacuation`, `racks`, `replicas` or `disks`. */
+    readonly goal: string
+    readonly startedMs: number
+  })[]
 }
 
 const elections = new Codes({ preferred: 0, unclean: 1 })
@@ -189,6 +214,21 @@ export class PartitionAdmin {
     })
     if (found instanceof Error) throw found
     return found!.moves
+  }
+
+  /** Returns the state of the balancer, or `undefined` if the active controller has none, as in Apache Kafka. */
+  async balancer(): Promise<BalancerStatus | undefined> {
+    const [found] = await askEach<null, { status: BalancerStatus | undefined }>(this.#router, [null], {
+      place: atController(this.#router),
+      ask: async (connection) => {
+        const request = { timeoutMs, topics: [], unknownTags: asExtension(balancerQuery, {}) }
+        const response = await connection.send(listPartitionReassignmentsApi, request)
+        const error = KafkaError.fromCode(response.errorCode, response.errorMessage ?? undefined)
+        return [error ?? { status: extensionIn(balancerReport, response) as BalancerStatus | undefined }]
+      },
+    })
+    if (found instanceof Error) throw found
+    return found!.status
   }
 
   /**

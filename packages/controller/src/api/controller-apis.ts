@@ -1,7 +1,7 @@
 import type { MetadataImage } from '@ottla/metadata'
 import type { MutationQuota } from '@ottla/metadata/quota'
 import { AssertionError, type Clock } from '@ottla/platform'
-import { type ApiSpec, KafkaError } from '@ottla/protocol'
+import { type ApiSpec, asExtension, extensionIn, KafkaError, type UnknownTag } from '@ottla/protocol'
 import {
   addRaftVoterApi,
   allocateProducerIdsApi,
@@ -26,12 +26,15 @@ import {
   electLeadersApi,
   expireDelegationTokenApi,
   incrementalAlterConfigsApi,
+  type ListPartitionReassignmentsRequest,
+  type ListPartitionReassignmentsResponse,
   listPartitionReassignmentsApi,
   removeRaftVoterApi,
   renewDelegationTokenApi,
   unregisterBrokerApi,
   updateFeaturesApi,
 } from '@ottla/protocol/messages'
+import { type BalancerReport, balancerQuery, balancerReport } from '@ottla/protocol/records'
 import { createAcls, deleteAcls } from '../operations/acls.ts'
 import { alterPartition, alterPartitionIn } from '../operations/alter-partition.ts'
 import type { BrokerSessions } from '../operations/broker-sessions.ts'
@@ -70,6 +73,14 @@ export interface ControllerFacts {
   readonly clock: Clock
   /** The caller's controller mutation quota; see `MutationQuotas.forRequest`. */
   readonly mutationQuota: (isStrict: boolean) => MutationQuota
+  readonly balancer?: BalancerLink | undefined
+}
+
+/** The balancer's part in requests. It uses tagged fields, which Apache Kafka's nodes and tools skip. */
+export interface BalancerLink {
+  /** Receives a broker's heartbeat, and returns the tagged fields of the response. */
+  onHeartbeat(image: MetadataImage, request: BrokerHeartbeatRequest): UnknownTag[] | undefined
+  report(image: MetadataImage): BalancerReport
 }
 
 /** One API of the controller. `api.forwardable` says whether brokers forward it for clients. */
@@ -110,7 +121,7 @@ export const controllerApis = {
   deleteAcls: row(deleteAclsApi, byStoredNames(deleteAcls)),
   electLeaders: row(electLeadersApi, electLeaders, asTimeout),
   alterPartitionReassignments: row(alterPartitionReassignmentsApi, alterPartitionReassignments, asTimeout),
-  listPartitionReassignments: row(listPartitionReassignmentsApi, listPartitionReassignments),
+  listPartitionReassignments: row(listPartitionReassignmentsApi, listWithBalancer),
   alterClientQuotas: row(alterClientQuotasApi, byStoredNames(alterClientQuotas)),
   alterUserScramCredentials: row(alterUserScramCredentialsApi, byStoredNames(alterUserScramCredentials), asTimeout),
   createDelegationToken: row(createDelegationTokenApi, createDelegationToken, asTimeout),
@@ -191,7 +202,7 @@ function asTimeout(reason: KafkaError): KafkaError {
 function heartbeatInSession(
   state: ControllerState,
   request: BrokerHeartbeatRequest,
-  { sessions, clock }: ControllerFacts,
+  { sessions, clock, balancer }: ControllerFacts,
 ): Outcome<BrokerHeartbeatResponse> {
   const { brokerId, brokerEpoch } = request
   const outcome = brokerHeartbeat(state, request, {
@@ -203,5 +214,17 @@ function heartbeatInSession(
   if (request.wantShutDown && !wasShuttingDown && !outcome.response.shouldShutDown) {
     sessions.beganControlledShutdown(brokerId, state.nextOffset + outcome.records.length - 1)
   }
-  return outcome
+  const unknownTags = balancer?.onHeartbeat(state.image, request)
+  return unknownTags === undefined ? outcome : { ...outcome, response: { ...outcome.response, unknownTags } }
+}
+
+function listWithBalancer(
+  state: ControllerState,
+  request: ListPartitionReassignmentsRequest,
+  { balancer }: ControllerFacts,
+): Outcome<ListPartitionReassignmentsResponse> {
+  const outcome = listPartitionReassignments(state, request)
+  if (balancer === undefined || extensionIn(balancerQuery, request) === undefined) return outcome
+  const unknownTags = asExtension(balancerReport, balancer.report(state.image))
+  return { ...outcome, response: { ...outcome.response, unknownTags } }
 }

@@ -8,13 +8,15 @@ import {
   supportedFeatures,
 } from '@ottla/metadata'
 import { type Clock, type Logger, rateLimited, type Timer } from '@ottla/platform'
-import { type ErrorName, KafkaError, type Uuid } from '@ottla/protocol'
+import { asExtension, type ErrorName, extensionIn, KafkaError, type UnknownTag, type Uuid } from '@ottla/protocol'
 import {
   type BrokerHeartbeatResponse,
   brokerHeartbeatRequest,
   brokerRegistrationRequest,
 } from '@ottla/protocol/messages'
+import { diskUseQuery, diskUseReport } from '@ottla/protocol/records'
 import { type Controller, NODE_CONTEXT } from '../api/controller.ts'
+import { buildDiskUseReport, type DescribedDirectories } from './disk-use-report.ts'
 
 export interface BrokerLifecycleOptions {
   readonly controller: Controller
@@ -33,6 +35,8 @@ export interface BrokerLifecycleOptions {
   readonly offlineDirectoryIds?: () => readonly Uuid[]
   /** Returns the log directories that accept no new replicas. */
   readonly cordonedDirectoryIds?: () => readonly Uuid[]
+  /** Describes the log directories. It is called only if the controller's balancer asks for their use. */
+  readonly describeDirectories?: () => Promise<DescribedDirectories>
   /** How long the controller may take to learn of a failed log directory (`log.dir.failure.timeout.ms`). */
   readonly directoryFailureTimeoutMs?: number
   /** Called if the controller has not learned of a failed log directory within `directoryFailureTimeoutMs`. */
@@ -148,6 +152,7 @@ async function register(options: BrokerLifecycleOptions, deadlineMs?: number): P
 interface HeartbeatOptions {
   readonly wantShutDown?: boolean
   readonly deadlineMs?: number
+  readonly unknownTags?: UnknownTag[] | undefined
 }
 
 class Heartbeats implements BrokerLifecycle {
@@ -158,6 +163,8 @@ class Heartbeats implements BrokerLifecycle {
   #timer: Timer | undefined
   readonly #watches = new Set<Timer>()
   #endpoints: readonly EndpointImage[]
+  /** The disk report that the next heartbeat carries. */
+  #diskReport: UnknownTag[] | undefined
   #isRegistrationStale = false
   #isRegistering = false
   #isFenced = true
@@ -179,8 +186,13 @@ class Heartbeats implements BrokerLifecycle {
     if (this.#isStopped) return
     this.#timer = this.#options.clock.setTimer(this.#options.heartbeatIntervalMs, () => {
       if (this.#isRegistrationStale) this.#registerAgain()
-      this.beat()
-        .catch((error: unknown) => this.#warn(error))
+      const unknownTags = this.#diskReport
+      this.#diskReport = undefined
+      this.beat({ unknownTags })
+        .then(
+          (response) => this.#answerDiskQuery(response),
+          (error: unknown) => this.#warn(error),
+        )
         .finally(() => this.start())
     })
   }
@@ -188,7 +200,9 @@ class Heartbeats implements BrokerLifecycle {
   async unfence(): Promise<void> {
     const { clock, metadata, logger, brokerId, registrationTimeoutMs: timeoutMs } = this.#options
     this.#isFenced = false
-    const { isFenced } = await this.beat({ deadlineMs: clock.monotonicMs() + timeoutMs })
+    const response = await this.beat({ deadlineMs: clock.monotonicMs() + timeoutMs })
+    this.#answerDiskQuery(response)
+    const { isFenced } = response
     const isUnfenced = () => metadata.image.brokers.get(brokerId)?.isFenced === false
     if (isFenced || (await imageWhere({ metadata, clock, timeoutMs }, isUnfenced)) === undefined) {
       throw new KafkaError('BROKER_NOT_AVAILABLE', `broker ${brokerId} is still fenced after its registration`)
@@ -295,11 +309,22 @@ class Heartbeats implements BrokerLifecycle {
     this.#watches.add(timer)
   }
 
+  /** Prepares a disk report if the controller asks for one. Heartbeats do not wait for it, because a disk may hang. */
+  #answerDiskQuery(response: BrokerHeartbeatResponse): void {
+    const { describeDirectories, brokerId } = this.#options
+    if (describeDirectories === undefined || extensionIn(diskUseQuery, response) === undefined) return
+    describeDirectories()
+      .then((directories) => {
+        this.#diskReport = asExtension(diskUseReport, buildDiskUseReport(directories))
+      })
+      .catch((error: unknown) => this.#rateLimitedLogger.warn({ brokerId, error }, 'measuring the disk use failed'))
+  }
+
   #warn(error: unknown): void {
     this.#rateLimitedLogger.warn({ brokerId: this.#options.brokerId, error }, 'a heartbeat failed')
   }
 
-  beat({ wantShutDown = false, deadlineMs }: HeartbeatOptions = {}): Promise<BrokerHeartbeatResponse> {
+  beat({ wantShutDown = false, deadlineMs, unknownTags }: HeartbeatOptions = {}): Promise<BrokerHeartbeatResponse> {
     const { controller, metadata, clock, brokerId, heartbeatIntervalMs } = this.#options
     const { offlineDirectoryIds, cordonedDirectoryIds } = this.#options
     const knowsCordons = hasCordonedDirectories(metadata.image.features)
@@ -312,6 +337,7 @@ class Heartbeats implements BrokerLifecycle {
         cordonedLogDirs: knowsCordons ? [...(cordonedDirectoryIds?.() ?? [])] : null,
         wantFence: this.#isFenced,
         wantShutDown,
+        ...(unknownTags && { unknownTags }),
       }),
       // A heartbeat is not retried past the heartbeat interval, because the next one carries the same information.
       { ...NODE_CONTEXT, deadlineMs: deadlineMs ?? clock.monotonicMs() + heartbeatIntervalMs },

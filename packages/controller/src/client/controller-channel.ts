@@ -58,6 +58,8 @@ export class ControllerChannel {
   readonly #pool: ConnectionPool
   /** The timeout for requests that a node sends on its own behalf. */
   readonly #nodeTimeoutMs: number
+  /** The longest wait for any one response, after which the request is sent again. */
+  readonly #responseTimeoutMs: number
   /** The leader epoch of the controller that was contacted last. */
   #epoch = -1
   #isClosed = false
@@ -65,7 +67,9 @@ export class ControllerChannel {
   constructor(options: ControllerChannelOptions) {
     const { platform, config } = options
     const { network, clock, logger } = platform
-    const timeoutMs = config.controllerQuorumRequestTimeoutMs
+    const isLimited = config.layers.static.has('controller.socket.timeout.ms')
+    this.#responseTimeoutMs = isLimited ? config.controllerSocketTimeoutMs : Number.POSITIVE_INFINITY
+    const timeoutMs = Math.min(config.controllerQuorumRequestTimeoutMs, this.#responseTimeoutMs)
     const timeouts = { connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs }
     this.#options = options
     this.#nodeTimeoutMs = timeoutMs
@@ -196,7 +200,8 @@ export class ControllerChannel {
 
   /** The time until the deadline plus a margin, so that the controller's own timeout response arrives first. */
   #timeLeftMs(deadlineMs: number): number {
-    return Math.max(0, deadlineMs - this.#options.platform.clock.monotonicMs()) + this.#nodeTimeoutMs
+    const leftMs = Math.max(0, deadlineMs - this.#options.platform.clock.monotonicMs())
+    return Math.min(leftMs + this.#nodeTimeoutMs, this.#responseTimeoutMs)
   }
 }
 

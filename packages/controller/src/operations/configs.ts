@@ -7,6 +7,7 @@ import {
   type ConfigTarget,
 } from '@ottla/broker-config'
 import {
+  BALANCER_STATE,
   ConfigResourceType,
   configKey,
   isElrEnabled,
@@ -25,6 +26,7 @@ import type {
 import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
 import { canBrokerLead, electionSettings, partitionChanges } from './partition-change.ts'
 import { topicNameProblem } from './topic-name.ts'
+import { checkConfigPolicy } from './topic-policy.ts'
 
 const MIN_INSYNC_REPLICAS = 'min.insync.replicas'
 const NO_SETTINGS: ReadonlyMap<string, string> = new Map()
@@ -32,6 +34,7 @@ const NO_SETTINGS: ReadonlyMap<string, string> = new Map()
 interface Resource {
   readonly resourceType: number
   readonly resourceName: string
+  readonly configs: readonly { readonly name: string }[]
 }
 
 /** Handles IncrementalAlterConfigs. Each resource is changed atomically and independently of the others. */
@@ -76,6 +79,8 @@ function alterEach<Altered extends Resource>(
       if ('errorName' in outcome) throw new KafkaError(outcome.errorName, outcome.errorMessage)
       checkMinInsyncReplicasChange(image, scope, outcome.changes)
       rejectOverlongValues(current, outcome.changes)
+      if (scope === 'topic') checkConfigPolicy(config, resourceName, withChanges(current, outcome.changes), current)
+      if (scope === 'all-brokers') records.push(...takeRatesFromBalancer(image, resource))
       for (const [name, value] of outcome.changes) {
         records.push(metadataRecord('config', 0, { resourceType, resourceName, name, value }))
       }
@@ -87,6 +92,26 @@ function alterEach<Altered extends Resource>(
   })
   const all = [...records, ...minInsyncReplicasRecords(state, records)]
   return requestOutcome(all, { throttleTimeMs: 0, responses }, request)
+}
+
+function withChanges(current: ReadonlyMap<string, string>, changes: ConfigChanges): Map<string, string> {
+  const after = new Map(current)
+  for (const [name, value] of changes) {
+    if (value === null) after.delete(name)
+    else after.set(name, value)
+  }
+  return after
+}
+
+/**
+ * Returns the records that make the cluster-wide throttle rates in a request the operator's, if the balancer had set
+ * them. The balancer then leaves them in place when its moves end, even if the operator chose the same value.
+ */
+function takeRatesFromBalancer(image: MetadataImage, { configs }: Resource): MetadataRecord[] {
+  return configs
+    .map(({ name }) => BALANCER_STATE.ratePrefix + name)
+    .filter((name) => image.configs.get(BALANCER_STATE.key)?.has(name))
+    .map((name) => metadataRecord('config', 0, { ...BALANCER_STATE.resource, name, value: null }))
 }
 
 /**

@@ -68,7 +68,7 @@ function addPartitions(state: ControllerState, wanted: WantedPartitions): Metada
   const assignments =
     wanted.assignments?.map(({ brokerIds }) => brokerIds) ??
     placeReplicas({
-      brokers: placeableBrokers(image),
+      brokers: placeableBrokers(image, state.config.balancerDrainBrokers),
       partitionCount: added,
       replicationFactor,
       random,

@@ -19,15 +19,19 @@ export interface PlacementRequest {
 }
 
 /**
- * Returns the brokers that may get new replicas: all except those that are shutting down or have only cordoned
- * directories (KIP-1066). A broker that has finished shutting down still has its controlled shutdown flag, but is
- * included like any fenced broker, so that topics can be created during a rolling restart.
+ * Returns the brokers that may get new replicas: all except those that are shutting down, are being drained or have
+ * only cordoned directories (KIP-1066). A broker that has finished shutting down still has its controlled shutdown
+ * flag, but is included like any fenced broker, so that topics can be created during a rolling restart.
  */
-export function placeableBrokers({ brokers }: MetadataImage): BrokerImage[] {
-  return [...brokers.values()].filter(({ isFenced, inControlledShutdown, directoryIds, cordonedDirectoryIds }) => {
-    const isCordoned = directoryIds.length > 0 && directoryIds.every((id) => cordonedDirectoryIds.includes(id))
-    return (isFenced || !inControlledShutdown) && !isCordoned
-  })
+export function placeableBrokers({ brokers }: MetadataImage, draining: readonly string[] = []): BrokerImage[] {
+  return [...brokers.values()].filter(
+    (broker) =>
+      (broker.isFenced || !broker.inControlledShutdown) && !isCordoned(broker) && !draining.includes(String(broker.id)),
+  )
+}
+
+export function isCordoned({ directoryIds, cordonedDirectoryIds }: BrokerImage): boolean {
+  return directoryIds.length > 0 && directoryIds.every((id) => cordonedDirectoryIds.includes(id))
 }
 
 /**
@@ -97,7 +101,7 @@ function farthestFrom(replicas: readonly PlaceableBroker[], candidates: readonly
   return best.index
 }
 
-function machineOf({ id, endpoints }: PlaceableBroker): string {
+export function machineOf({ id, endpoints }: PlaceableBroker): string {
   return endpoints?.[0]?.host ?? String(id)
 }
 

@@ -18,6 +18,7 @@ import {
 } from '@ottla/protocol/messages'
 import { type ControllerState, type Outcome, requestOutcome } from './operation.ts'
 import { type Change, canBrokerLead, changedFields, electionSettings } from './partition-change.ts'
+import { checkReplicationPolicy } from './topic-policy.ts'
 import { checkAssignments, onlyDirectory } from './topics.ts'
 
 /**
@@ -47,6 +48,10 @@ export function alterPartitionReassignments(
     partitions: partitions.map(({ partitionIndex, replicas }) => {
       try {
         const place = findPartition(image.topicsByName.get(name), name, partitionIndex)
+        // A partition that already has too few replicas may still be moved.
+        if (replicas !== null && replicas.length > 0 && replicas.length < replicationFactorOf(place.partition)) {
+          checkReplicationPolicy(state.config, name, replicas.length)
+        }
         const record =
           replicas === null
             ? reassignment(place, replicasBefore(place), change)
@@ -107,6 +112,10 @@ function findPartition(topic: TopicImage | undefined, name: string, index: numbe
   throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `there is no ${missing}`)
 }
 
+function replicationFactorOf({ replicas, removingReplicas }: PartitionImage): number {
+  return replicas.filter((id) => !removingReplicas.includes(id)).length
+}
+
 /** Returns the replicas from before the ongoing reassignment, which a cancellation restores. */
 function replicasBefore({ partition }: PartitionRef): readonly number[] {
   const { replicas, addingReplicas, removingReplicas } = partition
@@ -127,9 +136,9 @@ function moveTo(
   change: Change,
 ): MetadataRecord | undefined {
   const { image } = change
-  const { replicas, addingReplicas, removingReplicas, isr } = place.partition
+  const { replicas, addingReplicas, isr } = place.partition
   checkAssignments(image, [wanted], undefined)
-  const factor = replicas.filter((id) => !removingReplicas.includes(id)).length
+  const factor = replicationFactorOf(place.partition)
   if (!allowReplicationFactorChange && wanted.length !== factor) {
     throw new KafkaError(
       'INVALID_REPLICATION_FACTOR',

@@ -28,6 +28,7 @@ import { PartitionBudget } from './partition-budget.ts'
 import { LeaderRecoveryState } from './partition-change.ts'
 import { placeableBrokers, placeReplicas } from './placement.ts'
 import { CLUSTER_METADATA_TOPIC, collidingNames, collisionKey, mayCollide, topicNameProblem } from './topic-name.ts'
+import { checkNewTopicPolicy } from './topic-policy.ts'
 
 type CreatableTopic = CreateTopicsRequest['topics'][number]
 type CreatedTopic = CreateTopicsResponse['topics'][number]
@@ -151,6 +152,7 @@ function createTopic(state: ControllerState, topic: CreatableTopic): Outcome<Cre
   const { image, config } = state
   const own = topicConfigs(state, topic)
   const assignments = topic.assignments.length > 0 ? manualAssignments(image, topic) : placedAssignments(state, topic)
+  checkNewTopicPolicy(config, topic.name, assignments[0]!.length, own)
   const { topicId, leaderEpoch } = findRestoreSource(state, own) ?? { topicId: newTopicId(state), leaderEpoch: 0 }
   const records = [
     metadataRecord('topic', 0, { name: topic.name, topicId }),
@@ -219,7 +221,7 @@ function placedAssignments(state: ControllerState, topic: CreatableTopic): numbe
     )
   }
   return placeReplicas({
-    brokers: placeableBrokers(image),
+    brokers: placeableBrokers(image, config.balancerDrainBrokers),
     partitionCount: topic.numPartitions === -1 ? config.numPartitions : topic.numPartitions,
     replicationFactor: topic.replicationFactor === -1 ? config.defaultReplicationFactor : topic.replicationFactor,
     random,

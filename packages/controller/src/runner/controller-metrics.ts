@@ -76,6 +76,28 @@ export const controllerMetrics = defineMetrics({
   ),
 })
 
+/** The metrics of the balancer. Only the active controller reports them, while the balancer runs. */
+export const balancerMetrics = defineMetrics({
+  movesInFlight: gauge('ottla_balancer_moves_in_flight', [], 'Partitions that the balancer is copying.'),
+  plannedMoves: gauge('ottla_balancer_planned_moves', [], 'Moves that are planned and have not started.'),
+  blockedPartitions: gauge(
+    'ottla_balancer_blocked_partitions',
+    [],
+    'Partitions with a replica that should leave a drained or dead broker but cannot.',
+  ),
+  deadBrokers: gauge(
+    'ottla_balancer_dead_brokers',
+    [],
+    'Registered brokers that have been down for longer than balancer.dead.broker.timeout.ms.',
+  ),
+  endedMoves: counter(
+    'ottla_balancer_moves_total',
+    ['goal', 'outcome'],
+    'Moves that have ended: completed, cancelled, timed-out, or overridden by an operator.',
+  ),
+  planningTimeMs: histogram('ottla_balancer_planning_time_ms', [], 'Time that a plan took, including its pauses.'),
+})
+
 export type ControllerMeter = ReturnType<typeof controllerMeter>
 
 export function controllerMeter(metrics: Metrics = new MetricRegistry()) {

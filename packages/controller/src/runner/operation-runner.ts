@@ -1,5 +1,5 @@
 import type { BrokerConfig } from '@ottla/broker-config'
-import { MetadataError } from '@ottla/metadata'
+import { MetadataError, type MetadataImage } from '@ottla/metadata'
 import { METADATA_BATCH_BYTES_MAX, type MetadataLoader, type MetadataQuorum } from '@ottla/metadata/log'
 import { AssertionError, type Clock, type Logger, type Metrics, type Random } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
@@ -87,6 +87,11 @@ export class OperationRunner {
       this.#queue.push({ name, run: this.#timed(operation), deadlineMs, whenUnknown, ...answers })
       this.#running ??= this.#runAll()
     })
+  }
+
+  /** Returns this node's config with the dynamic settings of `image` applied. */
+  configIn(image: MetadataImage): BrokerConfig {
+    return this.#config.in(image)
   }
 
   /** Finishes the queued operations and rejects new ones. */

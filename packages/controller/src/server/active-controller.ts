@@ -19,6 +19,7 @@ import {
 } from '../operations/periodic-elections.ts'
 import { type ControllerMeter, controllerMeter, controllerMetrics } from '../runner/controller-metrics.ts'
 import type { OperationRunner } from '../runner/operation-runner.ts'
+import { BalancerSwitch } from './balancer-switch.ts'
 
 export interface ActiveControllerOptions {
   readonly runner: OperationRunner
@@ -42,6 +43,7 @@ export class ActiveController {
   readonly #quotas: MutationQuotas
   readonly #meter: ControllerMeter
   #sessions: BrokerSessions
+  #balancer: BalancerSwitch | undefined
   #periodicTasks: readonly { cancel(): void }[] = []
 
   constructor(options: ActiveControllerOptions) {
@@ -59,7 +61,7 @@ export class ActiveController {
    * send a heartbeat.
    */
   becameLeader(epoch: number): void {
-    const { runner, clock, config } = this.#options
+    const { runner, loader, clock, config, logger, metrics } = this.#options
     this.#sessions = this.#newSessions()
     this.stop()
     this.#periodicTasks = [
@@ -80,6 +82,8 @@ export class ActiveController {
       this.#periodicTasks = [...this.#periodicTasks, repeat(clock, everyMs, elect)]
     }
     runner.becameLeader(epoch)
+    const { published } = loader
+    this.#balancer = new BalancerSwitch({ runner, published, image: () => loader.image, clock, logger, metrics })
   }
 
   resigned(reason: KafkaError): void {
@@ -90,6 +94,8 @@ export class ActiveController {
   stop(): void {
     for (const task of this.#periodicTasks) task.cancel()
     this.#periodicTasks = []
+    this.#balancer?.stop()
+    this.#balancer = undefined
   }
 
   readonly submit: Submit = ({ api, operation, whenUnknown }, request, context) => {
@@ -105,6 +111,7 @@ export class ActiveController {
           apiVersion,
           principal,
           sessions: this.#sessions,
+          balancer: this.#balancer,
           mutationQuota: (isStrict) => this.#quotas.forRequest(state.image, context, isStrict),
         }
         return operation(state, request, facts)

@@ -8,11 +8,13 @@ import {
   NetworkError,
   type NetworkListener,
   type Socket,
+  type SocketBuffers,
 } from '../network.ts'
 import type { TlsServerOptions } from '../tls.ts'
 import { networkError } from './network-error.ts'
 import { KEEP_ALIVE, openStream, openTcp, type StreamFactory } from './open-stream.ts'
 import { type Handshake, NodeSocket } from './socket.ts'
+import { socketCalls } from './socket-calls.ts'
 
 export interface NodeNetworkOptions {
   /** Logs connections that could not be accepted, for example because of too many open files. */
@@ -28,13 +30,15 @@ const BACKLOG = 1024
 export class NodeNetwork implements Network {
   readonly #options: NodeNetworkOptions
   readonly #factory: StreamFactory
+  #hasWarnedOfBuffers = false
 
   constructor(options: NodeNetworkOptions = {}) {
     this.#options = options
     this.#factory = options.openStream ?? openTcp
   }
 
-  async listen({ host, port, onConnection, tls }: ListenOptions): Promise<NetworkListener> {
+  async listen(options: ListenOptions): Promise<NetworkListener> {
+    const { host, port, onConnection, tls, backlog = BACKLOG } = options
     const handshake = tls && (await handshakeWith(tls))
     return new Promise((resolve, reject) => {
       const server = net.createServer({ allowHalfOpen: true, noDelay: true, pauseOnConnect: true, ...KEEP_ALIVE })
@@ -42,22 +46,26 @@ export class NodeNetwork implements Network {
       server.once('error', onRefused)
       server.on('connection', (socket) => onConnection(new NodeSocket(socket, handshake)))
       // Without a host, Node listens on every address of the machine, IPv6 or not.
-      server.listen({ port, backlog: BACKLOG, ...(host === '' ? {} : { host }) }, () => {
+      server.listen({ port, backlog, ...(host === '' ? {} : { host }) }, () => {
         server.off('error', onRefused)
         server.on('error', (error) => {
           this.#options.logger?.warn({ host, port, error }, 'could not accept a connection')
         })
+        // Accepted connections inherit the buffer sizes of their listener.
+        this.#setBuffers(server, options)
         resolve(new NodeListener(server, host))
       })
     })
   }
 
-  async connect({ host, port, timeoutMs, tls }: ConnectOptions): Promise<Socket> {
+  async connect(options: ConnectOptions): Promise<Socket> {
+    const { host, port, timeoutMs, tls } = options
     const attempt = new AbortController()
     const onTimeout = () => attempt.abort(new NetworkError('timeout', { operation: 'connect', host, port }))
     const timeout = setTimeout(onTimeout, timeoutMs)
     try {
       const stream = await openStream(this.#factory, { host, port, signal: attempt.signal })
+      this.#setBuffers(stream, options)
       if (tls === undefined) return new NodeSocket(stream)
       // Imported lazily, because the TLS module is large and many processes never use it.
       const { secureStream } = await import('./secure-stream.ts')
@@ -67,6 +75,17 @@ export class NodeNetwork implements Network {
     } finally {
       clearTimeout(timeout)
     }
+  }
+
+  #setBuffers(socket: object, { sendBufferBytes, receiveBufferBytes }: SocketBuffers): void {
+    if (sendBufferBytes === undefined && receiveBufferBytes === undefined) return
+    const descriptor = (socket as { _handle?: { fd?: number } })._handle?.fd ?? -1
+    if (socketCalls()?.setBuffers(descriptor, sendBufferBytes, receiveBufferBytes) || this.#hasWarnedOfBuffers) return
+    this.#hasWarnedOfBuffers = true
+    this.#options.logger?.warn(
+      { sendBufferBytes, receiveBufferBytes },
+      'socket buffer sizes are not applied, because that needs Linux and the optional package koffi',
+    )
   }
 
   async validateTls(options: TlsServerOptions): Promise<void> {

@@ -93,3 +93,62 @@ export const tieringReport = record({
     ]),
   ],
 })
+
+export const diskUseQuery = record({
+  name: 'DiskUseQuery',
+  about: 'Ottla only, in a BrokerHeartbeat response: asks the broker to report its disk use in a later heartbeat.',
+  ...extension,
+  fields: [],
+})
+
+export const diskUseReport = record({
+  name: 'DiskUseReport',
+  about: 'Ottla only, in a BrokerHeartbeat request: the disk space of the broker and the sizes of its replicas.',
+  ...extension,
+  fields: [
+    // The sums over the log directories that accept new replicas.
+    field('totalBytes', 'int64', '0+'),
+    field('usableBytes', 'int64', '0+'),
+    field('topics', '[]SizedTopic', '0+', [
+      field('topicId', 'uuid', '0+'),
+      field('partitions', '[]int32', '0+'),
+      // One size for each entry of `partitions`.
+      field('sizesBytes', '[]int64', '0+'),
+    ]),
+  ],
+})
+
+export const balancerQuery = record({
+  name: 'BalancerQuery',
+  about: 'Ottla only, in a ListPartitionReassignments request: asks for the state of the balancer.',
+  ...extension,
+  fields: [],
+})
+
+export const balancerReport = record({
+  name: 'BalancerReport',
+  about: 'Ottla only, in a ListPartitionReassignments response: the state of the balancer and its moves in flight.',
+  ...extension,
+  fields: [
+    field('state', 'string', '0+'),
+    field('isEnabled', 'bool', '0+'),
+    field('obstacles', '[]string', '0+'),
+    field('plannedCount', 'int32', '0+'),
+    field('blockedCount', 'int32', '0+'),
+    field('drains', '[]ReportedDrain', '0+', [
+      field('brokerId', 'int32', '0+'),
+      // -1 while the balancer is starting.
+      field('replicaCount', 'int32', '0+'),
+      field('sizeBytes', 'int64', '0+'),
+    ]),
+    field('deadBrokers', '[]int32', '0+'),
+    field('moves', '[]ReportedMove', '0+', [
+      field('topic', 'string', '0+', { entity: 'topicName' }),
+      field('partition', 'int32', '0+'),
+      field('replicas', '[]int32', '0+'),
+      field('newReplicas', '[]int32', '0+'),
+      field('goal', 'string', '0+'),
+      field('startedMs', 'int64', '0+'),
+    ]),
+  ],
+})

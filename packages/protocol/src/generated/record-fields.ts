@@ -161,6 +161,31 @@ const defaultPrincipalDataFields: StructFields = [
   { name: 'name', from: 0, to: 0 },
   { name: 'tokenAuthenticated', from: 0, to: 0 },
 ]
+const balancerQueryFields: StructFields = [
+]
+const balancerReportReportedDrainFields: StructFields = [
+  { name: 'brokerId', from: 0, to: 0 },
+  { name: 'replicaCount', from: 0, to: 0 },
+  { name: 'sizeBytes', from: 0, to: 0 },
+]
+const balancerReportReportedMoveFields: StructFields = [
+  { name: 'topic', from: 0, to: 0 },
+  { name: 'partition', from: 0, to: 0 },
+  { name: 'replicas', from: 0, to: 0 },
+  { name: 'newReplicas', from: 0, to: 0 },
+  { name: 'goal', from: 0, to: 0 },
+  { name: 'startedMs', from: 0, to: 0 },
+]
+const balancerReportFields: StructFields = [
+  { name: 'state', from: 0, to: 0 },
+  { name: 'isEnabled', from: 0, to: 0 },
+  { name: 'obstacles', from: 0, to: 0 },
+  { name: 'plannedCount', from: 0, to: 0 },
+  { name: 'blockedCount', from: 0, to: 0 },
+  { name: 'drains', from: 0, to: 0, fields: balancerReportReportedDrainFields },
+  { name: 'deadBrokers', from: 0, to: 0 },
+  { name: 'moves', from: 0, to: 0, fields: balancerReportReportedMoveFields },
+]
 const deliveryFailureFields: StructFields = [
   { name: 'message', from: 0, to: 0 },
 ]
@@ -168,6 +193,18 @@ const deliveryLimitFields: StructFields = [
   { name: 'count', from: 0, to: 0 },
 ]
 const deliveryLimitQueryFields: StructFields = [
+]
+const diskUseQueryFields: StructFields = [
+]
+const diskUseReportSizedTopicFields: StructFields = [
+  { name: 'topicId', from: 0, to: 0 },
+  { name: 'partitions', from: 0, to: 0 },
+  { name: 'sizesBytes', from: 0, to: 0 },
+]
+const diskUseReportFields: StructFields = [
+  { name: 'totalBytes', from: 0, to: 0 },
+  { name: 'usableBytes', from: 0, to: 0 },
+  { name: 'topics', from: 0, to: 0, fields: diskUseReportSizedTopicFields },
 ]
 const lagHistoryAnswerLagLineFields: StructFields = [
   { name: 'points', from: 0, to: 0 },
@@ -837,9 +874,13 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   SnapshotHeaderRecord: snapshotHeaderRecordFields,
   VotersRecord: votersRecordFields,
   DefaultPrincipalData: defaultPrincipalDataFields,
+  BalancerQuery: balancerQueryFields,
+  BalancerReport: balancerReportFields,
   DeliveryFailure: deliveryFailureFields,
   DeliveryLimit: deliveryLimitFields,
   DeliveryLimitQuery: deliveryLimitQueryFields,
+  DiskUseQuery: diskUseQueryFields,
+  DiskUseReport: diskUseReportFields,
   LagHistoryAnswer: lagHistoryAnswerFields,
   LagHistoryQuery: lagHistoryQueryFields,
   SettingTime: settingTimeFields,

@@ -41,9 +41,13 @@ it('cover every version of every message of Kafka', () => {
   }
   // Kafka has no samples of Ottla's own extensions.
   expect(missing).toEqual([
+    'BalancerQuery 0',
+    'BalancerReport 0',
     'DeliveryFailure 0',
     'DeliveryLimit 0',
     'DeliveryLimitQuery 0',
+    'DiskUseQuery 0',
+    'DiskUseReport 0',
     'LagHistoryAnswer 0',
     'LagHistoryQuery 0',
     'SettingTime 0',

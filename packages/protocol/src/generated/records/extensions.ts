@@ -3,7 +3,276 @@
 import { checkVersion, type MessageCodec, type MessageInput } from '../../message.ts'
 import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
+import { ZERO_UUID, type Uuid } from '../../uuid.ts'
 import type { Writer } from '../../writer.ts'
+
+/** Ottla only, in a ListPartitionReassignments request: asks for the state of the balancer. */
+export interface BalancerQuery {
+  unknownTags?: UnknownTag[]
+}
+
+export const balancerQuery: MessageCodec<BalancerQuery> = {
+  name: 'BalancerQuery',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readBalancerQuery,
+  write: writeBalancerQuery,
+  create: createBalancerQuery,
+}
+
+function readBalancerQuery(reader: Reader, version: number): BalancerQuery {
+  checkVersion('BalancerQuery', version, 0, 0)
+  const unknownTags = reader.unknownTags()
+  const value: BalancerQuery = {}
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeBalancerQuery(writer: Writer, value: MessageInput<BalancerQuery>, version: number): void {
+  checkVersion('BalancerQuery', version, 0, 0)
+  const { unknownTags } = value
+  writer.unknownTags(unknownTags)
+}
+
+function createBalancerQuery(value: MessageInput<BalancerQuery> = {}): BalancerQuery {
+  const { unknownTags } = value
+  const created: BalancerQuery = {}
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+/** Ottla only, in a ListPartitionReassignments response: the state of the balancer and its moves in flight. */
+export interface BalancerReport {
+  state: string
+  isEnabled: boolean
+  obstacles: string[]
+  plannedCount: number
+  blockedCount: number
+  drains: BalancerReportReportedDrain[]
+  deadBrokers: number[]
+  moves: BalancerReportReportedMove[]
+  unknownTags?: UnknownTag[]
+}
+
+export interface BalancerReportReportedMove {
+  topic: string
+  partition: number
+  replicas: number[]
+  newReplicas: number[]
+  goal: string
+  /** int64. */
+  startedMs: number
+  unknownTags?: UnknownTag[]
+}
+
+export interface BalancerReportReportedDrain {
+  brokerId: number
+  replicaCount: number
+  /** int64. */
+  sizeBytes: number
+  unknownTags?: UnknownTag[]
+}
+
+export const balancerReport: MessageCodec<BalancerReport> = {
+  name: 'BalancerReport',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readBalancerReport,
+  write: writeBalancerReport,
+  create: createBalancerReport,
+}
+
+function readBalancerReport(reader: Reader, version: number): BalancerReport {
+  checkVersion('BalancerReport', version, 0, 0)
+  const state = reader.compactString()
+  const isEnabled = reader.bool()
+  const obstacles: string[] = []
+  for (let count = reader.compactArrayLength(1); count > 0; count--) {
+    obstacles.push(reader.compactString())
+  }
+  const plannedCount = reader.int32()
+  const blockedCount = reader.int32()
+  const drains: BalancerReportReportedDrain[] = []
+  for (let count = reader.compactArrayLength(17); count > 0; count--) {
+    drains.push(readBalancerReportReportedDrain(reader, version))
+  }
+  const deadBrokers: number[] = []
+  for (let count = reader.compactArrayLength(4); count > 0; count--) {
+    deadBrokers.push(reader.int32())
+  }
+  const moves: BalancerReportReportedMove[] = []
+  for (let count = reader.compactArrayLength(17); count > 0; count--) {
+    moves.push(readBalancerReportReportedMove(reader, version))
+  }
+  const unknownTags = reader.unknownTags()
+  const value: BalancerReport = {
+    state,
+    isEnabled,
+    obstacles,
+    plannedCount,
+    blockedCount,
+    drains,
+    deadBrokers,
+    moves,
+  }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function readBalancerReportReportedMove(reader: Reader, _version: number): BalancerReportReportedMove {
+  const topic = reader.compactString()
+  const partition = reader.int32()
+  const replicas: number[] = []
+  for (let count = reader.compactArrayLength(4); count > 0; count--) {
+    replicas.push(reader.int32())
+  }
+  const newReplicas: number[] = []
+  for (let count = reader.compactArrayLength(4); count > 0; count--) {
+    newReplicas.push(reader.int32())
+  }
+  const goal = reader.compactString()
+  const startedMs = reader.int64()
+  const unknownTags = reader.unknownTags()
+  const value: BalancerReportReportedMove = { topic, partition, replicas, newReplicas, goal, startedMs }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function readBalancerReportReportedDrain(reader: Reader, _version: number): BalancerReportReportedDrain {
+  const brokerId = reader.int32()
+  const replicaCount = reader.int32()
+  const sizeBytes = reader.int64()
+  const unknownTags = reader.unknownTags()
+  const value: BalancerReportReportedDrain = { brokerId, replicaCount, sizeBytes }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeBalancerReport(writer: Writer, value: MessageInput<BalancerReport>, version: number): void {
+  checkVersion('BalancerReport', version, 0, 0)
+  const {
+    state = '',
+    isEnabled = false,
+    obstacles = [],
+    plannedCount = 0,
+    blockedCount = 0,
+    drains = [],
+    deadBrokers = [],
+    moves = [],
+    unknownTags,
+  } = value
+  writer.compactString(state)
+  writer.bool(isEnabled)
+  writer.compactArrayLength(obstacles.length)
+  for (const item of obstacles) writer.compactString(item)
+  writer.int32(plannedCount)
+  writer.int32(blockedCount)
+  writer.compactArrayLength(drains.length)
+  for (const item of drains) writeBalancerReportReportedDrain(writer, item, version)
+  writer.compactArrayLength(deadBrokers.length)
+  for (const item of deadBrokers) writer.int32(item)
+  writer.compactArrayLength(moves.length)
+  for (const item of moves) writeBalancerReportReportedMove(writer, item, version)
+  writer.unknownTags(unknownTags)
+}
+
+function writeBalancerReportReportedMove(
+  writer: Writer,
+  value: MessageInput<BalancerReportReportedMove>,
+  _version: number,
+): void {
+  const {
+    topic = '',
+    partition = 0,
+    replicas = [],
+    newReplicas = [],
+    goal = '',
+    startedMs = 0,
+    unknownTags,
+  } = value
+  writer.compactString(topic)
+  writer.int32(partition)
+  writer.compactArrayLength(replicas.length)
+  for (const item of replicas) writer.int32(item)
+  writer.compactArrayLength(newReplicas.length)
+  for (const item of newReplicas) writer.int32(item)
+  writer.compactString(goal)
+  writer.int64(startedMs)
+  writer.unknownTags(unknownTags)
+}
+
+function writeBalancerReportReportedDrain(
+  writer: Writer,
+  value: MessageInput<BalancerReportReportedDrain>,
+  _version: number,
+): void {
+  const { brokerId = 0, replicaCount = 0, sizeBytes = 0, unknownTags } = value
+  writer.int32(brokerId)
+  writer.int32(replicaCount)
+  writer.int64(sizeBytes)
+  writer.unknownTags(unknownTags)
+}
+
+function createBalancerReport(value: MessageInput<BalancerReport> = {}): BalancerReport {
+  const {
+    state = '',
+    isEnabled = false,
+    obstacles = [],
+    plannedCount = 0,
+    blockedCount = 0,
+    drains = [],
+    deadBrokers = [],
+    moves = [],
+    unknownTags,
+  } = value
+  const created: BalancerReport = {
+    state,
+    isEnabled,
+    obstacles: obstacles.slice(),
+    plannedCount,
+    blockedCount,
+    drains: drains.map((item) => createBalancerReportReportedDrain(item)),
+    deadBrokers: deadBrokers.slice(),
+    moves: moves.map((item) => createBalancerReportReportedMove(item)),
+  }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+function createBalancerReportReportedMove(
+  value: MessageInput<BalancerReportReportedMove> = {},
+): BalancerReportReportedMove {
+  const {
+    topic = '',
+    partition = 0,
+    replicas = [],
+    newReplicas = [],
+    goal = '',
+    startedMs = 0,
+    unknownTags,
+  } = value
+  const created: BalancerReportReportedMove = {
+    topic,
+    partition,
+    replicas: replicas.slice(),
+    newReplicas: newReplicas.slice(),
+    goal,
+    startedMs,
+  }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+function createBalancerReportReportedDrain(
+  value: MessageInput<BalancerReportReportedDrain> = {},
+): BalancerReportReportedDrain {
+  const { brokerId = 0, replicaCount = 0, sizeBytes = 0, unknownTags } = value
+  const created: BalancerReportReportedDrain = { brokerId, replicaCount, sizeBytes }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
 
 /** Ottla only, in an acknowledgement batch: why the worker failed, for the dead letters of its records. */
 export interface DeliveryFailure {
@@ -115,6 +384,142 @@ function writeDeliveryLimitQuery(writer: Writer, value: MessageInput<DeliveryLim
 function createDeliveryLimitQuery(value: MessageInput<DeliveryLimitQuery> = {}): DeliveryLimitQuery {
   const { unknownTags } = value
   const created: DeliveryLimitQuery = {}
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+/** Ottla only, in a BrokerHeartbeat response: asks the broker to report its disk use in a later heartbeat. */
+export interface DiskUseQuery {
+  unknownTags?: UnknownTag[]
+}
+
+export const diskUseQuery: MessageCodec<DiskUseQuery> = {
+  name: 'DiskUseQuery',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readDiskUseQuery,
+  write: writeDiskUseQuery,
+  create: createDiskUseQuery,
+}
+
+function readDiskUseQuery(reader: Reader, version: number): DiskUseQuery {
+  checkVersion('DiskUseQuery', version, 0, 0)
+  const unknownTags = reader.unknownTags()
+  const value: DiskUseQuery = {}
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeDiskUseQuery(writer: Writer, value: MessageInput<DiskUseQuery>, version: number): void {
+  checkVersion('DiskUseQuery', version, 0, 0)
+  const { unknownTags } = value
+  writer.unknownTags(unknownTags)
+}
+
+function createDiskUseQuery(value: MessageInput<DiskUseQuery> = {}): DiskUseQuery {
+  const { unknownTags } = value
+  const created: DiskUseQuery = {}
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+/** Ottla only, in a BrokerHeartbeat request: the disk space of the broker and the sizes of its replicas. */
+export interface DiskUseReport {
+  /** int64. */
+  totalBytes: number
+  /** int64. */
+  usableBytes: number
+  topics: DiskUseReportSizedTopic[]
+  unknownTags?: UnknownTag[]
+}
+
+export interface DiskUseReportSizedTopic {
+  topicId: Uuid
+  partitions: number[]
+  /** int64. */
+  sizesBytes: number[]
+  unknownTags?: UnknownTag[]
+}
+
+export const diskUseReport: MessageCodec<DiskUseReport> = {
+  name: 'DiskUseReport',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readDiskUseReport,
+  write: writeDiskUseReport,
+  create: createDiskUseReport,
+}
+
+function readDiskUseReport(reader: Reader, version: number): DiskUseReport {
+  checkVersion('DiskUseReport', version, 0, 0)
+  const totalBytes = reader.int64()
+  const usableBytes = reader.int64()
+  const topics: DiskUseReportSizedTopic[] = []
+  for (let count = reader.compactArrayLength(19); count > 0; count--) {
+    topics.push(readDiskUseReportSizedTopic(reader, version))
+  }
+  const unknownTags = reader.unknownTags()
+  const value: DiskUseReport = { totalBytes, usableBytes, topics }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function readDiskUseReportSizedTopic(reader: Reader, _version: number): DiskUseReportSizedTopic {
+  const topicId = reader.uuid()
+  const partitions: number[] = []
+  for (let count = reader.compactArrayLength(4); count > 0; count--) {
+    partitions.push(reader.int32())
+  }
+  const sizesBytes: number[] = []
+  for (let count = reader.compactArrayLength(8); count > 0; count--) {
+    sizesBytes.push(reader.int64())
+  }
+  const unknownTags = reader.unknownTags()
+  const value: DiskUseReportSizedTopic = { topicId, partitions, sizesBytes }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeDiskUseReport(writer: Writer, value: MessageInput<DiskUseReport>, version: number): void {
+  checkVersion('DiskUseReport', version, 0, 0)
+  const { totalBytes = 0, usableBytes = 0, topics = [], unknownTags } = value
+  writer.int64(totalBytes)
+  writer.int64(usableBytes)
+  writer.compactArrayLength(topics.length)
+  for (const item of topics) writeDiskUseReportSizedTopic(writer, item, version)
+  writer.unknownTags(unknownTags)
+}
+
+function writeDiskUseReportSizedTopic(
+  writer: Writer,
+  value: MessageInput<DiskUseReportSizedTopic>,
+  _version: number,
+): void {
+  const { topicId = ZERO_UUID, partitions = [], sizesBytes = [], unknownTags } = value
+  writer.uuid(topicId)
+  writer.compactArrayLength(partitions.length)
+  for (const item of partitions) writer.int32(item)
+  writer.compactArrayLength(sizesBytes.length)
+  for (const item of sizesBytes) writer.int64(item)
+  writer.unknownTags(unknownTags)
+}
+
+function createDiskUseReport(value: MessageInput<DiskUseReport> = {}): DiskUseReport {
+  const { totalBytes = 0, usableBytes = 0, topics = [], unknownTags } = value
+  const created: DiskUseReport = {
+    totalBytes,
+    usableBytes,
+    topics: topics.map((item) => createDiskUseReportSizedTopic(item)),
+  }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+function createDiskUseReportSizedTopic(value: MessageInput<DiskUseReportSizedTopic> = {}): DiskUseReportSizedTopic {
+  const { topicId = ZERO_UUID, partitions = [], sizesBytes = [], unknownTags } = value
+  const created: DiskUseReportSizedTopic = { topicId, partitions: partitions.slice(), sizesBytes: sizesBytes.slice() }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created
 }
