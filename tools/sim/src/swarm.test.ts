@@ -46,7 +46,10 @@ describe.each(workloads.map((workload) => [workload.name, workload] as const))('
 
   it('produces the same run for the same seed', async ({ skip }) => {
     // These seeds are slow. The `tiered` workload has the faults of `cluster`.
-    skip(!RUNS_SLOW_TESTS && ['cluster', 'share', 'streams', 'sql'].includes(workloadName), SLOW_TEST)
+    skip(
+      !RUNS_SLOW_TESTS && ['cluster', 'share', 'balance', 'balance-model', 'streams', 'sql'].includes(workloadName),
+      SLOW_TEST,
+    )
     const { traceHash } = await runTwice(workload, 1)
     expect((await runSeed(workload, 2)).traceHash).not.toBe(traceHash)
   })

@@ -1,3 +1,4 @@
+import { balanceModelWorkload, balanceWorkload } from './workload/balance.ts'
 import { clientWorkload } from './workload/client.ts'
 import { clusterWorkload } from './workload/cluster.ts'
 import { consumersWorkload } from './workload/consumers.ts'
@@ -27,6 +28,8 @@ export const workloads: readonly Workload[] = [
   clusterWorkload,
   shareWorkload,
   tieredWorkload,
+  balanceWorkload,
+  balanceModelWorkload,
   streamsWorkload,
   sqlWorkload,
 ]
