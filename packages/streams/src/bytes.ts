@@ -1,20 +1,9 @@
+import { readInt32, readInt64, writeInt32 } from '@ottla/protocol/record'
+
+export { readInt32, readInt64, writeInt32 }
+
 /** Up to this length, copying in a loop is faster than a native call. */
 const LOOP_BYTES_MAX = 24
-
-export function readInt32(bytes: Uint8Array, at: number): number {
-  return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!
-}
-
-export function writeInt32(bytes: Uint8Array, at: number, value: number): void {
-  bytes[at] = value >>> 24
-  bytes[at + 1] = value >>> 16
-  bytes[at + 2] = value >>> 8
-  bytes[at + 3] = value
-}
-
-export function readInt64(bytes: Uint8Array, at: number): number {
-  return readInt32(bytes, at) * 2 ** 32 + (readInt32(bytes, at + 4) >>> 0)
-}
 
 export function writeInt64(bytes: Uint8Array, at: number, value: number): void {
   writeInt32(bytes, at, Math.floor(value / 2 ** 32))

@@ -84,7 +84,7 @@ export {
   timestampedKeyValueStore,
   timestampedKeyValueStoreWithHeaders,
 } from './state/key-value-stores.ts'
-export type { RetainingSerde } from './state/retaining-serde.ts'
+export { type RetainingSerde, retainingSerde } from './state/retaining-serde.ts'
 export type { ReadOnlySessionStore, SessionStore } from './state/session-store.ts'
 export type { ChangelogRecord, StateStore, StoreContext } from './state/state-store.ts'
 export type { StoreBuilder } from './state/store-builder.ts'

@@ -9,7 +9,7 @@ export interface Http2Load {
   readonly seconds: number
   /** Returns the JSON body of the POST request with this sequence number. It must be short, and in ASCII. */
   readonly body: (count: number) => string
-  /** Checks the body of a response. The generator does not decode headers, so this also stands in for the status. */
+  /** Checks the body of a response. The generator does not decode headers, so this also replaces a check of the status. */
   readonly isExpected: (response: string, count: number) => boolean
 }
 

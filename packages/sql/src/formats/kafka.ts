@@ -1,3 +1,4 @@
+import { readInt32 } from '@ottla/protocol/record'
 import type { Field } from '../types/sql-type.ts'
 import { asBuffer } from '../types/text.ts'
 import { toBigintValue, type Value } from '../types/value.ts'
@@ -56,10 +57,6 @@ function writeInt64(integer: number | bigint): Buffer {
     bytes.writeUInt32BE(integer >>> 0, 4)
   }
   return bytes
-}
-
-function readInt32(bytes: Uint8Array, at: number): number {
-  return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!
 }
 
 function readInt64(bytes: Uint8Array): number | bigint {

@@ -1,5 +1,5 @@
 import type { Serde } from '@ottla/client'
-import { type RetainingSerde, sessionWindowedSerde, timeWindowedSerde, Windowed } from '@ottla/streams'
+import { retainingSerde, sessionWindowedSerde, timeWindowedSerde, Windowed } from '@ottla/streams'
 import type { KeyEncoding } from '../catalog/query-plan.ts'
 import type { KeyWindow } from '../catalog/source.ts'
 import { createRowSerde } from '../formats/row-serde.ts'
@@ -23,13 +23,7 @@ export function withWindow(inner: Serde<Row>, window: KeyWindow | undefined): Se
 /** Creates the serde for keys in stores and repartition topics. Its format never uses a registry. */
 export function createKeySerde({ part, window }: KeyEncoding): Serde<RecordKey> {
   const inner = part === undefined ? rowSerde : createRowSerde(part, '', undefined)
-  const retaining: RetainingSerde<Row> = {
-    ...(inner.isImmediate && { isImmediate: true }),
-    serialize: inner.serialize.bind(inner),
-    deserialize: inner.deserialize.bind(inner),
-    prepare: (context) => inner.prepare?.(context),
-    canRetain: () => true,
-  }
+  const retaining = retainingSerde(inner, () => true)
   return withWindow(retaining, window)
 }
 

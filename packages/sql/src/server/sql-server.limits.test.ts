@@ -6,6 +6,7 @@ import { type Client, connect, succeeded } from '@ottla/client'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { FunctionCatalog } from '../functions/catalog.ts'
 import { defineScalarFunction } from '../functions/user/define.ts'
+import { defineHasYielded } from '../testing/slow-function.ts'
 import { PATIENCE, startSqlBroker, TestServer } from '../testing/test-server.ts'
 import { toBase64 } from './http/peer-client.ts'
 
@@ -16,7 +17,6 @@ let broker: DiskBroker
 let client: Client
 let sql: TestServer
 let wideCount = 0
-let hasYielded = true
 let tableId: string
 
 const functions = new FunctionCatalog([
@@ -29,18 +29,7 @@ const functions = new FunctionCatalog([
       return 'x'.repeat(200_000)
     },
   }),
-  defineScalarFunction({
-    name: 'HAS_YIELDED',
-    parameters: ['n INT'],
-    returns: 'BOOLEAN',
-    run() {
-      const result = hasYielded
-      hasYielded = false
-      setImmediate(() => (hasYielded = true))
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60)
-      return result
-    },
-  }),
+  defineHasYielded(),
 ])
 
 beforeAll(async () => {

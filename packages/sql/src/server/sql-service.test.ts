@@ -3,7 +3,7 @@ import { type Client, connect, type NewAcl, Producer, succeeded } from '@ottla/c
 import { KafkaError } from '@ottla/protocol'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { FunctionCatalog } from '../functions/catalog.ts'
-import { defineScalarFunction } from '../functions/user/define.ts'
+import { defineHasYielded } from '../testing/slow-function.ts'
 import { PATIENCE, startSqlBroker, TestServer } from '../testing/test-server.ts'
 import { Permissions } from './cluster/caller.ts'
 import { connectService, SqlService, SqlSettings } from './index.ts'
@@ -141,26 +141,13 @@ it('removes what the push query of a crashed server has left behind', async () =
 })
 
 it('lets other work run between rows that take long to evaluate', async () => {
-  let hasYielded = true
-  const slow = defineScalarFunction({
-    name: 'SLOW',
-    parameters: ['n INT'],
-    returns: 'BOOLEAN',
-    run() {
-      const result = hasYielded
-      hasYielded = false
-      setImmediate(() => (hasYielded = true))
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30)
-      return result
-    },
-  })
-  const options = { sharesLogin: true, functions: new FunctionCatalog([slow]) }
+  const options = { sharesLogin: true, functions: new FunctionCatalog([defineHasYielded()]) }
   const server = await TestServer.start(broker, { ...LOGIN, 'ksql.service.id': 'slow_' }, options)
   onTestFinished(() => server.stop())
   await server.execute(`CREATE STREAM heavy ${STREAM}'heavy');`)
   await client.produce('heavy', Array(3).fill({ key: 'a', value: '{"n":1}' }))
   for (const clause of ['', 'EMIT CHANGES LIMIT 3']) {
-    const rows = await server.rows(`SELECT SLOW(n) FROM heavy ${clause};`, { 'auto.offset.reset': 'earliest' })
+    const rows = await server.rows(`SELECT HAS_YIELDED(n) FROM heavy ${clause};`, { 'auto.offset.reset': 'earliest' })
     expect(rows).toEqual([[true], [true], [true]])
   }
 })

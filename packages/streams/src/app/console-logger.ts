@@ -1,13 +1,20 @@
 import type { LogFields, Logger } from '@ottla/platform'
 import { printLine } from '@ottla/platform/node'
 
-export type InstanceLogger = Pick<Logger, 'error' | 'warn' | 'info'>
-
 /** The fallback for a client without a logger, so that a failed thread or a skipped record is still reported. */
-export const consoleLogger: InstanceLogger = {
-  error: (fields, message) => printLine('error', lineOf(message, fields)),
-  warn: (fields, message) => printLine('warn', lineOf(message, fields)),
-  info: () => {},
+export const consoleLogger = createConsoleLogger({})
+
+function createConsoleLogger(bound: LogFields): Logger {
+  const ignore = () => {}
+  return {
+    error: (fields, message) => printLine('error', lineOf(message, { ...bound, ...fields })),
+    warn: (fields, message) => printLine('warn', lineOf(message, { ...bound, ...fields })),
+    info: ignore,
+    debug: ignore,
+    trace: ignore,
+    isEnabled: (level) => level === 'error' || level === 'warn',
+    child: (fields) => createConsoleLogger({ ...bound, ...fields }),
+  }
 }
 
 function lineOf(message: string, fields: LogFields): string {

@@ -1,9 +1,9 @@
 import type { Client } from '@ottla/client'
+import type { Logger } from '@ottla/platform'
 import type { TaskId } from '../assignment/task-id.ts'
 import type { StateDirectory } from '../disk/state-directory.ts'
 import type { StateStore } from '../state/state-store.ts'
 import type { Topology } from '../topology/topology.ts'
-import type { InstanceLogger } from './console-logger.ts'
 import type { StreamsListeners } from './listeners.ts'
 import type { AppSettings } from './settings.ts'
 import type { TopicPlanner } from './topic-plan.ts'
@@ -13,7 +13,7 @@ export interface Instance {
   readonly processId: string
   readonly clientId: string
   readonly client: Client
-  readonly logger: InstanceLogger
+  readonly logger: Logger
   readonly topology: Topology
   readonly planner: TopicPlanner
   readonly settings: AppSettings

@@ -1,6 +1,7 @@
 import { string, topic } from '@ottla/client'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { JoinWindows, StreamsBuilder } from '../index.ts'
+import { Step } from '../runtime/step.ts'
 import { TopologyTestDriver } from '../testing/index.ts'
 
 const left = topic('left', { key: string(), value: string() })
@@ -99,4 +100,15 @@ test('a table-table join follows updates and deletes on both sides', async () =>
   await l.pipeInput('a', null)
   await r.pipeInput('a', null)
   expect(results()).toEqual(['l1+null', 'l1+r1', 'null+r1', null])
+})
+
+test('reports the records of either side that arrive after their grace period', async () => {
+  const dropLate = vi.spyOn(Step.prototype, 'dropLate')
+  onTestFinished(() => dropLate.mockRestore())
+  const sides = run((builder) =>
+    builder.stream(left).join(builder.stream(right), join, JoinWindows.ofTimeDifferenceAndGrace(10, 5), {}).to(joined),
+  )
+  for (const timestamp of [100, 90, 20]) await sides.left.pipeInput('a', 'l', timestamp)
+  for (const timestamp of [100, 90, 30]) await sides.right.pipeInput('b', 'r', timestamp)
+  expect(dropLate.mock.calls).toEqual([[20], [30]])
 })

@@ -46,7 +46,6 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
     return operator((context) => {
       const store = context.getStateStore<SerdeSessionStore<K, A>>(storeName)
       const forwarder = new WindowForwarder<K, A>(context, {
-        isCached: store.isCached,
         isFinalOnly,
         sendsOldValues: this.#sendsOldValues,
       })
@@ -67,8 +66,10 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
         const near = [...store.findSessions(key, timestamp - gapMs, timestamp + gapMs)]
         const startMs = Math.min(timestamp, ...near.map(([{ window }]) => window.startMs))
         const endMs = Math.max(timestamp, ...near.map(([{ window }]) => window.endMs))
-        const update = (session: Windowed<K>, newValue: A | null, oldValue: A | null) =>
-          forwarder.update({ key: session, newValue, oldValue, timestamp: session.window.endMs, headers: [] })
+        const update = (session: Windowed<K>, newValue: A | null, oldValue: A | null) => {
+          if (store.isCached) return
+          return forwarder.sendOn({ key: session, newValue, oldValue, timestamp: session.window.endMs, headers: [] })
+        }
         const replaceOthers = () => {
           if (startMs === timestamp && endMs === timestamp) return
           return inOrder(near, ([session, aggregate]) => {

@@ -46,9 +46,7 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
     return operator((context) => {
       const store = context.getStateStore<AggregateStore<K, A>>(this.options.store)
       const { isFinalOnly, emitsExpired } = this.options
-      const isCached = store.isCached
       const forwarder = new WindowForwarder<K, A>(context, {
-        isCached,
         isFinalOnly,
         sendsOldValues: this.#sendsOldValues,
       })
@@ -137,8 +135,7 @@ export class WindowUpdates<K, V, A> {
     this.store.put(record.key, value === null ? null : { value, timestamp }, startMs)
     if (this.store.isCached) return
     const key = new Windowed(record.key, startMs, endMs)
-
-    return this.#forwarder.update({ key, newValue: value, oldValue, timestamp, headers: record.headers })
+    return this.#forwarder.sendOn({ key, newValue: value, oldValue, timestamp, headers: record.headers })
   }
 }
 

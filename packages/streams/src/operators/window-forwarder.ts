@@ -4,8 +4,6 @@ import { type Change, StreamRecord } from '../record.ts'
 import type { Windowed } from '../windowed.ts'
 
 export interface WindowForwarderOptions {
-  /** True if the store's cache forwards updates when it flushes. */
-  readonly isCached: boolean
   readonly sendsOldValues: boolean
   /** True if only the final result of each window is forwarded, not its updates. */
   readonly isFinalOnly: boolean
@@ -29,12 +27,7 @@ export class WindowForwarder<K, A> {
     this.#options = options
   }
 
-  /** Forwards an update immediately, unless the store is cached. */
-  update(update: WindowUpdate<K, A>): MaybePromise<void> {
-    if (!this.#options.isCached) return this.sendOn(update)
-  }
-
-  /** Forwards an update, such as one that the cache has flushed. */
+  /** Forwards an update. If the store is cached, call this only when the cache flushes the update. */
   sendOn({ key, newValue, oldValue, timestamp, headers }: WindowUpdate<K, A>): MaybePromise<void> {
     const { sendsOldValues, isFinalOnly } = this.#options
     if (isFinalOnly) return

@@ -102,14 +102,10 @@ export class Step implements OperatorContext<unknown, unknown> {
   }
 
   dropLate(timestamp: number): void {
-    this.task.droppedCount++
-    const count = ++this.#lateCount
-    // A replay can drop millions of records, so only the 1st, 10th, 100th and so on are logged.
-    if (!Number.isInteger(Math.log10(count))) return
-    this.task.host.warn(
-      `${this.name} in task ${this.task.id} skipped a record with the timestamp ${timestamp}, because its window had ` +
-        `closed at the stream time ${this.task.streamTime} (${count} so far); a longer grace period accepts such records`,
-    )
+    const { task } = this
+    task.droppedCount++
+    const { id: taskId, streamTime } = task
+    task.host.reportLate?.({ taskId, step: this.name, timestamp, streamTime, count: ++this.#lateCount })
   }
 
   get recordContext(): RecordContext {

@@ -46,6 +46,16 @@ export interface SinkRecord {
   readonly source: RecordToProcess | undefined
 }
 
+/** A record that a window or a join has skipped, because its grace period had ended. */
+export interface LateRecord {
+  readonly taskId: string
+  readonly step: string
+  readonly timestamp: number
+  readonly streamTime: number
+  /** The number of records that this step of the task has skipped so far. */
+  readonly count: number
+}
+
 /** The environment of a task: clock, output, storage and logging. */
 export interface TaskHost extends StoreHost {
   readonly applicationId: string
@@ -60,4 +70,6 @@ export interface TaskHost extends StoreHost {
   waitForRetry?(waitedMs: number, error: unknown, failureCount: number): Promise<number | undefined>
   /** Logs a warning, such as for a dropped or skipped record. */
   warn(message: string, error?: unknown): void
+  /** Called for every late record. A replay can have millions, so the host must not log each one. */
+  reportLate?(record: LateRecord): void
 }

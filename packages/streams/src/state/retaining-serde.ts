@@ -1,4 +1,5 @@
 import type { Serde } from '@ottla/client'
+import { traitsOf } from '../serde-calls.ts'
 
 /**
  * A serde whose objects a store may keep, which saves serializing a key twice for one record, and an aggregate on
@@ -10,4 +11,14 @@ export interface RetainingSerde<T> extends Serde<T> {
    * object and serializing it cannot fail. A value must also be small, because the record cache does not measure it.
    */
   canRetain?(value: T): boolean
+}
+
+/** Returns a serde that works like `inner`, and lets stores keep the objects for which `canRetain` returns true. */
+export function retainingSerde<T>(inner: Serde<T>, canRetain: (value: T) => boolean): RetainingSerde<T> {
+  return {
+    ...traitsOf(inner),
+    serialize: inner.serialize.bind(inner),
+    deserialize: inner.deserialize.bind(inner),
+    canRetain,
+  }
 }

@@ -1,4 +1,4 @@
-import { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
+import { backoffAfter, OUTAGE_BACKOFF, rateLimited } from '@ottla/platform'
 import type { TaskState } from '../../disk/task-state.ts'
 import { ProcessingFailure } from '../../runtime/processing-failure.ts'
 import type { TaskHost } from '../../runtime/task-host.ts'
@@ -14,6 +14,7 @@ export interface TaskOutput extends Pick<TaskHost, 'send' | 'sendResult'> {
  * it sleeps.
  */
 const BLOCKING_BACKOFF = { ...OUTAGE_BACKOFF, backoffMaxMs: 2_000 }
+const LATE_WARNING_INTERVAL_MS = 10_000
 
 /** Connects a task to the brokers and to its state on disk. `state` is undefined only for a task without stores. */
 export function instanceHost(
@@ -36,6 +37,7 @@ export function instanceHost(
     await client.clock.sleep(backoffMs)
     return backoffMs
   }
+  const limited = rateLimited(logger, client.clock, LATE_WARNING_INTERVAL_MS)
   return {
     ...output,
     waitForRetry,
@@ -46,5 +48,10 @@ export function instanceHost(
     monotonicMs: () => client.clock.monotonicMs(),
     partitionCount: (topic) => client.metadata.topic(topic)?.partitions.length ?? loadPartitionCount(topic),
     warn: (message, error) => logger.warn({ error }, message),
+    reportLate: (record) =>
+      limited.warn(
+        { applicationId: settings.applicationId, ...record },
+        'skipped a record whose window had closed; a longer grace period accepts such records',
+      ),
   }
 }
