@@ -1,6 +1,6 @@
 import { SeededRandom, World } from '@ottla/platform/simulated'
 import { partitionForKey } from '@ottla/protocol'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { Client } from '../client.ts'
 import type { Serializer } from '../serde/serde.ts'
 import { topic } from '../serde/topic.ts'
@@ -326,3 +326,14 @@ describe('Producer', () => {
       await expect(producer.send('orders', { value: '' })).rejects.toThrow('the producer was closed')
     }))
 })
+
+it('warns once that it ignores the field timestamp', () =>
+  play({}, async ({ client, producer }) => {
+    const warn = vi.spyOn(client.cluster.logger!, 'warn')
+    const misnamed = { value: 'a', timestamp: 1000 }
+    await producer.send('orders', { ...misnamed, timestampMs: 1000 })
+    expect(warn).not.toHaveBeenCalled()
+    await producer.send('orders', misnamed)
+    await producer.send('orders', [misnamed])
+    expect(warn.mock.calls).toEqual([[{ topic: 'orders' }, expect.stringContaining('name the field timestampMs')]])
+  }))
