@@ -4,12 +4,14 @@ import { World } from '@ottla/platform/simulated'
 import { describe, expect, test } from 'vitest'
 import {
   type FailedRecord,
+  JoinWindows,
   KafkaStreams,
   type KafkaStreamsOptions,
   logAndContinue,
   QueryableStoreTypes,
   type RestoreEvent,
   StreamsBuilder,
+  TimeWindows,
   type Topology,
 } from '../index.ts'
 import { toPrometheus } from '../rest/prometheus.ts'
@@ -496,4 +498,97 @@ describe('operation', () => {
       expect(nodes[0]).toMatchObject({ kind: 'source', topics: ['in'], recordsTotal: 4 })
       expect(nodes.at(-1)).toMatchObject({ kind: 'sink', topics: ['out'], recordsTotal: 1 })
     }))
+})
+
+describe('a backlog that is in time order in each partition', () => {
+  const COUNT = 600
+  const PARTITIONS = 3
+  // A fetch returns one batch, and two batches fill the buffer, so partitions that are waited for must bypass its limit.
+  const small = { maxPartitionFetchBytes: 1, fetchMaxBytes: 1000 }
+  const aligned: Options = { taskTimeAlignment: true, cacheMaxBytes: 0, consumer: small }
+  const noGrace = JoinWindows.ofTimeDifferenceWithNoGrace(10)
+  const first = (value: string) => value
+
+  /** Writes one record per second of event time. The last partition stays empty unless the records are keyed. */
+  async function writeBacklog({ client }: Scene, name: string, { isKeyed = false } = {}): Promise<void> {
+    for (let start = 0; start < COUNT; start += 100) {
+      const ids = Array.from({ length: 100 }, (_, index) => start + index)
+      const placeOf = (id: number) => (isKeyed ? { key: `${id}` } : { key: 'k', partition: id % (PARTITIONS - 1) })
+      await client.produce(
+        name,
+        ids.map((id) => ({ ...placeOf(id), value: `${id}`, timestampMs: 1000 * id })),
+      )
+    }
+  }
+
+  const rekeyed = (builder: StreamsBuilder, name: string) =>
+    builder
+      .stream(topic(name, text))
+      .selectKey((_key, value) => value)
+      .repartition({ ...text, name: `${name}-by-value` })
+
+  const joins = {
+    'two repartitioned streams': (builder: StreamsBuilder) =>
+      rekeyed(builder, 'in').join(rekeyed(builder, 'table'), first, noGrace, {}),
+    'a repartitioned stream and a keyed one': (builder: StreamsBuilder) =>
+      rekeyed(builder, 'in').join(builder.stream(topic('dead', text)), first, noGrace, {}),
+  }
+
+  test.each([
+    ['two repartitioned streams', {}],
+    ['a repartitioned stream and a keyed one', {}],
+    ['a repartitioned stream and a keyed one', exactlyOnce],
+  ] as const)('loses nothing with task.time.alignment in a join of %s and a second window (%o)', (name, options) =>
+    Scene.run(async (scene) => {
+      for (const input of ['in', 'table', 'dead']) await writeBacklog(scene, input, { isKeyed: input === 'dead' })
+      const builder = new StreamsBuilder()
+      let count = 0
+      joins[name](builder)
+        .groupBy((_key, value) => `${Number(value) % 5}`, text)
+        .windowedBy(TimeWindows.ofSizeWithNoGrace(2000))
+        .count()
+        .toStream()
+        .foreach(() => void count++)
+      await scene.start('a', builder.build(), { ...options, ...aligned })
+      await scene.until(() => count === COUNT)
+    }, PARTITIONS),
+  )
+
+  test('loads the table of a join although its rows are newer than an aligned stream', () =>
+    Scene.run(async (scene) => {
+      await writeBacklog(scene, 'in')
+      await scene.client.produce('table', [{ key: `${COUNT - 1}`, value: 'found', timestampMs: 2000 * COUNT }])
+      const builder = new StreamsBuilder()
+      const found: string[] = []
+      rekeyed(builder, 'in')
+        .join(builder.table(topic('table', text)), (_value, row) => row)
+        .foreach((row) => void found.push(row))
+      await scene.start('a', builder.build(), { ...aligned, consumer: { maxPartitionFetchBytes: 1 } })
+      await scene.until(() => found.length === 1)
+    }, PARTITIONS))
+
+  test('waits for an input whose lag was zero before the records of the other input were fetched', () =>
+    Scene.run(async (scene) => {
+      const builder = new StreamsBuilder()
+      let count = 0
+      builder
+        .stream(topic('in', text))
+        .join(builder.stream(topic('table', text)), first, noGrace, {})
+        .foreach(() => void count++)
+      const app = await scene.start('a', builder.build(), { consumer: { fetchMaxBytes: 1 } })
+      await scene.world.sleep(2000)
+      // One input fills the buffer, so the other is not fetched when its records arrive.
+      app.pause()
+      for (const input of ['in', 'table']) {
+        await writeBacklog(scene, input, { isKeyed: true })
+        await scene.world.sleep(2000)
+      }
+      app.resume()
+      await scene.until(() => count === COUNT)
+    }))
+
+  test('rejects task.time.alignment if tasks may not wait', () => {
+    const options = { applicationId: 'app', taskTimeAlignment: true, maxTaskIdleMs: -1 }
+    expect(() => new KafkaStreams(copy(), options)).toThrow('set max.task.idle.ms to 0 or more')
+  })
 })

@@ -40,6 +40,10 @@ export const settingTable = {
     { min: -1 },
     'How long a task waits for producers when one of its inputs is empty. With -1 it does not even wait for records that the broker already has.',
   ),
+  'task.time.alignment': flag(
+    false,
+    "Keeps the records of a thread's tasks in timestamp order across repartition topics, so that windows and joins do not skip a backlog as late.",
+  ),
   'task.timeout.ms': whole(300_000, { min: 0 }, 'How long writes or commits may keep failing before the thread fails.'),
   'replication.factor': whole(
     -1,

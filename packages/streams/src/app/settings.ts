@@ -144,6 +144,9 @@ function validate(settings: AppSettings): void {
   for (const tag of settings.rackAwareAssignmentTags) {
     if (!settings.clientTags.has(tag)) problems.push(`rack.aware.assignment.tags: clientTags has no value for ${tag}`)
   }
+  if (settings.taskTimeAlignment && settings.maxTaskIdleMs < 0) {
+    problems.push('task.time.alignment: tasks must wait for their inputs, so set max.task.idle.ms to 0 or more')
+  }
   if (settings.consumer.groupProtocol !== 'classic') {
     problems.push('consumer.groupProtocol: set group.protocol of the application to classic or streams instead')
   }

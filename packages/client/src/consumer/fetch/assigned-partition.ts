@@ -48,6 +48,12 @@ export class AssignedPartition {
   highWatermark = -1
   lastStableOffset = -1
   logStartOffset = -1
+  /** The number of the last Fetch response that had records for this partition. The fetcher numbers its responses. */
+  recordsResponse = 0
+  /** The number of the last Fetch response that reported or confirmed the end offsets above. */
+  endResponse = -1
+  /** The number of Fetch responses that had arrived before those end offsets were requested. */
+  responsesBeforeEnd = -1
   /** The nearby follower that the leader has chosen for this consumer (KIP-392). */
   preferredReplica: { readonly nodeId: number; readonly untilMs: number } | undefined
   /** The earliest time of the next fetch after a failed one. */

@@ -94,6 +94,8 @@ const fatalErrors: ReadonlySet<ErrorName> = new Set([
 export class Fetcher {
   /** The total bytes of fetched records, for metrics. */
   fetchedBytes = 0
+  /** The number of Fetch responses so far, on all connections. */
+  responseCount = 0
   readonly #options: FetcherOptions
   readonly #partitions = new Set<AssignedPartition>()
   readonly #channels = new Map<number, Channel[]>()
@@ -263,6 +265,7 @@ export class Fetcher {
     const version = connection.versionFor(fetchApi, versionMax)
     if (version < SESSIONS_FROM) session.reset({ isGone: true })
     const wanted = version < EPOCHS_FROM ? known.map((one) => ({ ...one, lastFetchedEpoch: -1 })) : known
+    const responsesBefore = this.responseCount
     const response = await connection.send(
       fetchApi,
       {
@@ -282,7 +285,14 @@ export class Fetcher {
     if (this.#isClosed) return
     if (response.errorCode === 0) {
       session.accept(response.sessionId)
+      this.responseCount += 1
       this.#handleResponse(asked, response)
+      // A fetch session omits a partition from the response if its end offsets have not changed.
+      for (const [partition, { version }] of asked) {
+        if (partition.version !== version || partition.failureCount > 0) continue
+        partition.endResponse = this.responseCount
+        partition.responsesBeforeEnd = responsesBefore
+      }
     } else this.#sessionFailed(channel, errorNameOf(response.errorCode))
   }
 
@@ -406,6 +416,7 @@ export class Fetcher {
       codecs: cluster.codecs,
     }
     partition.add(new FetchedChunk(records, options))
+    partition.recordsResponse = this.responseCount
     this.fetchedBytes += records.length
     partition.fetchOffset = Math.max(end.offset, offset)
     partition.fetchedEpoch = end.leaderEpoch

@@ -8,6 +8,7 @@ import { PositionFinder } from '../offsets/position-finder.ts'
 import type { TopicPartition } from '../offsets/topic-partition.ts'
 import { isPromise, RecordDecoder } from '../record-decoder.ts'
 import { AssignedPartition } from './assigned-partition.ts'
+import { EndRefresher } from './end-refresher.ts'
 import { Fetcher, fetcherSettings } from './fetcher.ts'
 import { RecordSource, type Taken } from './record-source.ts'
 
@@ -24,7 +25,7 @@ export interface PartitionFeedsOptions {
    * stops and sets `isOutOfRange`.
    */
   readonly resetOf?: (topic: string) => OffsetReset
-  /** Called when a `PartitionFeed` has records to read or has stopped. */
+  /** Called when a `PartitionFeed` has records to read, has refreshed its end offset or has stopped. */
   readonly onData: () => void
   readonly onFailed: (error: unknown) => void
 }
@@ -41,6 +42,7 @@ export class PartitionFeeds {
   readonly #feeds = new Map<AssignedPartition, PartitionFeed>()
   readonly #fetcher: Fetcher
   readonly #finder: PositionFinder
+  readonly #ends: EndRefresher
 
   constructor(options: PartitionFeedsOptions) {
     this.#options = options
@@ -66,6 +68,8 @@ export class PartitionFeeds {
       idleWaitMs: settings.minBytes <= 1 ? IDLE_WAIT_MS : undefined,
       onLostPosition: (partition, truncatedTo) => this.#losePosition(partition, truncatedTo),
     })
+    const { isCommittedOnly } = settings
+    this.#ends = new EndRefresher({ cluster, isCommittedOnly, fetcher: this.#fetcher, onRefreshed: onData })
   }
 
   /**
@@ -78,6 +82,7 @@ export class PartitionFeeds {
     const feed = new PartitionFeed(assigned, {
       ...this.#options,
       fetcher: this.#fetcher,
+      ends: this.#ends,
       onClosed: () => this.#feeds.delete(assigned),
     })
     this.#feeds.set(assigned, feed)
@@ -88,6 +93,7 @@ export class PartitionFeeds {
 
   close(): void {
     this.#finder.close()
+    this.#ends.close()
     this.#fetcher.close()
   }
 
@@ -105,12 +111,15 @@ export class PartitionFeeds {
 
 interface FeedOwner extends PartitionFeedsOptions {
   readonly fetcher: Fetcher
+  readonly ends: EndRefresher
   readonly onClosed: () => void
 }
 
 /** The fetched batches of one partition. Fetching pauses while the caller does not take the buffered batches. */
 export class PartitionFeed {
   isOutOfRange = false
+  /** The number of a Fetch response by which the last taken batch had arrived. See `confirmEnd`. */
+  arrival = 0
   readonly #partition: AssignedPartition
   readonly #owner: FeedOwner
   readonly #source: RecordSource<Uint8Array, Uint8Array>
@@ -144,6 +153,7 @@ export class PartitionFeed {
     if (taken === undefined) return undefined
     this.#pending = undefined
     this.#partition.isDemanded = false
+    this.arrival = this.#partition.recordsResponse
     taken.progress.finish(taken.offset)
     return taken.item
   }
@@ -153,6 +163,18 @@ export class PartitionFeed {
     if (this.#partition.isDemanded) return
     this.#partition.isDemanded = true
     this.#owner.fetcher.pump()
+  }
+
+  /**
+   * Returns whether `endOffset` is at least as recent as a batch of another partition, given that feed's `arrival`.
+   * Partitions are fetched over several connections, so one can seem to have no lag only because its response is late.
+   * If the result is false, the end offset is looked up, and `onData` is called afterwards.
+   */
+  confirmEnd(arrival: number): boolean {
+    const partition = this.#partition
+    if (arrival <= partition.responsesBeforeEnd || arrival === partition.endResponse) return true
+    this.#owner.ends.request(partition)
+    return false
   }
 
   close(): void {

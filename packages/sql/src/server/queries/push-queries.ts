@@ -230,6 +230,7 @@ export class PushQueries {
       applicationId: pushApplicationIdOf(settings, id),
       settings,
       log: context.logs.open(id),
+      step: plan.step,
       isPersistent: false,
     }
     const topology = buildPushTopology(plan, toRunEnvironment(context, settings, application.log), emit)

@@ -1,6 +1,6 @@
 import type { FailureHandler, KafkaStreamsOptions, Topology } from '@ottla/streams'
 import type { PersistentQuery } from '../../catalog/command.ts'
-import { listSteps } from '../../catalog/query-plan.ts'
+import { listSteps, type Step } from '../../catalog/query-plan.ts'
 import { formatHost } from '../cluster/peers.ts'
 import type { StartOffsets } from '../cluster/start-offsets.ts'
 import type { ServiceContext } from '../service-context.ts'
@@ -33,17 +33,30 @@ interface Application {
   /** The server's settings with the query's overrides. */
   readonly settings: SqlSettings
   readonly log: QueryLog
+  /** The last step of the query's plan. It is absent if the options are built only to be validated. */
+  readonly step?: Step
   /** A push query has no standbys, transactions or dead letters, because nothing of it outlives its connection. */
   readonly isPersistent: boolean
+}
+
+/** Returns whether the query's results depend on records arriving in time order. */
+function hasWindow(last: Step): boolean {
+  return listSteps(last).some(
+    (step) =>
+      (step.kind === 'aggregate' && step.window !== undefined) ||
+      (step.kind === 'join' && step.within !== undefined) ||
+      (step.kind === 'deduplicate' && step.withinMs !== undefined),
+  )
 }
 
 /** Returns the options of the Streams application that runs a query. */
 export function toStreamsOptions(
   { client, host, disk }: ServiceContext,
-  { applicationId, settings, log, isPersistent }: Application,
+  { applicationId, settings, log, step, isPersistent }: Application,
 ): KafkaStreamsOptions {
   const { kafka } = settings
   const processingGuarantee = isPersistent ? settings.get('ksql.streams.processing.guarantee') : 'at_least_once'
+  const maxTaskIdleMs = settings.get('ksql.streams.max.task.idle.ms')
   const failsOnInput = settings.get('ksql.fail.on.deserialization.error')
 
   const deserializationExceptionHandler: FailureHandler = (failed, error) => {
@@ -75,7 +88,9 @@ export function toStreamsOptions(
       settings.get('ksql.streams.commit.interval.ms') ??
       (processingGuarantee === 'at_least_once' ? COMMIT_INTERVAL_MS : undefined),
     statestoreCacheMaxBytes: settings.get('ksql.streams.statestore.cache.max.bytes'),
-    maxTaskIdleMs: settings.get('ksql.streams.max.task.idle.ms'),
+    maxTaskIdleMs,
+    taskTimeAlignment:
+      settings.get('ksql.streams.task.time.alignment') && maxTaskIdleMs >= 0 && step !== undefined && hasWindow(step),
     replicationFactor: settings.get('ksql.streams.replication.factor'),
     emitIntervalMs: settings.get('ksql.streams.__emit.interval.ms.kstreams.windowed.aggregation__'),
     topicConfig: kafka.topic,

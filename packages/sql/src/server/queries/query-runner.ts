@@ -1,3 +1,4 @@
+import { ClientError } from '@ottla/client'
 import { backoffAfter } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { KafkaStreams, StreamsError, type Topology } from '@ottla/streams'
@@ -16,7 +17,8 @@ const STABLE_AFTER_MS = 300_000
 /** Builds the topology of a persistent query, and the options of its application. */
 export function buildQuery(context: ServiceContext, query: PersistentQuery, log = context.logs.open(query.id)) {
   const settings = context.settings.withStored(query.settings)
-  const application = { applicationId: applicationIdOf(settings, query.id), settings, log, isPersistent: true }
+  const { step } = query.plan
+  const application = { applicationId: applicationIdOf(settings, query.id), settings, log, step, isPersistent: true }
   return { ...buildPersistentTopology(query, toRunEnvironment(context, settings, log)), application }
 }
 
@@ -112,7 +114,7 @@ export class QueryRunner {
       } catch (error) {
         failureCount = clock.monotonicMs() - startMs > STABLE_AFTER_MS ? 1 : failureCount + 1
         const delayMs = Math.round(backoffAfter(failureCount, backoff))
-        this.#recordFailure(error, delayMs)
+        this.#recordFailure(withRemedy(error), delayMs)
         // The sleep rejects only when the query is stopped.
         await Promise.allSettled([clock.sleep(delayMs, signal)])
       }
@@ -142,6 +144,19 @@ export class QueryRunner {
       logger.warn({ queryId: this.#query.id, error }, 'a query failed while it was stopping')
     else logger.error({ queryId: this.#query.id, error, delayMs }, 'a query has failed and will restart')
   }
+}
+
+/** Adds the remedies to the error for a result that is too large, because every restart fails at the same record. */
+function withRemedy(error: unknown): unknown {
+  if (!(error instanceof StreamsError && error.kind === 'production')) return error
+  const { cause } = error
+  const isTooLarge =
+    (cause instanceof ClientError && cause.kind === 'record-too-large') ||
+    (cause instanceof KafkaError && ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'].includes(cause.errorName))
+  if (!isTooLarge) return error
+  const remedy =
+    "Raise the server's ksql.streams.producer.max.request.size and the topic's max.message.bytes, or set ksql.fail.on.production.error=false to skip results that are too large."
+  return new StreamsError('production', `${error.message.replace(/\.$/, '')}. ${remedy}`, { cause })
 }
 
 /** `USER` means that a restart will not help until someone changes the data, the query, the topics or the ACLs. */

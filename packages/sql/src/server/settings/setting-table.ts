@@ -271,6 +271,10 @@ export const querySettings = {
     { min: -1, max: DURATION.max },
     'How long a join waits for records when one of its inputs is empty.',
   ),
+  'ksql.streams.task.time.alignment': flag(
+    true,
+    'Keeps rows in time order while a query with a window repartitions them, so that it does not skip a backlog as late. `max.task.idle.ms=-1` turns it off too.',
+  ),
   'ksql.streams.replication.factor': whole(
     -1,
     { min: 1, or: -1 },

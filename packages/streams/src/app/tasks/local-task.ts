@@ -10,6 +10,7 @@ import type { TaskPlan } from '../topic-plan.ts'
 import type { Wakeup } from '../wakeup.ts'
 import { Changelog, canResume } from './changelog.ts'
 import { instanceHost, type TaskOutput } from './instance-host.ts'
+import type { WriteProgress } from './task-alignment.ts'
 import { TaskInput } from './task-input.ts'
 import { lookUpTaskStart, type TaskStart } from './task-start.ts'
 
@@ -21,6 +22,7 @@ export interface ThreadParts {
   readonly inputFeeds: PartitionFeeds
   readonly changelogFeeds: PartitionFeeds
   readonly output: TaskOutput
+  readonly writes: WriteProgress
 }
 
 export interface AssignedTask {
@@ -107,20 +109,12 @@ export class LocalTask {
 
   async activate(): Promise<void> {
     const start = this.#start!
-    const { instance, inputFeeds: feeds } = this.#parts
-    const { maxTaskIdleMs } = instance.settings
     for (const changelog of this.changelogs) changelog.stop('end')
     await this.task.prepareStores()
     // Checkpoint the stores before the processors start. A processor may write to a store in `init`, and then no
     // checkpoint is possible until the next commit.
     if (this.#hasUnsavedState) this.#checkpoint().catch(this.#parts.wakeup.wake)
-    this.input = new TaskInput(this.task, {
-      plan: this.assigned.plan,
-      start,
-      feeds,
-      maxTaskIdleMs,
-      clock: instance.client.clock,
-    })
+    this.input = new TaskInput(this.task, { plan: this.assigned.plan, start, feeds: this.#parts.inputFeeds })
   }
 
   /**

@@ -2,7 +2,9 @@ import { nextTurn } from '@ottla/platform'
 import type { TaskId } from '../../assignment/task-id.ts'
 import type { ThreadSensors } from '../../metrics/sensors.ts'
 import type { ThreadAssignment } from '../group/task-group.ts'
+import { InputMerge } from './input-merge.ts'
 import { type AssignedTask, LocalTask, type ThreadParts } from './local-task.ts'
+import { TaskAlignment, type TaskUnit } from './task-alignment.ts'
 
 /**
  * The maximum number of records restored from one changelog per loop iteration, so that running tasks are not starved.
@@ -17,12 +19,21 @@ export class ThreadTasks {
   readonly #parts: ThreadParts
   readonly #sensors: ThreadSensors
   readonly #onChange: () => void
+  readonly #alignment: TaskAlignment | undefined
   #assigned = new Map<TaskId, AssignedTask>()
+  /** The running tasks, grouped for processing. Undefined after the tasks have changed. */
+  #units: readonly TaskUnit[] | undefined
 
   constructor(parts: ThreadParts, sensors: ThreadSensors, onChange: () => void) {
     this.#parts = parts
     this.#sensors = sensors
-    this.#onChange = onChange
+    this.#onChange = () => {
+      this.#units = undefined
+      onChange()
+    }
+    const { settings, topology } = parts.instance
+    if (settings.taskTimeAlignment && topology.internalTopics.size > 0)
+      this.#alignment = new TaskAlignment(parts.instance, parts.writes)
   }
 
   get running(): LocalTask[] {
@@ -109,13 +120,15 @@ export class ThreadTasks {
     return count
   }
 
-  /** Gives each running task a time slice. Tasks that wait for asynchronous functions do so concurrently. */
+  /** Gives each running task a time slice. Tasks that wait for asynchronous functions do so concurrently, unless aligned. */
   async process(): Promise<number> {
-    const { running } = this
+    this.#units ??= this.#arrange()
+    const units = this.#units
+    const taskCount = units.reduce((sum, { tasks }) => sum + tasks.length, 0)
     const { clock } = this.#parts.instance.client
     const slices: Promise<number>[] = []
     let turnEndMs = clock.monotonicMs() + TURN_MS
-    for (const task of running) {
+    for (const unit of units) {
       // Each task processes at least one record, so slow records would otherwise block the event loop once for each task.
       if (clock.monotonicMs() >= turnEndMs) {
         // This marks a failed slice as handled during the wait. `allFinished` throws its error.
@@ -123,7 +136,7 @@ export class ThreadTasks {
         await nextTurn(clock)
         turnEndMs = clock.monotonicMs() + TURN_MS
       }
-      slices.push(this.#processTask(task, TURN_MS / running.length))
+      slices.push(this.#processUnit(unit, (TURN_MS * unit.tasks.length) / taskCount))
     }
     const counts = await allFinished(slices)
     return counts.reduce((sum, count) => sum + count, 0)
@@ -142,16 +155,40 @@ export class ThreadTasks {
     }
   }
 
-  async #processTask({ task, input, state, sensors }: LocalTask, sliceMs: number): Promise<number> {
+  #arrange(): TaskUnit[] {
+    const { client, settings } = this.#parts.instance
+    const options = { clock: client.clock, maxTaskIdleMs: settings.maxTaskIdleMs }
+    if (this.#alignment === undefined)
+      return this.running.map((task) => ({ tasks: [task], merges: [new InputMerge([task.input!], options)] }))
+    const starting = [...this.#assigned].filter(
+      ([id, { isActive }]) => isActive && this.open.get(id)?.role !== 'active',
+    )
+    return this.#alignment.arrange(this.running, new Set(starting.map(([, { plan }]) => plan.subtopology.id)))
+  }
+
+  async #processUnit({ tasks, merges }: TaskUnit, sliceMs: number): Promise<number> {
     const { clock } = this.#parts.instance.client
-    const before = { punctuations: task.punctuationCount, ms: clock.monotonicMs() }
-    const processing = input!.process(sliceMs)
-    const count = typeof processing === 'number' ? processing : await processing
-    sensors.process.record(count, clock.monotonicMs() - before.ms)
-    for (const { punctuate } of [sensors, this.#sensors]) punctuate.record(task.punctuationCount - before.punctuations)
-    sensors.sample(task, input!)
-    await state?.spill()
-    return count
+    const startMs = clock.monotonicMs()
+    const before = tasks.map(({ task, input }) => ({
+      records: input!.processedCount,
+      punctuations: task.punctuationCount,
+    }))
+    for (const merge of merges) {
+      const processing = merge.process(sliceMs / merges.length)
+      if (processing !== undefined) await processing
+    }
+    const elapsedMs = clock.monotonicMs() - startMs
+    const counts = tasks.map(({ input }, index) => input!.processedCount - before[index]!.records)
+    const total = counts.reduce((sum, count) => sum + count, 0)
+    for (const [index, { task, input, sensors }] of tasks.entries()) {
+      // Aligned tasks alternate from record to record, so each gets a share of the time by its number of records.
+      sensors.process.record(counts[index]!, elapsedMs * (total === 0 ? 1 / tasks.length : counts[index]! / total))
+      const punctuations = task.punctuationCount - before[index]!.punctuations
+      for (const { punctuate } of [sensors, this.#sensors]) punctuate.record(punctuations)
+      sensors.sample(task, input!)
+    }
+    for (const { state } of tasks) await state?.spill()
+    return total
   }
 
   async #restoreTask(task: LocalTask): Promise<number> {

@@ -14,6 +14,7 @@ type Outgoing = SinkRecord | (RecordToSend & { readonly headers: RecordHeader[];
 interface Chunk {
   readonly records: Outgoing[]
   sizeBytes: number
+  oldestTimestamp: number
 }
 
 /** Records are passed to the producer in chunks of about this size, with one promise per chunk. */
@@ -47,8 +48,12 @@ export class Output {
   readonly #unacknowledgedBytesMax: number
   readonly #safeRecordBytes: number
   readonly #chunks = new Map<string, Chunk>()
-  readonly #sending = new Set<Promise<void>>()
+  readonly #sending = new Map<Promise<void>, { readonly topic: string; readonly oldestTimestamp: number }>()
   readonly #writtenEnds = new Map<string, number>()
+  /** Like `#writtenEnds`, but not cleared by a commit. */
+  readonly #acknowledgedEnds = new Map<string, number>()
+  /** True if a task may be waiting for the next acknowledgement. */
+  #isAwaited = false
   #unacknowledgedBytes = 0
   #failure: { readonly error: unknown } | undefined
 
@@ -84,6 +89,22 @@ export class Output {
     return this.#writtenEnds.get(placeOf(partition))
   }
 
+  /** Returns the offset after the last record acknowledged in a partition, or 0. */
+  acknowledgedEndOf(partition: TopicPartition): number {
+    return this.#acknowledgedEnds.get(placeOf(partition)) ?? 0
+  }
+
+  /**
+   * Returns the smallest timestamp of the unacknowledged records for a topic, or infinity. If there are any, the next
+   * acknowledgement wakes the thread.
+   */
+  oldestUnacknowledged(topic: string): number {
+    let oldest = this.#chunks.get(topic)?.oldestTimestamp ?? Number.POSITIVE_INFINITY
+    for (const sent of this.#sending.values()) if (sent.topic === topic) oldest = Math.min(oldest, sent.oldestTimestamp)
+    this.#isAwaited ||= oldest < Number.POSITIVE_INFINITY
+    return oldest
+  }
+
   /**
    * Starts the next commit interval. A transaction is registered with the brokers only when its first record is sent.
    */
@@ -102,7 +123,7 @@ export class Output {
   /** Resolves when all records are acknowledged, including the dead letters for rejected records. */
   async settle(): Promise<void> {
     for (this.push(); this.#sending.size > 0; this.push()) {
-      await Promise.all([this.producer.flush(), ...this.#sending])
+      await Promise.all([this.producer.flush(), ...this.#sending.keys()])
     }
   }
 
@@ -124,11 +145,13 @@ export class Output {
     if (goesAlone) this.#sendChunk(topic)
     let chunk = this.#chunks.get(topic)
     if (chunk === undefined) {
-      chunk = { records: [], sizeBytes: 0 }
+      chunk = { records: [], sizeBytes: 0, oldestTimestamp: Number.POSITIVE_INFINITY }
       this.#chunks.set(topic, chunk)
     }
     chunk.records.push(record)
     chunk.sizeBytes += sizeBytes
+    const { timestampMs } = record
+    if (timestampMs !== undefined && timestampMs < chunk.oldestTimestamp) chunk.oldestTimestamp = timestampMs
     this.hasUncommitted = true
     if (goesAlone || chunk.sizeBytes >= CHUNK_BYTES) this.#sendChunk(topic)
   }
@@ -137,7 +160,7 @@ export class Output {
     const chunk = this.#chunks.get(topic)
     if (chunk === undefined) return
     this.#chunks.delete(topic)
-    const { records, sizeBytes } = chunk
+    const { records, sizeBytes, oldestTimestamp } = chunk
     this.#unacknowledgedBytes += sizeBytes
     // Holding in-flight records burdens the garbage collector, so they are kept only if error handling needs them.
     const kept = this.#handlesRejections || records.length === 1 ? records : undefined
@@ -146,11 +169,12 @@ export class Output {
         this.#failure ??= { error }
       })
       .finally(() => {
-        if (this.isFull || this.#failure !== undefined) this.#onProgress()
+        if (this.isFull || this.#isAwaited || this.#failure !== undefined) this.#onProgress()
+        this.#isAwaited = false
         this.#unacknowledgedBytes -= sizeBytes
         this.#sending.delete(sending)
       })
-    this.#sending.add(sending)
+    this.#sending.set(sending, { topic, oldestTimestamp })
   }
 
   async #write(
@@ -162,6 +186,7 @@ export class Output {
       for (const { partition, offset, recordCount } of await sent) {
         const place = placeOf({ topic, partition })
         if (offset >= (this.#writtenEnds.get(place) ?? 0)) this.#writtenEnds.set(place, offset + recordCount)
+        this.#acknowledgedEnds.set(place, Math.max(offset + recordCount, this.#acknowledgedEnds.get(place) ?? 0))
       }
     } catch (error) {
       const outcomes =

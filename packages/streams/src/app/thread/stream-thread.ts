@@ -124,6 +124,10 @@ export class StreamThread {
         sendResult: (record) => this.#output!.sendResult(record),
         isInterrupted: () => this.#isStopping || this.#parts.group.change !== undefined,
       },
+      writes: {
+        oldestUnacknowledged: (topic) => this.#output!.oldestUnacknowledged(topic),
+        acknowledgedEndOf: (partition) => this.#output!.acknowledgedEndOf(partition),
+      },
     }
   }
 
