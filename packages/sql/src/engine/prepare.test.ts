@@ -2,6 +2,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Catalog } from '../catalog/catalog.ts'
+import { listSteps } from '../catalog/query-plan.ts'
 import { SqlError } from '../errors.ts'
 import { FunctionCatalog } from '../functions/catalog.ts'
 import { explainPlan } from '../plan/explain.ts'
@@ -133,6 +134,17 @@ test.each([
 ])('rejects a query that is too large: %s', async (message, text) => {
   await expect(plan(text, shop)).rejects.toThrow(message)
 })
+
+test.each(['', 'STARTING AT OFFSET 900'])(
+  'keeps the start position of a query that is replaced by one with "%s"',
+  async (start) => {
+    const { catalog } = await plan(
+      `CREATE STREAM copy AS SELECT * FROM orders STARTING AT OFFSET 5; CREATE OR REPLACE STREAM copy AS SELECT * FROM orders ${start};`,
+      shop,
+    )
+    expect(listSteps(catalog.creatorOf('COPY').plan.step).at(-1).start).toEqual({ offset: 5 })
+  },
+)
 
 test('replaces a query under its id, with the same stores and internal topics', async () => {
   const { catalog } = await plan(

@@ -17,7 +17,7 @@ import { forSingleKey } from '../plan/format-properties.ts'
 import { planCreateAs, planInsertInto, planSourceTable } from '../plan/persistent-query.ts'
 import { Properties, SINK_PROPERTIES, SOURCE_PROPERTIES } from '../plan/properties.ts'
 import { type PushPlan, planPushQuery } from '../plan/push-query.ts'
-import { checkQueryReplacement, checkSourceReplacement } from '../plan/replace.ts'
+import { checkQueryReplacement, checkSourceReplacement, keepStartPositions } from '../plan/replace.ts'
 import { defineSource, type PartDefinition, readDeclaredFormat, readTopic } from '../plan/source-definition.ts'
 import { formatName } from '../syntax/format-expression.ts'
 import type { Query } from '../syntax/query.ts'
@@ -222,13 +222,19 @@ async function prepareCreateAs(
 
 /**
  * Returns a query that takes the place of another. It keeps the old overrides, such as exactly-once processing, unless
- * the session sets others. `auto.offset.reset` never changes, because the old query may not have committed an offset for
- * every partition yet, and `latest` would then skip records.
+ * the session sets others. `auto.offset.reset` and the start positions never change, because the old query may not have
+ * committed an offset for every partition yet, and a later start would then skip records.
  */
-function continueQuery({ id, isPaused, settings: old }: PersistentQuery, next: PersistentQuery): PersistentQuery {
+function continueQuery({ id, isPaused, plan, settings: old }: PersistentQuery, next: PersistentQuery): PersistentQuery {
   const isReset = ([name]: readonly [string, string]) => name === 'ksql.streams.auto.offset.reset'
   const own = Object.entries(next.settings).filter((entry) => !isReset(entry))
-  return { ...next, id, isPaused, settings: { ...old, ...Object.fromEntries(own) } }
+  return {
+    ...next,
+    id,
+    isPaused,
+    plan: keepStartPositions(plan, next.plan),
+    settings: { ...old, ...Object.fromEntries(own) },
+  }
 }
 
 function planSchemas(source: Source, parts: readonly ('key' | 'value')[], replaces: boolean): Effect[] {

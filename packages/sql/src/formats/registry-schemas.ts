@@ -75,6 +75,16 @@ export async function deleteSubjects(registry: RegistryClient | undefined, topic
   }
 }
 
+/** Returns whether a topic has a subject that `deleteSubjects` would delete. */
+export async function hasSubjects(registry: RegistryClient | undefined, topic: string): Promise<boolean> {
+  if (registry === undefined) return false
+  for (const part of ['key', 'value']) {
+    const path = `/subjects/${encodeURIComponent(`${topic}-${part}`)}/versions`
+    if ((await unlessMissing(registry.request('GET', path))) !== undefined) return true
+  }
+  return false
+}
+
 /**
  * Returns the id of the schema with which to write records. Without a schema id in the format, it is the schema that
  * the columns generate. If another producer has registered an equivalent schema, that one is used for keys, because the

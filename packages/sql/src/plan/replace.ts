@@ -62,6 +62,20 @@ export function checkQueryReplacement(old: QueryPlan, next: QueryPlan, position:
     throw reject('its sources, its key, its grouping or its aggregates would change.')
 }
 
+/**
+ * Returns the replacing plan with the start positions of the old one. `checkQueryReplacement` must have accepted the
+ * pair, so both read the same sources in the same order. The filter of a new STARTING AT clause stays in place.
+ */
+export function keepStartPositions(old: QueryPlan, next: QueryPlan): QueryPlan {
+  const starts = listSteps(old.step).flatMap((step) => (step.kind === 'source' ? [step.start] : []))
+  const copy = (step: Step): Step => {
+    if (step.kind === 'source') return { ...step, start: starts.shift() }
+    if (step.kind === 'join') return { ...step, left: copy(step.left), right: copy(step.right) }
+    return step.kind === 'union' ? { ...step, inputs: step.inputs.map(copy) } : { ...step, input: copy(step.input) }
+  }
+  return { ...next, step: copy(next.step) }
+}
+
 /** Describes the steps on which stored state and output keys depend. Slots are named by their source fields, which are stable. */
 function describeState(last: Step): string {
   const describe = (step: Step) => {

@@ -54,14 +54,28 @@ async function start(
 const as = (user: string, password = `${user}-secret`) => ({ authorization: `Basic ${btoa(`${user}:${password}`)}` })
 const topicNames = async (part: string) =>
   (await client.admin.topics.list()).map(({ name }) => name).filter((name) => name.includes(part))
+/** A response is an array only if the statement has succeeded. */
+const outcomeOf = (result: { code?: string; message?: string }) =>
+  Array.isArray(result) ? 'created' : (result.code ?? result.message)
+
+/** Runs `around` in place of a method of `admin.topics`, in every client. */
+function interceptTopics(
+  method: 'describe' | 'create' | 'delete',
+  around: (call: () => Promise<unknown>, argumentsJson: string) => Promise<unknown>,
+): void {
+  const prototype = Object.getPrototypeOf(client.admin.topics)
+  const original = prototype[method]
+  const spy = vi.spyOn(prototype, method).mockImplementation(function (this: unknown, ...given: unknown[]) {
+    return around(() => original.apply(this, given), JSON.stringify(given))
+  })
+  onTestFinished(() => spy.mockRestore())
+}
 
 it('shares queries between two servers, routes lookups to the owner, and survives the loss of one', async () => {
   const [a, b] = await Promise.all([start('pair_'), start('pair_')])
   const create = (server: TestServer) => server.ask('/ksql', { ksql: `CREATE STREAM events ${STREAM}'events');` })
   const results = await Promise.all([create(a), create(b)])
-  // A response is an array only if the statement has succeeded.
-  expect(results.filter(Array.isArray), JSON.stringify(results)).toHaveLength(1)
-  for (const server of [a, b]) expect(await create(server)).toMatchObject({ code: 'already-exists' })
+  expect(results.map(outcomeOf).sort()).toEqual(['already-exists', 'created'])
   await b.execute('CREATE TABLE sums AS SELECT id, SUM(n) AS n FROM events GROUP BY id;', {
     'processing.guarantee': 'exactly_once_v2',
   })
@@ -88,6 +102,82 @@ it('shares queries between two servers, routes lookups to the owner, and survive
   // A server whose query was still starting removes what it has created after the response.
   await vi.waitFor(
     async () => expect([...(await topicNames('pair_')), ...(await topicNames('SUMS'))]).toEqual([]),
+    PATIENCE,
+  )
+}, 120_000)
+
+it('rejects a CREATE as a duplicate if another server overtakes it after any request about its topic', async () => {
+  const [a, b] = await Promise.all([start('overtaken_'), start('overtaken_')])
+  let overtake: { topic: string; requestsLeft: number; run: () => Promise<unknown> } | undefined
+  for (const method of ['describe', 'create'] as const) {
+    interceptTopics(method, async (call, given) => {
+      const result = await call()
+      if (overtake !== undefined && given.includes(overtake.topic) && --overtake.requestsLeft === 0)
+        await overtake.run()
+      return result
+    })
+  }
+  for (let requestCount = 1; ; requestCount++) {
+    const topic = `overtaken${requestCount}`
+    const ksql = `CREATE STREAM ${topic} ${STREAM}'${topic}');`
+    overtake = { topic, requestsLeft: requestCount, run: () => b.execute(ksql) }
+    const outcome = outcomeOf(await a.ask('/ksql', { ksql }))
+    expect(outcome, `after request ${requestCount}`).toBe(overtake.requestsLeft > 0 ? 'created' : 'already-exists')
+    if (outcome === 'created') return expect(requestCount).toBeGreaterThan(4)
+  }
+}, 120_000)
+
+it('makes a CREATE wait until the DROP of another server has deleted the same topic', async () => {
+  const settings = { 'ksql.server.command.response.timeout.ms': '60000' }
+  const [a, b] = await Promise.all([start('dropped_', settings), start('dropped_', settings)])
+  await a.execute(`CREATE STREAM doomed ${STREAM}'reused');`)
+  let creating: Promise<unknown> | undefined
+  let describedCount = 0
+  interceptTopics('describe', (call, given) => {
+    if (creating !== undefined && given.includes('reused')) describedCount++
+    return call()
+  })
+  interceptTopics('delete', async (call) => {
+    creating ??= b.execute(`CREATE STREAM heir ${STREAM}'reused');`)
+    // A CREATE that did not wait would have finished long before it had asked this often.
+    await Promise.race([creating, vi.waitUntil(() => describedCount > 5, PATIENCE)])
+    return call()
+  })
+  await a.execute('DROP STREAM doomed DELETE TOPIC;')
+  await creating
+  expect(await topicNames('reused')).toEqual(['reused'])
+}, 120_000)
+
+it('counts all of a backlog in a window without grace, and describes the query without its variables', async () => {
+  const server = await start('backlog_')
+  const count = 400
+  await server.execute(`CREATE STREAM late ${STREAM}'late');`)
+  await client.produce(
+    'late',
+    Array.from({ length: count }, (_, n) => ({
+      partition: n % 4,
+      value: `{"n":${n % 3}}`,
+      timestampMs: Date.now() + (n - count) * 10_000,
+    })),
+  )
+  const query = (size: string) =>
+    `CREATE TABLE counted AS SELECT n, COUNT(*) c FROM late WINDOW TUMBLING (SIZE ${size} MINUTES, RETENTION 1 DAY, GRACE PERIOD 0 SECONDS) GROUP BY n;`
+  await server.execute(`DEFINE size='5'; ${query(`\${size}`)}`, { 'auto.offset.reset': 'earliest' })
+  await vi.waitFor(async () => expect(await server.rows('SELECT SUM(c) FROM counted;')).toEqual([[count]]), PATIENCE)
+  expect((await server.execute('DESCRIBE counted EXTENDED;'))[0].sourceDescription.statement).toBe(query('5'))
+}, 120_000)
+
+it('names the remedies if a query fails at a result that is too large', async () => {
+  const server = await start('large_', { 'ksql.streams.producer.max.request.size': '1000' })
+  const [, { commandStatus }] = await server.execute(
+    `CREATE STREAM small ${STREAM}'small'); CREATE STREAM padded AS SELECT id, LPAD(id, 2000, 'x') FROM small;`,
+  )
+  await client.produce('small', [{ key: 'a', value: '{"n":1}' }])
+  await vi.waitFor(
+    async () =>
+      expect(JSON.stringify(await server.execute(`EXPLAIN ${commandStatus.queryId};`))).toMatch(
+        /over max.request.size.*ksql.fail.on.production.error=false/,
+      ),
     PATIENCE,
   )
 }, 120_000)

@@ -113,6 +113,24 @@ export function tokenize(text: string, start: Position, variables?: ReadonlyMap<
   return tokens
 }
 
+/** Returns a valid statement with the values in place of its variables. It keeps the spacing and the comments. */
+export function substituteVariables(text: string, variables: ReadonlyMap<string, string>): string {
+  let result = ''
+  let offset = 0
+  for (const token of tokenize(text, { line: 1, column: 1 }, variables)) {
+    const written = text.slice(token.startOffset, token.endOffset)
+    if (!written.includes('${')) continue
+    const quote = written[0]!
+    const isQuoted = isQuote(quote)
+    // A negative number becomes two tokens with the same offsets. The space keeps its sign from starting a comment.
+    result += text.slice(offset, token.startOffset)
+    if (result.endsWith('-') && token.text === '-') result += ' '
+    result += isQuoted ? quote + token.value.replaceAll(quote, quote + quote) + quote : token.text
+    offset = token.endOffset
+  }
+  return result + text.slice(offset)
+}
+
 function findVariable(variables: ReadonlyMap<string, string> | undefined, name: string): string | undefined {
   const upper = name.toUpperCase()
   const exact = variables?.get(name) ?? variables?.get(upper)

@@ -1,6 +1,7 @@
 // @ts-nocheck
 import { describe, expect, test } from 'vitest'
 import { formatExpression } from './format-expression.ts'
+import { substituteVariables } from './lexer.ts'
 import { parseStatement } from './parse-statement.ts'
 import { isComplete, splitStatements } from './split.ts'
 
@@ -78,6 +79,14 @@ describe('variables', () => {
     expect(parseExpression(text, { env: 'eu', n: '-1.5', s: "it's" })).toBe(
       `CONCAT(EU_TOTAL + -1.5, 'it''s ${variable('s')}')`,
     )
+  })
+
+  test('are replaced in the text of a statement without changing its meaning', () => {
+    const [env, n, s] = ['env', 'n', 's'].map(variable)
+    const values = new Map(Object.entries({ env: 'eu', n: '-1.5', s: "it's" }))
+    expect(
+      substituteVariables(`SELECT ${env}_a -${n}, '${s} ${variable('x')}' /* ${s} */ FROM \`${env}\`;`, values),
+    ).toBe(`SELECT eu_a - -1.5, 'it''s ${variable('x')}' /* ${s} */ FROM \`eu\`;`)
   })
 
   test('cannot add clauses to a statement', () => {

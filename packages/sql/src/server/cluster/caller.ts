@@ -66,27 +66,34 @@ export class Permissions {
 
   async allows(caller: SqlCaller, operation: Operation, topic: string): Promise<boolean> {
     if (this.isKnownToAllow(caller, operation, topic)) return true
+    return (await this.#lookUp(caller, topic))?.includes(operation) === true
+  }
+
+  /**
+   * Like `allows`, but also true if the user can see that the topic does not exist. Such a topic has no data to protect.
+   * Both facts come from one response, because another server may create the topic between two requests.
+   */
+  async allowsOrIsMissing(caller: SqlCaller, operation: Operation, topic: string): Promise<boolean> {
+    if (this.isKnownToAllow(caller, operation, topic)) return true
+    return (await this.#lookUp(caller, topic))?.includes(operation) ?? true
+  }
+
+  /** Fetches and caches the operations that the user may perform. Returns undefined if the topic does not exist. */
+  async #lookUp(caller: SqlCaller, topic: string): Promise<readonly Operation[] | undefined> {
     const nowMs = caller.client.clock.monotonicMs()
     const known = this.#granted.get(caller) ?? new RecentMap<Granted>(TOPICS_KEPT)
     this.#granted.set(caller, known)
     const operations = await fetchOperations(caller.client, topic)
-    known.set(topic, { operations, untilMs: nowMs + this.#validMs }, nowMs)
-    return operations.includes(operation)
-  }
-
-  /** Like `allows`, but also true if the user can see that the topic does not exist. Such a topic has no data to protect. */
-  async allowsOrIsMissing(caller: SqlCaller, operation: Operation, topic: string): Promise<boolean> {
-    if (await this.allows(caller, operation, topic)) return true
-    const [described] = await caller.client.admin.topics.describe([topic])
-    return described?.error?.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
+    known.set(topic, { operations: operations ?? [], untilMs: nowMs + this.#validMs }, nowMs)
+    return operations
   }
 }
 
-async function fetchOperations(client: Client, topic: string): Promise<readonly Operation[]> {
+async function fetchOperations(client: Client, topic: string): Promise<readonly Operation[] | undefined> {
   const outcomes = await client.admin.topics.describe([topic], { includeAuthorizedOperations: true })
   const errorName = outcomes[0]?.error?.errorName
-  if (errorName === 'TOPIC_AUTHORIZATION_FAILED' || errorName === 'UNKNOWN_TOPIC_OR_PARTITION') return []
-  return succeeded(outcomes)[0]?.authorizedOperations ?? []
+  if (errorName === 'UNKNOWN_TOPIC_OR_PARTITION') return undefined
+  return errorName === 'TOPIC_AUTHORIZATION_FAILED' ? [] : (succeeded(outcomes)[0]?.authorizedOperations ?? [])
 }
 
 export function compileTopicPatterns(

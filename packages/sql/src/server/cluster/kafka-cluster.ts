@@ -10,17 +10,22 @@ export class KafkaCluster implements Cluster {
   readonly registry: RegistryClient | undefined
   readonly #own: Client
   readonly #client: Client
+  readonly #waitForDeletion: ((topic: string) => Promise<void>) | undefined
 
+  /** `waitForDeletion` is awaited before a topic is described, so that a topic that is being deleted counts as missing. */
   constructor(
     { client, registry }: { readonly client: Client; readonly registry?: RegistryClient | undefined },
     caller: SqlCaller,
+    waitForDeletion?: (topic: string) => Promise<void>,
   ) {
+    this.#waitForDeletion = waitForDeletion
     this.registry = registry
     this.#own = client
     this.#client = caller.client
   }
 
   async describeTopic(name: string): Promise<TopicState | undefined> {
+    await this.#waitForDeletion?.(name)
     const partitions = (await describeTopic(this.#client, name))?.partitions
     if (partitions === undefined) return undefined
     // A server that may not read the topic's settings leaves the retention of a new topic to the brokers.
@@ -61,7 +66,8 @@ export async function ensureTopic(client: Client, topic: TopicToCreate): Promise
   })
 }
 
-export async function deleteTopic(client: Client, name: string): Promise<void> {
-  const [deleted] = await client.admin.topics.delete([name])
-  if (deleted?.error !== undefined && deleted.error.errorName !== 'UNKNOWN_TOPIC_OR_PARTITION') throw deleted.error
+export async function deleteTopic(client: Client, topic: string | { readonly id: string }): Promise<void> {
+  const [deleted] = await client.admin.topics.delete([topic])
+  const error = deleted?.error
+  if (error !== undefined && !['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'].includes(error.errorName)) throw error
 }

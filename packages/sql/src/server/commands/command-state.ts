@@ -3,11 +3,24 @@ import { Catalog } from '../../catalog/catalog.ts'
 import type { Command } from '../../catalog/command.ts'
 import { commitStartOffsets, type StartOffsets } from '../cluster/start-offsets.ts'
 
+/** The topic that the server of a `DROP ... DELETE TOPIC` deletes after it has written the command. */
+export interface TopicDeletion {
+  readonly topic: string
+  /** False if the topic was missing already, so that at most its subjects are deleted. */
+  readonly exists: boolean
+  /** Undefined if the brokers have no topic ids. */
+  readonly topicId: string | undefined
+  readonly deletesSubjects: boolean
+  /** After this time, the other servers assume that the deletion has failed. */
+  readonly untilMs: number
+}
+
 /** A command with the result that its author received. `GET /status` reports that result on every server. */
 export interface LoggedCommand extends Command {
   readonly commandId: string
   readonly message: string
   readonly queryId?: string | undefined
+  readonly deletion?: TopicDeletion | undefined
 }
 
 /** The last record of a command topic, which `POST /ksql/terminate` writes. */
@@ -42,6 +55,8 @@ export class CommandState {
   readonly statuses = new Map<string, CommandStatus>()
   /** The queries that were terminated. Their topics and groups may be deleted. */
   readonly endedQueryIds = new Set<string>()
+  /** The last deletion of each topic that no later stream or table uses. It may still be in progress. */
+  readonly deletions = new Map<string, TopicDeletion>()
 
   apply(entry: LogEntry, offset: number): void {
     if ('isTermination' in entry) this.isTerminated = true
@@ -54,6 +69,8 @@ export class CommandState {
         for (const id of before.queries.keys()) this.endedQueryIds.add(id)
         for (const id of this.catalog.queries.keys()) this.endedQueryIds.delete(id)
       }
+      if (entry.deletion !== undefined) this.deletions.set(entry.deletion.topic, entry.deletion)
+      if (entry.change.kind === 'putSource') this.deletions.delete(entry.change.source.topic)
       this.statuses.set(entry.commandId, { status: 'SUCCESS', message: entry.message, queryId: entry.queryId ?? null })
     }
     this.lastOffset = offset

@@ -18,6 +18,7 @@ import type { ServiceContext } from '../service-context.ts'
 import { ServiceError } from '../service-error.ts'
 import type { Entity } from './entity.ts'
 import type { Session } from './session.ts'
+import { TopicDeletions } from './topic-deletions.ts'
 
 interface Parts {
   readonly context: ServiceContext
@@ -55,9 +56,10 @@ export class CommandExecutor {
   async execute(statement: CommandStatement, text: string, session: Session, sequence?: number): Promise<Entity> {
     const { context, commands, persistent } = this.#parts
     const { client, settings } = context
-    const cluster = new KafkaCluster(context, session.caller)
+    const deletions = new TopicDeletions(context, commands, session.caller)
+    const cluster = new KafkaCluster(context, session.caller, deletions.waitFor)
     const commandId = toCommandId(statement)
-    const { entry, message, effects, offset, before } = await commands.append(async () => {
+    const { entry, message, offset, before } = await commands.append(async () => {
       const { catalog, lastOffset, isTerminated } = commands.state
       if (isTerminated) throw new ServiceError('stopping', 'The service was terminated.')
       const prepared = await this.#prepare(statement, text, {
@@ -73,6 +75,7 @@ export class CommandExecutor {
         commandId,
         message,
         queryId: queryOf(command.change)?.id,
+        deletion: await deletions.announce(prepared.effects),
       }
       return { ...prepared, entry, start, before: catalog }
     })
@@ -83,7 +86,7 @@ export class CommandExecutor {
       settings.get('ksql.server.command.response.timeout.ms'),
       persistent.whenEnded(endedIds),
     )
-    await applyEffects({ effects: effects.filter(({ kind }) => kind === 'deleteTopic') }, cluster)
+    if (entry?.deletion !== undefined) await deletions.carryOut(entry.deletion)
     if (entry === undefined && ['createSource', 'createAs'].includes(statement.kind))
       return { '@type': 'warning_entity', message }
     const commandStatus = { status: 'SUCCESS', message, queryId: entry?.queryId ?? null }
@@ -96,7 +99,8 @@ export class CommandExecutor {
     { session, catalog, cluster, sequence }: Planning,
   ): Promise<PreparedCommand> {
     const { context } = this.#parts
-    const prepared = await prepareCommand(statement, text, session.toPlanContext(context, catalog, sequence), cluster)
+    const planContext = session.toPlanContext(context, catalog, sequence)
+    const prepared = await prepareCommand(statement, session.substitute(text), planContext, cluster)
     if (prepared.command === undefined) return prepared
     const { change } = prepared.command
     const query = queryOf(change)
@@ -180,7 +184,7 @@ export class CommandExecutor {
       if (deadLetterTopic !== undefined) await permissions.require(caller, 'write', deadLetterTopic, check)
     }
     const requireTopic = async (topic: string, check: typeof checkOfNew) => {
-      if (!(await permissions.allows(caller, 'write', topic))) await permissions.require(caller, 'read', topic, check)
+      if (!(await permissions[check](caller, 'write', topic))) await permissions.require(caller, 'read', topic, check)
     }
     const name =
       change.kind === 'putSource' ? change.source.name : change.kind === 'dropSource' ? change.name : undefined

@@ -1,6 +1,7 @@
 import type { Catalog } from '../../catalog/catalog.ts'
 import { SqlError } from '../../errors.ts'
 import type { PlanContext } from '../../plan/context.ts'
+import { substituteVariables } from '../../syntax/lexer.ts'
 import { parseStatement } from '../../syntax/parse-statement.ts'
 import type { StatementText } from '../../syntax/split.ts'
 import type { Statement } from '../../syntax/statement.ts'
@@ -43,9 +44,13 @@ export class Session {
   }
 
   parse(text: StatementText, catalog: Catalog): Statement {
-    const isEnabled = this.variables.size > 0 && this.settings.get('ksql.variable.substitution.enable')
-    const variables = isEnabled ? new Map([...this.variables].map(([name, { value }]) => [name, value])) : undefined
-    return parseStatement(text, { variables, types: (name) => catalog.types.get(name) })
+    return parseStatement(text, { variables: this.#values, types: (name) => catalog.types.get(name) })
+  }
+
+  /** Returns the text of a parsed statement without variables, so that it keeps its meaning after the request. */
+  substitute(text: string): string {
+    const values = this.#values
+    return values === undefined ? text : substituteVariables(text, values)
   }
 
   toPlanContext({ functions, client }: ServiceContext, catalog: Catalog, sequence?: number): PlanContext {
@@ -62,6 +67,11 @@ export class Session {
     else if (statement.kind === 'undefine') this.variables.delete(statement.name.toUpperCase())
     else return false
     return true
+  }
+
+  get #values(): ReadonlyMap<string, string> | undefined {
+    const isEnabled = this.variables.size > 0 && this.settings.get('ksql.variable.substitution.enable')
+    return isEnabled ? new Map([...this.variables].map(([name, { value }]) => [name, value])) : undefined
   }
 
   #override(entries: Iterable<readonly [string, string]>): void {

@@ -31,6 +31,7 @@ import {
 } from './listings.ts'
 import { insertValues, planValues } from './row-inserter.ts'
 import { Session, type SqlRequest } from './session.ts'
+import { TopicDeletions } from './topic-deletions.ts'
 
 export interface StatementParts {
   readonly context: ServiceContext
@@ -98,7 +99,8 @@ export class StatementRunner {
   async #tryAll(): Promise<void> {
     const { context, commands, push } = this.#parts
     const session = new Session(context.settings, this.#session.caller, this.#request)
-    const cluster = new ClusterSandbox(new KafkaCluster(context, session.caller))
+    const { waitFor } = new TopicDeletions(context, commands, session.caller)
+    const cluster = new ClusterSandbox(new KafkaCluster(context, session.caller, waitFor))
     let { catalog, lastOffset: sequence } = commands.state
     // A connector may create the topics of later statements, and ASSERT may wait for them, so these can only be parsed.
     let isForeseeable = true
