@@ -1,4 +1,4 @@
-import { isRetriableError } from '@ottla/client'
+import { isRetriableError, type TopicPartition } from '@ottla/client'
 import type { PartitionFeeds } from '@ottla/client/parts'
 import { RUNNING } from '../../assignment/subscription-info.ts'
 import type { TaskState } from '../../disk/task-state.ts'
@@ -10,9 +10,16 @@ import type { TaskPlan } from '../topic-plan.ts'
 import type { Wakeup } from '../wakeup.ts'
 import { Changelog, canResume } from './changelog.ts'
 import { instanceHost, type TaskOutput } from './instance-host.ts'
-import type { WriteProgress } from './task-alignment.ts'
 import { TaskInput } from './task-input.ts'
 import { lookUpTaskStart, type TaskStart } from './task-start.ts'
+
+/** The state of the records that a thread has produced. */
+export interface WriteProgress {
+  /** Returns the smallest timestamp of the records for a topic that are not acknowledged yet, or infinity. */
+  oldestUnacknowledged(topic: string): number
+  /** Returns the offset after the last acknowledged record of a partition, or 0. */
+  acknowledgedEndOf(partition: TopicPartition): number
+}
 
 /** The objects that all tasks of one thread share. */
 export interface ThreadParts {

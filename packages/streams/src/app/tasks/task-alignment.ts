@@ -1,17 +1,8 @@
-import type { TopicPartition } from '@ottla/client'
 import type { Instance } from '../instance.ts'
 import { type ExpectedRecords, InputMerge } from './input-merge.ts'
 import type { InputPartition } from './input-partition.ts'
-import type { LocalTask } from './local-task.ts'
+import type { LocalTask, WriteProgress } from './local-task.ts'
 import { RepartitionGraph } from './repartition-graph.ts'
-
-/** The state of the records that a thread has produced. */
-export interface WriteProgress {
-  /** Returns the smallest timestamp of the records for a topic that are not acknowledged yet, or infinity. */
-  oldestUnacknowledged(topic: string): number
-  /** Returns the offset after the last acknowledged record of a partition, or 0. */
-  acknowledgedEndOf(partition: TopicPartition): number
-}
 
 /** Running tasks that share a time slice. The merges run one after the other. */
 export interface TaskUnit {
