@@ -9,6 +9,15 @@ export {
   type SettingChanges,
 } from './configs/resource-settings.ts'
 export { expandAllUnits, expandUnits, parseDuration, parseSize } from './configs/units.ts'
+export { isDeadLetter } from './dead-letters/dead-letter.ts'
+export {
+  checkReplay,
+  type DeadLetterSource,
+  type DeadLetterSummary,
+  type Replay,
+  replayDeadLetters,
+  summarizeDeadLetters,
+} from './dead-letters/replay.ts'
 export { deleteGroupOffsets, type OffsetDeletion } from './groups/delete-offsets.ts'
 export { findGroups, type GroupFilter, groupsOfType } from './groups/find-groups.ts'
 export { type OffsetRow, offsetRows } from './groups/offset-rows.ts'

@@ -143,6 +143,11 @@ export const commandList: readonly ListedCommand[] = [
     load: async () => (await import('../commands/copy.ts')).copyCommand,
   },
   {
+    name: 'dead-letters',
+    summary: 'Inspect dead letters and replay them to their source topics.',
+    load: async () => (await import('../commands/dead-letters.ts')).deadLettersCommand,
+  },
+  {
     name: 'export',
     summary: 'Save records as JSON lines, CSV or Parquet.',
     load: async () => (await import('../commands/export.ts')).exportCommand,

@@ -1,0 +1,80 @@
+import { type ConsumedRecord, failureHeaders, headerAsString } from '@ottla/client'
+
+/** A record of a dead letter topic, separated into the failed record and the description of its failure. */
+export interface DeadLetter {
+  /** The topic that the failed record was read from, or `null` if no header names it. */
+  readonly source: string | null
+  readonly partition: number | undefined
+  readonly error: string | undefined
+  /** The headers of the failed record, without those that describe the failure. */
+  readonly headers: ConsumedRecord['headers']
+  /** False if the dead letter only refers to the failed record, and has no copy of its key and value. */
+  readonly hasRecord: boolean
+}
+
+/** The names of the headers that one kind of application adds to its dead letters. */
+interface Convention {
+  readonly topic: string
+  readonly partition: string
+  /** The headers that may contain the error message, in order of preference. */
+  readonly errors: readonly string[]
+  readonly isFailureHeader: (name: string) => boolean
+}
+
+function prefixed(prefix: string, error: string): Convention {
+  return {
+    topic: `${prefix}topic`,
+    partition: `${prefix}partition`,
+    errors: [prefix + error],
+    isFailureHeader: (name) => name.startsWith(prefix),
+  }
+}
+
+const shareGroups: Convention = {
+  ...prefixed('__dlq.errors.', 'message'),
+  errors: ['ottla.dlq.error', '__dlq.errors.message'],
+  isFailureHeader: (name) => name.startsWith('__dlq.errors.') || name.startsWith('ottla.dlq.'),
+}
+
+const clientHeaders: readonly string[] = Object.values(failureHeaders)
+
+/** The conventions of Connect, Streams (which SQL queries run on), share groups and `consumer.run`, by topic header. */
+const conventions = new Map(
+  [
+    prefixed('__connect.errors.', 'exception.message'),
+    prefixed('__streams.errors.', 'message'),
+    shareGroups,
+    {
+      topic: failureHeaders.topic,
+      partition: failureHeaders.partition,
+      errors: [failureHeaders.error],
+      isFailureHeader: (name: string) => clientHeaders.includes(name),
+    },
+  ].map((convention) => [convention.topic, convention]),
+)
+
+/**
+ * Parses the failure headers of a dead letter. Applications append these headers, so if a record has failed in several
+ * applications, the last set describes the latest failure. Earlier sets stay with the record.
+ */
+export function parseDeadLetter({ key, value, headers }: ConsumedRecord): DeadLetter {
+  const convention = conventions.get(headers.findLast((header) => conventions.has(header.key))?.key ?? '')
+  if (convention === undefined)
+    return { source: null, partition: undefined, error: undefined, headers, hasRecord: true }
+  const failure = new Map(headers.filter((one) => convention.isFailureHeader(one.key)).map((one) => [one.key, one]))
+  const described = { headers: [...failure.values()] }
+  const read = (name: string) => headerAsString(described, name) ?? undefined
+  const partition = read(convention.partition) ?? ''
+  return {
+    source: read(convention.topic) || null,
+    partition: /^\d{1,9}$/.test(partition) ? Number(partition) : undefined,
+    error: convention.errors.map(read).find((text) => text !== undefined),
+    headers: headers.filter((header) => failure.get(header.key) !== header),
+    hasRecord: convention !== shareGroups || key !== null || value !== null,
+  }
+}
+
+/** Whether a record has the failure headers of a dead letter. */
+export function isDeadLetter({ headers }: Pick<ConsumedRecord, 'headers'>): boolean {
+  return headers.some(({ key }) => conventions.has(key))
+}

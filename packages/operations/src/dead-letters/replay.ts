@@ -1,0 +1,234 @@
+import type { Client, ConsumedRecord, Producer, RecordToProduce } from '@ottla/client'
+import { InputError } from '@ottla/record-io'
+import { isUnknownTopic } from '../topics.ts'
+import { type DeadLetter, parseDeadLetter } from './dead-letter.ts'
+
+/** A summary of the dead letters that came from one topic. */
+export interface DeadLetterSource {
+  /** The source topic, or `null` for the dead letters whose headers name none. */
+  readonly source: string | null
+  /** The number of dead letters that have not been replayed yet. */
+  pending: number
+  replayed: number
+  /** The number of dead letters that cannot be replayed, because they have no copy of the failed record. */
+  withoutRecord: number
+  /** The error message of the last dead letter that was read. */
+  lastError: string | undefined
+}
+
+/** The contents of a dead letter topic at one moment. */
+export interface DeadLetterSummary {
+  readonly topic: string
+  /** The end offset of each partition, indexed by partition. */
+  readonly ends: readonly number[]
+  readonly sources: readonly Readonly<DeadLetterSource>[]
+}
+
+/** Selects the dead letters to replay, and their target. */
+export interface Replay {
+  /** The dead letter topic. */
+  readonly topic: string
+  /**
+   * The offsets at which the replay stops, from `summarizeDeadLetters`. A record that fails again is appended after
+   * them, so it is not replayed in a loop.
+   */
+  readonly ends: readonly number[]
+  readonly sources: readonly (string | null)[]
+  /** The topic to write to instead of each source topic. It is required if `sources` includes `null`. */
+  readonly to?: string | undefined
+  /** Whether to include the dead letters that were replayed before. */
+  readonly isRepeat?: boolean | undefined
+}
+
+/** The target and progress of the dead letters from one source topic. */
+interface Route {
+  readonly target: string
+  readonly partitionCount: number
+  readonly groupId: string
+  /** The offset up to which each partition of the dead letter topic has been replayed. */
+  readonly progress: Map<number, number>
+}
+
+const SOURCES_MAX = 200
+const ERROR_LENGTH_MAX = 500
+const RECORD_BYTES_MAX = 100 * 1024 * 1024
+const TOPIC_NAME = /^[\w.-]{1,249}$/
+
+/**
+ * Returns the id of the group whose offsets record how far the dead letters from one source topic have been replayed.
+ * Each source has its own group, so that replaying one source does not skip the others.
+ */
+function replayGroupOf(topic: string, source: string | null): string {
+  return `ottla-replay:${topic}:${source ?? ''}`
+}
+
+/** Reads a whole dead letter topic, and counts its committed records by source topic. */
+export async function summarizeDeadLetters(
+  client: Client,
+  topic: string,
+  signal?: AbortSignal,
+): Promise<DeadLetterSummary> {
+  const partitions = Array.from({ length: await countPartitions(client, topic) }, (_, partition) => ({
+    topic,
+    partition,
+  }))
+  const ends = await client.admin.partitions.offsetsAt(partitions, 'latest', 'read-committed')
+  const found = new Map<string | null, { counts: DeadLetterSource; progress: Map<number, number> }>()
+  const add = async (source: string | null) => {
+    if (found.size >= SOURCES_MAX) throw new InputError(`${topic} names more than ${SOURCES_MAX} source topics`)
+    const counts = { source, pending: 0, replayed: 0, withoutRecord: 0, lastError: undefined }
+    const entry = { counts, progress: await readProgress(client, topic, source) }
+    found.set(source, entry)
+    return entry
+  }
+  for (const [partition, end] of ends.entries()) {
+    for await (const records of readLetters(client, { topic, partition, start: 0, end }, signal)) {
+      for (const record of records) {
+        const letter = parseDeadLetter(record)
+        const source = sourceOf(letter)
+        const entry: { counts: DeadLetterSource; progress: Map<number, number> } =
+          found.get(source) ?? (await add(source))
+        const isReplayed = record.offset < (entry.progress.get(partition) ?? 0)
+        entry.counts[!letter.hasRecord ? 'withoutRecord' : isReplayed ? 'replayed' : 'pending'] += 1
+        entry.counts.lastError = letter.error?.slice(0, ERROR_LENGTH_MAX)
+      }
+    }
+  }
+  const sources = [...found.values()].map(({ counts }) => counts)
+  return { topic, ends, sources: sources.sort((a, b) => (a.source ?? '').localeCompare(b.source ?? '')) }
+}
+
+/**
+ * Writes dead letters back to the partitions that they came from, without their failure headers, and returns their
+ * number. Progress is committed after each acknowledged batch, so an interrupted replay can be repeated and duplicates
+ * at most one batch. The dead letter topic does not change.
+ *
+ * @example
+ * const { ends } = await summarizeDeadLetters(client, 'orders.dead')
+ * await replayDeadLetters(client, { topic: 'orders.dead', ends, sources: ['orders'] })
+ */
+export async function replayDeadLetters(client: Client, replay: Replay, signal?: AbortSignal): Promise<number> {
+  const routes = await findRoutes(client, replay)
+  const producer = client.producer({ maxRequestSize: RECORD_BYTES_MAX, bufferMemory: 2 * RECORD_BYTES_MAX })
+  const run = new ReplayRun(client, producer, replay, routes)
+  try {
+    for (const [partition, end] of replay.ends.entries()) await run.replayPartition(partition, end, signal)
+    return run.count
+  } finally {
+    await producer.close()
+  }
+}
+
+/** Throws the error that `replayDeadLetters` would throw for an invalid target, without writing anything. */
+export async function checkReplay(client: Client, replay: Replay): Promise<void> {
+  await findRoutes(client, replay)
+}
+
+class ReplayRun {
+  count = 0
+  readonly #client: Client
+  readonly #producer: Producer
+  readonly #replay: Replay
+  readonly #routes: ReadonlyMap<string | null, Route>
+
+  constructor(client: Client, producer: Producer, replay: Replay, routes: ReadonlyMap<string | null, Route>) {
+    this.#client = client
+    this.#producer = producer
+    this.#replay = replay
+    this.#routes = routes
+  }
+
+  async replayPartition(partition: number, end: number, signal: AbortSignal | undefined): Promise<void> {
+    const { topic, isRepeat } = this.#replay
+    const routes = [...this.#routes.values()]
+    const startOf = ({ progress }: Route) => (isRepeat ? 0 : (progress.get(partition) ?? 0))
+    const start = Math.min(...routes.map(startOf))
+    if (start >= end) return
+    // The first commit changes no progress. It fails before any record is written if the user may not commit.
+    for (const route of routes) await this.#commit(route, partition, 0)
+    for await (const records of readLetters(this.#client, { topic, partition, start, end }, signal)) {
+      const batches = new Map(routes.map((route): [Route, RecordToProduce[]] => [route, []]))
+      for (const record of records) {
+        const letter = parseDeadLetter(record)
+        const route = this.#routes.get(sourceOf(letter))
+        if (route === undefined || !letter.hasRecord || record.offset < startOf(route)) continue
+        batches.get(route)!.push(restoreRecord(record, letter, route))
+      }
+      for (const [route, batch] of batches) {
+        if (batch.length === 0) continue
+        await this.#producer.send(route.target, batch)
+        this.count += batch.length
+        await this.#commit(route, partition, records.at(-1)!.offset + 1)
+      }
+    }
+    for (const route of routes) await this.#commit(route, partition, end)
+  }
+
+  /** Never lowers the progress, which an interrupted repeat would otherwise do. */
+  async #commit({ groupId, progress }: Route, partition: number, reached: number): Promise<void> {
+    const offset = Math.max(reached, progress.get(partition) ?? 0)
+    await this.#client.admin.groups.commit(groupId, [{ topic: this.#replay.topic, partition, offset }])
+    progress.set(partition, offset)
+  }
+}
+
+/** Any producer can write the header, so a value that is not a topic name counts as missing. */
+function sourceOf({ source }: DeadLetter): string | null {
+  return source !== null && TOPIC_NAME.test(source) ? source : null
+}
+
+function restoreRecord(record: ConsumedRecord, letter: DeadLetter, route: Route): RecordToProduce {
+  const { key, value, timestampMs } = record
+  const { source, partition, headers } = letter
+  const isSamePartition = route.target === source && partition !== undefined && partition < route.partitionCount
+  return { key, value, headers, ...(timestampMs >= 0 && { timestampMs }), ...(isSamePartition && { partition }) }
+}
+
+async function findRoutes(client: Client, { topic, sources, to }: Replay): Promise<Map<string | null, Route>> {
+  const routes = new Map<string | null, Route>()
+  for (const source of sources) {
+    const target = to ?? source
+    if (target === null) {
+      throw new InputError(
+        `some records of ${topic} do not name their source topic, so they need a target topic; ` +
+          'a sink connector names the source if errors.deadletterqueue.context.headers.enable is true',
+      )
+    }
+    if (target === topic) throw new InputError(`the dead letters of ${topic} cannot be replayed to ${topic} itself`)
+    if (target.startsWith('__')) throw new InputError(`dead letters cannot be replayed to the internal topic ${target}`)
+    routes.set(source, {
+      target,
+      partitionCount: await countPartitions(client, target),
+      groupId: replayGroupOf(topic, source),
+      progress: await readProgress(client, topic, source),
+    })
+  }
+  return routes
+}
+
+async function countPartitions(client: Client, topic: string): Promise<number> {
+  try {
+    return (await client.topic(topic, { fresh: true, allowAutoTopicCreation: false })).partitions.length
+  } catch (cause) {
+    throw isUnknownTopic(cause) ? new InputError(`the topic ${topic} does not exist`, { cause }) : cause
+  }
+}
+
+async function readProgress(client: Client, topic: string, source: string | null): Promise<Map<number, number>> {
+  const committed = await client.admin.groups.committed(replayGroupOf(topic, source))
+  return new Map(committed.filter((one) => one.topic === topic).map(({ partition, offset }) => [partition, offset]))
+}
+
+async function* readLetters(
+  client: Client,
+  { topic, partition, start, end }: { topic: string; partition: number; start: number; end: number },
+  signal: AbortSignal | undefined,
+): AsyncGenerator<ConsumedRecord[]> {
+  const { earliest, latest } = await client.admin.partitions.bounds({ topic, partition })
+  if (end > latest) throw new InputError(`${topic}-${partition} ends at offset ${latest}, before offset ${end}`)
+  const from = Math.max(start, earliest)
+  if (from >= end) return
+  const range = { topic, partition, from, until: end }
+  yield* client.read({ ...range, isolation: 'read-committed', ...(signal && { signal }) }).batches()
+  signal?.throwIfAborted()
+}
