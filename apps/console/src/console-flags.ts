@@ -11,6 +11,8 @@ export interface ConsoleFlags {
   readonly connect?: string
   readonly sql?: string
   readonly history?: string
+  readonly clusterName?: string
+  readonly clusters?: string
   readonly tlsCertificate?: string
   readonly tlsKey?: string
   readonly oidcIssuer?: string
@@ -37,6 +39,8 @@ const flags = [
   ['--connect <url>', 'the URL of the Kafka Connect REST API'],
   ['--sql <url>', 'the URL of the SQL server'],
   ['--history <file>', 'save the chart history in this file, so that it survives restarts'],
+  ['--cluster-name <name>', "the name of this cluster in the console's menu"],
+  ['--clusters <list>', 'more clusters to switch to, separated by commas: NAME=FILE, where FILE has the settings'],
   ['--tls-certificate <file>', 'serve HTTPS with this PEM certificate'],
   ['--tls-key <file>', "the certificate's private key, in PEM format"],
   ['--oidc-issuer <url>', 'sign users in with this identity provider; the brokers must accept its access tokens'],

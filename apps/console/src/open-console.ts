@@ -5,10 +5,18 @@ import type { RunningServer } from '@ottla/app-kit/running-server'
 import { readTlsFiles } from '@ottla/app-kit/tls-files'
 import { InputError, UsageError } from '@ottla/app-kit/user-errors'
 import { type ClientOptions, settingsByOwner } from '@ottla/client'
-import { type ConsoleOptions, type Credentials, isProtectedUrl, type SignInOptions, startConsole } from '@ottla/console'
+import {
+  type ClusterOptions,
+  type ConsoleOptions,
+  type Credentials,
+  isProtectedUrl,
+  type SignInOptions,
+  startConsole,
+} from '@ottla/console'
 import { type Endpoint, isLoopback, NetworkError } from '@ottla/platform'
 import { NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
 import { serdeOptions } from '@ottla/serdes'
+import { listUnknownSettings, readOtherClusters } from './cluster-settings.ts'
 import type { ConsoleFlags } from './console-flags.ts'
 
 /** The bundled web page, which the build inlines here. */
@@ -28,24 +36,26 @@ const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 
 /** Starts a console with the given flags and client settings. */
 export async function openConsole(place: ConsolePlace, flags: ConsoleFlags): Promise<RunningServer> {
-  const { listener, settings } = place
+  const { listener } = place
   const logger = createProcessLogger()
   const tls = readTlsFiles(flags)
-  const signIn = signInOf(place, flags)
-  checkUrls(flags)
-  const registryUrl = flags.registry ?? settings['schema.registry.url']
+  const oidcClientSecret = flags.oidcClientSecret ?? process.env.OTTLA_CONSOLE_OIDC_CLIENT_SECRET
+  const first = buildClusterOptions(place, { ...flags, ...(oidcClientSecret !== undefined && { oidcClientSecret }) })
+  const otherClusters = readOtherClusters(flags).map((other) => {
+    const unknown = listUnknownSettings(Object.entries(other.settings))
+    if (unknown.length > 0) logger.warn({ cluster: other.name, settings: unknown }, 'unknown settings are ignored')
+    try {
+      return { ...buildClusterOptions(other, other.flags), clusterName: other.name }
+    } catch (cause) {
+      throw cause instanceof UsageError ? new UsageError(`cluster ${other.name}: ${cause.message}`, { cause }) : cause
+    }
+  })
   const running = await startConsole({
+    ...first,
+    otherClusters,
     listener,
     tls,
-    signIn,
-    kafka: clientOptionsOf(settings, (name) => signIn === undefined || !name.startsWith('sasl.')),
     publicUrl: flags.publicUrl,
-    isReadOnly: flags.readOnly ? true : flags.allowChanges ? false : undefined,
-    masks: flags.mask?.split(',').filter((rule) => rule.trim() !== ''),
-    openRegistry: registryUrl === undefined ? undefined : registryOpener(registryUrl, settings),
-    connectUrl: flags.connect,
-    sqlUrl: flags.sql,
-    historyFile: flags.history,
     files: JSON.parse(OTTLA_CONSOLE_FILES),
     platform: { clock: new NodeClock(), random: new NodeRandom(), disk: new NodeDisk(), logger },
   }).catch((cause: unknown) => {
@@ -56,10 +66,30 @@ export async function openConsole(place: ConsolePlace, flags: ConsoleFlags): Pro
   })
   if (!isLoopback(listener.host) || flags.publicUrl !== undefined) {
     const isEncrypted = tls !== undefined || flags.publicUrl?.startsWith('https:')
-    if (signIn === undefined) logger.warn({}, 'the console has no sign-in: every visitor can read messages')
-    else if (!isEncrypted) logger.warn({}, 'the console has no TLS: passwords travel unencrypted')
+    for (const { signIn, clusterName: cluster } of [first, ...otherClusters]) {
+      if (signIn === undefined) logger.warn({ cluster }, 'the console has no sign-in: every visitor can read messages')
+      else if (!isEncrypted) logger.warn({ cluster }, 'the console has no TLS: passwords travel unencrypted')
+    }
   }
   return { url: `http${tls ? 's' : ''}://${reachableAddressOf(running.listener)}`, stop: running.stop }
+}
+
+function buildClusterOptions(place: Omit<ConsolePlace, 'listener'>, flags: ConsoleFlags): ClusterOptions {
+  const { settings } = place
+  const signIn = signInOf(place, flags)
+  checkUrls(flags)
+  const registryUrl = flags.registry ?? settings['schema.registry.url']
+  return {
+    clusterName: flags.clusterName,
+    signIn,
+    kafka: clientOptionsOf(settings, (name) => signIn === undefined || !name.startsWith('sasl.')),
+    isReadOnly: flags.readOnly ? true : flags.allowChanges ? false : undefined,
+    masks: flags.mask?.split(',').filter((rule) => rule.trim() !== ''),
+    openRegistry: registryUrl === undefined ? undefined : registryOpener(registryUrl, settings),
+    connectUrl: flags.connect,
+    sqlUrl: flags.sql,
+    historyFile: flags.history,
+  }
 }
 
 function checkUrls({ publicUrl, registry, connect, sql, oidcIssuer }: ConsoleFlags): void {
@@ -85,7 +115,10 @@ function checkUrls({ publicUrl, registry, connect, sql, oidcIssuer }: ConsoleFla
  * Returns the console's sign-in options. With SASL, each user signs in, and the credentials in the client settings are
  * used only to record chart history. Visitors share those credentials only with `--shared-login`.
  */
-function signInOf({ settings, saslMechanisms }: ConsolePlace, flags: ConsoleFlags): SignInOptions | undefined {
+function signInOf(
+  { settings, saslMechanisms }: Omit<ConsolePlace, 'listener'>,
+  flags: ConsoleFlags,
+): SignInOptions | undefined {
   const { oidcIssuer: issuer, oidcClientId: clientId, oidcScope: scope, sharedLogin } = flags
   const isSasl = /^SASL_/i.test(settings['security.protocol']?.trim() ?? '')
   const has = (pattern: RegExp) => Object.keys(settings).some((name) => pattern.test(name))
@@ -105,7 +138,7 @@ function signInOf({ settings, saslMechanisms }: ConsolePlace, flags: ConsoleFlag
   if (mechanisms.length === 0 && issuer === undefined) {
     throw new UsageError(`users cannot sign in with ${offered.join(', ')} and no --oidc-issuer; ${sharing}`)
   }
-  const clientSecret = flags.oidcClientSecret ?? process.env.OTTLA_CONSOLE_OIDC_CLIENT_SECRET
+  const clientSecret = flags.oidcClientSecret
   return {
     mechanisms,
     oidc: issuer && clientId ? { issuer, clientId, clientSecret, scope, parameters: flags.oidcParameters } : undefined,

@@ -3,10 +3,9 @@ import { defaultHost } from '@ottla/app-kit/environment'
 import { takeOptions } from '@ottla/app-kit/given-settings'
 import { addJaasClientLogin } from '@ottla/app-kit/jaas-login'
 import { parseListenSetting } from '@ottla/app-kit/listen-address'
-import { isRegistrySetting } from '@ottla/app-kit/registry-settings'
 import type { RunningServer } from '@ottla/app-kit/running-server'
 import type { StartContext } from '@ottla/app-kit/serve-app'
-import { settingsByOwner } from '@ottla/client'
+import { clusterFlagTypes, listUnknownSettings, stripClientPrefix } from './cluster-settings.ts'
 import { openConsole } from './open-console.ts'
 
 /**
@@ -17,25 +16,16 @@ export function startConsoleApp({ settings, env, logger, waitForKafka }: StartCo
   const { listen = `${defaultHost(env)}:8080`, ...flags } = takeOptions(settings, {
     listen: 'string',
     publicUrl: 'string',
-    allowChanges: 'boolean',
-    readOnly: 'boolean',
-    sharedLogin: 'boolean',
-    mask: 'string',
-    registry: 'string',
-    connect: 'string',
-    history: 'string',
+    clusterName: 'string',
+    clusters: 'string',
     tlsCertificate: 'string',
     tlsKey: 'string',
-    oidcIssuer: 'string',
-    oidcClientId: 'string',
-    oidcClientSecret: 'string',
-    oidcScope: 'string',
-    oidcParameters: 'string',
+    ...clusterFlagTypes,
   })
-  const client = new Map([...settings].map(([name, value]) => [name.replace(/^kafka\./, ''), value]))
+  const client = stripClientPrefix(settings)
   addJaasClientLogin(client, [''], env)
-  const { unknown } = settingsByOwner([...client].filter(([name]) => !isRegistrySetting(name)))
-  if (unknown.length > 0) logger.warn({ settings: unknown.map(({ name }) => name) }, 'unknown settings are ignored')
+  const unknown = listUnknownSettings(client)
+  if (unknown.length > 0) logger.warn({ settings: unknown }, 'unknown settings are ignored')
   const place = {
     listener: parseListenSetting('listen', listen),
     settings: { 'bootstrap.servers': LOCAL_BROKER, ...Object.fromEntries(client) },

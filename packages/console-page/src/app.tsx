@@ -1,9 +1,10 @@
 import type { FunctionComponent } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
-import { followLink, param } from './address.ts'
+import { followLink, href, param, viewPath } from './address.ts'
 import { Compare } from './messages/compare.tsx'
-import { timeOfDay } from './parts/figures.ts'
+import { ClusterSwitch } from './parts/cluster-switch.tsx'
 import { Finder } from './parts/finder.tsx'
+import { Freshness, Warnings } from './parts/freshness.tsx'
 import { Icon, type IconName } from './parts/icon.tsx'
 import { onKey } from './parts/keys.ts'
 import { Heading, Problem } from './parts/layout.tsx'
@@ -47,7 +48,7 @@ const sections: readonly Section[] = [
   { title: 'Audit', key: 'u', views: { '/audit': Audit } },
 ]
 
-const places = sections.map(({ title, key, views }) => ({ title, key, path: Object.keys(views)[0]! }))
+const places = sections.map(({ title, key, views }) => ({ title, key, path: href(Object.keys(views)[0]!) }))
 
 export function App() {
   const [, setDrawn] = useState(0)
@@ -62,17 +63,18 @@ export function App() {
   const { session } = state
   if (session === undefined) return <Problem text={state.isOffline ? 'The console does not answer.' : undefined} />
   if (session.token === undefined) return <SignIn session={session} />
-  const section = sections.find(({ views }) => Object.hasOwn(views, location.pathname))
-  const View = section?.views[location.pathname]
+  const section = sections.find(({ views }) => Object.hasOwn(views, viewPath()))
+  const View = section?.views[viewPath()]
   return (
     <>
       <aside>
         <button type="button" class="skip" onClick={() => document.querySelector('main')?.focus()}>
           Skip to the content
         </button>
-        <a class="brand" href="/">
+        <a class="brand" href={href('/')}>
           Ottla
         </a>
+        <ClusterSwitch path={Object.keys(section?.views ?? {})[0] ?? '/'} />
         <button type="button" class="find" onClick={() => setFinding(true)}>
           <Icon name="Find" /> Find <kbd>Ctrl K</kbd>
         </button>
@@ -95,22 +97,11 @@ export function App() {
   )
 }
 
-function Warnings() {
-  const { live, isOffline } = state
-  const since = live?.atMs === undefined ? '' : ` This page shows the state of ${timeOfDay(live.atMs)}.`
-  if (isOffline) return <Problem text={`The console does not answer.${since}`} />
-  if (live?.failure !== undefined) return <Problem text={`The cluster does not answer (${live.failure}).${since}`} />
-  return <Problem text={live?.gaps.join(' ') || undefined} isMild />
-}
-
 function Footer() {
-  const { session, isPaused, isOffline, live } = state
-  const tone = isOffline || live?.failure ? 'bad' : isPaused ? '' : 'good'
+  const { session } = state
   return (
     <footer>
-      <button type="button" onClick={() => update({ isPaused: !isPaused })} title="Pause or resume updates (p)">
-        <i class={`dot ${tone}`} /> {tone === 'bad' ? 'Offline' : isPaused ? 'Paused' : 'Live'}
-      </button>
+      <Freshness />
       <button type="button" onClick={nextTheme} aria-label={`Theme: ${themeName()}`}>
         <Icon name="Theme" /> {themeName()}
       </button>

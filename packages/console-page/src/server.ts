@@ -27,7 +27,7 @@ export function read<Name extends ReadName>(name: Name, params: Params): Promise
 
 export function post<T>(name: string, input: unknown): Promise<T> {
   const headers = { 'content-type': 'application/json', 'x-csrf-token': state.session?.token ?? '' }
-  return request(`/api/${name}`, { method: 'POST', headers, body: JSON.stringify(input) })
+  return request(href(`/api/${name}`), { method: 'POST', headers, body: JSON.stringify(input) })
 }
 
 export async function change<Name extends ChangeName>(name: Name, input: InputOf<Name>): Promise<ResultOf<Name>> {
@@ -41,7 +41,7 @@ export async function change<Name extends ChangeName>(name: Name, input: InputOf
  * arrives to `onEvent`.
  */
 export function openSocket<Event>(opening: object, onEvent: (event: Event & { error?: string }) => void): WebSocket {
-  const socket = new WebSocket(`${location.origin.replace('http', 'ws')}/api/socket`)
+  const socket = new WebSocket(`${location.origin.replace('http', 'ws')}${href('/api/socket')}`)
   socket.onopen = () => socket.send(JSON.stringify({ token: state.session?.token, ...opening }))
   socket.onmessage = ({ data }) => onEvent(JSON.parse(data))
   return socket
@@ -79,6 +79,10 @@ function navigationType(): string | undefined {
 
 function retry(): void {
   update({ isOffline: true })
+  connectLater()
+}
+
+function connectLater(): void {
   clearTimeout(reconnectTimer)
   reconnectTimer = setTimeout(connect, RECONNECT_MS)
 }
@@ -88,7 +92,7 @@ function retry(): void {
  * as the page is open.
  */
 export async function connect(): Promise<void> {
-  const session = await request<SessionInfo>('/api/session').catch(retry)
+  const session = await request<SessionInfo>(href('/api/session')).catch(retry)
   if (session === undefined) return
   update({ session, isOffline: false })
   listen()
@@ -96,11 +100,15 @@ export async function connect(): Promise<void> {
 
 function listen(): void {
   closeSocket(liveSocket)
+  if (state.session?.outage !== undefined) connectLater()
   if (state.session?.token === undefined) return
   liveSocket = openSocket<LiveEvent>({}, (live) => {
     if (live.error !== undefined) return
     const isDue = state.live !== undefined && !state.isPaused && !document.hidden
-    update({ live, tick: state.tick + Number(isDue) })
+    const liveReceivedMs = performance.now()
+    const isShown = live.ageMs !== undefined && !state.isPaused
+    const sampledMs = isShown ? liveReceivedMs - live.ageMs! : state.sampledMs
+    update({ live, liveReceivedMs, sampledMs, tick: state.tick + Number(isDue) })
   })
   liveSocket.onclose = retry
 }

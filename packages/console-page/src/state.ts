@@ -3,6 +3,10 @@ import type { LiveEvent, SessionInfo } from '@ottla/console/api'
 interface State {
   session: SessionInfo | undefined
   live: LiveEvent | undefined
+  /** When `live` arrived, on the clock of `performance.now()`. */
+  liveReceivedMs: number
+  /** When the sample that the page shows was taken, on the same clock. */
+  sampledMs: number | undefined
   /** Whether the console's server is unreachable. */
   isOffline: boolean
   isPaused: boolean
@@ -21,6 +25,8 @@ interface State {
 export const state: State = {
   session: undefined,
   live: undefined,
+  liveReceivedMs: 0,
+  sampledMs: undefined,
   isOffline: false,
   isPaused: false,
   isFirstFrame: false,

@@ -1,8 +1,10 @@
 /** The types that the console's web page shares with its server. This entry point contains no runtime code. */
 import type { changes, reads } from './calls/index.ts'
 
+export type { Operation } from '@ottla/client'
 export type { Chart } from '@ottla/platform/history'
 export type { Page } from './calls/call.ts'
+export type { FormField } from './calls/connector-form.ts'
 export type { Content, Message } from './messages/message.ts'
 export type { SearchEvent } from './messages/search.ts'
 export type { FirstView } from './routes/first-view.ts'

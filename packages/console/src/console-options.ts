@@ -26,11 +26,10 @@ export interface SignInOptions {
   readonly recorder?: ClientOptions | undefined
 }
 
-export interface ConsoleOptions {
-  readonly listener: Endpoint
-  /** The URL that browsers use, if the console is behind a host name or a proxy. */
-  readonly publicUrl?: string | undefined
-  readonly tls?: TlsIdentity | undefined
+/** The options that each cluster of a console has separately. */
+export interface ClusterOptions {
+  /** The name in the console's menu. It may contain letters, digits, `-` and `_`. */
+  readonly clusterName?: string | undefined
   /** The connection settings. Without `signIn`, every visitor uses the login in these options. */
   readonly kafka: ClientOptions
   readonly signIn?: SignInOptions | undefined
@@ -44,6 +43,15 @@ export interface ConsoleOptions {
   readonly sqlUrl?: string | undefined
   /** A file in which chart history persists across restarts. */
   readonly historyFile?: string | undefined
+}
+
+export interface ConsoleOptions extends ClusterOptions {
+  readonly listener: Endpoint
+  /** The URL that browsers use, if the console is behind a host name or a proxy. */
+  readonly publicUrl?: string | undefined
+  readonly tls?: TlsIdentity | undefined
+  /** More clusters to switch to. They inherit none of the first cluster's `ClusterOptions`. */
+  readonly otherClusters?: readonly (ClusterOptions & { readonly clusterName: string })[] | undefined
   readonly sampleEveryMs?: number | undefined
   /** The page, its scripts and its styles, by name. */
   readonly files: Readonly<Record<string, string>>

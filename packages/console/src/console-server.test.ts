@@ -1,5 +1,7 @@
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { type DiskBroker, listenerSettings, plainSettings, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect, succeeded } from '@ottla/client'
@@ -178,6 +180,61 @@ describe('without sign-in', () => {
     expect(copy.status).toBe(403)
   })
 
+  it('replays only the dead letters of the preview, and never out of a mask', async () => {
+    const headers = Object.entries({ topic: 'retried', message: 'bad card 4111' }).map(([name, value]) => ({
+      key: `__streams.errors.${name}`,
+      value,
+    }))
+    await client.admin.topics.create(['retried', 'failed', 'people.dead'].map((name) => ({ name })))
+    for (const topic of ['failed', 'people.dead']) await client.produce(topic, [{ value: 'first', headers }])
+    const { ends, sources } = await served.read('dead-letters', { topic: 'failed' })
+    expect(sources).toMatchObject([{ source: 'retried', pending: 1, lastError: 'bad card 4111' }])
+    await client.produce('failed', [{ value: 'after the preview', headers }])
+    const replay = (topic: string) => served.ask('/api/replay-dead-letters', { topic, ends, sources: ['retried'] })
+    expect((await replay('failed')).text).toBe('{"count":1}')
+    expect((await replay('people.dead')).text).toContain('masked fields that would be visible in retried')
+    expect((await served.ask('/api/dead-letters?topic=people.dead')).text).not.toContain('4111')
+    expect(valuesOf(await served.search({ topic: 'retried' }))).toEqual(['first'])
+    expect(await served.read('has-dead-letters', { topic: 'failed' })).toEqual({ hasDeadLetters: true })
+    expect(await served.read('has-dead-letters', { topic: 'retried' })).toEqual({ hasDeadLetters: false })
+  })
+
+  it('resumes a live tail at the positions that it reported', async () => {
+    await client.admin.topics.create([{ name: 'tailed' }])
+    await client.produce('tailed', [{ value: 'old' }])
+    const query = { topic: 'tailed', from: 'live' }
+    const first = await served.openSocket({ query })
+    const { positions }: SearchEvent = JSON.parse(String((await once(first, 'message'))[0]))
+    first.terminate()
+    await client.produce('tailed', [{ value: 'missed' }])
+    const rest = positions!.map(([partition, start]) => ({ partition, start, end: start }))
+    const events: SearchEvent[] = []
+    const second = await served.openSocket({ query, rest })
+    onTestFinished(() => second.terminate())
+    second.on('message', (data) => events.push(JSON.parse(String(data))))
+    await expect.poll(() => events.flatMap(valuesOf), WITHIN).toEqual(['missed'])
+    expect(events.flatMap((event) => event.positions)).toEqual([
+      [0, 1],
+      [0, 2],
+    ])
+  })
+
+  it("counts a running connector's failed tasks as its own failure", async () => {
+    const statusOf = (name: string, ...states: string[]) => {
+      const tasks = states.map((state, id) => ({ id, state }))
+      return [name, { status: { name, type: 'sink', connector: { state: 'RUNNING' }, tasks } }]
+    }
+    const all = [statusOf('a', 'FAILED'), statusOf('b', 'FAILED', 'RUNNING'), statusOf('c', 'RUNNING'), statusOf('d')]
+    const worker = createServer((_request, response) => {
+      response.writeHead(200, { 'content-type': 'application/json', connection: 'close' })
+      response.end(JSON.stringify(Object.fromEntries(all)))
+    })
+    await once(worker.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => void worker.close())
+    const own = await ownConsole(disk, { connectUrl: `http://127.0.0.1:${(worker.address() as AddressInfo).port}` })
+    expect(await own.read('failed-connectors')).toMatchObject([{ health: 'FAILED' }, { health: 'DEGRADED' }])
+  })
+
   it('imports a spreadsheet in UTF-16, and nothing of a file with a wrong line', async () => {
     const send = (format: string, bytes: Buffer) =>
       served.ask('/api/import-messages', {
@@ -301,6 +358,47 @@ describe('with sign-in', () => {
       },
       { user: 'reader', action: 'sign-in', outcome: 'done' },
     ])
+  })
+
+  it("reports a user's permissions, and lets a writer neither delete schemas nor change their compatibility", async () => {
+    const served = await ownConsole(disk, options)
+    const permissions = async (on: string, name = '') =>
+      (await served.read('permissions', name ? { on, name } : { on })).operations
+    await served.signIn('lister', 'lister-secret')
+    expect(await permissions('cluster')).toEqual(['describe'])
+    expect(await permissions('topic', 'news')).toEqual(['write', 'describe'])
+    expect(await permissions('any-topic')).toEqual(['write', 'describe'])
+    for (const on of ['topic', 'new-topic', 'group']) expect(await permissions(on, 'private')).toEqual([])
+    expect(await served.read('failed-connectors')).toEqual([])
+    for (const change of ['delete-schema', 'set-compatibility']) {
+      const { text } = await served.ask(`/api/${change}`, { subject: 'news-value', level: 'NONE' })
+      expect(text).toContain('or alter-configs on news')
+    }
+    await served.signIn('admin', 'admin-secret')
+    expect(await permissions('new-topic', 'private')).toEqual(['create'])
+    await expect.poll(() => permissions('group', 'private'), WITHIN).toContain('delete')
+  })
+
+  it('keeps the sessions and restrictions of its clusters apart, and serves them while one is unreachable', async () => {
+    const { kafka, signIn } = options as ConsoleOptions
+    const otherClusters = [
+      { clusterName: 'locked', kafka, signIn },
+      { clusterName: 'shared', kafka: signIn!.recorder!, isReadOnly: true },
+      { clusterName: 'gone', kafka: { ...kafka, sasl: { mechanism: 'PLAIN', username: 'admin', password: 'wrong' } } },
+    ] as const
+    const served = await ownConsole(disk, { ...options, otherClusters })
+    await served.signIn('admin', 'admin-secret')
+    const statusOf = async (...request: Parameters<TestConsole['ask']>) => (await served.ask(...request)).status
+    expect(await statusOf('/api/topics')).toBe(200)
+    expect(await statusOf('/clusters/locked/api/topics')).toBe(401)
+    expect(await statusOf('/clusters/gone/api/topics')).toBe(503)
+    expect(await statusOf('/clusters/other/topics')).toBe(404)
+    await expect.poll(() => statusOf('/clusters/shared/api/topics'), WITHIN).toBe(200)
+    expect(await statusOf('/clusters/shared/api/topics', undefined, { origin: 'https://other.example' })).toBe(403)
+    const { session } = firstViewIn((await served.ask('/clusters/shared/')).text)
+    expect(session.clusters.map(({ name }) => name)).toEqual(['default', 'locked', 'shared', 'gone'])
+    const deletion = await served.ask('/clusters/shared/api/delete-topic', {}, { 'x-csrf-token': session.token! })
+    expect(deletion.text).toContain('read-only')
   })
 
   it('lets only a user who may write a topic register its schemas', async () => {

@@ -5,6 +5,7 @@ import { counted, dateTime, exact, size } from '../parts/figures.ts'
 import { Choice, Field, valuesOf } from '../parts/form.tsx'
 import { Problem } from '../parts/layout.tsx'
 import { type Column, Table, Toggle } from '../parts/table.tsx'
+import { isPermitted } from '../permissions.ts'
 import { state } from '../state.ts'
 import { Detail, placeText } from './detail.tsx'
 import { primitiveChoices } from './part-types.ts'
@@ -74,6 +75,7 @@ export function Browser({ topic, masked }: { topic: string; masked: readonly str
   const search = useSearch(query, round + (isLive ? 0 : state.changes))
   const { messages, isRunning, rest } = search
   const open = param('open')
+  const canExport = !isLive && isPermitted('read', 'topic', topic)
   const empty = isRunning ? (isLive ? 'Waiting for new messages…' : 'Searching…') : 'No messages.'
   return (
     <>
@@ -91,11 +93,14 @@ export function Browser({ topic, masked }: { topic: string; masked: readonly str
         <div class="actions">
           <Toggle name="committed" label="Committed only" />
           <Toggle name="control" label="Control records" />
-          {!isLive && <a href={href('/api/export', { ...query, format: 'ndjson' })}>Export JSON lines</a>}
-          {!isLive && <a href={href('/api/export', { ...query, format: 'csv' })}>Export CSV</a>}
+          {canExport && <a href={href('/api/export', { ...query, format: 'ndjson' })}>Export JSON lines</a>}
+          {canExport && <a href={href('/api/export', { ...query, format: 'csv' })}>Export CSV</a>}
         </div>
       </div>
       <Problem text={search.error} />
+      {isRunning && search.interruption && (
+        <Problem text={`The live tail will resume. ${search.interruption}`} isMild />
+      )}
       <Problem text={search.notes.join('. ') || undefined} isMild />
       <div class={open ? 'split' : ''}>
         <div class="messages">
@@ -115,9 +120,14 @@ export function Browser({ topic, masked }: { topic: string; masked: readonly str
 }
 
 function progressText(search: ReturnType<typeof useSearch>, isLive: boolean): string {
-  const { messages, scanned, total, skipped, isRunning, isStopped } = search
+  const { messages, scanned, total, skipped, isRunning, isStopped, interruption } = search
   const read = isLive ? `${exact(scanned)} read` : `${exact(Math.min(scanned, total))} of ${exact(total)} read`
-  const parts = [isStopped && 'Stopped', isRunning && isLive && 'Live', counted(messages.length, 'message'), read]
+  const parts = [
+    isStopped && 'Stopped',
+    isRunning && isLive && (interruption ? 'Reconnecting' : 'Live'),
+    counted(messages.length, 'message'),
+    read,
+  ]
   return [...parts, skipped > 0 && `${exact(skipped)} left out to keep up`].filter(Boolean).join(' · ')
 }
 

@@ -6,6 +6,7 @@ import { dateTime, size } from '../parts/figures.ts'
 import { Action, Field } from '../parts/form.tsx'
 import { hexDump } from '../parts/json-layout.ts'
 import { Loaded, Name, Problem } from '../parts/layout.tsx'
+import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
 import { notify, update } from '../state.ts'
 import { chosenTypes } from './part-types.ts'
@@ -55,6 +56,7 @@ export function Detail({ topic, place }: { topic: string; place: string }) {
                 <>
                   <Action
                     label="Copy to topic"
+                    isAllowed={can('write', 'any-topic')}
                     onSubmit={async ({ to = '' }) => writtenText(await change('copy-message', { ...at, to }))}
                   >
                     <p>Key, value and headers are copied byte for byte.</p>

@@ -7,16 +7,19 @@ interface Progress extends Omit<SearchEvent, 'isDone'> {
   readonly isRunning: boolean
   readonly isStopped?: boolean
   readonly error?: string
+  /** The reason why a live tail is waiting to resume. */
+  readonly interruption?: string
 }
 
 /** The maximum number of rows. The oldest are dropped first. */
 const ROWS_MAX = 1_000
 const TAIL_ROWS_MAX = 200
+const RESUME_MS = 2_000
 const START: Progress = { messages: [], scanned: 0, total: 0, skipped: 0, notes: [], isRunning: true }
 
 /**
  * Runs a message search or a live tail, and restarts it when the query changes. Change the counter `round` to repeat
- * the same query.
+ * the same query. A live tail that has started resumes at its last offsets after any failure.
  */
 export function useSearch(
   query: Readonly<Record<string, string>>,
@@ -24,17 +27,33 @@ export function useSearch(
 ): Progress & { stop(): void; more(): void } {
   const [progress, setProgress] = useState(START)
   const socket = useRef<WebSocket | undefined>(undefined)
+  const resumeTimer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined)
   const merged = (before: readonly Message[], added: readonly Message[]) => {
     if (query.from !== 'live') return [...before, ...added].slice(-ROWS_MAX)
     return state.isPaused ? before : [...added.toReversed(), ...before].slice(0, TAIL_ROWS_MAX)
   }
-  const run = (from: Progress) => {
-    const end = (error: string) => setProgress((now) => (now.isRunning ? { ...now, isRunning: false, error } : now))
-    setProgress({ ...from, isRunning: true })
+  const close = () => {
+    clearTimeout(resumeTimer.current)
     closeSocket(socket.current)
+  }
+  const open = (
+    from: Pick<Progress, 'scanned' | 'skipped' | 'total' | 'rest'>,
+    positions = new Map<number, number>(),
+  ) => {
+    let counts = { scanned: from.scanned, skipped: from.skipped, total: from.total }
+    const fail = (error: string) => {
+      close()
+      if (positions.size === 0) return setProgress((now) => (now.isRunning ? { ...now, isRunning: false, error } : now))
+      setProgress((now) => ({ ...now, interruption: error }))
+      const rest = [...positions].map(([partition, start]) => ({ partition, start, end: start }))
+      resumeTimer.current = setTimeout(() => open({ ...counts, rest }, positions), RESUME_MS)
+    }
+    close()
     socket.current = openSocket<SearchEvent>({ query, rest: from.rest }, (event) => {
-      if (event.error !== undefined) return end(event.error)
-      const counts = { scanned: from.scanned + event.scanned, total: from.total || event.total }
+      if (event.error !== undefined) return fail(event.error)
+      for (const [partition, offset] of event.positions ?? []) positions.set(partition, offset)
+      const [scanned, skipped] = [from.scanned + event.scanned, from.skipped + event.skipped]
+      counts = { scanned, skipped, total: from.total || event.total }
       setProgress((now) => ({
         ...event,
         ...counts,
@@ -42,14 +61,18 @@ export function useSearch(
         isRunning: !event.isDone,
       }))
     })
-    socket.current.onclose = () => end('The connection to the console was lost.')
+    socket.current.onclose = () => fail('The connection to the console was lost.')
+  }
+  const run = (from: Progress) => {
+    setProgress({ ...from, isRunning: true })
+    open(from)
   }
   useLayoutEffect(() => {
     run(START)
-    return () => closeSocket(socket.current)
+    return close
   }, [JSON.stringify(query), round])
   const stop = () => {
-    closeSocket(socket.current)
+    close()
     setProgress((now) => ({ ...now, isRunning: false, isStopped: true }))
   }
   return { ...progress, stop, more: () => run(progress) }

@@ -2,6 +2,7 @@ import type { InputOf, Message, ResultOf } from '@ottla/console/api'
 import { counted } from '../parts/figures.ts'
 import { Action, Area, Choice, Field, numberOf, pairsOf, type Values, valuesOf } from '../parts/form.tsx'
 import { Problem } from '../parts/layout.tsx'
+import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
 import { state } from '../state.ts'
 import { restoreLineEnds } from './line-ends.ts'
@@ -42,7 +43,12 @@ export function WriteMessage({ topic, like }: { topic: string; like?: Message })
     return writtenText(await change('write-message', { topic, partition: numberOf(values.partition), ...message }))
   }
   return (
-    <Action label={like ? 'Edit and write' : 'Write message'} title={`Write a message to ${topic}`} onSubmit={write}>
+    <Action
+      label={like ? 'Edit and write' : 'Write message'}
+      isAllowed={can('write', 'topic', topic)}
+      title={`Write a message to ${topic}`}
+      onSubmit={write}
+    >
       <Area label="Key" name="key" rows={1} placeholder="none" defaultValue={like?.key?.text ?? ''} />
       <Area label="Value" name="value" rows={8} defaultValue={like?.value?.text ?? ''} />
       {state.session?.hasRegistry ? <SchemaFormats topic={topic} like={like} /> : <Formats like={like} />}
@@ -139,7 +145,12 @@ export function ImportMessages({ topic }: { topic: string }) {
     return `Imported ${counted(count, 'message')}`
   }
   return (
-    <Action label="Import" title={`Import messages into ${topic}`} onSubmit={send}>
+    <Action
+      label="Import"
+      isAllowed={can('write', 'topic', topic)}
+      title={`Import messages into ${topic}`}
+      onSubmit={send}
+    >
       <p>
         An export is restored with its keys, headers and timestamps. In any other file, each row becomes a JSON value.
       </p>

@@ -62,3 +62,11 @@ export function dateTime(ms: number): string {
   if (ms < 0 || Number.isNaN(date.getTime())) return ms === -1 ? NONE : String(ms)
   return `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())} ${timeOfDay(ms)}`
 }
+
+/** Describes how long a topic keeps its messages. A negative limit means that there is none. */
+export function formatRetention(retention: { isCompacted: boolean; isDeleted: boolean; ms: number; bytes: number }) {
+  const { isCompacted, isDeleted, ms, bytes } = retention
+  const limits = [ms >= 0 && duration(ms / 1000), bytes >= 0 && `${size(bytes)} per partition`].filter(Boolean)
+  if (!isDeleted || limits.length === 0) return isCompacted ? 'compacted' : 'kept forever'
+  return `${isCompacted ? 'compacted, ' : ''}retention ${limits.join(' or ')}`
+}

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { notify, state } from '../state.ts'
+import { notify } from '../state.ts'
 import { type Parent, Problem } from './layout.tsx'
 
 export type Values = Readonly<Record<string, string>>
@@ -76,15 +76,23 @@ interface ActionProps extends Omit<FormProps, 'submit'> {
   /** The dialog's heading, if it differs from the label. */
   readonly title?: string
   readonly look?: string
+  /** Whether the user may make this change, as `can` reports it. */
+  readonly isAllowed: boolean
+  /** Is called when the dialog opens or closes. */
+  readonly onToggle?: (isOpen: boolean) => void
 }
 
 /**
- * A button that opens a dialog to make a change, and shows any text that `onSubmit` returns. Hidden in a read-only
- * console.
+ * A button that opens a dialog to make a change, and shows any text that `onSubmit` returns. Hidden if the user
+ * may not make the change.
  */
-export function Action({ label, title = label, look, onSubmit, children, ...form }: ActionProps) {
-  const [isOpen, setOpen] = useState(false)
-  if (state.session?.isReadOnly) return null
+export function Action({ label, title = label, look, isAllowed, onToggle, onSubmit, children, ...form }: ActionProps) {
+  const [isOpen, setIsOpen] = useState(false)
+  if (!isAllowed && !isOpen) return null
+  const setOpen = (isNowOpen: boolean) => {
+    setIsOpen(isNowOpen)
+    onToggle?.(isNowOpen)
+  }
   const send: FormProps['onSubmit'] = async (values, element) => {
     const result = await onSubmit(values, element)
     element.closest('dialog')?.close()
@@ -107,12 +115,38 @@ export function Action({ label, title = label, look, onSubmit, children, ...form
   )
 }
 
-/** A labelled form input. All properties except `label` are passed to the `<input>` element. */
-export function Field({ label, ...input }: { label: string; [attribute: string]: string | number | boolean }) {
+interface FieldProps {
+  readonly label: string
+  /** Receives the input's value after each keystroke. */
+  readonly onEdit?: (value: string) => void
+  readonly [attribute: string]: string | number | boolean | FieldProps['onEdit']
+}
+
+/** A labelled form input. All other properties are passed to the `<input>` element. */
+export function Field({ label, onEdit, ...input }: FieldProps) {
   return (
     <label>
       {label}
-      <input autocomplete="off" spellcheck={false} {...input} />
+      <input
+        autocomplete="off"
+        spellcheck={false}
+        onInput={({ currentTarget }) => onEdit?.(currentTarget.value)}
+        {...input}
+      />
+    </label>
+  )
+}
+
+export function Check(props: Parent & { isChecked: boolean; isDisabled?: boolean; onToggle: (isOn: boolean) => void }) {
+  return (
+    <label class="check">
+      <input
+        type="checkbox"
+        checked={props.isChecked}
+        disabled={props.isDisabled ?? false}
+        onChange={({ currentTarget }) => props.onToggle(currentTarget.checked)}
+      />
+      {props.children}
     </label>
   )
 }

@@ -1,21 +1,26 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect } from 'preact/hooks'
-import { href, type Params, param } from '../address.ts'
+import { basePath, href, type Params, param, viewPath } from '../address.ts'
 import type { Reading } from '../server.ts'
+import { state } from '../state.ts'
 
 export interface Parent {
   children?: ComponentChildren
 }
 
+/** The attributes of a box that may scroll. Keyboard users can scroll it only if it takes the focus. */
+export const SCROLLABLE = { tabIndex: 0 } as const
+
 export function Heading(props: Parent & { title: string; under?: [string, string]; note?: ComponentChildren }) {
   const { title, under, note, children } = props
   useEffect(() => {
-    document.title = `${title} · Ottla`
+    const cluster = state.session?.clusters.find((one) => one.basePath === basePath)
+    document.title = [title, cluster?.name, 'Ottla'].filter(Boolean).join(' · ')
   }, [title])
   return (
     <header>
       {under && (
-        <a class="under" href={under[1]}>
+        <a class="under" href={href(under[1])}>
           {under[0]}
         </a>
       )}
@@ -83,7 +88,7 @@ export function Tabs({ of, keep }: { of: Readonly<Record<string, string>>; keep?
   return (
     <nav class="tabs" aria-label="Parts">
       {Object.entries(of).map(([tab, title]) => (
-        <a key={tab} href={href(location.pathname, { ...keep, tab })} aria-current={tab === param('tab') || undefined}>
+        <a key={tab} href={href(viewPath(), { ...keep, tab })} aria-current={tab === param('tab') || undefined}>
           {title}
         </a>
       ))}
@@ -94,7 +99,7 @@ export function Tabs({ of, keep }: { of: Readonly<Record<string, string>>; keep?
 const tones: readonly [RegExp, string][] = [
   [/^(stable|running|up|in sync|leader|allow|done|completecommit)$/i, 'good'],
   [/^(failed|error|unresponsive|down|dead|offline|deny)/i, 'bad'],
-  [/rebalance|assigning|reconciling|notready|ongoing|prepare|restarting|unassigned|under-/i, 'warn'],
+  [/rebalance|assigning|reconciling|notready|ongoing|prepare|restarting|unassigned|degraded|under-/i, 'warn'],
 ]
 
 /** Shows the name of a state, such as that of a consumer group, next to a colored dot. */

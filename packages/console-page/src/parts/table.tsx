@@ -4,7 +4,8 @@ import { go, here, param, params } from '../address.ts'
 import type { Reading } from '../server.ts'
 import { state } from '../state.ts'
 import { exact } from './figures.ts'
-import { Loaded, type Parent } from './layout.tsx'
+import { Check } from './form.tsx'
+import { Loaded, type Parent, SCROLLABLE } from './layout.tsx'
 
 export interface Column<Row> {
   readonly title: string
@@ -31,7 +32,7 @@ export function Table<Row>(props: TableProps<Row> & { rows: readonly Row[]; isSo
   if (rows.length === 0) return <p class="empty">{empty}</p>
   const drawn = state.isFirstFrame ? rows.slice(0, Math.ceil(innerHeight / ROW_HEIGHT)) : rows
   return (
-    <div class="table">
+    <div class="table" {...SCROLLABLE}>
       <table>
         <thead>
           <tr>
@@ -116,13 +117,8 @@ function Pager({ total, page, size }: Page<unknown>) {
 /** A checkbox whose state is stored in the URL. */
 export function Toggle({ name, label }: { name: string; label: string }) {
   return (
-    <label class="check">
-      <input
-        type="checkbox"
-        checked={param(name) === 'true'}
-        onChange={({ currentTarget }) => go(here({ [name]: currentTarget.checked, page: '' }))}
-      />
+    <Check isChecked={param(name) === 'true'} onToggle={(isOn) => go(here({ [name]: isOn, page: '' }))}>
       {label}
-    </label>
+    </Check>
   )
 }

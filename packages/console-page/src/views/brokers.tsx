@@ -12,7 +12,7 @@ const brokerLink = ({ id }: { id: number }) => <a href={href('/broker', { id })}
 
 const brokerColumns: readonly Column<BrokerRow>[] = [
   { title: 'Broker', cell: brokerLink },
-  { title: 'State', cell: ({ isUp }) => <Status of={isUp ? 'Up' : 'Down'} /> },
+  { title: 'State', cell: ({ isUp, isSilent }) => <Status of={isUp ? 'Up' : isSilent ? 'Unresponsive' : 'Down'} /> },
   { title: 'Address', look: 'grow', cell: ({ address = '–' }) => address },
   { title: 'Rack', look: 'wide', cell: ({ rack }) => rack ?? '–' },
   { title: 'Leads', look: 'number', cell: ({ leaders }) => exact(leaders) },

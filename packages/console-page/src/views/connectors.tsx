@@ -1,11 +1,13 @@
 import type { InputOf, ResultOf } from '@ottla/console/api'
 import { go, href, param } from '../address.ts'
 import { Code } from '../parts/code.tsx'
-import { Action, Area, Choice, Field, type Values } from '../parts/form.tsx'
-import { Heading, Loaded, Name, Problem, Section, Status } from '../parts/layout.tsx'
+import { Action, Area } from '../parts/form.tsx'
+import { Heading, Loaded, Name, Section, Status } from '../parts/layout.tsx'
 import { type Column, List, listParams, Table } from '../parts/table.tsx'
+import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
 import { state } from '../state.ts'
+import { CreateConnector } from './new-connector.tsx'
 
 const columns: readonly Column<ResultOf<'connectors'>['rows'][number]>[] = [
   {
@@ -15,7 +17,7 @@ const columns: readonly Column<ResultOf<'connectors'>['rows'][number]>[] = [
     cell: ({ name }) => <Name of={name} to={href('/connector', { name })} />,
   },
   { title: 'Type', sort: 'type', look: 'wide', cell: ({ type }) => type },
-  { title: 'State', sort: 'state', cell: (row) => <Status of={row.state} /> },
+  { title: 'State', sort: 'health', cell: ({ health }) => <Status of={health} /> },
   {
     title: 'Tasks',
     sort: 'failed',
@@ -34,32 +36,12 @@ const settingColumns: readonly Column<ResultOf<'connector'>['settings'][number]>
   { title: 'Value', look: 'grow code wrap', cell: ({ value }) => <Name of={value} /> },
 ]
 
-async function create({ name, plugin, settings = '' }: Values): Promise<string> {
-  const created = await change('create-connector', { name, plugin, settings })
-  go(href('/connector', created))
-  return `Created ${created.name}`
-}
-
-function NewConnector() {
-  const { data = [], error } = useRead('connector-plugins', {}, false)
-  const plugins = data.map(({ name, title, type }) => [name, `${title} (${type})`] as const)
-  return (
-    <>
-      <Problem text={error} />
-      <div class="row">
-        <Field label="Name" name="name" placeholder="as the settings say" />
-        <Choice label="Plug-in" name="plugin" of={[['', 'As the settings say'], ...plugins]} />
-      </div>
-      <Area label="Settings, as JSON or properties" name="settings" rows={12} placeholder="topics=orders" required />
-    </>
-  )
-}
-
 function EditConnector({ name, settings }: ResultOf<'connector'>) {
   const present = Object.fromEntries(settings.map(({ setting, value }) => [setting, value]))
   return (
     <Action
       label="Change settings"
+      isAllowed={can('alter-configs', 'cluster')}
       title={`Change the settings of ${name}`}
       onSubmit={({ settings = '' }) => change('edit-connector', { name, settings })}
     >
@@ -72,13 +54,7 @@ function EditConnector({ name, settings }: ResultOf<'connector'>) {
 export function Connectors() {
   return (
     <>
-      <Heading title="Connectors">
-        {state.session?.hasConnect && (
-          <Action label="Create connector" look="primary" onSubmit={create}>
-            <NewConnector />
-          </Action>
-        )}
-      </Heading>
+      <Heading title="Connectors">{state.session?.hasConnect && <CreateConnector />}</Heading>
       {state.session?.hasConnect ? (
         <ConnectorList />
       ) : (
@@ -105,7 +81,7 @@ function ConnectorList() {
 export function Connector() {
   const name = param('name')
   const reading = useRead('connector', { name })
-  const { connector, type } = reading.data ?? {}
+  const { connector, type, health } = reading.data ?? {}
   const act = (action: InputOf<'change-connector'>['action']) => () => change('change-connector', { name, action })
   const taskColumns: Column<ResultOf<'connector'>['tasks'][number]>[] = [
     { title: 'Task', cell: ({ id }) => id },
@@ -116,6 +92,7 @@ export function Connector() {
       cell: ({ id: task }) => (
         <Action
           label="Restart task"
+          isAllowed={can('alter-configs', 'cluster')}
           look="plain"
           title={`Restart task ${task}`}
           onSubmit={() => change('restart-task', { name, task })}
@@ -129,25 +106,41 @@ export function Connector() {
         title={name}
         under={['Connectors', '/connectors']}
         note={
-          connector && (
+          health && (
             <>
-              <Status of={connector.state} /> · {type}
+              <Status of={health} /> · {type}
             </>
           )
         }
       >
         {reading.data && <EditConnector {...reading.data} />}
         {/PAUSED|STOPPED/.test(connector?.state ?? '') ? (
-          <Action label="Resume" title={`Resume ${name}`} onSubmit={act('resume')} />
+          <Action
+            label="Resume"
+            isAllowed={can('alter-configs', 'cluster')}
+            title={`Resume ${name}`}
+            onSubmit={act('resume')}
+          />
         ) : (
-          <Action label="Pause" title={`Pause ${name}`} onSubmit={act('pause')} />
+          <Action
+            label="Pause"
+            isAllowed={can('alter-configs', 'cluster')}
+            title={`Pause ${name}`}
+            onSubmit={act('pause')}
+          />
         )}
-        <Action label="Restart" title={`Restart ${name} and its tasks`} onSubmit={act('restart')} />
+        <Action
+          label="Restart"
+          isAllowed={can('alter-configs', 'cluster')}
+          title={`Restart ${name} and its tasks`}
+          onSubmit={act('restart')}
+        />
         <Action
           label="Delete"
+          isAllowed={can('alter-configs', 'cluster')}
           title={`Delete ${name}`}
           isDanger
-          onSubmit={() => act('delete')().then(() => go('/connectors'))}
+          onSubmit={() => act('delete')().then(() => go(href('/connectors')))}
         />
       </Heading>
       <Loaded reading={reading}>

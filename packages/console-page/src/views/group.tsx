@@ -1,10 +1,11 @@
 import type { ResultOf } from '@ottla/console/api'
-import { go, param, params, topicHref } from '../address.ts'
+import { go, href, param, params, topicHref } from '../address.ts'
 import { Charts, RangePicker } from '../parts/chart.tsx'
 import { amount, duration, exact, rate } from '../parts/figures.ts'
 import { Action } from '../parts/form.tsx'
 import { Heading, Loaded, Meter, Name, Problem, Stats, Status, Tabs } from '../parts/layout.tsx'
 import { type Column, List, listParams } from '../parts/table.tsx'
+import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
 import { behind } from './groups.tsx'
 import { ResetOffsets } from './reset-offsets.tsx'
@@ -56,7 +57,7 @@ export function Group() {
   const group = reading.data
   const remove = async () => {
     await change('delete-group', { id })
-    go('/groups')
+    go(href('/groups'))
   }
   const facts = group && [group.kind, group.assignor, `coordinator ${group.coordinatorId}`].filter(Boolean).join(' · ')
   return (
@@ -74,7 +75,13 @@ export function Group() {
       >
         <RangePicker />
         {group && <ResetOffsets {...group} />}
-        <Action label="Delete group" title={`Delete ${id}`} isDanger onSubmit={remove}>
+        <Action
+          label="Delete group"
+          isAllowed={can('delete', 'group', id)}
+          title={`Delete ${id}`}
+          isDanger
+          onSubmit={remove}
+        >
           <p>Its committed offsets are deleted. This cannot be undone.</p>
         </Action>
       </Heading>

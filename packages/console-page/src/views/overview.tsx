@@ -1,12 +1,15 @@
 import type { ResultOf } from '@ottla/console/api'
+import { href } from '../address.ts'
 import { Charts, RangePicker } from '../parts/chart.tsx'
 import { amount, counted, duration, exact, rate, size } from '../parts/figures.ts'
 import { Heading, Loaded, Problem, Section, Stats } from '../parts/layout.tsx'
 import { Table } from '../parts/table.tsx'
 import { useRead } from '../server.ts'
+import { state } from '../state.ts'
 import { groupColumns } from './groups.tsx'
 import { topicColumns } from './topics.tsx'
 
+const ALERTS_MAX = 5
 const topicsShown = topicColumns.filter(({ title }) => ['Topic', '', 'In', 'Size'].includes(title))
 const groupsShown = groupColumns.filter(({ title }) => ['Group', '', 'Lag', 'Behind'].includes(title))
 
@@ -21,6 +24,7 @@ export function Overview() {
         {(cluster) => (
           <>
             <Alerts {...cluster} />
+            {state.session?.hasConnect && <ConnectorAlerts />}
             <Stats
               of={[
                 [
@@ -38,7 +42,7 @@ export function Overview() {
             <div class="columns">
               <Charts of="topics" count={1} />
               <Charts of="groups" count={1} />
-              <Section title="Busiest topics" aside={<a href="/topics?sort=-rate">All topics</a>}>
+              <Section title="Busiest topics" aside={<a href={href('/topics?sort=-rate')}>All topics</a>}>
                 <Table
                   rows={cluster.busiest}
                   columns={topicsShown}
@@ -46,7 +50,7 @@ export function Overview() {
                   empty="There are no topics yet."
                 />
               </Section>
-              <Section title="Groups furthest behind" aside={<a href="/groups">All groups</a>}>
+              <Section title="Groups furthest behind" aside={<a href={href('/groups')}>All groups</a>}>
                 <Table
                   rows={cluster.furthest}
                   columns={groupsShown}
@@ -62,9 +66,39 @@ export function Overview() {
   )
 }
 
-function Alerts({ down, offline, underReplicated, badDisks }: ResultOf<'overview'>) {
-  const partitions = <a href="/replication">Show partitions</a>
-  const brokers = <a href="/brokers">Show brokers</a>
+/** These alerts are fetched separately, so that a slow Connect cluster does not delay the overview. */
+function ConnectorAlerts() {
+  const { data = [], error } = useRead('failed-connectors')
+  if (error !== undefined) return <Problem text={`The state of the connectors is unknown. ${error}`} isMild />
+  return (
+    <>
+      {data.slice(0, ALERTS_MAX).map(({ name, health, failed, tasks }) => (
+        <Problem
+          key={name}
+          text={
+            health === 'FAILED'
+              ? `The connector ${name} has failed.`
+              : `The connector ${name} has ${counted(failed, 'failed task')} of ${tasks}.`
+          }
+          isMild={health !== 'FAILED'}
+        >
+          <a href={href('/connector', { name })}>Show the error</a>
+        </Problem>
+      ))}
+      {data.length > ALERTS_MAX && (
+        <Problem text={`${data.length} connectors have failures.`}>
+          <a href={href('/connectors', { sort: '-failed' })}>Show connectors</a>
+        </Problem>
+      )}
+    </>
+  )
+}
+
+function Alerts({ down: notUp, silent, offline, underReplicated, badDisks }: ResultOf<'overview'>) {
+  // Silent brokers are reported above every view.
+  const down = notUp.filter((id) => !silent.includes(id))
+  const partitions = <a href={href('/replication')}>Show partitions</a>
+  const brokers = <a href={href('/brokers')}>Show brokers</a>
   const are = (count: number) => (count === 1 ? 'is' : 'are')
   return (
     <>
@@ -81,7 +115,7 @@ function Alerts({ down, offline, underReplicated, badDisks }: ResultOf<'overview
           {partitions}
         </Problem>
       )}
-      {badDisks.slice(0, 5).map(({ id, path, error }) => (
+      {badDisks.slice(0, ALERTS_MAX).map(({ id, path, error }) => (
         <Problem
           key={`${id}${path}`}
           text={`The disk of ${path} on broker ${id} ${error ? 'has failed' : 'is more than 90 % full'}.`}

@@ -2,9 +2,11 @@ import type { ResultOf } from '@ottla/console/api'
 import { topicHref } from '../address.ts'
 import { counted, exact, size } from '../parts/figures.ts'
 import { Action, Field } from '../parts/form.tsx'
-import { Heading, Loaded, Meter, Name, Section, Status } from '../parts/layout.tsx'
+import { Heading, Loaded, Meter, Name, Problem, Section, Status } from '../parts/layout.tsx'
 import { type Column, List, listParams, Table } from '../parts/table.tsx'
+import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
+import { MovePartition, Reassign, THROTTLE_LABEL } from './reassign.tsx'
 
 type Partition = ResultOf<'unhealthy'>['rows'][number]
 
@@ -21,28 +23,6 @@ export function Replicas({ replicas, isr, leader }: Pick<Partition, 'replicas' |
         )
       })}
     </>
-  )
-}
-
-export function MovePartition({ topic, partition, replicas }: Pick<Partition, 'topic' | 'partition' | 'replicas'>) {
-  const move = (text: string) =>
-    change('move-partition', { topic, partition, replicas: (text.match(/\d+/g) ?? []).map(Number) })
-  return (
-    <Action
-      label="Move"
-      look="plain"
-      title={`Move ${topic}-${partition}`}
-      onSubmit={({ brokers = '' }) => move(brokers)}
-    >
-      <p>New replicas copy the partition without a throttle. The page Replication shows their progress.</p>
-      <Field
-        label="Brokers, the preferred leader first"
-        name="brokers"
-        pattern="[\d, ]+"
-        defaultValue={replicas.join(', ')}
-        required
-      />
-    </Action>
   )
 }
 
@@ -68,6 +48,7 @@ const moveColumns: readonly Column<ResultOf<'moves'>['rows'][number]>[] = [
     cell: ({ topic, partition }) => (
       <Action
         label="Cancel move"
+        isAllowed={can('alter', 'cluster')}
         look="plain"
         title={`Cancel the move of ${topic}-${partition}`}
         onSubmit={() => change('move-partition', { topic, partition })}
@@ -75,6 +56,35 @@ const moveColumns: readonly Column<ResultOf<'moves'>['rows'][number]>[] = [
     ),
   },
 ]
+
+/** Shows the replication throttle. Kafka keeps it after the moves have ended, so the user is reminded to remove it. */
+function Throttle({ isMoving }: { isMoving: boolean }) {
+  const { data: throttles, error } = useRead('throttles', { isMoving }, false)
+  if (throttles === undefined) return <Problem text={error} isMild />
+  const isSet = throttles.length > 0
+  if (!isSet && !isMoving) return null
+  const rates = [...new Set(throttles.flatMap(({ rate }) => (rate === undefined ? [] : `${size(rate)}/s`)))]
+  const limit = rates.length === 0 ? '' : ` to ${rates.join(', ')}`
+  const text = isSet
+    ? `Replication is throttled${limit} on ${counted(throttles.length, 'broker')}`
+    : 'No throttle is set'
+  return (
+    <div class="bar">
+      <span class={isMoving ? 'faint' : 'amber'}>{isMoving ? `${text}.` : `${text}, but nothing is being moved.`}</span>
+      <Action
+        label="Set throttle"
+        look="plain"
+        isAllowed={isMoving}
+        onSubmit={({ throttle }) => change('throttle-moves', { throttle })}
+      >
+        <Field label={THROTTLE_LABEL} name="throttle" placeholder="50MB" required />
+      </Action>
+      <Action label="Remove throttle" look="plain" isAllowed={isSet} onSubmit={() => change('throttle-moves', {})}>
+        <p>This removes the replication throttles of all brokers and topics, including those that other tools set.</p>
+      </Action>
+    </div>
+  )
+}
 
 export function Replication() {
   const unhealthy = useRead('unhealthy', listParams())
@@ -86,13 +96,19 @@ export function Replication() {
         note={notPreferred > 0 && `${counted(notPreferred, 'partition')} not led by the preferred replica`}
       >
         {notPreferred > 0 && (
-          <Action label="Elect preferred leaders" onSubmit={() => change('elect-preferred-leaders', {})} />
+          <Action
+            label="Elect preferred leaders"
+            isAllowed={can('alter', 'cluster')}
+            onSubmit={() => change('elect-preferred-leaders', {})}
+          />
         )}
+        {can('alter', 'cluster') && <Reassign />}
       </Heading>
       <Section title="Reassignments">
         <Loaded reading={useRead('moves')}>
           {({ rows, total }) => (
             <>
+              {can('alter-configs', 'cluster') && <Throttle isMoving={total > 0} />}
               <Table
                 rows={rows}
                 columns={moveColumns}

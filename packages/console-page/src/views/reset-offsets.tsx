@@ -2,8 +2,9 @@ import type { ResultOf } from '@ottla/console/api'
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { counted, exact } from '../parts/figures.ts'
 import { Action, Choice, Field, type Values, valuesOf } from '../parts/form.tsx'
-import { Name, Problem } from '../parts/layout.tsx'
+import { Name, Problem, SCROLLABLE } from '../parts/layout.tsx'
 import { type Column, Table } from '../parts/table.tsx'
+import { can } from '../permissions.ts'
 import { change, type Reading, read } from '../server.ts'
 
 type Preview = ResultOf<'reset-preview'>
@@ -36,6 +37,7 @@ export function ResetOffsets({ id, topics, memberCount }: ResultOf<'group'>) {
   return (
     <Action
       label="Reset offsets"
+      isAllowed={can('read', 'group', id)}
       title={`Reset the offsets of ${id}`}
       isDanger
       isDisabled={!preview.data || memberCount > 0}
@@ -44,7 +46,7 @@ export function ResetOffsets({ id, topics, memberCount }: ResultOf<'group'>) {
       <Problem text={memberCount > 0 ? 'The group has members. Stop its consumers first.' : undefined} isMild />
       <Target id={id} topics={topics} onPreview={setPreview} />
       <Problem text={preview.error} />
-      <div class="preview">
+      <div class="preview" {...SCROLLABLE}>
         {preview.data && (
           <>
             <p>{summaryOf(preview.data)}</p>

@@ -1,12 +1,13 @@
 import type { InputOf, ResultOf } from '@ottla/console/api'
 import { go, here, href, param, params } from '../address.ts'
 import { Code, Difference } from '../parts/code.tsx'
-import { Action, Area, Choice, Field, pairsOf, type Values } from '../parts/form.tsx'
+import { Action, Area, Choice, Confirm, Field, pairsOf, type Values } from '../parts/form.tsx'
 import { indentedJson } from '../parts/json-layout.ts'
 import { Heading, Loaded, Name } from '../parts/layout.tsx'
 import { type Column, List, listParams } from '../parts/table.tsx'
-import { change, useRead } from '../server.ts'
-import { state } from '../state.ts'
+import { can, canChangeSubject } from '../permissions.ts'
+import { change, post, useRead } from '../server.ts'
+import { state, update } from '../state.ts'
 
 const columns: readonly Column<ResultOf<'subjects'>['rows'][number]>[] = [
   {
@@ -36,8 +37,11 @@ async function register({ subject = '', schemaType, schema, references }: Values
 /** The form for registering a schema. If `from` is set, the form is prefilled with that schema version. */
 function RegisterSchema({ subject = '', from }: { subject?: string; from?: ResultOf<'subject'>['shown'] }) {
   const references = from?.references.map((one) => `${one.name}=${one.subject}:${one.version}`)
+  const isAllowed = from
+    ? canChangeSubject('write', subject)
+    : can('alter-configs', 'cluster') || can('write', 'any-topic')
   return (
-    <Action label={from ? 'New version' : 'Register schema'} look="primary" onSubmit={register}>
+    <Action label={from ? 'New version' : 'Register schema'} look="primary" isAllowed={isAllowed} onSubmit={register}>
       <div class="row">
         <Field label="Subject" name="subject" placeholder="orders-value" defaultValue={subject} required />
         <Choice
@@ -59,10 +63,86 @@ function RegisterSchema({ subject = '', from }: { subject?: string; from?: Resul
   )
 }
 
+const levels: readonly (readonly [NonNullable<InputOf<'set-compatibility'>['level']>, string])[] = [
+  ['BACKWARD', 'BACKWARD: a new schema can read the previous version'],
+  ['BACKWARD_TRANSITIVE', 'BACKWARD_TRANSITIVE: a new schema can read all versions'],
+  ['FORWARD', 'FORWARD: the previous version can read a new schema'],
+  ['FORWARD_TRANSITIVE', 'FORWARD_TRANSITIVE: all versions can read a new schema'],
+  ['FULL', 'FULL: both directions, with the previous version'],
+  ['FULL_TRANSITIVE', 'FULL_TRANSITIVE: both directions, with all versions'],
+  ['NONE', 'NONE: no check'],
+]
+
+/** Changes the compatibility level of a subject. Without `subject`, changes the registry's default. */
+function Compatibility({ subject, level }: { subject?: string; level: string }) {
+  const set = ({ level }: Values) =>
+    change('set-compatibility', { subject, level: level || null } as InputOf<'set-compatibility'>)
+  return (
+    <Action
+      label="Change compatibility"
+      title={subject ? `Change the compatibility of ${subject}` : 'Change the default compatibility'}
+      isAllowed={canChangeSubject('alter-configs', subject ?? '')}
+      onSubmit={set}
+    >
+      <p>The registry checks each new version against this level. It does not check existing versions again.</p>
+      <Choice
+        label="Level"
+        name="level"
+        of={subject ? [...levels, ['', "The registry's default"]] : levels}
+        initial={level}
+      />
+    </Action>
+  )
+}
+
+function DeleteSchemas({ subject, version, count }: { subject: string; version: number; count: number }) {
+  const isAllowed = canChangeSubject('alter-configs', subject)
+  // This uses `post` and then navigates, because `change` would first reload the deleted version and show an error.
+  const remove = async (input: InputOf<'delete-schema'>, next: string) => {
+    await post('delete-schema', input)
+    go(next)
+    update({ changes: state.changes + 1 })
+  }
+  const effect = <p>Existing messages can still be decoded. Producers that need the deleted schema may fail.</p>
+  return (
+    <>
+      <Action
+        label="Delete version"
+        title={`Delete version ${version} of ${subject}`}
+        isAllowed={isAllowed && count > 1}
+        isDanger
+        onSubmit={() => remove({ subject, version }, href('/subject', { name: subject }))}
+      >
+        {effect}
+      </Action>
+      <Action
+        label="Delete subject"
+        title={`Delete all versions of ${subject}`}
+        isAllowed={isAllowed}
+        isDanger
+        onSubmit={() => remove({ subject }, href('/schemas'))}
+      >
+        {effect}
+        <Confirm name={subject} />
+      </Action>
+    </>
+  )
+}
+
+function SubjectsHeading() {
+  const level = useRead('default-compatibility', {}, false).data?.compatibilityLevel
+  return (
+    <Heading title="Schemas" note={level && `default compatibility ${level}`}>
+      {level && <Compatibility level={level} />}
+      <RegisterSchema />
+    </Heading>
+  )
+}
+
 export function Subjects() {
   return (
     <>
-      <Heading title="Schemas">{state.session?.hasRegistry && <RegisterSchema />}</Heading>
+      {state.session?.hasRegistry ? <SubjectsHeading /> : <Heading title="Schemas" />}
       {state.session?.hasRegistry ? (
         <SubjectList />
       ) : (
@@ -91,7 +171,7 @@ const textOf = ({ schema, schemaType }: ResultOf<'subject'>['shown']) =>
 
 export function Subject() {
   const reading = useRead('subject', params('name', 'version', 'against'), false)
-  const { shown, compatibilityLevel } = reading.data ?? {}
+  const { shown, versions = [], compatibilityLevel } = reading.data ?? {}
   return (
     <>
       <Heading
@@ -100,6 +180,8 @@ export function Subject() {
         note={shown && `${shown.schemaType} · id ${shown.id} · compatibility ${compatibilityLevel}`}
       >
         {shown && <RegisterSchema subject={param('name')} from={shown} />}
+        {compatibilityLevel && <Compatibility subject={param('name')} level={compatibilityLevel} />}
+        {shown && <DeleteSchemas subject={param('name')} version={shown.version} count={versions.length} />}
       </Heading>
       <Loaded reading={reading}>
         {({ versions, shown, before }) => (

@@ -4,6 +4,7 @@ import { exact, size } from '../parts/figures.ts'
 import { Action, Choice, Field, type Values } from '../parts/form.tsx'
 import { Heading, Name, Status, Tabs } from '../parts/layout.tsx'
 import { type Column, List, listParams } from '../parts/table.tsx'
+import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
 
 type Acl = InputOf<'create-acl'>
@@ -50,6 +51,7 @@ const aclColumns: readonly Column<ResultOf<'acls'>['rows'][number]>[] = [
     cell: (acl) => (
       <Action
         label="Delete"
+        isAllowed={can('alter', 'cluster')}
         look="plain"
         title="Delete the ACL"
         isDanger
@@ -79,7 +81,7 @@ function Acls() {
       search="Search ACLs"
       empty="There are no ACLs."
     >
-      <Action label="Create ACL" onSubmit={create}>
+      <Action label="Create ACL" isAllowed={can('alter', 'cluster')} onSubmit={create}>
         <div class="row">
           <Field label="Principal" name="principal" defaultValue="User:" pattern=".+:.+" required />
           <Choice label="Permission" name="permission" of={['allow', 'deny']} />
@@ -105,6 +107,7 @@ const userColumns: readonly Column<ResultOf<'users'>['rows'][number]>[] = [
     cell: (row) => (
       <Action
         label="Delete"
+        isAllowed={can('alter', 'cluster')}
         look="plain"
         title={`Delete the password of ${row.user}`}
         isDanger
@@ -125,6 +128,7 @@ function Users() {
     >
       <Action
         label="Set password"
+        isAllowed={can('alter', 'cluster')}
         title="Create a user or change a password"
         onSubmit={(values) => change('set-password', values as InputOf<'set-password'>)}
       >
@@ -149,6 +153,7 @@ const quotaColumns: readonly Column<ResultOf<'quotas'>['rows'][number]>[] = [
     cell: ({ entity, who, quota }) => (
       <Action
         label="Delete"
+        isAllowed={can('alter-configs', 'cluster')}
         look="plain"
         title={`Delete ${quota} of ${who}`}
         isDanger
@@ -160,7 +165,7 @@ const quotaColumns: readonly Column<ResultOf<'quotas'>['rows'][number]>[] = [
 
 function Quotas() {
   const set = ({ type = '', name, quota = '', value }: Values) =>
-    change('set-quota', { entity: { [type]: name || null }, quota, value: Number(value) })
+    change('set-quota', { entity: { [type]: name || null }, quota, value })
   return (
     <List
       reading={useRead('quotas', listParams())}
@@ -169,14 +174,14 @@ function Quotas() {
       search="Search quotas"
       empty="There are no quotas."
     >
-      <Action label="Set quota" onSubmit={set}>
+      <Action label="Set quota" isAllowed={can('alter-configs', 'cluster')} onSubmit={set}>
         <div class="row">
           <Choice label="For" name="type" of={['user', 'client-id', 'ip']} />
           <Field label="Name" name="name" placeholder="the default for all" />
         </div>
         <div class="row">
           <Choice label="Quota" name="quota" of={quotas} />
-          <Field label="Limit" name="value" type="number" min={0} step="any" required />
+          <Field label="Limit" name="value" placeholder="a number, or a size such as 10MB" required />
         </div>
       </Action>
     </List>

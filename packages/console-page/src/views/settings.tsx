@@ -4,6 +4,7 @@ import { dateTime, duration, size } from '../parts/figures.ts'
 import { Action, Field } from '../parts/form.tsx'
 import { Name } from '../parts/layout.tsx'
 import { type Column, List, listParams, Toggle } from '../parts/table.tsx'
+import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
 
 type Setting = ResultOf<'settings'>['rows'][number]
@@ -64,6 +65,7 @@ export function Settings(resource: Resource) {
       {resource.type === 'broker' && (
         <Action
           label="Add setting"
+          isAllowed={canChange(resource)}
           onSubmit={({ setting = '', value = '' }) =>
             change('change-setting', { ...resource, setting: setting.trim(), value })
           }
@@ -77,19 +79,47 @@ export function Settings(resource: Resource) {
   )
 }
 
+function valueLabelOf(setting: string): string {
+  if (/\.(ms|seconds|minutes|hours)$/.test(setting)) return 'Value, as a number or with a unit: 30s, 12h, 7d'
+  return setting.endsWith('.bytes') ? 'Value, as a number or with a unit: 500MB, 1GiB' : 'Value'
+}
+
+function canChange({ type, name }: Resource): boolean {
+  if (type === 'broker') return can('alter-configs', 'cluster')
+  // Some Kafka versions never report alter-configs for a group, so the permission to delete it counts too.
+  return can('alter-configs', type, name) || (type === 'group' && can('delete', type, name))
+}
+
 function Edit({ resource, setting }: { resource: Resource; setting: Setting }) {
   const { name, value, source, isSensitive, documentation } = setting
   const set = (value: string | null) => change('change-setting', { ...resource, setting: name, value })
   return (
     <>
       {['topic', 'dynamic-broker', 'group'].includes(source) && (
-        <Action label="Reset" look="plain" title={`Reset ${name}`} onSubmit={() => set(null)}>
+        <Action
+          label="Reset"
+          isAllowed={canChange(resource)}
+          look="plain"
+          title={`Reset ${name}`}
+          onSubmit={() => set(null)}
+        >
           <p>The value of the cluster, or the default, then counts again.</p>
         </Action>
       )}
-      <Action label="Change" look="plain" title={`Change ${name}`} onSubmit={({ value = '' }) => set(value)}>
+      <Action
+        label="Change"
+        isAllowed={canChange(resource)}
+        look="plain"
+        title={`Change ${name}`}
+        onSubmit={({ value = '' }) => set(value)}
+      >
         <p>{documentation?.replace(/<\/?[a-z][^>]*>/g, '')}</p>
-        <Field label="Value" name="value" type={isSensitive ? 'password' : 'text'} defaultValue={value ?? ''} />
+        <Field
+          label={valueLabelOf(name)}
+          name="value"
+          type={isSensitive ? 'password' : 'text'}
+          defaultValue={value ?? ''}
+        />
       </Action>
     </>
   )

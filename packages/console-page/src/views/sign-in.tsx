@@ -1,5 +1,6 @@
 import type { SessionInfo } from '@ottla/console/api'
 import { go, here, href, param } from '../address.ts'
+import { ClusterSwitch } from '../parts/cluster-switch.tsx'
 import { Field, Form, type Values } from '../parts/form.tsx'
 import { Problem } from '../parts/layout.tsx'
 import { connect, post } from '../server.ts'
@@ -17,7 +18,12 @@ export function SignIn({ session }: { session: SessionInfo }) {
   return (
     <main class="sign-in">
       <h1 class="brand">Ottla</h1>
-      <p class="faint">Sign in as a user of the cluster. The console has your rights, and no others.</p>
+      <ClusterSwitch path="/" />
+      {session.outage === undefined ? (
+        <p class="faint">Sign in as a user of the cluster. The console has your rights, and no others.</p>
+      ) : (
+        <Problem text={`The console is not connected to this cluster (${session.outage}). It keeps trying.`} />
+      )}
       <Problem text={param('problem') || undefined} />
       {session.hasOidc && (
         <a class="button primary" href={href('/oidc/start', { next: here({ problem: '' }) })}>

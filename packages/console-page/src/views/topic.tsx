@@ -1,15 +1,18 @@
 import type { ResultOf } from '@ottla/console/api'
-import { go, param, topicHref } from '../address.ts'
+import { go, href, param, topicHref } from '../address.ts'
 import { Browser } from '../messages/browser.tsx'
+import { ReplayDeadLetters } from '../messages/replay.tsx'
 import { ImportMessages, WriteMessage } from '../messages/write.tsx'
 import { Charts, RangePicker } from '../parts/chart.tsx'
-import { amount, counted, dateTime, exact, rate, size } from '../parts/figures.ts'
+import { amount, counted, dateTime, exact, formatRetention, rate, size } from '../parts/figures.ts'
 import { Action, Confirm, Field } from '../parts/form.tsx'
 import { Heading, Loaded, Meter, Problem, Section, Stats, Tabs } from '../parts/layout.tsx'
 import { type Column, List, listParams } from '../parts/table.tsx'
+import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
 import { GroupList } from './groups.tsx'
-import { MovePartition, Replicas } from './replication.tsx'
+import { MovePartition, Reassign } from './reassign.tsx'
+import { Replicas } from './replication.tsx'
 import { Settings } from './settings.tsx'
 
 const tabs = {
@@ -24,15 +27,20 @@ export function Topic() {
   const [name, tab] = [param('name'), param('tab')]
   const reading = useRead('topic', { name })
   const topic = reading.data
+  // A user who may not describe the topic's settings sees no retention.
+  const retention = useRead('retention', { name }, false).data
+  const hasDeadLetters = useRead('has-dead-letters', { topic: name }, false).data?.hasDeadLetters
   const facts = topic && [
     counted(topic.partitions, 'partition'),
     `${amount(topic.records)} messages`,
     size(topic.bytes) + (topic.tiering ? ' local' : ''),
     rate(topic.rate),
+    ...(retention ? [formatRetention(retention)] : []),
   ]
   return (
     <>
       <Heading title={name} under={['Topics', '/topics']} note={facts?.join(' · ')}>
+        {topic && hasDeadLetters && <ReplayDeadLetters topic={name} />}
         {topic && <WriteMessage topic={name} />}
         {topic && <ImportMessages topic={name} />}
       </Heading>
@@ -104,6 +112,7 @@ function Partitions({ name, partitions }: ResultOf<'topic'>) {
       <List reading={reading} columns={columns} keyOf={(row) => `${row.partition}`} search="Search partitions" empty="">
         <Action
           label="Add partitions"
+          isAllowed={can('alter', 'topic', name)}
           onSubmit={({ count }) => change('add-partitions', { name, count: Number(count) })}
         >
           <p>Keys may then go to other partitions than before, and partitions cannot be removed.</p>
@@ -116,6 +125,7 @@ function Partitions({ name, partitions }: ResultOf<'topic'>) {
             required
           />
         </Action>
+        {can('alter', 'cluster') && <Reassign topic={name} />}
       </List>
     </>
   )
@@ -156,12 +166,13 @@ function Producers({ name, partitions }: ResultOf<'topic'>) {
 function Destroy({ name }: { name: string }) {
   const remove = async () => {
     await change('delete-topic', { name })
-    go('/topics')
+    go(href('/topics'))
   }
   return (
     <div class="bar">
       <Action
         label="Delete all messages"
+        isAllowed={can('delete', 'topic', name)}
         title={`Delete all messages of ${name}`}
         isDanger
         onSubmit={() => change('empty-topic', { name })}
@@ -169,7 +180,13 @@ function Destroy({ name }: { name: string }) {
         <p>The topic and its settings stay. This cannot be undone.</p>
         <Confirm name={name} />
       </Action>
-      <Action label="Delete topic" title={`Delete ${name}`} isDanger onSubmit={remove}>
+      <Action
+        label="Delete topic"
+        isAllowed={can('delete', 'topic', name)}
+        title={`Delete ${name}`}
+        isDanger
+        onSubmit={remove}
+      >
         <p>All its messages are deleted. This cannot be undone.</p>
         <Confirm name={name} />
       </Action>

@@ -5,6 +5,7 @@ import { amount, exact, rate, size } from '../parts/figures.ts'
 import { Action, Area, Field, numberOf, pairsOf, type Values } from '../parts/form.tsx'
 import { Heading, Name } from '../parts/layout.tsx'
 import { type Column, List, listParams, Toggle } from '../parts/table.tsx'
+import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
 
 export const topicColumns: readonly Column<ResultOf<'topics'>['rows'][number]>[] = [
@@ -53,16 +54,22 @@ async function create({ name = '', partitions, replicas, settings }: Values): Pr
 
 export function Topics() {
   const reading = useRead('topics', { ...listParams(), internal: param('internal') })
+  const unmatched = reading.data?.total === 0 ? param('q').trim() : ''
+  // A user whose ACL covers only a prefix without any topics gets the button by searching for the new name.
+  const isAllowed =
+    can('create', 'cluster') ||
+    can('create', 'any-topic') ||
+    (unmatched !== '' && can('create', 'new-topic', unmatched))
   return (
     <>
       <Heading title="Topics" note={reading.data && exact(reading.data.total)}>
-        <Action label="Create topic" look="primary" onSubmit={create}>
-          <Field label="Name" name="name" required />
+        <Action label="Create topic" look="primary" isAllowed={isAllowed} onSubmit={create}>
+          <Field label="Name" name="name" defaultValue={unmatched} required />
           <div class="row">
             <Field label="Partitions" name="partitions" type="number" min={1} placeholder="default" />
             <Field label="Replicas" name="replicas" type="number" min={1} placeholder="default" />
           </div>
-          <Area label="Settings" name="settings" placeholder="cleanup.policy=compact" />
+          <Area label="Settings" name="settings" placeholder={'retention.ms=7d\nretention.bytes=10GB'} />
         </Action>
       </Heading>
       <List

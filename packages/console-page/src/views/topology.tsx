@@ -1,6 +1,7 @@
 import type { ResultOf } from '@ottla/console/api'
 import { topicHref } from '../address.ts'
 import { amount, rate } from '../parts/figures.ts'
+import { SCROLLABLE } from '../parts/layout.tsx'
 
 type Subtopologies = ResultOf<'group'>['topology']
 
@@ -53,7 +54,7 @@ export function Topology({ of }: { of: Subtopologies }) {
     return `M${x1} ${y1}C${x1 + 25} ${y1} ${x2 - 25} ${y2} ${x2} ${y2}m-5-4l5 4-5 4`
   }
   return (
-    <div class="topology">
+    <div class="topology" {...SCROLLABLE}>
       <svg viewBox={`0 0 ${width} ${height}`} style={{ minWidth: `${width * 0.8}px`, maxWidth: `${width}px` }}>
         <title>Topology</title>
         <path d={edges.map(curve).join('')} />

@@ -4,6 +4,7 @@ import { dateTime, duration, exact } from '../parts/figures.ts'
 import { Action } from '../parts/form.tsx'
 import { Heading, Loaded, Name, Section, Status } from '../parts/layout.tsx'
 import { type Column, List, listParams, Table } from '../parts/table.tsx'
+import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
 
 const columns: readonly Column<ResultOf<'transactions'>['rows'][number]>[] = [
@@ -28,6 +29,7 @@ const columns: readonly Column<ResultOf<'transactions'>['rows'][number]>[] = [
       state === 'Ongoing' && (
         <Action
           label="Abort"
+          isAllowed={can('write', 'any-topic')}
           look="plain"
           title={`Abort the transaction of ${transactionalId}`}
           isDanger
@@ -55,6 +57,7 @@ const hangingColumns: readonly Column<ResultOf<'hanging'>[number]>[] = [
     cell: ({ topic, partition, producerId }) => (
       <Action
         label="Abort"
+        isAllowed={can('cluster-action', 'cluster') || can('alter', 'cluster')}
         look="plain"
         title={`Abort the transaction in ${topic}-${partition}`}
         isDanger

@@ -18,9 +18,11 @@ const TEXT_MAX = 4_000
 export class Audit {
   readonly #clock: Clock
   readonly #logger: Logger
+  readonly #cluster: string | undefined
   readonly #entries: AuditEntry[] = []
 
-  constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }, cluster?: string) {
+    this.#cluster = cluster
     this.#clock = clock
     // Audit lines are written regardless of the configured log level.
     this.#logger = logger.withLevel?.('info') ?? logger
@@ -40,7 +42,7 @@ export class Audit {
       throw error
     } finally {
       const entry = { user, address, action, details: JSON.stringify(asked).slice(0, TEXT_MAX), outcome }
-      this.#logger.info(entry, 'console audit')
+      this.#logger.info({ ...entry, ...(this.#cluster && { cluster: this.#cluster }) }, 'console audit')
       this.#entries.unshift({ ...entry, atMs: this.#clock.now() })
       this.#entries.splice(KEPT_MAX)
     }

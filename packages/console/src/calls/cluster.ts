@@ -1,6 +1,7 @@
 import { type ConfigSetting, succeeded } from '@ottla/client'
-import { HIDDEN_SECRET, isSecretSetting } from '@ottla/operations'
+import { expandUnits, HIDDEN_SECRET, isSecretSetting } from '@ottla/operations'
 import { z } from 'zod'
+import type { SilentBroker } from '../watch/broker-probe.ts'
 import { isUnhealthy, largestOf, type Sample, sumOf } from '../watch/sample.ts'
 import { call, listing, name, pageOf, whole } from './call.ts'
 import { withLagTrends } from './charts.ts'
@@ -14,9 +15,9 @@ const allPartitions = ({ topics }: Sample) =>
 
 /**
  * Returns the rows of the broker list. A broker that is assigned replicas but is missing from the cluster metadata is
- * listed as down.
+ * listed as down, and so is a broker that does not respond.
  */
-function brokerRows(sample: Sample) {
+function brokerRows(sample: Sample, silent: readonly SilentBroker[]) {
   const counts = new Map(sample.brokers.map(({ id }) => [id, { leaders: 0, replicas: 0, outOfSync: 0 }]))
   for (const { partitions } of sample.topics.values()) {
     for (const { leader, replicas, isr } of partitions) {
@@ -38,7 +39,9 @@ function brokerRows(sample: Sample) {
         return { path, error: error?.message, totalBytes, usableBytes, replicas: replicas.length, bytes }
       })
       const address = broker && `${broker.host}:${broker.port}`
-      return { id, address, rack: broker?.rack, isUp: broker?.isFenced === false, ...count, disks }
+      const isListed = broker?.isFenced === false
+      const isSilent = isListed && silent.some((one) => one.id === id)
+      return { id, address, rack: broker?.rack, isUp: isListed && !isSilent, isSilent, ...count, disks }
     })
 }
 
@@ -70,14 +73,16 @@ export const clusterReads = {
     const topics = [...sample.topics.values()].filter(({ isInternal }) => !isInternal)
     const groups = [...sample.groups.values()]
     const unhealthy = [...sample.topics.values()].flatMap(({ partitions }) => partitions.filter(isUnhealthy))
-    const brokers = brokerRows(sample)
+    const brokers = brokerRows(sample, context.watch.silentBrokers)
     const busiest = [...topics].sort((a, b) => b.rate - a.rate || b.records - a.records).slice(0, TOP_ROWS)
     const furthest = [...groups].sort((a, b) => b.lag - a.lag).slice(0, TOP_ROWS)
     const isFull = ({ totalBytes = 0, usableBytes = 0 }) => usableBytes < totalBytes / 10
     return {
       clusterId: sample.clusterId,
+      sampledAtMs: sample.atMs,
       brokers: brokers.length,
       down: brokers.filter(({ isUp }) => !isUp).map(({ id }) => id),
+      silent: brokers.filter(({ isSilent }) => isSilent).map(({ id }) => id),
       badDisks: brokers.flatMap(({ id, disks }) =>
         disks.filter((disk) => disk.error || isFull(disk)).map(({ path, error }) => ({ id, path, error })),
       ),
@@ -98,7 +103,7 @@ export const clusterReads = {
     }
   }),
 
-  brokers: call({}, async ({ watch }) => brokerRows(await watch.current())),
+  brokers: call({}, async ({ watch }) => brokerRows(await watch.current(), watch.silentBrokers)),
 
   quorum: call({}, async ({ client }) => {
     const { leaderId, highWatermark, voters, observers } = await client.admin.quorum.describe()
@@ -154,7 +159,7 @@ export const clusterReads = {
 }
 
 export const clusterChanges = {
-  /** Changes a setting. A `null` value resets it to the default. */
+  /** Changes a setting. A duration or size may have a unit. A `null` value resets it to the default. */
   'change-setting': call(
     { ...resource, setting: name, value: z.string().nullable() },
     async ({ client }, { type, name, setting, value }) => {
@@ -163,7 +168,9 @@ export const clusterChanges = {
           {
             resource: { type, name },
             changes: [
-              value === null ? { name: setting, operation: 'delete' } : { name: setting, operation: 'set', value },
+              value === null
+                ? { name: setting, operation: 'delete' }
+                : { name: setting, operation: 'set', value: expandUnits(setting, value) },
             ],
           },
         ]),

@@ -1,9 +1,11 @@
 import { HttpError } from '@ottla/http-server'
+import { expandAllUnits } from '@ottla/operations'
 import { z } from 'zod'
 import { loginHeaders } from '../access/authorization.ts'
 import { fetchJson } from '../fetch-json.ts'
 import { type CallContext, call, listing, pageOf, pathName, whole } from './call.ts'
 import { clusterPermissions } from './cluster-permissions.ts'
+import { type Definition, listProblems, toFormFields, type Validation } from './connector-form.ts'
 import { type ConnectorSettings, parseSettings, withoutSecrets, withSecretsOf } from './connector-settings.ts'
 
 export interface ConnectState {
@@ -42,15 +44,56 @@ async function connectFor(
 
 const pathOf = (name: string) => `/connectors/${encodeURIComponent(name)}`
 
+/**
+ * Combines the states of a connector and its tasks. Connect reports a connector as RUNNING even if all its tasks have
+ * failed.
+ */
+function healthOf({ connector, tasks }: ConnectorStatus): string {
+  const failed = tasks.filter(({ state }) => state === 'FAILED').length
+  if (failed === 0 || connector.state === 'FAILED') return connector.state
+  return failed === tasks.length ? 'FAILED' : 'DEGRADED'
+}
+
+async function listConnectors(context: CallContext) {
+  const ask = await connectFor(context, 'describe-configs')
+  const all = await ask<Record<string, { status: ConnectorStatus }>>('GET', '/connectors?expand=status')
+  return Object.values(all).map(({ status }) => {
+    const { name, type, connector, tasks } = status
+    const failed = tasks.filter(({ state }) => state === 'FAILED').length
+    const { state, worker_id: worker } = connector
+    return { name, type, state, health: healthOf(status), worker, tasks: tasks.length, failed }
+  })
+}
+
+const pluginPathOf = (plugin: string) => `/connector-plugins/${encodeURIComponent(plugin)}/config`
+
 export const connectorReads = {
-  connectors: call(listing, async (context, query) => {
+  /** Lists the connectors that have failed or have failed tasks. It is empty for a user who may not see connectors. */
+  'failed-connectors': call({}, async (context) => {
+    if (context.connectUrl === undefined) return []
+    if (!(await clusterPermissions(context.client)).includes('describe-configs')) return []
+    const failing = (await listConnectors(context)).filter(({ state, failed }) => state === 'FAILED' || failed > 0)
+    return failing.sort((a, b) => a.name.localeCompare(b.name))
+  }),
+
+  /** Returns the fields of the form for a plug-in's settings. */
+  'connector-form': call({ plugin: pathName }, async (context, { plugin }) => {
     const ask = await connectFor(context, 'describe-configs')
-    const all = await ask<Record<string, { status: ConnectorStatus }>>('GET', '/connectors?expand=status')
-    const rows = Object.values(all).map(({ status: { name, type, connector, tasks } }) => {
-      const failed = tasks.filter(({ state }) => state === 'FAILED').length
-      return { name, type, state: connector.state, worker: connector.worker_id, tasks: tasks.length, failed }
-    })
-    return pageOf(rows, { ...query, sort: query.sort || 'name' }, (row) => `${row.name} ${row.state}`)
+    // Only validation reports the recommended values. Some Kafka versions validate a sink only if it has topics.
+    const blank = { 'connector.class': plugin, name: 'new', topics: 'topic' }
+    try {
+      return toFormFields((await ask<Validation>('PUT', `${pluginPathOf(plugin)}/validate`, blank)).configs)
+    } catch (error) {
+      // A plug-in may throw when it validates empty settings. Its definitions are still available.
+      if (!(error instanceof HttpError)) throw error
+      const definitions = await ask<Definition[]>('GET', pluginPathOf(plugin))
+      return toFormFields(definitions.map((definition) => ({ definition, value: null })))
+    }
+  }),
+
+  connectors: call(listing, async (context, query) => {
+    const rows = await listConnectors(context)
+    return pageOf(rows, { ...query, sort: query.sort || 'name' }, (row) => `${row.name} ${row.state} ${row.health}`)
   }),
 
   connector: call({ name: pathName }, async (context, { name }) => {
@@ -61,6 +104,7 @@ export const connectorReads = {
     ])
     return {
       ...status,
+      health: healthOf(status),
       settings: Object.entries(withoutSecrets(config)).map(([setting, value]) => ({ setting, value })),
     }
   }),
@@ -68,8 +112,11 @@ export const connectorReads = {
   'connector-plugins': call({}, async (context) => {
     const ask = await connectFor(context, 'describe-configs')
     const plugins = await ask<{ class: string; type: string }[]>('GET', '/connector-plugins')
-    const rows = plugins.map(({ class: name, type }) => ({ name, title: name.split('.').at(-1)!, type }))
-    return rows.sort((a, b) => a.title.localeCompare(b.title))
+    const shorten = (name: string) => name.split('.').at(-1)!
+    // Plug-ins of different vendors may have the same short name, so those keep their full names.
+    const isUnique = (name: string) => plugins.filter((other) => shorten(other.class) === shorten(name)).length === 1
+    const rows = plugins.map(({ class: name, type }) => ({ name, title: isUnique(name) ? shorten(name) : name, type }))
+    return rows.sort((a, b) => shorten(a.name).localeCompare(shorten(b.name)))
   }),
 }
 
@@ -94,20 +141,61 @@ const audited = <Input extends { settings: string }>(input: Input) => ({
   settings: withoutSecrets(parseSettings(input.settings)),
 })
 
+/** A new connector. `fields` has the values of the form, and `settings` has any others as properties or JSON. */
+const newConnector = {
+  name: z.string().optional(),
+  plugin: z.string().optional(),
+  fields: z.record(z.string(), z.string()).optional(),
+  settings,
+}
+type NewConnector = z.output<z.ZodObject<typeof newConnector>>
+
+/** Only the names of the fields are audited, because a plug-in may declare a setting of any name as a password. */
+const auditedWithFields = ({ fields, ...input }: NewConnector) => ({
+  ...audited(input),
+  ...(fields && { fields: Object.keys(fields) }),
+})
+
+/** The settings may include the connector's name and class. An explicit `name` takes precedence. */
+function buildConfig({
+  name: named,
+  plugin,
+  fields = {},
+  settings,
+}: NewConnector): ConnectorSettings & { name: string } {
+  const given = withSecretsOf({}, { ...expandAllUnits(fields), ...parseSettings(settings) })
+  const name = (named || given.name)?.trim()
+  if (!name) throw new HttpError(400, 'The connector needs a name')
+  return { ...(plugin && { 'connector.class': plugin }), ...given, name: pathName.parse(name) }
+}
+
 export const connectorChanges = {
-  /** Creates a connector. The settings may include its name and class; an explicit `name` takes precedence. */
-  'create-connector': call(
-    { name: z.string().optional(), plugin: z.string().optional(), settings },
+  /**
+   * Validates a new connector's settings, and creates nothing. It counts as a change because a plug-in may connect to
+   * the hosts in the settings, and because passwords must not be sent in a URL.
+   */
+  'check-connector': call(
+    newConnector,
     async (context, input) => {
       const ask = await connectFor(context, 'alter-configs')
-      const given = withSecretsOf({}, parseSettings(input.settings))
-      const name = (input.name || given.name)?.trim()
-      if (!name) throw new HttpError(400, 'The connector needs a name')
-      const config = { ...(input.plugin && { 'connector.class': input.plugin }), ...given, name }
-      await ask('POST', '/connectors', { name: pathName.parse(name), config })
-      return { name }
+      const config = buildConfig(input)
+      const plugin = config['connector.class']
+      if (!plugin) throw new HttpError(400, 'Choose a plug-in, or set connector.class')
+      const path = `${pluginPathOf(pathName.parse(plugin))}/validate`
+      return { problems: listProblems(await ask<Validation>('PUT', path, config)) }
     },
-    audited,
+    auditedWithFields,
+  ),
+
+  'create-connector': call(
+    newConnector,
+    async (context, input) => {
+      const ask = await connectFor(context, 'alter-configs')
+      const config = buildConfig(input)
+      await ask('POST', '/connectors', { name: config.name, config })
+      return { name: config.name }
+    },
+    auditedWithFields,
   ),
 
   /** Replaces all of a connector's settings. A setting that is still hidden keeps its value. */

@@ -1,6 +1,7 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect, succeeded } from '@ottla/client'
 import { createLogger } from '@ottla/platform/node'
+import { metadataApi } from '@ottla/protocol/messages'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
 import { serdeOptions } from '@ottla/serdes'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
@@ -198,6 +199,41 @@ it("shows a reassignment's progress, cancels it, and elects the preferred leader
   await expect.poll(() => partitionsOf('moving'), WITHIN).toMatchObject([{ leader: 2 }])
 })
 
+it('takes durations and sizes with units', async () => {
+  await change('create-topic', { name: 'weekly', settings: { 'retention.ms': '2w' } })
+  await change('change-setting', { type: 'topic', name: 'weekly', setting: 'retention.bytes', value: '1GiB' })
+  await expect
+    .poll(() => served.read('retention', { name: 'weekly' }), WITHIN)
+    .toEqual({ isCompacted: false, isDeleted: true, ms: 1_209_600_000, bytes: 2 ** 30 })
+  await refused('create-topic', { name: 'wrong', settings: { 'retention.ms': '1GB' } }, 'is not a duration')
+  await refused('set-quota', { entity: { user: 'ann' }, quota: 'request_percentage', value: '5MB' }, 'not a number')
+})
+
+it('previews a reassignment, starts it with a throttle, and rejects an outdated preview', async () => {
+  const topic = 'uneven'
+  succeeded(await client.admin.topics.create([{ name: topic, assignment: [[1], [1]] }]))
+  // The console may ask either broker, so both must know the topic.
+  for (const id of [1, 2]) {
+    const listTopics = async () => (await (await client.connectionTo(id)).send(metadataApi, { topics: null })).topics
+    await expect.poll(listTopics, WITHIN).toContainEqual(expect.objectContaining({ name: topic }))
+  }
+  await expect(served.read('reassignment-preview', { topic, brokers: '1,7' })).rejects.toThrow(
+    'Broker 7 is not running',
+  )
+  const preview = await served.read('reassignment-preview', { topic, brokers: '1,2', throttle: '1MB' })
+  expect(preview.moves).toMatchObject([{ before: [1], replicas: [2] }])
+  const moves = preview.moves.map(({ bytes: _, ...move }) => move)
+  await refused('reassign-partitions', { moves, throttle: 'fast' }, 'is not a size per second')
+  await change('reassign-partitions', { moves, throttle: '1MB/s' })
+  await expect.poll(() => served.read('throttles'), WITHIN).toEqual([1, 2].map((id) => ({ id, rate: 1_000_000 })))
+  const placement = async () => (await partitionsOf(topic)).map(({ replicas }) => replicas.join()).sort()
+  await expect.poll(placement, WITHIN).toEqual(['1', '2'])
+  const outdated = { moves: moves.map((move) => ({ ...move, before: [3] })) }
+  await refused('reassign-partitions', outdated, 'preview the moves again')
+  await change('throttle-moves', {})
+  await expect.poll(() => served.read('throttles'), WITHIN).toEqual([])
+})
+
 it('registers schemas with references, and explains why the registry rejects one', async () => {
   const record = (name: string, ...fields: object[]) => JSON.stringify({ type: 'record', name, fields })
   const money = { subject: 'shop/money', schemaType: 'AVRO', schema: record('Money'), references: [] }
@@ -218,6 +254,23 @@ it('registers schemas with references, and explains why the registry rejects one
   )
   await refused('register-schema', { ...money, schema: '{' }, 'Invalid schema')
   expect((await served.read('subject', { name: 'shop/money' })).versions).toEqual([1])
+})
+
+it('changes compatibility levels, and deletes a version and a subject', async () => {
+  const subject = 'rates/eur'
+  const register = (schema: string) => ({ subject, schemaType: 'AVRO', schema, references: [] })
+  await change('register-schema', register('"int"'))
+  await refused('register-schema', register('"string"'), 'incompatible')
+  await change('set-compatibility', { subject, level: 'NONE' })
+  await change('register-schema', register('"string"'))
+  for (const level of [null, null]) await change('set-compatibility', { subject, level })
+  await change('delete-schema', { subject, version: 1 })
+  expect(await served.read('subject', { name: subject })).toMatchObject({
+    versions: [2],
+    compatibilityLevel: 'BACKWARD',
+  })
+  await change('delete-schema', { subject })
+  await expect(served.read('subject', { name: subject })).rejects.toThrow('404')
 })
 
 it('keeps the type of a Protobuf message that is edited and written again', async () => {

@@ -1,8 +1,11 @@
 import { chartReads } from './charts.ts'
 import { clusterChanges, clusterReads } from './cluster.ts'
 import { connectorChanges, connectorReads } from './connectors.ts'
+import { deadLetterChanges, deadLetterReads } from './dead-letters.ts'
 import { groupChanges, groupReads } from './groups.ts'
 import { messageChanges, messageReads } from './messages.ts'
+import { permissionReads } from './permissions.ts'
+import { reassignmentChanges, reassignmentReads } from './reassignments.ts'
 import { schemaChanges, schemaReads } from './schemas.ts'
 import { securityChanges, securityReads } from './security.ts'
 import { sqlChanges, sqlReads } from './sql.ts'
@@ -15,6 +18,9 @@ export const reads = {
   ...clusterReads,
   ...topicReads,
   ...messageReads,
+  ...deadLetterReads,
+  ...reassignmentReads,
+  ...permissionReads,
   ...groupReads,
   ...transactionReads,
   ...securityReads,
@@ -31,6 +37,8 @@ export const changes = {
   ...clusterChanges,
   ...topicChanges,
   ...messageChanges,
+  ...deadLetterChanges,
+  ...reassignmentChanges,
   ...groupChanges,
   ...transactionChanges,
   ...securityChanges,

@@ -1,15 +1,30 @@
 import { HttpError } from '@ottla/http-server'
-import type { RegisteredSchema } from '@ottla/serdes'
+import { type RegisteredSchema, RegistryClientError } from '@ottla/serdes'
 import { z } from 'zod'
 import { type CallContext, call, listing, name, pageOf, pathName, whole } from './call.ts'
-import { filterReadable, requireReadable, requireWritable } from './subject-permissions.ts'
+import { filterReadable, requireManageable, requireReadable, requireWritable } from './subject-permissions.ts'
 
 export function registryOf({ registry }: CallContext) {
   if (registry === undefined) throw new HttpError(404, 'The console was started without a schema registry')
   return registry
 }
 
+const levels = [
+  'BACKWARD',
+  'BACKWARD_TRANSITIVE',
+  'FORWARD',
+  'FORWARD_TRANSITIVE',
+  'FULL',
+  'FULL_TRANSITIVE',
+  'NONE',
+] as const
+
 export const schemaReads = {
+  /** Returns the compatibility level of the subjects that have none of their own. */
+  'default-compatibility': call({}, (context) =>
+    registryOf(context).request<{ compatibilityLevel?: string }>('GET', '/config'),
+  ),
+
   subjects: call(listing, async (context, query) => {
     const registry = registryOf(context)
     const all = await registry.request<string[]>('GET', '/subjects')
@@ -50,6 +65,34 @@ export const schemaReads = {
 }
 
 export const schemaChanges = {
+  /** Sets the level of a subject, or the registry's default. A `null` level makes the subject use the default again. */
+  'set-compatibility': call(
+    { subject: pathName.optional(), level: z.enum(levels).nullable() },
+    async (context, { subject, level }) => {
+      await requireManageable(context.client, subject)
+      const registry = registryOf(context)
+      const path = subject === undefined ? '/config' : `/config/${encodeURIComponent(subject)}`
+      if (level !== null) return void (await registry.request('PUT', path, { compatibility: level }))
+      if (subject === undefined) throw new HttpError(400, 'The default compatibility needs a level')
+      await registry.request('DELETE', path).catch((error: unknown) => {
+        // The subject already uses the default level.
+        if (!(error instanceof RegistryClientError && error.status === 404)) throw error
+      })
+    },
+  ),
+
+  /**
+   * Soft-deletes one version, or the whole subject. Schema ids keep working, so existing messages can still be decoded.
+   */
+  'delete-schema': call(
+    { subject: pathName, version: whole.min(1).optional() },
+    async (context, { subject, version }) => {
+      await requireManageable(context.client, subject)
+      const path = `/subjects/${encodeURIComponent(subject)}`
+      await registryOf(context).request('DELETE', version === undefined ? path : `${path}/versions/${version}`)
+    },
+  ),
+
   'register-schema': call(
     {
       subject: pathName,

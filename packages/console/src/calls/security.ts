@@ -1,4 +1,6 @@
 import { aclWords, type QuotaEntity, succeeded } from '@ottla/client'
+import { HttpError } from '@ottla/http-server'
+import { expandUnits } from '@ottla/operations'
 import { z } from 'zod'
 import { call, listing, name, pageOf } from './call.ts'
 
@@ -62,8 +64,13 @@ export const securityChanges = {
     succeeded(await client.admin.scramUsers.delete([credential]))
   }),
 
-  /** Sets a quota, or removes it if there is no value. */
-  'set-quota': call({ entity, quota: name, value: z.number().optional() }, async ({ client }, input) => {
-    succeeded(await client.admin.quotas.alter([{ entity: input.entity, values: { [input.quota]: input.value } }]))
-  }),
+  /** Sets a quota, or removes it if there is no value. A byte rate may be a string with a unit. */
+  'set-quota': call(
+    { entity, quota: name, value: z.union([z.number(), z.string().trim().min(1)]).optional() },
+    async ({ client }, { entity, quota, value: given }) => {
+      const value = typeof given === 'string' ? Number(expandUnits(quota, given.replace(/\/s$/, ''))) : given
+      if (Number.isNaN(value)) throw new HttpError(400, `The limit '${given}' is not a number`)
+      succeeded(await client.admin.quotas.alter([{ entity, values: { [quota]: value } }]))
+    },
+  ),
 }

@@ -2,7 +2,7 @@
  * Maps a schema registry subject to the topic whose ACLs govern it. The console checks those ACLs itself, because a
  * registry often has no authentication and accesses Kafka with its own permissions.
  */
-import type { Client } from '@ottla/client'
+import type { Client, Operation } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
 import { clusterPermissions } from './cluster-permissions.ts'
 
@@ -35,10 +35,24 @@ export async function requireReadable(client: Client, subjects: readonly string[
   }
 }
 
-export async function requireWritable(client: Client, subject: string): Promise<void> {
+/** Checks the permission to register a schema. */
+export function requireWritable(client: Client, subject: string): Promise<void> {
+  return requireOnTopic(client, subject, 'write')
+}
+
+/**
+ * Checks the permission to delete schemas or change a compatibility level, which can break the topic's other clients.
+ * Without `subject`, checks the permission to change the registry's default level.
+ */
+export function requireManageable(client: Client, subject = ''): Promise<void> {
+  return requireOnTopic(client, subject, 'alter-configs')
+}
+
+async function requireOnTopic(client: Client, subject: string, needed: Operation): Promise<void> {
   if ((await clusterPermissions(client)).includes('alter-configs')) return
   const topic = /^(.+)-(key|value)$/.exec(subject)?.[1]
   const [found] = topic ? await client.admin.topics.describe([topic], { includeAuthorizedOperations: true }) : []
-  if (found !== undefined && found.error === undefined && found.authorizedOperations?.includes('write')) return
-  throw new HttpError(403, `This needs the right alter-configs on the cluster${topic ? `, or write on ${topic}` : ''}`)
+  if (found !== undefined && found.error === undefined && found.authorizedOperations?.includes(needed)) return
+  const alternative = topic ? `, or ${needed} on ${topic}` : ''
+  throw new HttpError(403, `This needs the right alter-configs on the cluster${alternative}`)
 }

@@ -1,4 +1,5 @@
 import { succeeded } from '@ottla/client'
+import { expandAllUnits } from '@ottla/operations'
 import { z } from 'zod'
 import { isUnhealthy, largestOf, type TopicSample } from '../watch/sample.ts'
 import { type CallContext, call, listing, name, pageOf, sampled, whole, withRows } from './call.ts'
@@ -41,6 +42,19 @@ export const topicReads = {
     masked: [...context.masks.fieldsOf(name)],
   })),
 
+  /** Returns the settings that decide how long a topic keeps its messages. A limit of -1 means that there is none. */
+  retention: call({ name }, async ({ client }, { name }) => {
+    const names = ['cleanup.policy', 'retention.ms', 'retention.bytes']
+    const [described] = succeeded(await client.admin.configs.describe([{ type: 'topic', name }], { names }))
+    const [policy, ms, bytes] = names.map((wanted) => described!.settings.find((one) => one.name === wanted)?.value)
+    return {
+      isCompacted: /compact/.test(policy ?? ''),
+      isDeleted: /delete/.test(policy ?? ''),
+      ms: Number(ms ?? -1),
+      bytes: Number(bytes ?? -1),
+    }
+  }),
+
   partitions: call({ name, ...listing }, async (context, query) => {
     const { partitions } = await topicNamed(context, query.name)
     const rows = partitions.map((one) => ({ ...one, records: (one.end ?? 0) - (one.start ?? one.end ?? 0) }))
@@ -60,7 +74,7 @@ export const topicChanges = {
     { name, partitions: count.optional(), replicas: count.max(100).optional(), settings: z.record(name, z.string()) },
     async ({ client }, { name, partitions, replicas, settings }) => {
       const sizes = { ...(partitions && { partitions }), ...(replicas && { replicationFactor: replicas }) }
-      succeeded(await client.admin.topics.create([{ name, ...sizes, configs: settings }]))
+      succeeded(await client.admin.topics.create([{ name, ...sizes, configs: expandAllUnits(settings) }]))
       // Wait for the brokers, which learn of the topic shortly after the controller responds.
       await client.retrying(() => client.topic(name, { fresh: true, allowAutoTopicCreation: false }))
     },

@@ -16,13 +16,18 @@ export interface SearchEvent {
   readonly isDone: boolean
   /** The offset ranges that remain to be searched for the next page of results; empty when the search is complete. */
   readonly rest?: readonly Range[]
+  /**
+   * The next offset of each partition that a live tail has advanced in since the previous event. The first event lists
+   * all partitions. To resume the tail, pass them as the `start` of each range in `rest`.
+   */
+  readonly positions?: readonly (readonly [partition: number, offset: number])[]
 }
 
 export interface Search {
   readonly client: Client
   readonly query: MessageQuery
   readonly selection: Selection
-  /** The offset ranges that the previous page of results left unsearched. */
+  /** The offset ranges that the previous page of results left unsearched, or at which a live tail resumes. */
   readonly rest: readonly Range[] | undefined
   readonly signal: AbortSignal
   /** Sends an event and resolves when it is flushed, so that a slow browser slows the search down. */
@@ -133,23 +138,34 @@ async function advance(scan: PartitionScan, { client, query, selection, signal }
  * Runs a live tail: sends new matching messages, oldest first, until the browser disconnects. It polls instead of
  * long-polling, so that it does not block the user's other Fetch requests.
  */
-export async function tail({ client, query, selection, signal, emit }: Search): Promise<void> {
-  const { ranges, notes } = await rangesOf(client, query)
-  const partitions = ranges.map(({ partition }) => ({ topic: query.topic, partition }))
+export async function tail({ client, query, selection, rest, signal, emit }: Search): Promise<void> {
+  let { ranges, notes } = await rangesOf(client, query)
+  const next = new Map([
+    ...ranges.map(({ partition, end }) => [partition, end] as const),
+    ...(rest ?? []).map(({ partition, start }) => [partition, start] as const),
+  ])
   const backlogMax = selection.isSelective ? TAIL_BACKLOG_MAX : TAIL_MESSAGES_MAX
   let messages: Message[] = []
+  let positions = [...next]
   for (let skipped = 0; ; ) {
     const { scanned } = selection
-    await emit({ messages, scanned, total: 0, skipped, notes: [...notes, ...selection.notes], isDone: false })
+    const allNotes = [...notes, ...selection.notes]
+    await emit({ messages, scanned, total: 0, skipped, notes: allNotes, isDone: false, positions })
     await client.clock.sleep(TAIL_EVERY_MS, signal)
     messages = []
+    positions = []
+    // Partitions without a leader were left out. They join the tail when they have one again.
+    if (notes.length > 0) ({ ranges, notes } = await rangesOf(client, query))
+    const partitions = ranges.map(({ partition }) => ({ topic: query.topic, partition }))
     const ends = await client.admin.partitions.offsetsAt(partitions, 'latest', isolationOf(query))
-    for (const [index, range] of ranges.entries()) {
-      const end = ends[index]!
-      const start = Math.max(range.end, end - backlogMax)
-      skipped += start - range.end
-      range.end = end
-      for await (const records of readRange(client, query, { ...range, start }, signal)) {
+    for (const [index, { partition }] of ranges.entries()) {
+      const [position, end] = [next.get(partition), ends[index]!]
+      if (position === end) continue
+      const start = Math.max(position ?? end, end - backlogMax)
+      skipped += start - (position ?? end)
+      next.set(partition, end)
+      positions.push([partition, end])
+      for await (const records of readRange(client, query, { partition, start, end }, signal)) {
         const chosen = await selection.select(records, signal)
         const all = [...messages, ...chosen.slice(-TAIL_MESSAGES_MAX).map((one) => messageOf(one, ROW))]
         const kept = all.sort((a, b) => a.timestampMs - b.timestampMs).slice(-TAIL_MESSAGES_MAX)

@@ -15,6 +15,7 @@ import type { Gate } from './gate.ts'
 /** The size limit of an upload request, which fits a 24 MiB file encoded as Base64. */
 const UPLOAD_BYTES_MAX = 33 * 1024 * 1024
 const CHANGES_AT_ONCE_MAX = 8
+const SCANNING_READS = new Set(['message', 'has-dead-letters', 'dead-letters', 'reassignment-preview'])
 const exportQuery = messageQuery.extend({ format: z.enum(['csv', 'ndjson']) })
 const downloadQuery = messagePlace.extend({ part: z.enum(['key', 'value']) })
 
@@ -47,7 +48,7 @@ function readRoutes(gate: Gate): ConsoleRoute[] {
     query: schema,
     async handle({ user, query, reply }) {
       const work = () => run(user, query as never)
-      return jsonResponse(reply, await (name === 'message' ? gate.scanning(false, work) : work()))
+      return jsonResponse(reply, await (SCANNING_READS.has(name) ? gate.scanning(false, work) : work()))
     },
   }))
 }
@@ -63,7 +64,8 @@ function changeRoutes(gate: Gate): Route[] {
       const context = gate.contextOf(request.headers)
       const who = { user: context.user, address: request.ip, action }
       const result = await gate.audit.record(who, audited(body as never), () => run(context, body as never))
-      await context.watch.refresh()
+      // A new sample would wait for a silent broker, and delay the response by up to a minute.
+      if (context.watch.silentBrokers.length === 0) await context.watch.refresh()
       return jsonResponse(reply, result ?? {})
     },
   }))

@@ -26,8 +26,15 @@ export function addFileRoutes(server: FastifyInstance, gate: Gate): void {
   const { 'index.html': page = '', ...assets } = gate.options.files
   const served = new Map(Object.entries(assets).map(([name, text]) => [name, { text, gzip: gzipSync(text) }]))
   const handle = async ({ params: { '*': path = '' }, request: { headers, url }, reply }: Call) => {
+    // The path of a known cluster gets here only if it lacks the trailing slash.
+    if (path.startsWith('clusters/')) {
+      const link = gate.links.find(({ basePath }) => basePath === `/${path}`)
+      if (link === undefined) throw new HttpError(404, 'This console has no such cluster')
+      void reply.header('location', `${link.basePath}/`)
+      return new HttpResponse(302)
+    }
     if (!/^(assets|api)\//.test(path)) {
-      const view = await firstView(gate, headers, url)
+      const view = await firstView(gate, headers, url.slice(gate.basePath.length))
       return textResponse(reply, mediaTypes.html!, view === undefined ? page : page + asElement(view))
     }
     const file = served.get(path)

@@ -13,22 +13,35 @@ const SCANS_MAX = 32
 /** The maximum number of message filters that run at once. Each filter has its own JavaScript engine and memory. */
 const FILTERS_MAX = 8
 
+/** An entry of the menu that switches between clusters. */
+export interface ClusterLink {
+  readonly name: string
+  /** The prefix of the cluster's URLs. It is empty for the first cluster. */
+  readonly basePath: string
+}
+
 /** The checks that precede every route: authentication, origin and concurrency limits. */
 export class Gate {
   readonly options: ConsoleOptions
   readonly sessions: Sessions
   readonly audit: Audit
   readonly isReadOnly: boolean
+  readonly basePath: string
+  readonly links: readonly ClusterLink[]
+  /** The reason why the console has not connected to this cluster yet. */
+  outage: string | undefined
   readonly #publicUrl: URL | undefined
   readonly #hosts: ReadonlySet<string>
   readonly #masks: Masks
   #scans = 0
   #filters = 0
 
-  constructor(options: ConsoleOptions, sessions: Sessions) {
+  constructor(options: ConsoleOptions, sessions: Sessions, place: { basePath: string; links: readonly ClusterLink[] }) {
+    this.basePath = place.basePath
+    this.links = place.links
     this.options = options
     this.sessions = sessions
-    this.audit = new Audit(options.platform)
+    this.audit = new Audit(options.platform, options.clusterName)
     this.#masks = new Masks(options.masks ?? [])
     this.#publicUrl = options.publicUrl === undefined ? undefined : new URL(options.publicUrl)
     this.#hosts = new Set([options.listener.host.toLowerCase(), this.#publicUrl?.hostname ?? 'localhost'])
@@ -55,10 +68,11 @@ export class Gate {
 
   /**
    * Returns a cookie name that includes the port. Cookies ignore ports, so two consoles on one host would otherwise
-   * overwrite each other's sessions.
+   * overwrite each other's sessions. Each cluster of a console has a cookie of its own too.
    */
   cookieName(headers: IncomingHttpHeaders, purpose = 'session'): string {
-    return `ottla-${purpose}-${/:(\d+)$/.exec(headers.host ?? '')?.[1] ?? ''}`
+    const port = /:(\d+)$/.exec(headers.host ?? '')?.[1] ?? ''
+    return `ottla-${purpose}-${port}${this.basePath.replaceAll('/', '-')}`
   }
 
   sessionId(headers: IncomingHttpHeaders): string | undefined {
@@ -67,6 +81,9 @@ export class Gate {
 
   contextOf(headers: IncomingHttpHeaders): CallContext {
     const session = this.sessions.of(this.sessionId(headers))
+    if (session === undefined && this.outage !== undefined && this.options.signIn === undefined) {
+      throw new HttpError(503, `The console is not connected to this cluster: ${this.outage}`)
+    }
     if (session === undefined) throw new HttpError(401, 'Sign in first')
     const { connectUrl, sqlUrl } = this.options
     return { ...session, masks: this.#masks, audit: this.audit, connectUrl, sqlUrl, recorder: this.sessions.own?.watch }

@@ -6,7 +6,7 @@ import { OidcFlow } from '../access/oidc.ts'
 import { SESSION_MS } from '../access/sessions.ts'
 import { cookieOf } from '../access/site.ts'
 import { toHttpError } from '../errors.ts'
-import type { Gate } from './gate.ts'
+import type { ClusterLink, Gate } from './gate.ts'
 
 /** The session state and console features that the page needs at startup. */
 export interface SessionInfo {
@@ -19,6 +19,10 @@ export interface SessionInfo {
   readonly hasRegistry: boolean
   readonly hasConnect: boolean
   readonly hasSql: boolean
+  /** All clusters of the console. The list is empty if there is only one, and it has no name. */
+  readonly clusters: readonly ClusterLink[]
+  /** The reason why the console is not connected to this cluster. It is reported only if there is no sign-in. */
+  readonly outage: string | undefined
 }
 
 const login = z.object({ username: z.string().min(1).max(1_000), password: z.string().min(1).max(4_000) })
@@ -36,6 +40,8 @@ export function sessionInfo(gate: Gate, headers: IncomingHttpHeaders): SessionIn
     hasRegistry: openRegistry !== undefined,
     hasConnect: connectUrl !== undefined,
     hasSql: sqlUrl !== undefined,
+    clusters: gate.links,
+    outage: signIn === undefined ? gate.outage : undefined,
   }
 }
 
@@ -69,10 +75,11 @@ function sessionRoutes(gate: Gate): Route[] {
 }
 
 function oidcRoutes(gate: Gate, flow: OidcFlow): Route[] {
-  const redirectUri = ({ request }: FastifyReply) => `${gate.originOf(request.headers)}/oidc/callback`
+  const home = `${gate.basePath}/`
+  const redirectUri = ({ request }: FastifyReply) => `${gate.originOf(request.headers)}${gate.basePath}/oidc/callback`
   const start = async (query: Record<string, unknown>, reply: FastifyReply) => {
     const { url, verifier } = await flow.begin(redirectUri(reply))
-    const back = Buffer.from(String(query.next ?? '/').slice(0, 2_000)).toString('base64url')
+    const back = Buffer.from(String(query.next ?? home).slice(0, 2_000)).toString('base64url')
     setCookie(gate, reply, 'oidc', `${verifier}.${back}`, OIDC_WITHIN_MS)
     return url
   }
@@ -86,24 +93,25 @@ function oidcRoutes(gate: Gate, flow: OidcFlow): Route[] {
     setCookie(gate, reply, 'session', id, SESSION_MS)
     // Accept only a local path, to prevent an open redirect.
     const next = Buffer.from(back, 'base64url').toString()
-    return /^\/(?![/\\])[!-~]*$/.test(next) ? next : '/'
+    return /^\/(?![/\\])[!-~]*$/.test(next) ? next : home
   }
-  return [redirecting('/oidc/start', start), redirecting('/oidc/callback', finish)]
+  return [redirecting('/oidc/start', home, start), redirecting('/oidc/callback', home, finish)]
 }
 
 /**
  * Creates a route that redirects to the URL that `work` returns. If `work` fails with an expected error, the route
- * redirects to the console's start page, which shows the error.
+ * redirects to the start page `home`, which shows the error.
  */
 function redirecting(
   path: string,
+  home: string,
   work: (query: Record<string, unknown>, reply: FastifyReply) => Promise<string>,
 ): Route {
   const handle = async ({ query, reply }: Call) => {
     const location = await work(query as Record<string, unknown>, reply).catch((error: unknown) => {
       const refusal = toHttpError(error)
       if (refusal === undefined) throw error
-      return `/?${new URLSearchParams({ problem: refusal.message })}`
+      return `${home}?${new URLSearchParams({ problem: refusal.message })}`
     })
     void reply.header('location', location)
     return new HttpResponse(302)

@@ -11,11 +11,17 @@ import { sqlInput } from '../sql/sql-requests.ts'
 import type { Gate } from './gate.ts'
 
 /**
- * An event that is sent to the browser each time the console has sampled the cluster. The web page then reloads the
- * data that it shows.
+ * An event that is sent to the browser each time the console has sampled the cluster, or has found a silent broker.
+ * The web page then reloads the data that it shows. Ages are relative, because the browser's clock may be wrong.
  */
 export interface LiveEvent {
   readonly atMs: number | undefined
+  /** The age of the latest sample. */
+  readonly ageMs: number | undefined
+  /** The time after which the page reports its data as stale, unless another event arrives. */
+  readonly staleInMs: number
+  /** The brokers that do not respond, each with the duration of its silence. */
+  readonly silent: readonly { readonly id: number; readonly silentMs: number }[]
   /** Why the cluster could not be sampled. */
   readonly failure: string | undefined
   readonly gaps: readonly string[]
@@ -114,10 +120,14 @@ export class Sockets {
   }
 }
 
-function sendLiveEvents(socket: WebSocket, { watch }: CallContext): void {
+function sendLiveEvents(socket: WebSocket, { watch, client }: CallContext): void {
   const send = () => {
+    const nowMs = client.clock.now()
     const event: LiveEvent = {
       atMs: watch.latest?.atMs,
+      ageMs: watch.latest && nowMs - watch.latest.atMs,
+      staleInMs: watch.overdueInMs,
+      silent: watch.silentBrokers.map(({ id, sinceMs }) => ({ id, silentMs: nowMs - sinceMs })),
       failure: watch.failure?.message,
       gaps: watch.latest?.gaps ?? [],
     }

@@ -1,6 +1,8 @@
 import type { Client } from '@ottla/client'
 import type { Timer } from '@ottla/platform'
 import type { History } from '@ottla/platform/history'
+import { metadataApi } from '@ottla/protocol/messages'
+import { BrokerProbe, type SilentBroker } from './broker-probe.ts'
 import { RecordAges } from './record-ages.ts'
 import { largestOf, type Sample, sumOf } from './sample.ts'
 import { takeSample } from './take-sample.ts'
@@ -23,6 +25,8 @@ const PAUSE_MAX_MS = 60_000
 const PAUSE_PER_WORK = 9
 /** The maximum age of a sample that is served without waiting for a new one. */
 const USABLE_MS = 120_000
+/** A sample is overdue when it takes this much longer than the previous one. */
+const OVERDUE_MS = 10_000
 
 /**
  * Periodically takes a snapshot (`Sample`) of the cluster with one user's credentials. The console serves requests from
@@ -35,6 +39,7 @@ export class ClusterWatch {
   latest: Sample | undefined
   readonly #options: WatchOptions
   readonly #ages: RecordAges
+  readonly #probe: BrokerProbe
   readonly #listeners = new Set<() => void>()
   /**
    * The earlier sample from which rates are calculated. It is not always the previous one: a change made in the console
@@ -42,16 +47,41 @@ export class ClusterWatch {
    */
   #ratesFrom: Sample | undefined
   #sampling: Promise<void> | undefined
+  /** When the attempt in flight started, on the monotonic clock. */
+  #startedMs: number | undefined
   #timer: Timer | undefined
   /** How long the last sample took. */
   #workMs = 0
+  /** Whether a broker has been silent during the current or last attempt. */
+  #wasStalled = false
   #isStopped = false
 
   constructor(options: WatchOptions) {
     this.#options = options
     this.history = options.history
     this.#ages = new RecordAges(options.client)
+    this.#probe = new BrokerProbe({
+      clock: options.client.clock,
+      listBrokers: () => (this.latest?.brokers ?? []).filter(({ isFenced }) => !isFenced).map(({ id }) => id),
+      ping: (id) => pingBroker(options.client, id),
+      onChange: () => {
+        this.#wasStalled = true
+        this.#notify()
+      },
+    })
     if (options.isAlwaysOn) void this.#sample()
+  }
+
+  /** The brokers that have stopped responding. They are probed only while there is a listener. */
+  get silentBrokers(): readonly SilentBroker[] {
+    return this.#probe.silent
+  }
+
+  /** The time until the next sample is overdue. It is negative if the sample is overdue already. */
+  get overdueInMs(): number {
+    const { clock } = this.#options.client
+    const startsInMs = this.#startedMs === undefined ? this.#pauseMs() : this.#startedMs - clock.monotonicMs()
+    return startsInMs + this.#workMs + OVERDUE_MS
   }
 
   /** Whether `current` resolves without waiting for a new sample. */
@@ -76,16 +106,28 @@ export class ClusterWatch {
     return this.current()
   }
 
-  /** Calls `listener` after each sampling attempt. Returns a function that unsubscribes. */
+  /**
+   * Calls `listener` after each sampling attempt, and when `silentBrokers` changes. Returns a function that
+   * unsubscribes.
+   */
   listen(listener: () => void): () => void {
     this.#listeners.add(listener)
     if (this.#listeners.size === 1) this.#schedule(Math.max(0, this.#pauseMs() - this.#ageMs()))
-    return () => this.#listeners.delete(listener)
+    if (!this.#isStopped) this.#probe.start()
+    return () => {
+      this.#listeners.delete(listener)
+      if (this.#listeners.size === 0) this.#probe.stop()
+    }
   }
 
   stop(): void {
     this.#isStopped = true
     this.#timer?.cancel()
+    this.#probe.stop()
+  }
+
+  #notify(): void {
+    for (const listener of this.#listeners) listener()
   }
 
   #ageMs(): number {
@@ -102,6 +144,8 @@ export class ClusterWatch {
   async #attempt(): Promise<void> {
     const { client, everyMs, isAlwaysOn } = this.#options
     const startMs = client.clock.monotonicMs()
+    this.#startedMs = startMs
+    this.#wasStalled = this.silentBrokers.length > 0
     try {
       if (this.#ratesFrom === undefined || this.#ageMs() >= everyMs / 2) this.#ratesFrom = this.latest
       this.latest = await takeSample(client, this.#ages, this.#ratesFrom)
@@ -110,10 +154,11 @@ export class ClusterWatch {
     } catch (error) {
       this.failure = error as Error
     }
-    for (const listener of this.#listeners) listener()
+    this.#startedMs = undefined
     // Time spent waiting for an unreachable broker does not count as sampling work.
-    const isWhole = this.failure === undefined && this.latest?.gaps.length === 0
+    const isWhole = this.failure === undefined && this.latest?.gaps.length === 0 && !this.#wasStalled
     this.#workMs = isWhole ? client.clock.monotonicMs() - startMs : 0
+    this.#notify()
     if (this.#listeners.size > 0 || isAlwaysOn) this.#schedule(this.#pauseMs())
   }
 
@@ -126,6 +171,12 @@ export class ClusterWatch {
     this.#timer?.cancel()
     if (!this.#isStopped) this.#timer = this.#options.client.clock.setTimer(delayMs, () => void this.#sample())
   }
+}
+
+/** Uses a connection of its own, because a broker serves each connection in order, and a sample may keep one busy. */
+async function pingBroker(client: Client, id: number): Promise<void> {
+  const connection = await client.connectionTo(id, 'control:probe')
+  await connection.send(metadataApi, { topics: [] })
 }
 
 /**

@@ -8,10 +8,11 @@ import {
 import { byTopic, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import type { Router } from '../../routing.ts'
 import { askEach, atCoordinators } from '../ask-each.ts'
+import { type Operation, operationsIn } from '../authorized-operations.ts'
 import { indexBy } from '../index-by.ts'
 import { type Outcome, outcomesOf } from '../outcome.ts'
 import { byPartition, errorAt, nameOf } from '../partition-results.ts'
-import { partitionsOf } from './group-descriptions.ts'
+import { type DescribeGroupsOptions, partitionsOf } from './group-descriptions.ts'
 import type { WantedOffsets } from './group-offsets.ts'
 
 /** The state and members of a share group. */
@@ -22,6 +23,8 @@ export interface ShareGroupDescription {
   readonly assignmentEpoch: number
   readonly coordinatorId: number
   readonly members: readonly ShareGroupMember[]
+  /** The operations that the caller may perform on the group, if `includeAuthorizedOperations` was set. */
+  readonly authorizedOperations?: readonly Operation[] | undefined
 }
 
 /** A member of a share group, with its subscription and assignment. */
@@ -53,11 +56,17 @@ export class ShareGroupAdmin {
   }
 
   /** Describes share groups and their members. */
-  async describe(groupIds: readonly string[]): Promise<Outcome<{ groupId: string }, ShareGroupDescription>[]> {
+  async describe(
+    groupIds: readonly string[],
+    { includeAuthorizedOperations = false }: DescribeGroupsOptions = {},
+  ): Promise<Outcome<{ groupId: string }, ShareGroupDescription>[]> {
     const described = await askEach<string, ShareGroupDescription>(this.#router, groupIds, {
       place: atCoordinators(this.#router, 'group', (groupId) => groupId),
       ask: async (connection, asked, place) => {
-        const { groups } = await connection.send(shareGroupDescribeApi, { groupIds: [...asked] })
+        const { groups } = await connection.send(shareGroupDescribeApi, {
+          groupIds: [...asked],
+          includeAuthorizedOperations,
+        })
         const byId = indexBy(groups, (group) => group.groupId)
         return asked.map((groupId) => {
           const group = byId.get(groupId)
@@ -71,7 +80,15 @@ export class ShareGroupAdmin {
             topics: member.subscribedTopicNames,
             assignment: partitionsOf(member.assignment.topicPartitions),
           }))
-          const description = { state, assignor, epoch, assignmentEpoch, coordinatorId: Number(place), members }
+          const description = {
+            state,
+            assignor,
+            epoch,
+            assignmentEpoch,
+            coordinatorId: Number(place),
+            members,
+            ...(includeAuthorizedOperations && { authorizedOperations: operationsIn(group.authorizedOperations) }),
+          }
           return KafkaError.fromCode(group.errorCode, group.errorMessage ?? `group ${groupId}`) ?? description
         })
       },
