@@ -33,6 +33,7 @@ catalog:
   ajv-formats: 3.0.1
   avsc: 5.7.9
   aws-msk-iam-sasl-signer-js: 1.0.3
+  axe-core: 4.14.1
   cli-table3: 0.6.5
   commander: 14.0.3
   csv-parse: 7.0.3

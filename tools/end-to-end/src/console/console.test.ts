@@ -7,82 +7,54 @@ import { RecordBatchBuilder } from '@ottla/protocol/record'
 import {
   apacheKafka,
   BrokerProcess,
-  type Browser,
   ConsoleProcess,
-  chromiumPath,
   freePort,
-  launchBrowser,
   ottla,
   ottlaNode,
-  type Page,
   RegistryProcess,
+  RUNS_SLOW_TESTS,
+  SLOW_TEST,
   ThreeNodes,
 } from '@ottla/rig'
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { inspectView } from './accessibility.ts'
 import { launchWithConsole, postJson } from './broker-with-console.ts'
+import {
+  dialog,
+  done,
+  expectRows,
+  follow,
+  hasBrowser,
+  page,
+  press,
+  rows,
+  sees,
+  submit,
+  textOf,
+  useBrowser,
+  WITHIN,
+} from './browser-steps.ts'
 import { startIdentityProvider } from './identity-provider.ts'
 
-const WITHIN = { timeout: 120_000, interval: 100 }
 const HOUR_MS = 3600_000
 /** If set, the operator tests run against this Apache Kafka version. */
 const kafkaVersion = process.env.OTTLA_CONSOLE_TEST_KAFKA
 
-const hasBrowser = chromiumPath() !== undefined
-if (!hasBrowser) console.warn('skipped: the tests of the console need Chromium')
+/** `npm test` runs a few everyday tasks. The API tests of `@ottla/console` cover the logic of the others. */
+const slowTest = test.skipIf(!RUNS_SLOW_TESTS)
+const slowTestOnOttla = test.skipIf(!RUNS_SLOW_TESTS || kafkaVersion)
+if (!RUNS_SLOW_TESTS) console.warn(`skipped most tests of the console, which are ${SLOW_TEST}`)
 
-let browser: Browser
-let page: Page
 let folder: string
-/** Uncaught errors, alerts and Content Security Policy violations. */
-let faults: string[]
-
-const sees = (text: string | RegExp) => page.getByText(text).first().waitFor()
-const press = (name: string) => page.getByRole('button', { name, exact: true }).first().click()
-const follow = (name: string) => page.getByRole('link', { name, exact: true }).first().click()
-const dialog = () => page.getByRole('dialog')
-const textOf = async (selector: string) => (await page.locator(selector).allInnerTexts()).join('\n')
-const rows = () => page.locator('main tbody tr').allInnerTexts()
-const expectRows = (...parts: string[]) =>
-  expect.poll(rows, WITHIN).toEqual(parts.map((part) => expect.stringContaining(part)))
-
-/** Opens a dialog by its button, fills fields by their names, and submits it. */
-async function submit(action: string, fields: Record<string, string> = {}): Promise<void> {
-  await press(action)
-  if (/^(Write message|Edit and write)$/.test(action)) await dialog().getByLabel('Value format').waitFor()
-  for (const [name, value] of Object.entries(fields)) {
-    const field = dialog().locator(`[name="${name}"]`)
-    if (name === 'file') await field.setInputFiles(value)
-    else if (name.endsWith('Format')) await field.selectOption(value)
-    else await field.fill(value)
-  }
-  await dialog().locator('[type=submit]').click()
-}
-
-async function done(action: string, fields?: Record<string, string>): Promise<void> {
-  await submit(action, fields)
-  await expect.poll(() => dialog().allInnerTexts(), WITHIN).toEqual([])
-}
 
 describe.skipIf(!hasBrowser)('the console in a browser', () => {
-  beforeAll(async () => {
+  useBrowser()
+  beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'ottla-console-'))
-    browser = await launchBrowser()
-    page = await browser.newPage()
-    page.setDefaultTimeout(WITHIN.timeout)
-    page.on('pageerror', (error) => faults.push(String(error.stack)))
-    page.on('dialog', (alert) => faults.push(`alert: ${alert.message()}`))
-    page.on('console', (line) => /Content Security Policy|Trusted/.test(line.text()) && faults.push(line.text()))
   })
-  beforeEach(() => {
-    faults = []
-  })
-  afterEach(() => expect(faults).toEqual([]))
-  afterAll(async () => {
-    await browser?.close()
-    rmSync(folder, { recursive: true })
-  })
+  afterAll(() => rmSync(folder, { recursive: true }))
 
-  test('runs SQL, shows exact live results, and honours read-only mode and masks', async () => {
+  slowTest('runs SQL, shows exact live results, and honours read-only mode and masks', async () => {
     const { broker, urlOf } = await launchWithConsole(['sql'])
     onTestFinished(() => broker.dispose())
     const run = async (text: string) => {
@@ -115,6 +87,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
     await expectRows('Persistent\t')
     await page.getByRole('link', { name: /^CSAS_LARGE/ }).click()
     await expect.poll(() => textOf('[aria-label=Plan] pre'), WITHIN).toMatch(/ORDERS/i)
+    expect(await inspectView(page, 'sql query')).toEqual([])
     await follow('Audit')
     await sees('VALUES (?, ?, ?)')
 
@@ -166,7 +139,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       }
       cluster = await (kafkaVersion
         ? launchBesideKafka(kafkaVersion, settings)
-        : launchWithConsole(['schema-registry', 'connect'], settings))
+        : launchWithConsole(RUNS_SLOW_TESTS ? ['schema-registry', 'connect'] : [], settings))
       client = await connect({ bootstrapServers: cluster.broker.bootstrap })
       await create('orders', 3)
       const timestampMs = Date.now() - 2 * HOUR_MS
@@ -281,40 +254,43 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       expect(await page.locator('body img, body script').count()).toBe(0)
     })
 
-    test('creates a topic, writes, compares, copies, exports and imports messages, and deletes the topic', async () => {
-      await open('/topics')
-      await done('Create topic', { name: 'drafts', settings: 'retention.ms=86400000' })
-      await submit('Write message', { key: 'a', value: '{"total":', valueFormat: 'json' })
-      await sees('The value is not valid JSON')
-      await press('Cancel')
-      await done('Write message', { key: 'a', value: '{"total":1,"paid":true}', headers: 'by=hand' })
-      await follow('0')
-      await press('Mark to compare')
-      await done('Edit and write', { value: '{"total":2,"paid":true}' })
-      await done('Copy to topic')
-      await expectRows('"total":1', '"total":2', '"total":1')
-      const [download] = await Promise.all([page.waitForEvent('download'), follow('Export CSV')])
-      const file = join(folder, download.suggestedFilename())
-      await download.saveAs(file)
-      expect(readFileSync(file, 'utf8').trim().split('\n')).toHaveLength(4)
-      await done('Import', { file })
-      await sees('Imported 3 messages')
-      await follow('4')
-      await follow('Compare with marked')
-      await page.locator('ins').waitFor()
-      expect(await page.locator('del, ins').allInnerTexts()).toEqual(['−   "total": 1,', '+   "total": 2,'])
-      await open('/topic?name=drafts&tab=settings&q=retention.ms')
-      await sees('1 d')
-      await press('Delete topic')
-      await dialog().getByLabel('Type its name').fill('drafts')
-      await dialog().locator('[type=submit]').click()
-      await page.waitForURL('**/topics')
-      await expect
-        .poll(async () => (await client.admin.listTopics()).map(({ name }) => name), WITHIN)
-        .not.toContain('drafts')
-    })
+    slowTest(
+      'creates a topic, writes, compares, copies, exports and imports messages, and deletes the topic',
+      async () => {
+        await open('/topics')
+        await done('Create topic', { name: 'drafts', settings: 'retention.ms=86400000' })
+        await submit('Write message', { key: 'a', value: '{"total":', valueFormat: 'json' })
+        await sees('The value is not valid JSON')
+        await press('Cancel')
+        await done('Write message', { key: 'a', value: '{"total":1,"paid":true}', headers: 'by=hand' })
+        await follow('0')
+        await press('Mark to compare')
+        await done('Edit and write', { value: '{"total":2,"paid":true}' })
+        await done('Copy to topic')
+        await expectRows('"total":1', '"total":2', '"total":1')
+        const [download] = await Promise.all([page.waitForEvent('download'), follow('Export CSV')])
+        const file = join(folder, download.suggestedFilename())
+        await download.saveAs(file)
+        expect(readFileSync(file, 'utf8').trim().split('\n')).toHaveLength(4)
+        await done('Import', { file })
+        await sees('Imported 3 messages')
+        await follow('4')
+        await follow('Compare with marked')
+        await page.locator('ins').waitFor()
+        expect(await page.locator('del, ins').allInnerTexts()).toEqual(['−   "total": 1,', '+   "total": 2,'])
+        await open('/topic?name=drafts&tab=settings&q=retention.ms')
+        await sees('1 d')
+        await press('Delete topic')
+        await dialog().getByLabel('Type its name').fill('drafts')
+        await dialog().locator('[type=submit]').click()
+        await page.waitForURL('**/topics')
+        await expect
+          .poll(async () => (await client.admin.listTopics()).map(({ name }) => name), WITHIN)
+          .not.toContain('drafts')
+      },
+    )
 
-    test('writes and reads with schemas, and sees the diff between versions', async () => {
+    slowTest('writes and reads with schemas, and sees the diff between versions', async () => {
       const fields = [{ name: 'id', type: 'int' }]
       const avro = (more: object[]) => ({
         schema: JSON.stringify({ type: 'record', name: 'A', fields: [...fields, ...more] }),
@@ -344,7 +320,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await expect.poll(() => textOf('ins'), WITHIN).toContain('"coupon"')
     })
 
-    test('sees a binary key as a number, and keeps the key and line endings when editing a message', async () => {
+    slowTest('sees a binary key as a number, and keeps the key and line endings when editing a message', async () => {
       await create('letters')
       const key = Buffer.from('0020000000000001', 'hex')
       await client.produce('letters', [{ key, value: 'Dear customer,\r\nyour order\r\n' }])
@@ -360,7 +336,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       expect(written).toEqual([[key, 'Dear customer,\r\nyour refund\r\n']])
     })
 
-    test('aborts a hanging transaction, and sees its marker', async () => {
+    slowTest('aborts a hanging transaction, and sees its marker', async () => {
       await create('payments')
       const batch = new RecordBatchBuilder({
         producerId: 4711,
@@ -388,7 +364,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await expectRows('4711')
     })
 
-    test('sees the topology of a streams group', async () => {
+    slowTest('sees the topology of a streams group', async () => {
       const subtopologies = [
         { subtopologyId: '0', sourceTopics: ['orders'], repartitionSinkTopics: ['totals-by-customer-repartition'] },
         {
@@ -402,6 +378,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await expect.poll(async () => (await client.send(streamsGroupHeartbeatApi, joining)).errorCode, WITHIN).toBe(0)
       await open('/group?id=totals&tab=topology')
       await page.locator('.topology').waitFor()
+      expect(await inspectView(page, 'topology')).toEqual([])
       const boxes = await page.locator('.topology g > title').allTextContents()
       expect(boxes.sort()).toEqual([
         'Subtopology 0',
@@ -412,42 +389,39 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       ])
     })
 
-    test.skipIf(kafkaVersion)(
-      'creates a connector, sees why it fails, and fixes it without seeing its secrets',
-      async () => {
-        const config = {
-          'connector.class': 'FileStreamSink',
-          topics: 'orders',
-          file: join(folder, 'none/out'),
-          'key.converter': 'org.apache.kafka.connect.storage.StringConverter',
-          'value.converter': 'org.apache.kafka.connect.storage.StringConverter',
-          'db.password': 'hunter2',
-        }
-        const askConnect = async (path: string) => (await fetch(`${cluster.urlOf('connect')}/connectors${path}`)).json()
-        await expect.poll(() => askConnect(''), WITHIN).toEqual([])
-        await open('/connectors')
-        await done('Create connector', { settings: JSON.stringify({ name: 'to file', config }) })
-        await follow('Connectors')
-        await sees('1 failed')
-        await follow('to file')
-        await page.getByRole('region', { name: 'Error of task 0' }).getByText('none/out').waitFor()
-        expect(await textOf('main')).toMatch(/db.password\s+\(hidden\)/)
-        mkdirSync(join(folder, 'none'))
-        await done('Restart task')
-        await expect.poll(() => existsSync(config.file), WITHIN).toBe(true)
-        const mended = { ...config, name: 'to file', file: join(folder, 'other') }
-        await done('Change settings', { settings: JSON.stringify({ ...mended, 'db.password': '(hidden)' }) })
-        await expect.poll(() => existsSync(mended.file), WITHIN).toBe(true)
-        expect(await askConnect('/to%20file/config')).toEqual(mended)
-        await done('Pause')
-        await sees('Paused')
-        await done('Delete')
-        await sees('There are no connectors yet.')
-        await follow('Audit')
-        await sees('"name":"to file","action":"delete"')
-        expect((await textOf('main')) + cluster.broker.output).not.toContain('hunter2')
-      },
-    )
+    slowTestOnOttla('creates a connector, sees why it fails, and fixes it without seeing its secrets', async () => {
+      const config = {
+        'connector.class': 'FileStreamSink',
+        topics: 'orders',
+        file: join(folder, 'none/out'),
+        'key.converter': 'org.apache.kafka.connect.storage.StringConverter',
+        'value.converter': 'org.apache.kafka.connect.storage.StringConverter',
+        'db.password': 'hunter2',
+      }
+      const askConnect = async (path: string) => (await fetch(`${cluster.urlOf('connect')}/connectors${path}`)).json()
+      await expect.poll(() => askConnect(''), WITHIN).toEqual([])
+      await open('/connectors')
+      await done('Create connector', { settings: JSON.stringify({ name: 'to file', config }) })
+      await follow('Connectors')
+      await sees('1 failed')
+      await follow('to file')
+      await page.getByRole('region', { name: 'Error of task 0' }).getByText('none/out').waitFor()
+      expect(await textOf('main')).toMatch(/db.password\s+\(hidden\)/)
+      mkdirSync(join(folder, 'none'))
+      await done('Restart task')
+      await expect.poll(() => existsSync(config.file), WITHIN).toBe(true)
+      const mended = { ...config, name: 'to file', file: join(folder, 'other') }
+      await done('Change settings', { settings: JSON.stringify({ ...mended, 'db.password': '(hidden)' }) })
+      await expect.poll(() => existsSync(mended.file), WITHIN).toBe(true)
+      expect(await askConnect('/to%20file/config')).toEqual(mended)
+      await done('Pause')
+      await sees('Paused')
+      await done('Delete')
+      await sees('There are no connectors yet.')
+      await follow('Audit')
+      await sees('"name":"to file","action":"delete"')
+      expect((await textOf('main')) + cluster.broker.output).not.toContain('hunter2')
+    })
 
     test("sees a list's rows without any request beyond the page itself", async () => {
       await open('/topic?name=orders')
@@ -458,7 +432,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await expectRows('orders')
     })
 
-    test('sets a quota, and sees every page fit a phone screen', async () => {
+    slowTest('sets a quota, and sees every page fit a phone screen', async () => {
       await open('/access?tab=quotas')
       await done('Set quota', { name: 'batch', value: '2000000' })
       await expectRows('2 MB/s')
@@ -471,7 +445,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       }
     })
 
-    test.skipIf(kafkaVersion)('keeps chart history across a restart, and the open page reconnects', async () => {
+    slowTestOnOttla('keeps chart history across a restart, and the open page reconnects', async () => {
       await open('/')
       await sees('Busiest topics')
       const timesOf = async () => {
@@ -489,29 +463,29 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
     })
   })
 
-  test.skipIf(kafkaVersion)(
-    'shows a stopped broker, its partitions, and a reassignment to another broker',
-    async () => {
-      const nodes = await ThreeNodes.launch({ programOf: (node) => ottlaNode(node), settings: {} })
-      onTestFinished(() => nodes.dispose())
-      const served = await ConsoleProcess.start(nodes.bootstrap)
-      onTestFinished(() => served.stop())
-      await page.goto(served.url)
-      await expect.poll(() => textOf('.stats'), WITHIN).toMatch(/Brokers\s+3 up/)
-      await follow('Topics')
-      await done('Create topic', { name: 'copies', partitions: '1', replicas: '3' })
-      await follow('Overview')
-      await nodes.node(3).stop()
-      await sees('Broker 3 is down.')
-      await sees('1 partition is under-replicated.')
-      await follow('Show partitions')
-      await expectRows('3 out of sync')
-      await done('Move', { brokers: '1, 2' })
-      await sees('All replicas are in sync.')
-    },
-  )
+  slowTestOnOttla('shows a stopped broker, its partitions, and a reassignment to another broker', async () => {
+    const nodes = await ThreeNodes.launch({ programOf: (node) => ottlaNode(node), settings: {} })
+    onTestFinished(() => nodes.dispose())
+    const served = await ConsoleProcess.start(nodes.bootstrap)
+    onTestFinished(() => served.stop())
+    await page.goto(served.url)
+    await expect.poll(() => textOf('.stats'), WITHIN).toMatch(/Brokers\s+3 up/)
+    await follow('Topics')
+    await done('Create topic', { name: 'copies', partitions: '1', replicas: '3' })
+    await follow('Overview')
+    await nodes.node(3).stop()
+    await sees('Broker 3 is down.')
+    await sees('1 partition is under-replicated.')
+    await follow('Show partitions')
+    await expectRows('3 out of sync')
+    await press('Move')
+    await dialog().getByLabel('Brokers').fill('1, 2')
+    await sees('1 partition will change')
+    await dialog().locator('[type=submit]').click()
+    await sees('All replicas are in sync.')
+  })
 
-  test.skipIf(kafkaVersion)("signs users in by password and by OIDC, and applies each user's permissions", async () => {
+  slowTestOnOttla("signs users in by password and by OIDC, and applies each user's permissions", async () => {
     const provider = await startIdentityProvider('auditor')
     onTestFinished(provider.stop)
     const plain = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="a"'
@@ -545,6 +519,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
     await page.goto(`${served.url}/topics`)
     await signIn('admin', 'wrong')
     await sees('The cluster rejected this name and password')
+    expect(await inspectView(page, 'sign-in')).toEqual([])
     await signIn('admin', 'a')
     for (const name of ['salaries', 'news']) {
       await follow('Topics')
@@ -553,6 +528,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
     await follow('Access')
     await done('Create ACL', { principal: 'User:auditor', resourceName: 'news' })
     await expectRows('User:auditor')
+    expect(await inspectView(page, 'acls')).toEqual([])
     await follow('Users')
     await done('Set password', { user: 'intern', password: 'very secret' })
     await expectRows('intern')
@@ -562,9 +538,18 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
     await follow('Sign in with your identity provider')
     await follow('Continue')
     await expectRows('news')
-    await submit('Create topic', { name: 'mine' })
-    await sees('TOPIC_AUTHORIZATION_FAILED')
-    await press('Cancel')
+    await follow('news')
+    // The export links appear when the permissions on the topic have arrived.
+    await sees('Export CSV')
+    expect(await page.locator('main button').allInnerTexts()).not.toContain('Write message')
+    // The server rejects the change too, for a caller that does not use the page.
+    const { token } = await (await page.request.get(`${served.url}/api/session`)).json()
+    const creation = { data: { name: 'mine', settings: {} }, headers: { 'x-csrf-token': token } }
+    const rejected = await page.request.post(`${served.url}/api/create-topic`, creation)
+    expect(await rejected.text()).toContain('TOPIC_AUTHORIZATION_FAILED')
+    await follow('Topics')
+    await expectRows('news')
+    expect(await page.locator('main button').allInnerTexts()).toEqual([])
     await press('Sign out auditor')
 
     await signIn('intern', 'very secret')
