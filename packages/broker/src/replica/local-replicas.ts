@@ -161,6 +161,7 @@ export class LocalReplicas implements Replicas {
     for (let isLast = false; ; ) {
       const read = this.#reads.read(request)
       const { results, sizeBytes, hasEarlyResult, hasMore } = read instanceof Promise ? await read : read
+      if (hasEarlyResult) this.#noteFollowerMisses(request, results)
       const remote = hasEarlyResult && request.reader.kind === 'consumer' ? this.remote : undefined
       const isUrgent = remote === undefined ? hasEarlyResult : await remote.completeFetch(request, results)
       // If a size limit truncated the response, waiting cannot make it larger.
@@ -170,6 +171,16 @@ export class LocalReplicas implements Replicas {
       this.giveBack(results)
       isLast = !needsRecheck
       if (needsRecheck) leftMs = request.maxWaitMs - (this.#clock.monotonicMs() - startedMs)
+    }
+  }
+
+  #noteFollowerMisses({ reader, partitions }: FetchFromReplicas, results: readonly FetchResult[]): void {
+    if (reader.kind !== 'follower') return
+    for (const [index, { errorName }] of results.entries()) {
+      if (errorName !== 'OFFSET_MOVED_TO_TIERED_STORAGE') continue
+      const asked = partitions[index]!
+      const partition = this.get(asked.topicId, asked.partition)
+      if (partition !== undefined) this.remote?.noteFollowerMiss(partition, reader.brokerId, asked.fetchOffset)
     }
   }
 

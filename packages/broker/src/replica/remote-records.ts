@@ -11,6 +11,8 @@ export interface RemoteRecords {
    * reads back, so that the fetch should wait for local records as usual.
    */
   completeFetch(request: FetchFromReplicas, results: FetchResult[]): Promise<boolean>
+  /** Takes note of a follower's fetch of an offset that is only in remote storage. */
+  noteFollowerMiss(partition: Partition, brokerId: number, fetchOffset: number): void
   /**
    * Looks up a timestamp, the maximum timestamp, the last copied offset or the first offset that is not copied. Rejects
    * with a `KafkaError`.

@@ -1,3 +1,4 @@
+import type { Clock } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import type { ClosedSegment, PartitionLog } from '@ottla/storage'
 import {
@@ -8,6 +9,7 @@ import {
   type TopicIdPartition,
 } from '@ottla/tiered-storage'
 import type { Partition } from '../replica/partition.ts'
+import { FollowerChase } from './follower-chase.ts'
 import type { MetadataTopic } from './metadata-topic.ts'
 
 /** A remote segment, with the offset up to which it has the same records as this replica. */
@@ -25,6 +27,7 @@ export interface MatchingSegment {
 export class RemoteLog {
   readonly partition: Partition
   readonly id: TopicIdPartition
+  readonly chase: FollowerChase
   /**
    * False for a while on a follower after tiering was turned off and on. Its metadata may still list segments that the
    * leader has deleted in between, and it must not delete local segments because of those.
@@ -35,12 +38,18 @@ export class RemoteLog {
   #lastCopiedOffset = -1
 
   /** `condemned` has the ids of the segments that this broker has decided to delete. */
-  constructor(partition: Partition, metadata: MetadataTopic, condemned: Pick<ReadonlySet<Uuid>, 'has'>) {
+  constructor(
+    partition: Partition,
+    { metadata, clock }: { metadata: MetadataTopic; clock: Clock },
+    condemned: Pick<ReadonlySet<Uuid>, 'has'>,
+  ) {
     this.partition = partition
     this.id = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition }
     this.#metadata = metadata
     this.#condemned = condemned
-    partition.log.copiedEndOffset = () => (this.isTrusted || partition.isLeader ? this.copiedEndOffset : 0)
+    this.chase = new FollowerChase(clock)
+    const mayDeleteLocal = () => (partition.isLeader ? !this.chase.keepsLocalSegments : this.isTrusted)
+    partition.log.copiedEndOffset = () => (mayDeleteLocal() ? this.copiedEndOffset : 0)
   }
 
   get log(): PartitionLog {

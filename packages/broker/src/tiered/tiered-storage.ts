@@ -196,6 +196,10 @@ export class TieredStorage implements RemoteRecords {
     return this.#requests.completeFetch(request, results)
   }
 
+  noteFollowerMiss(partition: Partition, brokerId: number, fetchOffset: number): void {
+    this.#logOf(partition).chase.noteMiss(brokerId, fetchOffset)
+  }
+
   findOffset(partition: Partition, request: ListOffset): Promise<TimestampedOffset | undefined> {
     return this.#requests.findOffset(this.#logOf(partition), request)
   }
@@ -245,8 +249,7 @@ export class TieredStorage implements RemoteRecords {
   }
 
   #logOf(partition: Partition): RemoteLog {
-    const remote =
-      this.#logs.get(partition) ?? new RemoteLog(partition, this.#context.metadata, this.#deleter.condemned)
+    const remote = this.#logs.get(partition) ?? new RemoteLog(partition, this.#context, this.#deleter.condemned)
     this.#logs.set(partition, remote)
     return remote
   }
