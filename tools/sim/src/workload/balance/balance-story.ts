@@ -49,7 +49,8 @@ export function drawBalancePlan(random: SeededRandom): ClusterPlan {
     },
     turns: [undefined, 'killed' as const, undefined].map((outage) => ({
       loss: undefined,
-      faults: drawFaults(),
+      // A reassignment to the dead broker would never end, and the balancer must not cancel an operator's.
+      faults: drawFaults().filter((fault) => outage === undefined || fault !== 'reassign'),
       ...(outage && { outage }),
     })),
   }
