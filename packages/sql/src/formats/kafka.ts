@@ -5,8 +5,10 @@ import { toBigintValue, type Value } from '../types/value.ts'
 import { ColumnError, mismatchError } from './column-error.ts'
 import type { RowCodec } from './row-codec.ts'
 import { checkTime } from './scalar-text.ts'
+import { SlabWriter } from './slab-writer.ts'
 
 const TWO_TO_32 = 2 ** 32
+const slab = new SlabWriter()
 
 /** Creates the codec of the format KAFKA, which stores one column as Kafka's standard serializers do. */
 export function createKafkaCodec({ name, type }: Field): RowCodec {
@@ -44,19 +46,22 @@ function codecOf<T extends Value>(write: (value: T) => Uint8Array | string, read
 }
 
 function writeInt32(integer: number): Buffer {
-  const bytes = Buffer.allocUnsafe(4)
-  bytes.writeInt32BE(integer)
-  return bytes
+  slab.reserve(4)
+  slab.view.setInt32(slab.position, integer)
+  slab.position += 4
+  return slab.finish()
 }
 
 function writeInt64(integer: number | bigint): Buffer {
-  const bytes = Buffer.allocUnsafe(8)
-  if (typeof integer === 'bigint') bytes.writeBigInt64BE(integer)
+  slab.reserve(8)
+  const { view, position } = slab
+  if (typeof integer === 'bigint') view.setBigInt64(position, integer)
   else {
-    bytes.writeInt32BE(Math.floor(integer / TWO_TO_32))
-    bytes.writeUInt32BE(integer >>> 0, 4)
+    view.setInt32(position, Math.floor(integer / TWO_TO_32))
+    view.setInt32(position + 4, integer)
   }
-  return bytes
+  slab.position += 8
+  return slab.finish()
 }
 
 function readInt64(bytes: Uint8Array): number | bigint {

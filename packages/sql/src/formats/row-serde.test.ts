@@ -229,6 +229,34 @@ describe('JSON', () => {
     fc.assert(agrees, { seed: 1, numRuns: 5000 })
     expect(scannedCount).toBeGreaterThan(1000)
   })
+
+  test('reads and writes numbers and strings of every length like JSON.parse and JSON.stringify', () => {
+    const fields = fieldsOf({ N: BIGINT, TEXT: STRING })
+    const [codec, scanner, shape] = [new JsonCodec(fields, false), new JsonScanner(), new JsonShape(structType(fields))]
+    const rows: [number, string][] = Array.from({ length: 10_000 }, (_, number) => [number, ''])
+    for (let length = 1; length <= 16; length++) {
+      for (const last of ['a', '"', '\\', '\t', 'é', ' ', '!', '\u007f'])
+        rows.push(
+          [-Number('9007199254740991'.slice(0, length)), `${'x'.repeat(length)}${last}yyyy`],
+          [10 ** (length - 1), ''],
+        )
+    }
+    rows.push([1, 'x'.repeat(100_000)], [2, 'after a large record'])
+    const written = rows.map((row) => codec.serialize(row)!)
+    expect(written.map((bytes) => Buffer.from(bytes).toString())).toEqual(
+      rows.map(([N, TEXT]) => JSON.stringify({ N, TEXT })),
+    )
+    expect(written.map((bytes) => scanner.scan(bytes, 0, shape))).toEqual(rows)
+  })
+
+  test('does not complete a truncated record with the bytes of the previous one', () => {
+    const [scanner, shape] = [new JsonScanner(), new JsonShape(structType(fieldsOf({ N: BIGINT, TEXT: STRING })))]
+    const bytes = Buffer.from('{"N":12345678,"TEXT":"abcdefgh\\u00e9","other":null}')
+    for (let length = 0; length < bytes.length; length++) {
+      expect(scanner.scan(bytes, 0, shape)).toEqual([12345678, 'abcdefghé'])
+      expect(scanner.scan(bytes.subarray(0, length), 0, shape)).toBeUndefined()
+    }
+  })
 })
 
 describe('formats with a registry', () => {

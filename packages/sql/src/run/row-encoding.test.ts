@@ -60,6 +60,20 @@ test('keeps the bytes that existing stores and changelogs contain', () => {
   expect(Buffer.from(encodeRow(row)).toString('hex')).toBe(hex.replaceAll(' ', ''))
 })
 
+test.each([
+  [2 ** 31 - 1, '03ffffffff07'],
+  [2 ** 31, '038080808008'],
+  [-(2 ** 35 + 1), '04818080808001'],
+  [2 ** 53 - 1, '03ffffffffffffff0f'],
+  [new Decimal(0n, 0), '0901000300'],
+  [new Decimal(128n, 0), '090200800300'],
+  [new Decimal(-128n, 0), '0901800300'],
+  [new Decimal(-(2n ** 31n), 0), '0904800000000300'],
+  [new Decimal(2n ** 31n, 0), '090500800000000300'],
+])('keeps the stored bytes of %s', (number, hex) => {
+  expect(Buffer.from(encodeRow([number])).toString('hex')).toBe(hex)
+})
+
 test('rejects a row that is cut short', () => {
   expect(() => decodeRow(encodeRow(['customer']).subarray(0, 5))).toThrow('ends in the middle of a value')
 })

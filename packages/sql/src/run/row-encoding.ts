@@ -1,6 +1,8 @@
+import { Buffer } from 'node:buffer'
 import type { Serde } from '@ottla/client'
 import { bigintFromBytes, bigintToBytes } from '@ottla/java-compat/decimal'
 import type { RetainingSerde } from '@ottla/streams'
+import { SlabWriter } from '../formats/slab-writer.ts'
 import { Decimal } from '../types/decimal.ts'
 import { asBuffer } from '../types/text.ts'
 import type { Row, Value } from '../types/value.ts'
@@ -23,54 +25,58 @@ const MAP = 11
 /** A string that UTF-8 cannot hold, because it has half of a surrogate pair. */
 const UTF16 = 12
 
-const SCRATCH_BYTES = 64 * 1024
-/** Up to this length, a loop copies an ASCII string faster than a call into the runtime. */
-const SHORT_STRING = 40
+/** Up to this length, a loop copies an ASCII string faster than two calls into the runtime. The length fits one byte. */
+const SHORT_STRING = 80
+/** A tag and a number, or a tag and a short string, fit into this many bytes. */
+const VALUE_BYTES = SHORT_STRING + 2
 const LONE_SURROGATE = /\p{Surrogate}/u
 
-let buffer = Buffer.allocUnsafeSlow(SCRATCH_BYTES)
-let end = 0
+const slab = new SlabWriter()
 
 export function encodeRow(row: Row): Uint8Array {
-  end = 0
-  for (let index = 0; index < row.length; index++) writeValue(row[index]!)
-  const bytes = Buffer.allocUnsafe(end)
-  if (end < 64) for (let index = 0; index < end; index++) bytes[index] = buffer[index]!
-  else buffer.copy(bytes, 0, 0, end)
-  if (buffer.length > SCRATCH_BYTES) buffer = Buffer.allocUnsafeSlow(SCRATCH_BYTES)
-  return bytes
+  writeRow(row)
+  return slab.finish()
 }
 
 /** Returns a string that is equal for two rows exactly if their values are. It serves as the key of a `Map`. */
 export function toRowKey(row: Row): string {
-  end = 0
-  for (let index = 0; index < row.length; index++) writeValue(row[index]!)
-  return buffer.toString('latin1', 0, end)
+  writeRow(row)
+  return slab.toLatin1()
 }
 
-function reserve(size: number): void {
-  if (end + size <= buffer.length) return
-  const larger = Buffer.allocUnsafeSlow(2 * (end + size))
-  buffer.copy(larger, 0, 0, end)
-  buffer = larger
+function writeRow(row: Row): void {
+  slab.begin()
+  for (let index = 0; index < row.length; index++) writeValue(row[index]!)
 }
 
 function writeHead(tag: number, number: number): void {
-  buffer[end++] = tag
-  for (; number > 0x7fffffff; number = Math.floor(number / 128)) buffer[end++] = (number % 128) | 128
-  for (; number > 127; number >>>= 7) buffer[end++] = number | 128
-  buffer[end++] = number
+  const { bytes } = slab
+  let { position } = slab
+  let rest = number | 0
+  bytes[position++] = tag
+  if (number > 0x7fffffff) {
+    // Splitting off 28 bits leaves two parts that fit integer arithmetic, which is much faster.
+    for (let shift = 0; shift < 28; shift += 7) bytes[position++] = (rest >> shift) | 128
+    rest = Math.floor(number / 2 ** 28) | 0
+  }
+  for (; rest > 127; rest >>= 7) bytes[position++] = rest | 128
+  bytes[position++] = rest
+  slab.position = position
+}
+
+function writeTag(tag: number): void {
+  slab.bytes[slab.position++] = tag
 }
 
 function writeValue(value: Value): void {
-  reserve(SHORT_STRING + 10)
+  slab.reserve(VALUE_BYTES)
   if (typeof value === 'number') writeNumber(value)
   else if (typeof value === 'string') writeString(value)
-  else if (value === null) buffer[end++] = NULL
-  else if (typeof value === 'boolean') buffer[end++] = value ? TRUE : FALSE
+  else if (value === null) writeTag(NULL)
+  else if (typeof value === 'boolean') writeTag(value ? TRUE : FALSE)
   else if (typeof value === 'bigint') {
-    buffer[end++] = BIGINT
-    end = buffer.writeBigInt64BE(value, end)
+    writeTag(BIGINT)
+    slab.position = slab.bytes.writeBigInt64BE(value, slab.position)
   } else writeObject(value)
 }
 
@@ -78,24 +84,27 @@ function writeNumber(value: number): void {
   if (Number.isSafeInteger(value) && (value !== 0 || 1 / value > 0))
     writeHead(value < 0 ? NEGATIVE : NATURAL, Math.abs(value))
   else {
-    buffer[end++] = DOUBLE
+    writeTag(DOUBLE)
     // NaN has many bit patterns, but a key needs exactly one.
-    end = Number.isNaN(value) ? buffer.writeBigUInt64BE(0x7ff8n << 48n, end) : buffer.writeDoubleBE(value, end)
+    if (Number.isNaN(value)) slab.view.setBigUint64(slab.position, 0x7ff8n << 48n)
+    else slab.view.setFloat64(slab.position, value)
+    slab.position += 8
   }
 }
 
 function writeString(value: string): void {
   const { length } = value
   if (length <= SHORT_STRING) {
+    const { bytes, position } = slab
     let bits = 0
     for (let index = 0; index < length; index++) {
       const code = value.charCodeAt(index)
       bits |= code
-      buffer[end + 2 + index] = code
+      bytes[position + 2 + index] = code
     }
     if (bits < 128) {
       writeHead(STRING, length)
-      end += length
+      slab.position += length
       return
     }
   }
@@ -103,25 +112,34 @@ function writeString(value: string): void {
   const isUtf16 = utf8Size > length && LONE_SURROGATE.test(value)
   const size = isUtf16 ? 2 * length : utf8Size
   writeHead(isUtf16 ? UTF16 : STRING, size)
-  reserve(size)
-  end += buffer.write(value, end, isUtf16 ? 'utf16le' : 'utf8')
+  slab.reserve(size)
+  slab.position += slab.bytes.write(value, slab.position, isUtf16 ? 'utf16le' : 'utf8')
 }
 
 function writeBytes(tag: number, bytes: Uint8Array): void {
   writeHead(tag, bytes.length)
-  reserve(bytes.length)
-  buffer.set(bytes, end)
-  end += bytes.length
+  slab.reserve(bytes.length)
+  slab.bytes.set(bytes, slab.position)
+  slab.position += bytes.length
+}
+
+function writeDecimal({ unscaled, scale }: Decimal): void {
+  const small = Number(unscaled)
+  if (small === (small | 0)) {
+    const sizeBytes = ((32 - Math.clz32(small < 0 ? ~small : small)) >> 3) + 1
+    writeHead(DECIMAL, sizeBytes)
+    slab.view.setInt32(slab.position, small << (32 - 8 * sizeBytes))
+    slab.position += sizeBytes
+  } else writeBytes(DECIMAL, bigintToBytes(unscaled))
+  writeValue(scale)
 }
 
 function writeObject(value: Exclude<Value, null | boolean | number | bigint | string>): void {
   if (Array.isArray(value)) {
     writeHead(ARRAY, value.length)
     for (let index = 0; index < value.length; index++) writeValue(value[index])
-  } else if (value instanceof Decimal) {
-    writeBytes(DECIMAL, bigintToBytes(value.unscaled))
-    writeValue(value.scale)
-  } else if (value instanceof Uint8Array) writeBytes(BYTES, value)
+  } else if (value instanceof Decimal) writeDecimal(value)
+  else if (value instanceof Uint8Array) writeBytes(BYTES, value)
   else {
     const map = value as ReadonlyMap<Value, Value>
     writeHead(MAP, map.size)
@@ -132,16 +150,21 @@ function writeObject(value: Exclude<Value, null | boolean | number | bigint | st
   }
 }
 
-let input: Uint8Array = buffer
+/** Rows up to this size are copied here to decode their strings, which is cheaper than creating a Buffer for each. */
+const scratch = Buffer.allocUnsafeSlow(1024)
+let input: Uint8Array = scratch
 let offset = 0
+/** The input with one character for each byte. Slicing ASCII strings from it saves a native call for each. */
+let latin1: string | undefined
 
 export function decodeRow(bytes: Uint8Array): Value[] {
   input = bytes
   offset = 0
+  latin1 = undefined
   const row: Value[] = []
   while (offset < input.length) row.push(readValue())
   // The bytes may be a view of a whole fetch response, which must not be kept alive.
-  input = buffer
+  input = scratch
   return row
 }
 
@@ -173,6 +196,20 @@ function skip(size: number): number {
   return offset - size
 }
 
+function readUtf8(): string {
+  const bytes = input
+  const start = skip(readSize())
+  const end = offset
+  if (bytes.length > scratch.length) return inputBuffer().toString(undefined, start, end)
+  if (latin1 === undefined) {
+    scratch.set(bytes)
+    latin1 = scratch.toString('latin1', 0, bytes.length)
+  }
+  let bits = 0
+  for (let index = start; index < end; index++) bits |= bytes[index]!
+  return bits < 128 ? latin1.slice(start, end) : scratch.toString(undefined, start, end)
+}
+
 function truncated(): Error {
   return new Error('the stored row ends in the middle of a value')
 }
@@ -194,8 +231,9 @@ function readValue(): Value {
     case BIGINT:
       return inputBuffer().readBigInt64BE(skip(8))
     case STRING:
+      return readUtf8()
     case UTF16:
-      return inputBuffer().toString(tag === STRING ? undefined : 'utf16le', skip(readSize()), offset)
+      return inputBuffer().toString('utf16le', skip(readSize()), offset)
     case BYTES:
       return Buffer.from(input.subarray(skip(readSize()), offset))
     case DECIMAL:

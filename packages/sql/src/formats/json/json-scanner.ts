@@ -1,24 +1,30 @@
+import { Buffer } from 'node:buffer'
 import { JsonNumber, parseJson } from '@ottla/java-compat/json'
 import { Decimal } from '../../types/decimal.ts'
 import type { SqlType } from '../../types/sql-type.ts'
-import { asBuffer } from '../../types/text.ts'
 import { toBigintValue, type Value } from '../../types/value.ts'
 import { convertJson } from './convert-json.ts'
-import { type JsonShape, Kind, type Property } from './json-shape.ts'
-
-const QUOTE = 0x22
-const COMMA = 0x2c
-const MINUS = 0x2d
-const POINT = 0x2e
-const ZERO = 0x30
-const NINE = 0x39
-const COLON = 0x3a
-const OPENING_BRACKET = 0x5b
-const BACKSLASH = 0x5c
-const CLOSING_BRACKET = 0x5d
-const OPENING_BRACE = 0x7b
-const CLOSING_BRACE = 0x7d
-const END = -1
+import {
+  BACKSLASH,
+  CLOSING_BRACE,
+  CLOSING_BRACKET,
+  COLON,
+  COMMA,
+  isDigitWord,
+  isPlainWord,
+  MINUS,
+  NINE,
+  OPENING_BRACE,
+  OPENING_BRACKET,
+  POINT,
+  parseDigitWord,
+  QUOTE,
+  WORD_BYTES,
+  ZERO,
+} from './json-bytes.ts'
+import * as Kind from './json-kind.ts'
+import type { JsonShape } from './json-shape.ts'
+import { JsonToken, toJsonToken } from './json-token.ts'
 
 /** A double holds every integer of this many digits, and each of these powers of ten, exactly. */
 const EXACT_DIGITS = 15
@@ -27,7 +33,8 @@ const SKIP_DEPTH_MAX = 100
 /** These two limit the memory that a producer can occupy with the names of its properties. */
 const REMEMBERED_PROPERTIES_MAX = 1000
 const REMEMBERED_NAME_BYTES_MAX = 200
-const NO_BYTES = Buffer.alloc(0)
+/** A larger record gets a buffer of its own. */
+const SCRATCH_BYTES = 64 * 1024
 
 /** The scanner throws this one instance, because creating an error costs more than reading a record. */
 const UNUSUAL = new Error('The JSON needs the general parser.')
@@ -37,46 +44,64 @@ const UNUSUAL = new Error('The JSON needs the general parser.')
  * no column needs. It gives up on invalid and on unusual input, for which `convertJson` defines the result.
  */
 export class JsonScanner {
-  #bytes: Uint8Array = NO_BYTES
+  /**
+   * A copy of the record, followed by a word of zeros. JSON allows no zero byte, so every loop stops there without
+   * checking the length.
+   */
+  #bytes = Buffer.allocUnsafeSlow(SCRATCH_BYTES)
+  #view = new DataView(this.#bytes.buffer)
+  #length = 0
   #position = 0
   /** The record with one character for each byte. Slicing ASCII strings from it saves a native call for each. */
   #latin1: string | undefined
 
   /** Returns the value that starts at `start`, or undefined if the general parser must read it. */
   scan(bytes: Uint8Array, start: number, shape: JsonShape): Value | undefined {
-    this.#bytes = bytes
+    const { length } = bytes
+    if (start > length) return undefined
+    const isLarge = length + WORD_BYTES > SCRATCH_BYTES
+    if (isLarge) this.#allocate(length + WORD_BYTES)
+    this.#bytes.set(bytes)
+    this.#view.setInt32(length, 0)
+    this.#length = length
     this.#position = start
     try {
       const value = this.#value(shape)
-      return this.#peek() === END ? value : undefined
+      this.#peek()
+      return this.#position === length ? value : undefined
     } catch {
       // The general parser reads the record again, and reports the problem with its position.
       return undefined
     } finally {
-      this.#bytes = NO_BYTES
+      if (isLarge) this.#allocate(SCRATCH_BYTES)
       this.#latin1 = undefined
     }
+  }
+
+  #allocate(sizeBytes: number): void {
+    this.#bytes = Buffer.allocUnsafeSlow(sizeBytes)
+    this.#view = new DataView(this.#bytes.buffer)
   }
 
   #value(shape: JsonShape): Value {
     const first = this.#peek()
     const { kind } = shape
     if (first === QUOTE) {
-      if (kind === Kind.String) {
+      if (kind === Kind.STRING) {
         if (!shape.isUnused) return this.#string()
         this.#skipString()
         return null
       }
     } else if (first <= NINE) {
-      if (kind <= Kind.Decimal) return this.#number(shape)
+      if (kind <= Kind.DECIMAL) return this.#number(shape)
     } else if (first === OPENING_BRACE) {
-      if (kind === Kind.Struct) return this.#struct(shape)
-      if (kind === Kind.Map) return this.#map(shape.children[0]!)
+      if (kind === Kind.STRUCT) return this.#struct(shape)
+      if (kind === Kind.MAP) return this.#map(shape.children[0]!)
     } else if (first === OPENING_BRACKET) {
-      if (kind === Kind.Array) return this.#array(shape.children[0]!)
+      if (kind === Kind.ARRAY) return this.#array(shape.children[0]!)
     } else {
       const literal = this.#literal()
-      if (literal === null || kind === Kind.Boolean) return literal
+      if (literal === null || kind === Kind.BOOLEAN) return literal
       return convertJson(literal, shape.type)
     }
     return this.#coerce(shape.type)
@@ -96,11 +121,10 @@ export class JsonScanner {
     if (this.#open(CLOSING_BRACE)) {
       let ordinal = 0
       do {
-        let property = ordinal < properties.length ? properties[ordinal] : undefined
-        if (this.#peek() !== QUOTE) throw UNUSUAL
-        if (property === undefined || !this.#consume(property.bytes)) property = this.#property(shape, ordinal)
+        const likely = ordinal < properties.length ? properties[ordinal] : undefined
+        const index =
+          likely !== undefined && this.#consume(likely.token) ? likely.index : this.#property(shape, ordinal)
         ordinal++
-        const { index } = property
         if (index < 0) this.#skip(0)
         else {
           if (values[index] !== undefined) throw UNUSUAL
@@ -113,8 +137,15 @@ export class JsonScanner {
     return values as Value[]
   }
 
-  /** Reads the name of a property and its colon, and remembers them as the likely ones at this position of the object. */
-  #property({ indexes, properties, knownProperties }: JsonShape, ordinal: number): Property {
+  /**
+   * Reads the name of a property and its colon, and remembers them as the likely ones at this position of the object.
+   * Returns the index of the property's field, or -1.
+   */
+  #property({ indexes, properties, knownProperties }: JsonShape, ordinal: number): number {
+    if (this.#peek() !== QUOTE) throw UNUSUAL
+    const likely = ordinal < properties.length ? properties[ordinal] : undefined
+    // White space may have hidden the likely property.
+    if (likely !== undefined && this.#consume(likely.token)) return likely.index
     const start = this.#position
     const name = this.#string()
     this.#colon()
@@ -126,23 +157,19 @@ export class JsonScanner {
       if (exact !== undefined && folded !== undefined && exact !== folded) throw UNUSUAL
       const index = exact ?? folded ?? -1
       if (knownProperties.size >= REMEMBERED_PROPERTIES_MAX || this.#position - start > REMEMBERED_NAME_BYTES_MAX) {
-        return { bytes: NO_BYTES, index }
+        return index
       }
-      property = { bytes: new Uint8Array(this.#bytes.subarray(start, this.#position)), index }
+      property = { token: new JsonToken(this.#bytes.subarray(start, this.#position)), index }
       // The name is copied, because a slice would keep the whole record in memory.
       knownProperties.set(structuredClone(name), property)
     }
     if (ordinal <= properties.length && ordinal < REMEMBERED_PROPERTIES_MAX) properties[ordinal] = property
-    return property
+    return property.index
   }
 
-  #consume(expected: Uint8Array): boolean {
-    const bytes = this.#bytes
-    const start = this.#position
-    const { length } = expected
-    if (start + length > bytes.length) return false
-    for (let index = 1; index < length; index++) if (bytes[start + index] !== expected[index]) return false
-    this.#position = start + length
+  #consume(token: JsonToken): boolean {
+    if (!token.isAt(this.#view, this.#position)) return false
+    this.#position += token.sizeBytes
     return true
   }
 
@@ -168,16 +195,19 @@ export class JsonScanner {
 
   #number(shape: JsonShape): Value {
     const bytes = this.#bytes
-    const { length } = bytes
+    const view = this.#view
     const start = this.#position
-    const isNegative = start < length && bytes[start] === MINUS
+    const isNegative = bytes[start] === MINUS
     const first = isNegative ? start + 1 : start
     let position = first
     let point = -1
     let digits = 0
-    let byte = END
-    for (; position < length; position++) {
-      byte = bytes[position]!
+    for (let word = view.getInt32(position, true); isDigitWord(word); word = view.getInt32(position, true)) {
+      digits = digits * 10_000 + parseDigitWord(word)
+      position += WORD_BYTES
+    }
+    for (; ; position++) {
+      const byte = bytes[position]!
       if (byte >= ZERO && byte <= NINE) digits = digits * 10 + (byte - ZERO)
       else if (byte === POINT && point < 0) point = position
       else break
@@ -186,21 +216,21 @@ export class JsonScanner {
     const scale = point < 0 ? 0 : position - point - 1
     if (integerDigits === 0 || (point >= 0 && scale === 0) || (integerDigits > 1 && bytes[first] === ZERO))
       throw UNUSUAL
-    if ((byte | 0x20) === 0x65) return this.#coerce(shape.type)
+    if ((bytes[position]! | 0x20) === 0x65) return this.#coerce(shape.type)
     const { kind } = shape
     if (isNegative) digits = 0 - digits
     this.#position = position
     if (integerDigits + scale <= EXACT_DIGITS) {
-      if (kind === Kind.Double) return digits / POWERS_OF_TEN[scale]!
-      if (kind !== Kind.Decimal) {
+      if (kind === Kind.DOUBLE) return digits / POWERS_OF_TEN[scale]!
+      if (kind !== Kind.DECIMAL) {
         if (scale === 0 && digits >= shape.min && digits <= shape.max) return digits
       } else if (scale <= shape.scale && integerDigits + shape.scale <= EXACT_DIGITS) {
         const unscaled = digits * POWERS_OF_TEN[shape.scale - scale]!
         if (unscaled >= shape.min && unscaled <= shape.max)
           return shape.isUnused ? null : new Decimal(BigInt(unscaled), shape.scale)
       }
-    } else if (kind === Kind.Double) return Number(this.#ascii(start, position)) + 0
-    else if (kind === Kind.Bigint && scale === 0 && integerDigits <= 19) {
+    } else if (kind === Kind.DOUBLE) return Number(this.#ascii(start, position)) + 0
+    else if (kind === Kind.BIGINT && scale === 0 && integerDigits <= 19) {
       if (shape.isUnused && Math.abs(digits) < 9e18) return null
       return Number.isSafeInteger(digits) ? digits : toBigintValue(BigInt(this.#ascii(start, position)))
     }
@@ -219,9 +249,10 @@ export class JsonScanner {
   /** Moves past a string, and returns whether it has only ASCII characters and no escapes. */
   #skipString(): boolean {
     const bytes = this.#bytes
-    const { length } = bytes
-    let isPlain = true
-    for (let position = this.#position + 1; position < length; position++) {
+    const view = this.#view
+    let position = this.#position + 1
+    while (isPlainWord(view.getInt32(position, true))) position += WORD_BYTES
+    for (let isPlain = true; ; position++) {
       const byte = bytes[position]!
       if (byte > QUOTE && byte < 0x80 && byte !== BACKSLASH) continue
       if (byte === QUOTE) {
@@ -272,16 +303,15 @@ export class JsonScanner {
   #skipDigits(): void {
     const bytes = this.#bytes
     let position = this.#position
-    while (position < bytes.length && bytes[position]! >= ZERO && bytes[position]! <= NINE) position++
+    while (bytes[position]! >= ZERO && bytes[position]! <= NINE) position++
     if (position === this.#position) throw UNUSUAL
     this.#position = position
   }
 
   #literal(): boolean | null {
-    const first = this.#current()
-    if (first === NULL[0] && this.#consume(NULL)) return null
-    if (first === TRUE[0] && this.#consume(TRUE)) return true
-    if (first === FALSE[0] && this.#consume(FALSE)) return false
+    if (this.#consume(NULL)) return null
+    if (this.#consume(TRUE)) return true
+    if (this.#consume(FALSE)) return false
     throw UNUSUAL
   }
 
@@ -316,29 +346,28 @@ export class JsonScanner {
   }
 
   #current(): number {
-    return this.#position < this.#bytes.length ? this.#bytes[this.#position]! : END
+    return this.#bytes[this.#position]!
   }
 
   #ascii(start: number, end: number): string {
-    this.#latin1 ??= asBuffer(this.#bytes).toString('latin1')
+    this.#latin1 ??= this.#bytes.toString('latin1', 0, this.#length)
     return this.#latin1.slice(start, end)
   }
 
   #decode(start: number, end: number): string {
-    return asBuffer(this.#bytes).toString('utf8', start, end)
+    return this.#bytes.toString('utf8', start, end)
   }
 }
 
-const NULL = new TextEncoder().encode('null')
-const TRUE = new TextEncoder().encode('true')
-const FALSE = new TextEncoder().encode('false')
+const NULL = toJsonToken('null')
+const TRUE = toJsonToken('true')
+const FALSE = toJsonToken('false')
 const SHORT_ESCAPES = new TextEncoder().encode('"\\/bfnrt')
 const HEX_DIGITS = new TextEncoder().encode('0123456789abcdefABCDEF')
 
 /** Returns whether the bytes after a backslash are an escape sequence of JSON. */
 function isEscape(bytes: Uint8Array, position: number): boolean {
-  if (position >= bytes.length) return false
   if (bytes[position] !== 0x75) return SHORT_ESCAPES.includes(bytes[position]!)
-  for (let digit = 1; digit <= 4; digit++) if (!HEX_DIGITS.includes(bytes[position + digit] ?? END)) return false
+  for (let digit = 1; digit <= 4; digit++) if (!HEX_DIGITS.includes(bytes[position + digit]!)) return false
   return true
 }

@@ -1,44 +1,29 @@
 import { DAY_MS } from '@ottla/java-compat/dates'
 import { quoteJsonUtf8 } from '@ottla/java-compat/json'
 import type { SqlType } from '../../types/sql-type.ts'
-
-/** How a type is represented in JSON. The kinds up to `Decimal` are numbers. */
-export const Kind = {
-  Integer: 0,
-  Bigint: 1,
-  Time: 2,
-  Double: 3,
-  Decimal: 4,
-  Boolean: 5,
-  String: 6,
-  Bytes: 7,
-  Array: 8,
-  Map: 9,
-  Struct: 10,
-  /** A map whose keys are not strings. */
-  OtherMap: 11,
-} as const
+import * as Kind from './json-kind.ts'
+import { type JsonToken, toJsonToken } from './json-token.ts'
 
 const KINDS: Readonly<Record<SqlType['kind'], number>> = {
-  INTEGER: Kind.Integer,
-  BIGINT: Kind.Bigint,
-  DATE: Kind.Time,
-  TIME: Kind.Time,
-  TIMESTAMP: Kind.Time,
-  DOUBLE: Kind.Double,
-  DECIMAL: Kind.Decimal,
-  BOOLEAN: Kind.Boolean,
-  STRING: Kind.String,
-  BYTES: Kind.Bytes,
-  ARRAY: Kind.Array,
-  MAP: Kind.Map,
-  STRUCT: Kind.Struct,
+  INTEGER: Kind.INTEGER,
+  BIGINT: Kind.BIGINT,
+  DATE: Kind.TIME,
+  TIME: Kind.TIME,
+  TIMESTAMP: Kind.TIME,
+  DOUBLE: Kind.DOUBLE,
+  DECIMAL: Kind.DECIMAL,
+  BOOLEAN: Kind.BOOLEAN,
+  STRING: Kind.STRING,
+  BYTES: Kind.BYTES,
+  ARRAY: Kind.ARRAY,
+  MAP: Kind.MAP,
+  STRUCT: Kind.STRUCT,
 }
 
 /** A property name as a producer wrote it. */
 export interface Property {
   /** The bytes from the opening quote to the colon. */
-  readonly bytes: Uint8Array
+  readonly token: JsonToken
   /** The index of the property's field, or -1 if it has none. */
   readonly index: number
 }
@@ -57,7 +42,7 @@ export class JsonShape {
   /** The shapes of a struct's fields, or the one shape of an array's elements or a map's values. */
   readonly children: readonly JsonShape[]
   /** The bytes that the writer puts before each field of a struct, such as `,"NAME":`. */
-  readonly labels: readonly Uint8Array[]
+  readonly labels: readonly JsonToken[]
   readonly indexes: ReadonlyMap<string, number>
   /** One `undefined` for each field of a struct. Copying it is the fastest way to create the struct's array. */
   readonly blank: readonly undefined[]
@@ -71,14 +56,13 @@ export class JsonShape {
   constructor(type: SqlType) {
     const fields = type.kind === 'STRUCT' ? type.fields : []
     this.type = type
-    this.kind = type.kind === 'MAP' && type.key.kind !== 'STRING' ? Kind.OtherMap : KINDS[type.kind]
+    this.kind = type.kind === 'MAP' && type.key.kind !== 'STRING' ? Kind.OTHER_MAP : KINDS[type.kind]
     ;[this.min, this.max] = findRange(type)
     this.scale = type.kind === 'DECIMAL' ? type.scale : 0
     if (type.kind === 'ARRAY') this.children = [new JsonShape(type.element)]
     else if (type.kind === 'MAP') this.children = [new JsonShape(type.value)]
     else this.children = fields.map((field) => new JsonShape(field.type))
-    const encoder = new TextEncoder()
-    this.labels = fields.map(({ name }, index) => encoder.encode(`${index > 0 ? ',' : ''}${quoteJsonUtf8(name)}:`))
+    this.labels = fields.map(({ name }, index) => toJsonToken(`${index > 0 ? ',' : ''}${quoteJsonUtf8(name)}:`))
     this.indexes = new Map(fields.map(({ name }, index) => [name, index]))
     this.blank = fields.map(() => undefined)
   }

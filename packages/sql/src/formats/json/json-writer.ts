@@ -2,10 +2,25 @@ import { formatJsonDouble, quoteJsonUtf8 } from '@ottla/java-compat/json'
 import type { Decimal } from '../../types/decimal.ts'
 import { asBuffer } from '../../types/text.ts'
 import type { MapValue, Row, Value } from '../../types/value.ts'
-import { type JsonShape, Kind } from './json-shape.ts'
+import { SlabWriter } from '../slab-writer.ts'
+import {
+  BACKSLASH,
+  CLOSING_BRACE,
+  CLOSING_BRACKET,
+  COLON,
+  COMMA,
+  formatDigitWord,
+  MINUS,
+  OPENING_BRACE,
+  OPENING_BRACKET,
+  POINT,
+  QUOTE,
+  WORD_BYTES,
+  ZERO,
+} from './json-bytes.ts'
+import * as Kind from './json-kind.ts'
+import type { JsonShape } from './json-shape.ts'
 
-/** Results are views of a shared buffer of this size, like the small Buffers of Node.js. */
-const SLAB_BYTES = 16 * 1024
 /** For a longer string, the native encoder is faster than a loop in JavaScript. */
 const LOOP_LENGTH_MAX = 96
 /** The units of the decimal scales whose fractions fit 32 bits. */
@@ -13,71 +28,63 @@ const POWERS_OF_TEN = Array.from({ length: 10 }, (_, exponent) => Number(`1e${ex
 
 /** Writes SQL values as JSON directly into bytes, with ksqlDB's notation for numbers and strings. */
 export class JsonWriter {
-  #slab: Buffer = Buffer.alloc(0)
-  /** The slab's memory. It is kept because the getter `buffer` is a native call. */
-  #memory = this.#slab.buffer
-  /** The position in the slab at which the current result starts. */
-  #start = 0
-  #position = 0
+  readonly #slab = new SlabWriter()
 
   /** Returns the JSON of a value. A struct may have more values than its type has fields. */
   write(value: Value, shape: JsonShape): Uint8Array {
-    this.#position = this.#start
+    this.#slab.begin()
     this.#value(value, shape)
-    const start = this.#start
-    this.#start = this.#position
-    return Buffer.from(this.#memory, start, this.#position - start)
+    return this.#slab.finish()
   }
 
   #value(value: Value, shape: JsonShape): void {
     if (value === null) this.#ascii('null')
-    else if (shape.kind <= Kind.Time) {
+    else if (shape.kind <= Kind.TIME) {
       if (typeof value === 'number') this.#integer(value)
       else this.#ascii(String(value))
-    } else if (shape.kind === Kind.String) this.#string(value as string)
-    else if (shape.kind === Kind.Struct) this.#struct(value as Row, shape)
-    else if (shape.kind === Kind.Double) this.#ascii(formatJsonDouble(value as number))
-    else if (shape.kind === Kind.Array) this.#array(value as Row, shape.children[0]!)
-    else if (shape.kind === Kind.Bytes) this.#string(asBuffer(value as Uint8Array).toString('base64'))
-    else if (shape.kind >= Kind.Map) this.#map(value as MapValue, shape.children[0]!)
-    else if (shape.kind === Kind.Decimal) this.#decimal(value as Decimal)
+    } else if (shape.kind === Kind.STRING) this.#string(value as string)
+    else if (shape.kind === Kind.STRUCT) this.#struct(value as Row, shape)
+    else if (shape.kind === Kind.DOUBLE) this.#ascii(formatJsonDouble(value as number))
+    else if (shape.kind === Kind.ARRAY) this.#array(value as Row, shape.children[0]!)
+    else if (shape.kind === Kind.BYTES) this.#string(asBuffer(value as Uint8Array).toString('base64'))
+    else if (shape.kind >= Kind.MAP) this.#map(value as MapValue, shape.children[0]!)
+    else if (shape.kind === Kind.DECIMAL) this.#decimal(value as Decimal)
     else this.#ascii(value.toString())
   }
 
   #struct(values: Row, { children, labels }: JsonShape): void {
-    this.#byte(0x7b)
+    const slab = this.#slab
+    this.#byte(OPENING_BRACE)
     for (let index = 0; index < children.length; index++) {
       const label = labels[index]!
-      const { length } = label
-      const slab = this.#reserve(length)
-      const position = this.#position
-      for (let offset = 0; offset < length; offset++) slab[position + offset] = label[offset]!
-      this.#position = position + length
+      slab.reserve(label.sizeBytes + WORD_BYTES)
+      label.copyTo(slab.view, slab.position)
+      slab.position += label.sizeBytes
       this.#value(values[index] as Value, children[index]!)
     }
-    this.#byte(0x7d)
+    this.#byte(CLOSING_BRACE)
   }
 
   #array(elements: Row, shape: JsonShape): void {
-    this.#byte(0x5b)
+    this.#byte(OPENING_BRACKET)
     for (let index = 0; index < elements.length; index++) {
-      if (index > 0) this.#byte(0x2c)
+      if (index > 0) this.#byte(COMMA)
       this.#value(elements[index] as Value, shape)
     }
-    this.#byte(0x5d)
+    this.#byte(CLOSING_BRACKET)
   }
 
   #map(map: MapValue, shape: JsonShape): void {
-    this.#byte(0x7b)
+    this.#byte(OPENING_BRACE)
     let isFirst = true
     for (const [key, value] of map) {
-      if (!isFirst) this.#byte(0x2c)
+      if (!isFirst) this.#byte(COMMA)
       isFirst = false
       this.#string(String(key))
-      this.#byte(0x3a)
+      this.#byte(COLON)
       this.#value(value, shape)
     }
-    this.#byte(0x7d)
+    this.#byte(CLOSING_BRACE)
   }
 
   #decimal(decimal: Decimal): void {
@@ -87,89 +94,84 @@ export class JsonWriter {
       this.#ascii(decimal.toString())
       return
     }
-    if (unscaled < 0) this.#byte(0x2d)
+    if (unscaled < 0) this.#byte(MINUS)
     const size = Math.abs(unscaled)
-    const fraction = size % unit
-    this.#integer((size - fraction) / unit)
+    const whole = Math.floor(size / unit)
+    this.#integer(whole)
     if (unit === 1) return
-    this.#byte(0x2e)
-    this.#digits(fraction, decimal.scale)
+    this.#byte(POINT)
+    this.#digits((size - whole * unit) | 0, decimal.scale)
   }
 
   #integer(integer: number): void {
-    if (integer < 0) this.#byte(0x2d)
+    if (integer < 0) this.#byte(MINUS)
     const size = Math.abs(integer)
-    if (size < 1e9) this.#digits(size | 0, countDigits(size))
+    if (size < 1e8) this.#digits(size | 0, countDigits(size | 0))
     else {
       // Two halves that fit 32 bits avoid a floating-point division for each digit.
-      const high = Math.floor(size / 1e9)
-      this.#digits(high | 0, countDigits(high))
-      this.#digits((size - high * 1e9) | 0, 9)
+      const high = Math.floor(size / 1e8)
+      this.#digits(high | 0, countDigits(high | 0))
+      this.#digits((size - high * 1e8) | 0, 8)
     }
   }
 
+  /** Writes the last `count` digits of an integer, from right to left. */
   #digits(integer: number, count: number): void {
-    const slab = this.#reserve(count)
-    const start = this.#position
+    const slab = this.#slab
+    slab.reserve(count)
+    const { bytes, view, position: start } = slab
+    let end = start + count
     let rest = integer
-    for (let position = start + count - 1; position >= start; position--) {
-      const quotient = (rest / 10) | 0
-      slab[position] = 0x30 + rest - quotient * 10
+    slab.position = end
+    for (; end - start >= WORD_BYTES; end -= WORD_BYTES) {
+      const quotient = (rest / 10_000) | 0
+      view.setInt32(end - WORD_BYTES, formatDigitWord(rest - quotient * 10_000), true)
       rest = quotient
     }
-    this.#position = start + count
+    while (end > start) {
+      const quotient = (rest / 10) | 0
+      bytes[--end] = ZERO + rest - quotient * 10
+      rest = quotient
+    }
   }
 
   #string(text: string): void {
+    const slab = this.#slab
     const { length } = text
     if (length <= LOOP_LENGTH_MAX) {
-      const slab = this.#reserve(length + 2)
-      const start = this.#position + 1
+      slab.reserve(length + 2)
+      const { bytes } = slab
+      const start = slab.position + 1
       let index = 0
       for (; index < length; index++) {
         const code = text.charCodeAt(index)
-        if (code < 0x20 || code >= 0x80 || code === 0x22 || code === 0x5c) break
-        slab[start + index] = code
+        if (code < 0x20 || code >= 0x80 || code === QUOTE || code === BACKSLASH) break
+        bytes[start + index] = code
       }
       if (index === length) {
-        slab[start - 1] = 0x22
-        slab[start + length] = 0x22
-        this.#position = start + length + 1
+        bytes[start - 1] = QUOTE
+        bytes[start + length] = QUOTE
+        slab.position = start + length + 1
         return
       }
     }
     const quoted = quoteJsonUtf8(text)
-    const slab = this.#reserve(quoted.length < 1000 ? quoted.length * 3 : Buffer.byteLength(quoted))
-    this.#position += slab.write(quoted, this.#position)
+    slab.reserve(quoted.length < 1000 ? quoted.length * 3 : Buffer.byteLength(quoted))
+    slab.position += slab.bytes.write(quoted, slab.position)
   }
 
   #ascii(text: string): void {
-    const { length } = text
-    const slab = this.#reserve(length)
-    const start = this.#position
-    for (let index = 0; index < length; index++) slab[start + index] = text.charCodeAt(index)
-    this.#position = start + length
+    const slab = this.#slab
+    slab.reserve(text.length)
+    const { bytes, position } = slab
+    for (let index = 0; index < text.length; index++) bytes[position + index] = text.charCodeAt(index)
+    slab.position = position + text.length
   }
 
   #byte(byte: number): void {
-    const slab = this.#reserve(1)
-    slab[this.#position++] = byte
-  }
-
-  /** Returns a slab with room for more bytes. It can move the current result, and with it the position. */
-  #reserve(sizeBytes: number): Buffer {
-    if (this.#position + sizeBytes > this.#slab.length) this.#grow(sizeBytes)
-    return this.#slab
-  }
-
-  #grow(sizeBytes: number): void {
-    const written = this.#position - this.#start
-    const slab = Buffer.allocUnsafeSlow(Math.max(SLAB_BYTES, 2 * written + sizeBytes))
-    this.#slab.copy(slab, 0, this.#start, this.#position)
-    this.#slab = slab
-    this.#memory = slab.buffer
-    this.#start = 0
-    this.#position = written
+    const slab = this.#slab
+    slab.reserve(1)
+    slab.bytes[slab.position++] = byte
   }
 }
 

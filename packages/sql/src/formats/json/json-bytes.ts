@@ -1,0 +1,45 @@
+// The bundler inlines these constants only because this file has no imports.
+
+export const QUOTE = 0x22
+export const COMMA = 0x2c
+export const MINUS = 0x2d
+export const POINT = 0x2e
+export const ZERO = 0x30
+export const NINE = 0x39
+export const COLON = 0x3a
+export const OPENING_BRACKET = 0x5b
+export const BACKSLASH = 0x5c
+export const CLOSING_BRACKET = 0x5d
+export const OPENING_BRACE = 0x7b
+export const CLOSING_BRACE = 0x7d
+
+/** The size of a word, which is the number of bytes that the functions below examine at once. */
+export const WORD_BYTES = 4
+
+/** Returns whether all bytes of a word are decimal digits. */
+export function isDigitWord(word: number): boolean {
+  return ((word & 0xf0f0f0f0) | (((word + 0x06060606) & 0xf0f0f0f0) >> 4)) === 0x33333333
+}
+
+/** Converts a little-endian word of digits to the number that they spell. */
+export function parseDigitWord(word: number): number {
+  const digits = word & 0x0f0f0f0f
+  const pairs = Math.imul(digits, 10) + (digits >> 8)
+  return (pairs & 0xff) * 100 + ((pairs >> 16) & 0xff)
+}
+
+/** Converts a number below 10,000 to a little-endian word of digits, with leading zeros. */
+export function formatDigitWord(number: number): number {
+  const hundreds = (number / 100) | 0
+  const pairs = hundreds | ((number - hundreds * 100) << 16)
+  // Multiplying by 103 / 1024 divides both pairs of digits by ten.
+  const tens = (Math.imul(pairs, 103) >> 10) & 0x000f000f
+  return tens | ((pairs - tens * 10) << 8) | 0x30303030
+}
+
+/** Returns whether all bytes of a word are ASCII characters that a JSON string holds without an escape. */
+export function isPlainWord(word: number): boolean {
+  // Each subtraction sets the top bit of a byte that is a control character, a quote or a backslash.
+  const borrows = (word - 0x20202020) | ((word ^ 0x22222222) - 0x01010101) | ((word ^ 0x5c5c5c5c) - 0x01010101)
+  return ((word | borrows) & 0x80808080) === 0
+}
