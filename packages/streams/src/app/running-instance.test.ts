@@ -576,7 +576,8 @@ describe('a backlog that is in time order in each partition', () => {
         .join(builder.stream(topic('table', text)), first, noGrace, {})
         .foreach(() => void count++)
       const app = await scene.start('a', builder.build(), { consumer: { fetchMaxBytes: 1 } })
-      await scene.world.sleep(2000)
+      // The inputs are fetched over separate connections until the fetcher becomes idle, after one second.
+      await scene.world.sleep(500)
       // One input fills the buffer, so the other is not fetched when its records arrive.
       app.pause()
       for (const input of ['in', 'table']) {

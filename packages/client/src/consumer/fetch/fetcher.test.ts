@@ -199,3 +199,23 @@ it('waits longer while no records arrive, and briefly again after the next one',
   expect(requests().at(-1).maxWaitMs).toBe(100)
   fetcher.close()
 })
+
+it('fetches idle partitions in one long request, and a new partition over the other connection', async () => {
+  for (const name of ['u', 'v']) stub.createTopic(name)
+  const { fetcher } = reading({ maxWaitMs: 100, idleWaitMs: 1_000, soleIdleWaitMs: 5_000 })
+  const add = (topic) => {
+    const partition = new AssignedPartition(topic, 0)
+    partition.moveTo(0)
+    fetcher.add(partition)
+    return partition
+  }
+  await world.advance(50)
+  add('u')
+  await world.advance(4_000)
+  expect(requests().flatMap(({ maxWaitMs }) => (maxWaitMs > 100 ? maxWaitMs : []))).toEqual([5_000])
+  stub.append('v', 0, ['a'])
+  const added = add('v')
+  await world.advance(50)
+  expect(added.chunks).toHaveLength(1)
+  fetcher.close()
+})

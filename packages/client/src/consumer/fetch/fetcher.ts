@@ -26,7 +26,8 @@ export interface FetcherOptions {
   readonly maxWaitMs: number
   /** Replaces `maxWaitMs` once no records have arrived for this long, so that an idle fetcher sends fewer requests. */
   readonly idleWaitMs?: number | undefined
-
+  /** Replaces `idleWaitMs` while the broker's other connection is free, so that a new partition need not wait. */
+  readonly soleIdleWaitMs?: number | undefined
   readonly partitionMaxBytes: number
   readonly isCommittedOnly: boolean
   readonly isCrcChecked: boolean
@@ -60,6 +61,8 @@ interface Channel {
   readonly session: FetchSession
   /** The partitions of the request in flight; `undefined` while the connection is idle. */
   asked: ReadonlyMap<AssignedPartition, Asked> | undefined
+  /** The longest time for which the broker may hold the request in flight. */
+  waitMs: number
   failureCount: number
 }
 
@@ -182,6 +185,7 @@ export class Fetcher {
       this.#retry = cluster.clock.setTimer(retryAtMs - now, () => this.pump())
     }
     for (const [nodeId, partitions] of byNode) {
+      if (this.#canJoinNextRequest(nodeId)) continue
       const channel = this.#freeChannel(nodeId)
       if (channel !== undefined) void this.#fetchWithRecovery(channel, partitions, Math.ceil(room / byNode.size))
     }
@@ -214,7 +218,14 @@ export class Fetcher {
     if (free !== undefined || channels.length === CHANNELS_PER_NODE) return free
     const purpose =
       channels.length === 0 ? this.#options.purpose : (`${this.#options.purpose}:${channels.length}` as const)
-    const channel: Channel = { nodeId, purpose, session: new FetchSession(), asked: undefined, failureCount: 0 }
+    const channel: Channel = {
+      nodeId,
+      purpose,
+      session: new FetchSession(),
+      asked: undefined,
+      waitMs: 0,
+      failureCount: 0,
+    }
     channels.push(channel)
     return channel
   }
@@ -226,6 +237,7 @@ export class Fetcher {
       const isOfFollower = partition.preferredReplica !== undefined
       if (wanted !== undefined) asked.set(partition, { version: partition.version, wanted, isOfFollower })
     }
+    channel.waitMs = this.#chooseWaitMs(channel.nodeId)
     channel.asked = asked
     try {
       await this.#fetch(channel, asked, room)
@@ -257,8 +269,7 @@ export class Fetcher {
 
   async #fetch(channel: Channel, asked: ReadonlyMap<AssignedPartition, Asked>, room: number): Promise<void> {
     const { cluster, minBytes, maxBytes, isCommittedOnly, rackId } = this.#options
-    const maxWaitMs = this.#chooseWaitMs()
-    const { nodeId, purpose, session } = channel
+    const { nodeId, purpose, session, waitMs: maxWaitMs } = channel
     const connection = cluster.openedConnection(nodeId, purpose) ?? (await cluster.connection(nodeId, purpose))
     const known = [...asked.values()].map((one) => one.wanted)
     const versionMax = known.some(({ topicId }) => topicId === undefined) ? IDS_FROM - 1 : fetchApi.latestStable
@@ -296,12 +307,27 @@ export class Fetcher {
     } else this.#sessionFailed(channel, errorNameOf(response.errorCode))
   }
 
-  #chooseWaitMs(): number {
+  get #isIdle(): boolean {
     const { cluster, maxWaitMs, idleWaitMs = 0 } = this.#options
     // A partition with buffered records is fetched again soon, and must then find a free connection.
-    const isIdle =
+    return (
       idleWaitMs > maxWaitMs && cluster.clock.monotonicMs() - this.#activeMs >= idleWaitMs && this.#bufferedBytes === 0
-    return isIdle ? idleWaitMs : maxWaitMs
+    )
+  }
+
+  #busyChannelOf(nodeId: number): Channel | undefined {
+    return this.#channels.get(nodeId)?.find(({ asked }) => asked !== undefined)
+  }
+
+  /** A fetcher that has just become idle waits for its last short request, so that one request covers all partitions. */
+  #canJoinNextRequest(nodeId: number): boolean {
+    return this.#isIdle && this.#busyChannelOf(nodeId)?.waitMs === this.#options.maxWaitMs
+  }
+
+  #chooseWaitMs(nodeId: number): number {
+    const { maxWaitMs, idleWaitMs = 0, soleIdleWaitMs = idleWaitMs } = this.#options
+    if (!this.#isIdle) return maxWaitMs
+    return this.#busyChannelOf(nodeId) === undefined ? soleIdleWaitMs : idleWaitMs
   }
 
   #wantedOf(partition: AssignedPartition): WantedPartition | undefined {

@@ -32,6 +32,7 @@ export interface PartitionFeedsOptions {
 
 /** A newly opened partition may have to wait this long for a connection. */
 const IDLE_WAIT_MS = 1000
+const SOLE_IDLE_WAIT_MS = 5000
 
 /**
  * Fetches several partitions without a consumer group, combining them in the same Fetch requests. The caller chooses
@@ -65,7 +66,7 @@ export class PartitionFeeds {
       onFailed,
       purpose: `fetch:${name}`,
       // With a minimum of one byte, the broker responds to the first record, so a longer wait delays none.
-      idleWaitMs: settings.minBytes <= 1 ? IDLE_WAIT_MS : undefined,
+      ...(settings.minBytes <= 1 && { idleWaitMs: IDLE_WAIT_MS, soleIdleWaitMs: SOLE_IDLE_WAIT_MS }),
       onLostPosition: (partition, truncatedTo) => this.#losePosition(partition, truncatedTo),
     })
     const { isCommittedOnly } = settings

@@ -44,6 +44,16 @@ export class ThreadTasks {
     return [...this.#assigned].every(([id, { isActive }]) => !isActive || this.open.get(id)?.role === 'active')
   }
 
+  /** True if all tasks are running and have read all input, and none has work that is due at a certain time. */
+  get needsOnlyInput(): boolean {
+    for (const id of this.#assigned.keys()) {
+      const local = this.open.get(id)
+      if (local?.input === undefined || local.task.hasClockWork) return false
+      if (local.input.partitions.some(({ lag, head }) => lag !== 0 || head !== undefined)) return false
+    }
+    return true
+  }
+
   /** Returns the changelog offset sums of this thread's tasks, and of tasks on disk that no thread has open. */
   async offsetSums(): Promise<Map<TaskId, number>> {
     const { directory, openTasks } = this.#parts.instance

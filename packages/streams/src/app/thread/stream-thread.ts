@@ -24,6 +24,8 @@ export interface ThreadEvents {
 /** How long a failed thread waits for its last writes, including the dead letter for the failure. */
 const LAST_WRITES_MS = 5000
 const RECOVERY_PAUSE_MS = 100
+/** The longest sleep of a thread that waits only for records, whose arrival wakes it. */
+const IDLE_REST_MS = 2000
 /**
  * How many times the final commit of revoked tasks is attempted. If all attempts fail, the uncommitted records are
  * processed again.
@@ -144,8 +146,13 @@ export class StreamThread {
     if (isRequested || client.clock.monotonicMs() >= this.#committer.dueMs) await this.#commit()
     const restMs = client.clock.monotonicMs()
     const untilCommitMs = settings.commitIntervalMs === 0 ? settings.pollMs : Math.ceil(this.#committer.dueMs - restMs)
-    await wakeup.rest(restoredCount + processedCount > 0 ? 0 : Math.min(settings.pollMs, untilCommitMs))
+    await wakeup.rest(restoredCount + processedCount > 0 ? 0 : Math.min(this.#chooseRestMs(), untilCommitMs))
     this.sensors.poll.record(1, client.clock.monotonicMs() - restMs)
+  }
+
+  #chooseRestMs(): number {
+    const { pollMs } = this.#instance.settings
+    return this.tasks.needsOnlyInput ? Math.max(pollMs, IDLE_REST_MS) : pollMs
   }
 
   async #apply(change: GroupChange): Promise<void> {
