@@ -223,7 +223,7 @@ export class KafkaStreams extends Queryable {
       get state() {
         return stateOf()
       },
-      localStores: (name) => this.#running?.localStores(name) ?? [],
+      localStores: (name, onlyPartition) => this.#running?.localStores(name, onlyPartition) ?? [],
       hosts: () => this.#running?.pool.hosts ?? [],
       inputOf: (store) => this.#running?.inputOf(store),
       onChange: (listener) => this.#lifecycle.onChange(listener),

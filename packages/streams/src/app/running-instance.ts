@@ -115,7 +115,7 @@ export class RunningInstance {
     }
   }
 
-  localStores(name: string): LocalStore[] {
+  localStores(name: string, onlyPartition?: number): LocalStore[] {
     const global = this.instance.globalStores.get(name)
     if (global !== undefined) {
       const position = this.#globals!.positionOf(name)
@@ -124,7 +124,9 @@ export class RunningInstance {
     // Every key lookup calls this method, and `flatMap` would cost more than the lookup.
     const locals: LocalStore[] = []
     for (const thread of this.pool.threads) {
-      for (const { task, assigned, role, input } of thread.tasks.open.values()) {
+      for (const local of thread.tasks.open.values()) {
+        if (onlyPartition !== undefined && local.assigned.plan.partition !== onlyPartition) continue
+        const { task, assigned, role, input } = local
         const store = task.stores.get(name)
         if (store === undefined) continue
         const position: LocalStore['position'][number][] = []

@@ -38,7 +38,7 @@ export function openStore<View>(
 function readableStores(view: InstanceView, name: string, { partition, staleStores }: StoreQueryOptions): StateStore[] {
   const { isGlobal } = requireStore(view, name)
   const locals = view
-    .localStores(name)
+    .localStores(name, partition)
     .filter((local) => isGlobal || partition === undefined || local.partition === partition)
     .filter(({ role }) => staleStores || role !== 'standby')
   const subject = partition === undefined ? `the store ${name}` : `partition ${partition} of the store ${name}`

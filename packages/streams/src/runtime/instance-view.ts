@@ -34,7 +34,8 @@ export interface InstanceView {
   readonly topology: Topology
   readonly state: 'created' | 'rebalancing' | 'running' | 'stopping' | 'stopped' | 'failed'
   readonly host: HostInfo | undefined
-  localStores(name: string): LocalStore[]
+  /** `onlyPartition` leaves out the other partitions of a store that is not global. */
+  localStores(name: string, onlyPartition?: number): LocalStore[]
   hosts(): readonly HostPartitions[]
   /** Returns the full input topic names and the task count of a store's subtopology. Undefined for global stores. */
   inputOf(store: string): { readonly topics: readonly string[]; readonly partitionCount: number } | undefined
