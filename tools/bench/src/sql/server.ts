@@ -25,8 +25,10 @@ export const serverRows: readonly ServerRow[] = [
 const LOOKUPS_IN_FLIGHT = 32
 const HTTP2_CONNECTION_COUNT = 4
 const IDLE_QUERY_COUNT = 100
-/** The time in which the idle queries make their last commits. */
-const SETTLE_MS = 5000
+/** The time in which the idle queries make their last commits and checkpoints. A checkpoint can be ten seconds late. */
+const SETTLE_MS = 15_000
+/** The idle measurement covers at least two of the longest periods in which idle queries fetch, commit or send heartbeats. */
+const IDLE_SECONDS_MIN = 10
 const OUTPUT_MS_MAX = 120_000
 
 interface Lookup {
@@ -125,7 +127,7 @@ async function measureIdle(stage: Stage, name: string, seconds: number): Promise
   await delay(SETTLE_MS)
   const { pid } = server.process
   const [startMs, cpuBefore] = [performance.now(), await cpuSecondsOf(pid)]
-  await delay(seconds * 1000)
+  await delay(Math.max(seconds, IDLE_SECONDS_MIN) * 1000)
   const cpuPercent = (1e5 * ((await cpuSecondsOf(pid)) - cpuBefore)) / (performance.now() - startMs)
   const { residentBytes, peakBytes } = await memoryOf(pid)
   const [listing] = await server.execute<{ queries: { state: string }[] }>('SHOW QUERIES;')

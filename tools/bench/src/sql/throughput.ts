@@ -30,7 +30,8 @@ interface Sample {
   readonly outputCount: number
 }
 
-const WARM_UP_SHARE = 0.5
+/** Flink's JVM stays warm from row to row, so the other engines need this long to compile their code too. */
+const WARM_UP_SHARE = 2
 const SAMPLE_MS = 40
 /** An engine is idle in a sample if it has used at most one tick of the 10 ms in which Linux counts CPU time. */
 const IDLE_CPU_SECONDS = 0.015
