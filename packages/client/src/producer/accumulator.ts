@@ -96,10 +96,10 @@ export class Accumulator {
   sendInBatches(
     topic: Topic<unknown, unknown>,
     records: readonly RecordToSend<unknown, unknown>[],
-    options: QueueOptions,
+    options: QueueOptions & { readonly isLastOnly?: boolean | undefined },
   ): Promise<ProducedBatch[]> {
     return new Promise((resolve, reject) => {
-      this.#queue(topic, records, sendForBatches(resolve, reject), options)
+      this.#queue(topic, records, sendForBatches(resolve, reject, options.isLastOnly === true), options)
     })
   }
 
@@ -646,6 +646,10 @@ function levelOf(config: ProducerConfig, codec: CompressionType): number | undef
  * Creates the `PendingSend` for `sendInBatches`. It is a separate function because a closure inside `sendInBatches`
  * would keep all records in memory until the brokers respond.
  */
-function sendForBatches(resolve: (batches: ProducedBatch[]) => void, reject: (error: unknown) => void): PendingSend {
-  return new PendingSend((written) => resolve(written.batches), reject)
+function sendForBatches(
+  resolve: (batches: ProducedBatch[]) => void,
+  reject: (error: unknown) => void,
+  isLastOnly: boolean,
+): PendingSend {
+  return new PendingSend((written) => resolve(isLastOnly ? written.lastBatches : written.batches), reject)
 }

@@ -121,12 +121,22 @@ export class PendingSend {
 
   /** One result for each group of consecutive records in a batch, which avoids an object per record. */
   get batches(): ProducedBatch[] {
-    return this.#batches.map((batch, run) => {
-      const { partition } = batch.queue
-      const { appendTimeMs, logStartOffset } = batch
-      const { offset } = batch.outcomeOf(this.#spans[2 * run]!)
-      return { partition, offset, recordCount: this.#spans[2 * run + 1]!, appendTimeMs, logStartOffset }
-    })
+    return this.#batches.map((_, run) => this.#describe(run))
+  }
+
+  /** Like `batches`, but only the last result of each partition. */
+  get lastBatches(): ProducedBatch[] {
+    const lastRuns: number[] = []
+    for (let run = 0; run < this.#batches.length; run += 1) lastRuns[this.#batches[run]!.queue.partition] = run
+    return Object.values(lastRuns).map((run) => this.#describe(run))
+  }
+
+  #describe(run: number): ProducedBatch {
+    const batch = this.#batches[run]!
+    const { partition } = batch.queue
+    const { appendTimeMs, logStartOffset } = batch
+    const { offset } = batch.outcomeOf(this.#spans[2 * run]!)
+    return { partition, offset, recordCount: this.#spans[2 * run + 1]!, appendTimeMs, logStartOffset }
   }
 
   #finish(): void {

@@ -92,6 +92,15 @@ describe('Producer', () => {
       expect(broker.logs).toEqual([['a', 'd']])
     }))
 
+  it('returns only the last result of each partition if asked to', () =>
+    play({ partitionCount: 2 }, async ({ producer }) => {
+      const records = [1, 0, 1, 0, 0].map((partition) => ({ value: 'a', partition }))
+      expect(await producer.sendInBatches('orders', records, { isLastOnly: true })).toMatchObject([
+        { partition: 0, offset: 1, recordCount: 2 },
+        { partition: 1, offset: 1, recordCount: 1 },
+      ])
+    }))
+
   it('returns offsets per batch, and compresses each send as requested', () =>
     play({ partitionCount: 2, lingerMs: 20 }, async ({ broker, producer }) => {
       const zeros = '0'.repeat(5_000)

@@ -178,11 +178,14 @@ export class Producer {
   /**
    * Like `send`, but returns one result for each group of consecutive records in a batch, which avoids an object per
    * record. The first records may join a batch that an earlier send has started.
+   *
+   * Records with keys alternate between partitions, so their groups are short. With `isLastOnly`, the call returns only
+   * the last result of each partition.
    */
   async sendInBatches(
     topic: string,
     records: readonly RecordToSend<Bytes, Bytes>[],
-    options: SendOptions = {},
+    options: SendOptions & { readonly isLastOnly?: boolean | undefined } = {},
   ): Promise<ProducedBatch[]> {
     this.#assertOpen()
     const { tracing } = this.#cluster

@@ -80,7 +80,7 @@ export class QueuedSend {
     if (record === undefined || record === null || record.value === undefined) {
       throw new ClientError('invalid-argument', `${this.#name} has no value; use null for a tombstone`)
     }
-    const given = record.headers === undefined || record.headers === null ? spare : headersOf(record.headers)
+    const given = hasHeaders(record.headers) ? headersOf(record.headers) : spare
     const key = record.key ?? null
     const keyBytes = key === null ? null : this.#serialize(this.#topic.key, key, this.#keyContext, given)
     const valueBytes =
@@ -156,6 +156,10 @@ export function listHeaders(headers: HeadersToSend): readonly { readonly key: st
   }
   const entries = Symbol.iterator in headers ? [...(headers as Map<string, HeaderValue>)] : Object.entries(headers)
   return entries.map(([key, value]) => ({ key, value }))
+}
+
+function hasHeaders(headers: HeadersToSend | null | undefined): headers is HeadersToSend {
+  return Array.isArray(headers) ? headers.length > 0 : headers !== undefined && headers !== null
 }
 
 function headersOf(headers: HeadersToSend): RecordHeader[] {

@@ -21,9 +21,16 @@ export function timeAt(key: RowKey, position: number): number {
 export function windowRowKey(key: RowKey, startMs: number, sequence = 0): RowKey {
   const time = Math.max(0, startMs)
   const high = Math.floor(time / 2 ** 32)
-  // One call builds a flat string, whereas concatenating the parts would build a tree that each use must flatten.
+  // One call builds a flat string, whereas concatenating the parts would build a tree that each use must flatten. Most
+  // keys that are not strings are 64-bit numbers, which fit into the same call.
   // biome-ignore format: one line for each 32-bit number
-  return key + String.fromCharCode(
+  return key.length === 8 ? String.fromCharCode(
+    key.charCodeAt(0), key.charCodeAt(1), key.charCodeAt(2), key.charCodeAt(3),
+    key.charCodeAt(4), key.charCodeAt(5), key.charCodeAt(6), key.charCodeAt(7),
+    high >>> 24, (high >>> 16) & 0xff, (high >>> 8) & 0xff, high & 0xff,
+    time >>> 24, (time >>> 16) & 0xff, (time >>> 8) & 0xff, time & 0xff,
+    sequence >>> 24, (sequence >>> 16) & 0xff, (sequence >>> 8) & 0xff, sequence & 0xff,
+  ) : key + String.fromCharCode(
     high >>> 24, (high >>> 16) & 0xff, (high >>> 8) & 0xff, high & 0xff,
     time >>> 24, (time >>> 16) & 0xff, (time >>> 8) & 0xff, time & 0xff,
     sequence >>> 24, (sequence >>> 16) & 0xff, (sequence >>> 8) & 0xff, sequence & 0xff,

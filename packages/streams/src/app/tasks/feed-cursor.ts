@@ -1,12 +1,16 @@
-import type { ConsumedRecord } from '@ottla/client'
+import type { ConsumedBatch } from '@ottla/client'
 import type { PartitionFeed } from '@ottla/client/parts'
+import type { RecordIterator } from '@ottla/protocol/record'
 import type { RecordToProcess } from '../../runtime/task-host.ts'
 
 /** Iterates over the fetched records of a partition, one at a time. */
 export class FeedCursor {
   readonly feed: PartitionFeed
   readonly #listedEnd: number
-  #records: Iterator<ConsumedRecord> | undefined
+  #batch: ConsumedBatch | undefined
+  /** The index of the next one to open among the record batches in `#batch`. */
+  #nextIndex = 0
+  #records: RecordIterator | undefined
   #current: RecordToProcess | undefined
 
   /**
@@ -31,8 +35,9 @@ export class FeedCursor {
   /** Returns the next fetched record, if any, without consuming it. `pass` consumes it. */
   peek(): RecordToProcess | undefined {
     while (this.#current === undefined && this.#nextInBatch() === undefined) {
-      this.#records = this.feed.take()?.[Symbol.iterator]()
-      if (this.#records === undefined) break
+      this.#batch = this.feed.take()
+      this.#nextIndex = 0
+      if (this.#batch === undefined) break
     }
     return this.#current
   }
@@ -41,10 +46,20 @@ export class FeedCursor {
     this.#current = undefined
   }
 
+  /** Reads the record batches directly, because iterating over a `ConsumedBatch` would create two more objects per record. */
   #nextInBatch(): RecordToProcess | undefined {
-    const next = this.#records?.next()
-    if (next === undefined || next.done) return undefined
-    const { topic, partition, offset, timestampMs: timestamp, key, value, headers } = next.value
+    const batch = this.#batch
+    if (batch === undefined) return undefined
+    let records = this.#records
+    do {
+      while (records === undefined || !records.moveNext()) {
+        records = batch.recordBatches[this.#nextIndex++]?.read()
+        this.#records = records
+        if (records === undefined) return undefined
+      }
+    } while (records.offset < batch.firstOffset)
+    const { topic, partition } = batch
+    const { offset, timestamp, key, value, headers } = records
     // The headers are copied because processors may change them in place.
     this.#current = {
       topic,

@@ -24,9 +24,9 @@ const RECORD_OVERHEAD_BYTES = 32
 const ENCODING_FACTOR = 4
 /**
  * Send options with which a record that the producer rejects does not fail the transaction automatically.
- * `#handleRejected` decides whether the transaction fails.
+ * `#handleRejected` decides whether the transaction fails. Only the end offset of each partition is needed.
  */
-const SKIPPABLE = { isSkippable: true }
+const SEND_OPTIONS = { isSkippable: true, isLastOnly: true }
 /** Errors that are specific to one record. Any other error would affect later records too. */
 const recordErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'MESSAGE_TOO_LARGE',
@@ -164,7 +164,7 @@ export class Output {
     this.#unacknowledgedBytes += sizeBytes
     // Holding in-flight records burdens the garbage collector, so they are kept only if error handling needs them.
     const kept = this.#handlesRejections || records.length === 1 ? records : undefined
-    const sending = this.#write(topic, this.producer.sendInBatches(topic, records, SKIPPABLE), kept)
+    const sending = this.#write(topic, this.producer.sendInBatches(topic, records, SEND_OPTIONS), kept)
       .catch((error: unknown) => {
         this.#failure ??= { error }
       })

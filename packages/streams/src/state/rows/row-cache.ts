@@ -1,23 +1,53 @@
+import type { RecordHeader } from '@ottla/protocol/record'
 import type { RecordContext } from '../state-store.ts'
 import type { RowKey, Rows } from './rows.ts'
 import { ValueArena } from './value-arena.ts'
 
+const NO_ROW = -1
+
 /** All changes to one key since the last flush. */
-export interface CachedChange {
+export class CachedChange {
   readonly key: RowKey
   oldAddress: number
-  newAddress: number
-  /** The context of the record that made the last change. */
-  record: RecordContext
-  bytes: number
-  order: number
+  newAddress = NO_ROW
+  bytes = 0
+  order = 0
   /** True if the new value has already been copied from the cache to the underlying `Rows`. */
-  isStaged: boolean
+  isStaged = true
   /** A newer value than the one at `newAddress`, which is serialized only when its bytes are needed. */
   retained: unknown
+  #timestamp = -1
+  #headers: RecordHeader[] | undefined
+  #topic: string | undefined
+  #partition = -1
+  #offset = -1
+  #sourceBytes: RecordContext['sourceBytes']
+
+  constructor(key: RowKey, oldAddress: number) {
+    this.key = key
+    this.oldAddress = oldAddress
+  }
+
+  /**
+   * The context of the record that made the last change. Its fields are copied, because keeping its objects would make
+   * the garbage collector move them for every update.
+   */
+  get record(): RecordContext {
+    const topic = this.#topic
+    const metadata = topic === undefined ? undefined : { topic, partition: this.#partition, offset: this.#offset }
+    return { timestamp: this.#timestamp, headers: this.#headers ?? [], metadata, sourceBytes: this.#sourceBytes }
+  }
+
+  set record({ timestamp, headers, metadata, sourceBytes }: RecordContext) {
+    this.#timestamp = timestamp
+    this.#headers = headers.length === 0 ? undefined : headers
+    this.#topic = metadata?.topic
+    this.#partition = metadata?.partition ?? -1
+    this.#offset = metadata?.offset ?? -1
+    this.#sourceBytes = sourceBytes
+  }
 }
 
-const NO_ROW = -1
 /** The overhead that Kafka Streams counts per cache entry, in addition to its key, value and topic name. */
 const CHANGE_OVERHEAD_BYTES = 45
 const GARBAGE_BYTES_MIN = 1024 * 1024
@@ -91,7 +121,7 @@ export class RowCache {
 
   /** Caches a change and returns by how many bytes the cache grew. */
   put(key: RowKey, row: Uint8Array | null, record: RecordContext): number {
-    const change = this.#find(key) ?? this.#begin(key, record)
+    const change = this.#find(key) ?? this.#begin(key)
     const { metadata, sourceBytes } = record
     let bytes = key.length + (row?.length ?? 0) + (metadata?.topic.length ?? 0) + CHANGE_OVERHEAD_BYTES
     if (sourceBytes !== undefined) bytes += (sourceBytes.key?.length ?? 0) + (sourceBytes.value?.length ?? 0)
@@ -156,19 +186,10 @@ export class RowCache {
     if (this.#arena.allocatedBytes > 2 * this.#arena.liveBytes + this.bytes + GARBAGE_BYTES_MIN) this.#compact()
   }
 
-  #begin(key: RowKey, record: RecordContext): CachedChange {
+  #begin(key: RowKey): CachedChange {
     const oldRow = key === this.#missedKey ? this.#missedRow : this.#rows.get(key)
     const oldAddress = oldRow === undefined ? NO_ROW : this.#arena.add(oldRow)
-    const change = {
-      key,
-      oldAddress,
-      newAddress: NO_ROW,
-      record,
-      bytes: 0,
-      order: 0,
-      isStaged: true,
-      retained: undefined,
-    }
+    const change = new CachedChange(key, oldAddress)
     this.#changes.set(key, change)
     this.#found = change
     return change
