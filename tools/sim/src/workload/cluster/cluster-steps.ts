@@ -2,6 +2,7 @@ import { createTopicsApi } from '@ottla/protocol/messages'
 import { demand } from '../../checkers/violation.ts'
 import { ClusterClient } from './cluster-client.ts'
 import { ClusterFaults } from './cluster-faults.ts'
+import type { ClusterLoss } from './cluster-plan.ts'
 import type { ClusterStage } from './cluster-stage.ts'
 import type { ClusterWork } from './cluster-work.ts'
 
@@ -66,6 +67,14 @@ export class ClusterSteps {
         )
       )
     })
+  }
+
+  /**
+   * Makes the first round's data loss survivable. The brokers create the remote log metadata topic as soon as one of them
+   * is ready. If that broker lost its records before the others joined the ISR, the topic would need an unclean election.
+   */
+  async prepareForLoss(loss: ClusterLoss | undefined): Promise<void> {
+    if (loss !== undefined && this.#stage.bucket !== undefined) await this.makePeace()
   }
 
   endFaults(): Promise<void> {

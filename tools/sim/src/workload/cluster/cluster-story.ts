@@ -121,6 +121,7 @@ export class ClusterStory {
     const stage = this.#stage
     const { turns, replicationFactor } = stage.plan
     let check: OutageCheck | undefined
+    await this.#steps.prepareForLoss(turns[0]?.loss)
     for (const [index, turn] of turns.entries()) {
       const beginsOutage = turn.outage !== undefined && turn.outage !== 'continued'
       if (beginsOutage) {

@@ -62,10 +62,8 @@ export class TieredStory {
     steps.slowDownLinks()
     this.#startClients(this.#producer.produce(isOver), this.#consumer.consume(isOver), this.#watch.run(isOver))
     await this.#stage.world.sleep(this.#random.integer(1_500))
-    // The metadata topic may have been created while only one broker was ready. If that broker lost its disk before the
-    // others joined the ISR, the partition would need an unclean election.
     const firstLoss = this.#script.turns[0]?.loss
-    if (firstLoss === 'power' || firstLoss === 'new disk') await steps.makePeace()
+    if (firstLoss !== 'unclean election') await steps.prepareForLoss(firstLoss)
     for (const turn of this.#script.turns) await this.#playTurn(turn)
     await this.#stopClients()
     await this.#checkRecords()
