@@ -1,6 +1,13 @@
 import { type BrokerConfig, resolveConsumerGroupConfig } from '@ottla/broker-config'
 import type { GroupConfig, MigrationPolicy } from '@ottla/coordinator'
-import { ConfigResourceType, configKey, groupVersionOf, type MetadataImage } from '@ottla/metadata'
+import {
+  ConfigResourceType,
+  configKey,
+  groupVersionOf,
+  type MetadataImage,
+  MetadataVersion,
+  metadataVersionOf,
+} from '@ottla/metadata'
 import { resolveShareGroupConfig } from './share-group-config.ts'
 import { resolveStreamsGroupConfig } from './streams-group-config.ts'
 
@@ -15,6 +22,7 @@ export function groupConfigOf(config: BrokerConfig, image: MetadataImage): Group
     offsetsRetentionMs: config.offsetsRetentionMinutes * 60_000,
     offsetsRetentionCheckIntervalMs: config.offsetsRetentionCheckIntervalMs,
     groupVersion: groupVersionOf(image.features),
+    writesKafka3Offsets: metadataVersionOf(image.features) <= MetadataVersion.V3_9,
     share: {
       groupSizeMax: config.groupShareMaxSize,
       initializeRetryIntervalMs: config.groupShareInitializeRetryIntervalMs,

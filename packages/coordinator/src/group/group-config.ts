@@ -25,6 +25,11 @@ export interface GroupConfig {
   readonly offsetsRetentionCheckIntervalMs: number
   /** The finalized level of `group.version`. Level 1 enables the consumer protocol (KIP-848). */
   readonly groupVersion: number
+  /**
+   * Whether offset commits are stored as Kafka 3 stores them. Kafka 2.8 cannot load the newer record, so a cluster that
+   * came from ZooKeeper would lose its offsets on the way back.
+   */
+  readonly writesKafka3Offsets?: boolean
   /** The `group.share.*` settings. */
   readonly share: ShareConfig
   /** The `group.consumer.*` settings. */

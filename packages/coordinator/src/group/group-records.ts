@@ -20,6 +20,8 @@ import type { CommittedOffset, OffsetKey } from './offsets/committed-offset.ts'
 /** The version of the group metadata record that Kafka 4.3 writes. */
 const GROUP_METADATA_VERSION = 3
 const OFFSET_COMMIT_VERSION = 4
+/** The version that Kafka 2.1 to 3.9 write. It has no topic id. */
+const KAFKA_3_OFFSET_COMMIT_VERSION = 3
 /** The only version of the offset commit record that has an expiration timestamp. */
 const EXPIRING_OFFSET_COMMIT_VERSION = 1
 
@@ -41,9 +43,10 @@ export function readGroupMetadata(value: Uint8Array): GroupMetadataValue {
   return decodeCoordinatorValue(groupMetadataValue, value).value
 }
 
-export function offsetRecord(place: OffsetKey, committed: CommittedOffset): CoordinatorRecord {
+export function offsetRecord(place: OffsetKey, committed: CommittedOffset, isForKafka3 = false): CoordinatorRecord {
   const { offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, topicId } = committed
-  const version = expireTimestampMs === undefined ? OFFSET_COMMIT_VERSION : EXPIRING_OFFSET_COMMIT_VERSION
+  const usualVersion = isForKafka3 ? KAFKA_3_OFFSET_COMMIT_VERSION : OFFSET_COMMIT_VERSION
+  const version = expireTimestampMs === undefined ? usualVersion : EXPIRING_OFFSET_COMMIT_VERSION
   const value = {
     offset,
     leaderEpoch: leaderEpoch ?? NONE,

@@ -1,5 +1,6 @@
 import { errorNameOf, type MessageInput, ZERO_UUID } from '@ottla/protocol'
 import type { OffsetFetchResponseGroup } from '@ottla/protocol/messages'
+import { batches } from '@ottla/protocol/record'
 import { describe, expect, it } from 'vitest'
 import { failureOf, GroupScene, type GroupSceneOptions } from '../testing/group-scene.ts'
 
@@ -374,3 +375,20 @@ describe('offset deletion', () => {
       expect(await offsets(scene, { topics: null, groupId: 'h' })).toEqual({})
     }))
 })
+
+it.each([
+  [false, 4],
+  [true, 3],
+])('with writesKafka3Offsets %s, stores a commit in record version %i', (writesKafka3Offsets, version) =>
+  scene(
+    async (scene) => {
+      scene.setTopic('t', 1)
+      expect(await commit(scene, { committedOffset: 7 })).toBe('NONE')
+      const stored = (await scene.log.read(0)).flatMap((bytes) => [...batches(bytes)])
+      const values = stored.flatMap((batch) => [...batch.records()].map(({ value }) => value))
+      expect(values.map((value) => value?.[1])).toEqual([version])
+      expect(await offsets(scene)).toEqual({ t: 7 })
+    },
+    { config: { writesKafka3Offsets } },
+  ),
+)

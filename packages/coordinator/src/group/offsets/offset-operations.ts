@@ -76,6 +76,7 @@ export class OffsetOperations {
     const committer = { memberId, instanceId, generation }
     const refusal = this.#validateCommit(groupId, { committer, isTransactional: false, apiVersion, partitions })
     const nowMs = this.#clock.now()
+    const { writesKafka3Offsets } = this.#config()
     const { retentionTimeMs } = request
     const expireTimestampMs = retentionTimeMs === DEFAULT_RETENTION ? undefined : nowMs + retentionTimeMs
     const records: CoordinatorRecord[] = []
@@ -87,7 +88,7 @@ export class OffsetOperations {
         const commitTimestampMs = commitTimestamp === DEFAULT_TIMESTAMP ? nowMs : commitTimestamp
         const errorName = this.#validatePartition(place) ?? refusal ?? this.#validateMetadata(asked.committedMetadata)
         const committed = { ...committedBy(asked, topicId), commitTimestampMs, expireTimestampMs }
-        if (errorName === undefined) records.push(offsetRecord(place, committed))
+        if (errorName === undefined) records.push(offsetRecord(place, committed, writesKafka3Offsets))
         return { partitionIndex: asked.partitionIndex, errorCode: errorCodes[errorName ?? 'NONE'] }
       })
       return { name: topic, topicId: givenId, partitions: answers }
@@ -104,6 +105,7 @@ export class OffsetOperations {
     })
     const attempt = { committer, isTransactional: true, apiVersion: 0, partitions }
     const refusal = this.#validateTransactionalCommit(groupId, attempt)
+    const { writesKafka3Offsets } = this.#config()
     const nowMs = this.#clock.now()
     const records: CoordinatorRecord[] = []
     const topics = request.topics.map(({ name: topic, partitions }) => {
@@ -112,7 +114,7 @@ export class OffsetOperations {
         const place = { groupId, topic, partition: asked.partitionIndex }
         const errorName = this.#validatePartition(place) ?? refusal ?? this.#validateMetadata(asked.committedMetadata)
         const committed = { ...committedBy(asked, topicId), commitTimestampMs: nowMs, expireTimestampMs: undefined }
-        if (errorName === undefined) records.push(offsetRecord(place, committed))
+        if (errorName === undefined) records.push(offsetRecord(place, committed, writesKafka3Offsets))
         return { partitionIndex: asked.partitionIndex, errorCode: errorCodes[errorName ?? 'NONE'] }
       })
       return { name: topic, partitions: answers }
