@@ -520,6 +520,9 @@ importers:
       '@ottla/tiered-storage':
         specifier: workspace:*
         version: link:../../packages/tiered-storage
+      '@ottla/zookeeper-migration':
+        specifier: workspace:*
+        version: link:../../packages/zookeeper-migration
       cli-table3:
         specifier: 'catalog:'
         version: 0.6.5
@@ -1983,6 +1986,31 @@ importers:
       '@ottla/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@ottla/storage':
+        specifier: workspace:*
+        version: link:../storage
+    devDependencies:
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
+  packages/zookeeper-migration:
+    dependencies:
+      '@ottla/broker-config':
+        specifier: workspace:*
+        version: link:../broker-config
+      '@ottla/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ottla/security':
+        specifier: workspace:*
+        version: link:../security
       '@ottla/storage':
         specifier: workspace:*
         version: link:../storage

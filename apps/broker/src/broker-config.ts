@@ -4,9 +4,10 @@ import { folderPath } from '@ottla/app-kit/folder-path'
 import { addDefaults } from '@ottla/app-kit/given-settings'
 import type { ServerArguments } from '@ottla/app-kit/server-arguments'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
-import { type ParsedBrokerConfig, parseBrokerConfig } from '@ottla/broker'
+import { type ConfigWarning, type ParsedBrokerConfig, parseBrokerConfig } from '@ottla/broker'
 import { nodeConfigProviders } from '@ottla/platform/node'
 import { completeListeners, singleNodeDefaults } from './single-node.ts'
+import { dropZooKeeper, isZooKeeperMode, namesZooKeeper, requireSingleNode } from './zookeeper-mode.ts'
 
 export interface LoadedConfig {
   readonly parsed: ParsedBrokerConfig
@@ -14,22 +15,29 @@ export interface LoadedConfig {
   readonly repeated: readonly string[]
   /** Settings whose encoding had to be guessed, because the file is neither UTF-8 nor UTF-16. */
   readonly ambiguous: readonly string[]
+  /** Whether the settings were written for ZooKeeper mode, in which Kafka needs no formatting step. */
+  readonly wasZooKeeperMode?: boolean
 }
 
 /** Loads the settings from a Kafka properties file. Without a file, uses the defaults for a single node. */
 export function loadBrokerConfig({ file, overrides }: Pick<ServerArguments, 'file' | 'overrides'>): LoadedConfig {
-  if (file !== undefined) {
-    const { entries, repeated, ambiguous } = readSettingsFile(file)
-    return { parsed: parseSettings(new Map([...entries, ...overrides])), repeated, ambiguous }
+  const { entries = [], repeated = [], ambiguous = [] } = file === undefined ? {} : readSettingsFile(file)
+  const given = new Map([...entries, ...overrides])
+  const settings = new Map(given)
+  const wasZooKeeperMode = isZooKeeperMode(given)
+  const warning = namesZooKeeper(given) ? dropZooKeeper(settings) : undefined
+  if (file === undefined || wasZooKeeperMode) {
+    addDefaults(settings, singleNodeDefaults(settings))
+    if (file === undefined) addDefaults(settings, [['log.dirs', resolve('data')]])
+    completeListeners(settings, file === undefined ? 'PLAINTEXT://127.0.0.1:9092' : 'PLAINTEXT://:9092')
   }
-  const settings = new Map(overrides)
-  addDefaults(settings, [...singleNodeDefaults(overrides), ['log.dirs', resolve('data')]])
-  completeListeners(settings, 'PLAINTEXT://127.0.0.1:9092')
-  return {
-    parsed: parseSettings(settings, (name) => settings.has(name) && !overrides.has(name)),
-    repeated: [],
-    ambiguous: [],
-  }
+  const parsed = parseSettings(settings, (name) => settings.has(name) && !given.has(name))
+  if (wasZooKeeperMode && parsed.config !== undefined) requireSingleNode(parsed.config, file)
+  return { parsed: withWarning(parsed, warning), repeated, ambiguous, wasZooKeeperMode }
+}
+
+export function withWarning(parsed: ParsedBrokerConfig, warning: ConfigWarning | undefined): ParsedBrokerConfig {
+  return warning === undefined ? parsed : { ...parsed, warnings: [warning, ...parsed.warnings] }
 }
 
 /**

@@ -111,7 +111,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
     const starting = Broker.start({
       platform,
       config,
-      unformatted,
+      unformatted: loaded.wasZooKeeperMode ? 'format' : unformatted,
       ...storage,
       workers: platform.workers,
       onFatal,
@@ -229,7 +229,7 @@ function checkConfig({ parsed, ...file }: LoadedConfig, logger: Logger): BrokerC
   return undefined
 }
 
-/** Returns a hint for files written for ZooKeeper mode, which lack the settings that KRaft needs. */
+/** Returns a hint for files that lack the settings that KRaft needs. */
 function singleNodeHint(): string {
   const needed = ['process.roles', 'node.id', 'controller.listener.names', 'listeners']
   const lines = needed.map((name) => `  ${name}=${singleNodeSettings.get(name)}\n`)

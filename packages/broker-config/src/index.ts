@@ -43,12 +43,22 @@ export {
   hasTls,
   type ListenerAddress,
   PROTOCOLS,
+  parseAddress,
+  parseListener,
+  parseProtocolMap,
+  parseVoter,
   type QuorumVoter,
   type SecurityProtocol,
   type ServerAddress,
+  splitList,
 } from './listeners.ts'
 export { OPEN_LISTENERS_WARNING, openListeners } from './open-listeners.ts'
-export { type ParsedBrokerConfig, parseBrokerConfig, withDynamicConfigs } from './parse-broker-config.ts'
+export {
+  type ParsedBrokerConfig,
+  type ParseOptions,
+  parseBrokerConfig,
+  withDynamicConfigs,
+} from './parse-broker-config.ts'
 export { parseRestoreSource, RESTORE_SETTING, type RestoreSource } from './restore-source.ts'
 export { UNSECURED_VALIDATOR } from './security-classes.ts'
 export { STANDARD_AUTHORIZER } from './settings/authorization.ts'
@@ -59,3 +69,4 @@ export { SAME_AS_TOTAL } from './tiering-rules.ts'
 export { resolveTopicConfig } from './topic-config.ts'
 export { matchesTopicPattern } from './topic-patterns.ts'
 export { refusedSettings } from './unsupported-settings.ts'
+export { withoutZooKeeper } from './without-zookeeper.ts'

@@ -7,6 +7,7 @@ export {
   parseBrokerConfig,
   STANDARD_AUTHORIZER,
   singleNodeSettings,
+  withoutZooKeeper,
 } from '@ottla/broker-config'
 export { MetadataError, type MetadataErrorKind } from '@ottla/metadata'
 export type {

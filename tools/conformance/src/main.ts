@@ -5,6 +5,7 @@ import {
   type BrokerProgram,
   type BrokerTarget,
   externalBroker,
+  findJava,
   ottla,
   ToolError,
 } from '@ottla/rig'
@@ -28,6 +29,7 @@ import { handOver } from './handover/index.ts'
 import { judgeRestProxy } from './http/index.ts'
 import { judgeSqlServer } from './http/sql-clients.ts'
 import { addOperatingCommands } from './operating/commands.ts'
+import { judgeCombinedNodes } from './quorum/combined-nodes.ts'
 import { judgeQuorum } from './quorum/index.ts'
 import { judgeRegistry } from './registry/index.ts'
 import { replayRecorded } from './registry/replay.ts'
@@ -43,6 +45,7 @@ import { type MixedOptions, runMixedApplication } from './streams/mixed.ts'
 import { replayStreams } from './streams/replay.ts'
 import { addTieredCommands } from './tiered/commands.ts'
 import { type ReplayOptions, replayTools } from './tools/replay-tools.ts'
+import { judgeZooKeeper } from './zookeeper/index.ts'
 
 interface BrokerChoice {
   broker: 'ottla' | 'kafka'
@@ -224,6 +227,26 @@ export async function main(argv: readonly string[]): Promise<number> {
           onStep: ({ scenario, step, problems }) => onStep(scenario, step, problems),
         }),
       )
+    })
+
+  program
+    .command('combined')
+    .description('run a Kafka node and two Ottla nodes, each as broker and controller; needs Java and Maven')
+    .option('--kafka <version>', 'the Kafka version', '3.6.0')
+    .action(async ({ kafka }: { kafka: string }) => {
+      exitCode = await judgeSteps(async (onStep) => {
+        await findJava()
+        await judgeCombinedNodes(kafka, (step, problems) => onStep(`kafka ${kafka}`, step, problems))
+      })
+    })
+
+  program
+    .command('zookeeper')
+    .description('migrate Apache Kafka 2.8 and 3.6 from ZooKeeper to Ottla and back; needs Java and Maven')
+    .option('--only <version>', 'only this Kafka version, such as 2.8')
+    .option('--record <dir>', 'save the znodes and small files of each stopped cluster in this directory')
+    .action(async ({ only, record }: { only?: string; record?: string }) => {
+      exitCode = await judgeSteps((onStep) => judgeZooKeeper({ only, record: record && fromHere(record), onStep }))
     })
 
   program

@@ -2,11 +2,12 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { Broker } from '@ottla/broker'
+import { Broker, STANDARD_AUTHORIZER } from '@ottla/broker'
 import { connect, type SaslOptions } from '@ottla/client'
 import { MetricRegistry } from '@ottla/platform'
 import { createLogger, nodePlatform } from '@ottla/platform/node'
 import { beforeEach, expect, it } from 'vitest'
+import { loadBrokerConfig } from '../broker-config.ts'
 import { planBroker } from './plan-broker.ts'
 import { DEFAULT_CLUSTER_ID } from './prepare-storage.ts'
 import { readBrokerSettings } from './read-settings.ts'
@@ -128,13 +129,48 @@ it('finds key stores, their passwords and the JAAS file of a broker', () => {
   })
 })
 
-it('rejects ZooKeeper, and runs the same node once that variable is removed', () => {
+it('runs the same single node with and without the ZooKeeper variable', () => {
   const variables = `
     KAFKA_BROKER_ID=7
     KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT
     KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://kafka:29092,PLAINTEXT_HOST://localhost:9092`
-  expect(() => plan(`${variables}\nKAFKA_ZOOKEEPER_CONNECT=zookeeper:2181`)).toThrow('remove KAFKA_ZOOKEEPER_CONNECT')
-  expect(plan(variables).config).toMatchObject({ nodeId: 7, processRoles: ['broker', 'controller'] })
+  const { config } = plan(variables)
+  expect(config).toMatchObject({ nodeId: 7, processRoles: ['broker', 'controller'] })
+  const { nodeId, processRoles, listeners } = config
+  expect(plan(`${variables}\nKAFKA_ZOOKEEPER_CONNECT=zookeeper:2181`).config).toMatchObject({
+    nodeId,
+    processRoles,
+    listeners,
+  })
+})
+
+it.each([
+  ['old data', { 'data/meta.properties': 'version=0\nbroker.id=0\n' }, '', 'ottla migrate from-zookeeper'],
+  ['migrated data', { 'data/zookeeper-migration.json': '{}' }, '', 'Start with the settings file that'],
+  ['several brokers', {}, 'default.replication.factor=3', 'controller.quorum.voters='],
+])('rejects ZooKeeper settings with %s', (_, files, line, advice) => {
+  mount({ ...files, 'server.properties': `zookeeper.connect=zk:2181\nlog.dirs=${join(root, 'data')}\n${line}` })
+  expect(() => loadBrokerConfig({ file: join(root, 'server.properties'), overrides: new Map() })).toThrow(advice)
+  const variables = `KAFKA_ZOOKEEPER_CONNECT=zk:2181\nKAFKA_LOG_DIRS=${join(root, 'data')}`
+  expect(() => plan(variables, line === '' ? [] : [line.split('=') as [string, string]])).toThrow(advice)
+})
+
+it('runs a file for ZooKeeper mode as a single node, and says that ZooKeeper is not needed', () => {
+  const lines = [
+    'broker.id=0',
+    'port=9192',
+    'zookeeper.connect=zk:2181',
+    'authorizer.class.name=kafka.security.authorizer.AclAuthorizer',
+  ]
+  mount({ 'server.properties': [...lines, `log.dirs=${join(root, 'data')}`].join('\n') })
+  const { parsed } = loadBrokerConfig({ file: join(root, 'server.properties'), overrides: new Map() })
+  expect(parsed.config).toMatchObject({
+    nodeId: 0,
+    authorizerClassName: STANDARD_AUTHORIZER,
+    offsetsTopicReplicationFactor: 1,
+  })
+  expect(parsed.config?.layers.static.get('listeners')).toBe('PLAINTEXT://:9192,CONTROLLER://127.0.0.1:9193')
+  expect(parsed.warnings[0]?.message).toContain('ZooKeeper is not needed')
 })
 
 const bitnami = `

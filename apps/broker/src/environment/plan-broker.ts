@@ -5,10 +5,11 @@ import { addDefaults, type GivenSettings, splitList } from '@ottla/app-kit/given
 import { JAAS_PROPERTY, OAUTH_URLS_PROPERTY, readSystemProperties } from '@ottla/app-kit/jvm-variables'
 import { UsageError } from '@ottla/app-kit/user-errors'
 import type { Logger } from '@ottla/platform'
-import { parseSettings } from '../broker-config.ts'
+import { parseSettings, withWarning } from '../broker-config.ts'
 import { listenersOf, protocolMapOf } from '../listener-settings.ts'
 import type { BrokerPlan } from '../run-broker.ts'
 import { completeListeners, singleNodeDefaults } from '../single-node.ts'
+import { dropZooKeeper, isZooKeeperMode, namesZooKeeper, requireSingleNode } from '../zookeeper-mode.ts'
 import { addBitnamiSecurity, isBitnami } from './bitnami.ts'
 import { prepareStorage } from './prepare-storage.ts'
 import { readSecretFiles } from './secret-files.ts'
@@ -24,23 +25,20 @@ type Settings = Map<string, string>
 
 const QUORUM_SETTINGS = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers']
 
-const NO_ZOOKEEPER = `zookeeper.connect is set, but Ottla keeps its metadata itself, as Kafka 4 does.
-For one broker, remove KAFKA_ZOOKEEPER_CONNECT (or KAFKA_CFG_ZOOKEEPER_CONNECT) and the ZooKeeper service.
-For several, also set KAFKA_PROCESS_ROLES=broker,controller and KAFKA_CONTROLLER_QUORUM_VOTERS=1@host1:9093,2@host2:9093,3@host3:9093.
-Data from a ZooKeeper cluster must first be migrated to KRaft with Kafka 3.9.`
-
 /** Completes the settings with the same defaults as the start scripts of the Kafka Docker images. */
 export function planBroker(given: GivenSettings, { env, logger, root = '/' }: Surroundings): BrokerPlan {
   const settings = new Map(given.entries)
-  if (settings.get('zookeeper.connect')?.trim()) throw new UsageError(NO_ZOOKEEPER)
+  const wasZooKeeperMode = isZooKeeperMode(settings)
+  const warning = namesZooKeeper(settings) ? dropZooKeeper(settings) : undefined
+  const needsDefaults = given.file === undefined || wasZooKeeperMode
   requireQuorum(settings, given.file)
   const ofConfluent = Object.keys(env).filter((name) => name.startsWith('CONFLUENT_'))
   if (ofConfluent.length > 0) logger.info({ variables: ofConfluent }, 'variables of Confluent Server are ignored')
-  const defaults = new Map(given.file === undefined ? nodeDefaults(settings, env) : [])
+  const defaults = new Map(needsDefaults ? nodeDefaults(settings, env) : [])
   addDefaults(settings, defaults)
   const advertised = settings.get('advertised.listeners')
   const everywhere = advertised?.replace(/:\/\/(\[[^\]]*\]|[^:,]*):/g, '://0.0.0.0:')
-  if (given.file === undefined) {
+  if (needsDefaults) {
     if (!settings.has('listeners') && advertised === undefined) addLocalListener(settings, env)
     completeListeners(settings, everywhere ?? `PLAINTEXT://${isContainer(env) ? '' : defaultHost(env)}:9092`)
   } else if (everywhere !== undefined) addDefaults(settings, [['listeners', everywhere]])
@@ -53,8 +51,10 @@ export function planBroker(given: GivenSettings, { env, logger, root = '/' }: Su
     [...readSystemProperties(env)].filter(([name]) => [JAAS_PROPERTY, OAUTH_URLS_PROPERTY].includes(name)),
   )
   const users = isBitnami(env) ? addBitnamiSecurity(settings, env, root) : []
+  const parsed = parseSettings(settings, (name) => defaults.has(name) && !given.entries.has(name))
+  if (wasZooKeeperMode && parsed.config !== undefined) requireSingleNode(parsed.config, given.file)
   return {
-    loaded: { ...given, parsed: parseSettings(settings, (name) => defaults.has(name) && !given.entries.has(name)) },
+    loaded: { ...given, parsed: withWarning(parsed, warning), wasZooKeeperMode },
     prepareStorage: (config, platform) => prepareStorage({ config, platform, env, users }),
   }
 }

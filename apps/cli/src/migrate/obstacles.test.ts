@@ -59,6 +59,13 @@ describe('migration obstacles', () => {
     expect(await found({ features: [['share.version', 1]], broker: { listeners: 'PLAINTEXT://:9092' } })).toEqual([])
   })
 
+  it('points to the other command for a cluster with ZooKeeper', async () => {
+    const broker = { 'zookeeper.connect': 'zk:2181' }
+    const [obstacle] = await obstaclesOf(cluster({ broker }), levels)
+    expect(obstacle?.why).toContain('ottla migrate from-zookeeper')
+    expect(await found({ broker: { ...broker, 'process.roles': 'broker' } })).not.toContain('cluster with ZooKeeper')
+  })
+
   it('accepts tiered topics only in a store that Ottla can read', async () => {
     const CLASS = 'remote.log.storage.manager.class.name'
     const aiven = { [CLASS]: 'io.aiven.kafka.tieredstorage.RemoteStorageManager' }

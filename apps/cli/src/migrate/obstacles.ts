@@ -28,12 +28,26 @@ export interface AskedAdmin {
  * supports.
  */
 export async function obstaclesOf(admin: AskedAdmin, levels: ReadonlyMap<string, number>): Promise<Obstacle[]> {
+  if (await usesZooKeeper(admin)) {
+    const why =
+      'Ottla cannot join it one broker at a time; stop the brokers and run ottla migrate from-zookeeper, which has a --dry-run'
+    return [{ what: 'cluster', name: 'with ZooKeeper', why }]
+  }
   return [
     ...(await tooNewFeatures(admin, levels)),
     ...(await tieredTopics(admin)),
     ...(await refusedByBrokers(admin)),
     ...(await missingReplicas(admin)),
   ]
+}
+
+/** A KRaft broker may have a leftover `zookeeper.connect`, which Kafka ignores if `process.roles` is set. */
+async function usesZooKeeper(admin: AskedAdmin): Promise<boolean> {
+  return (await describeBrokers(admin)).some(({ settings }) => {
+    const find = (wanted: string) => settings.find(({ name }) => name === wanted)
+    const connect = find('zookeeper.connect')
+    return connect !== undefined && connect.source !== 'default' && !find('process.roles')?.value
+  })
 }
 
 async function tooNewFeatures(admin: AskedAdmin, levels: ReadonlyMap<string, number>): Promise<Obstacle[]> {

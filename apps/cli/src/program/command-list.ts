@@ -124,7 +124,7 @@ export const commandList: readonly ListedCommand[] = [
   },
   {
     name: 'migrate',
-    summary: 'Migrate a running Apache Kafka cluster to Ottla.',
+    summary: 'Migrate an Apache Kafka cluster to Ottla.',
     load: async () => (await import('../commands/migrate.ts')).migrateCommand,
   },
   {

@@ -1,7 +1,7 @@
 import { boolean, int32, list, password, setting, string } from '@ottla/platform/config'
 import { isNamed } from '../limits.ts'
 
-/** Legacy settings of ZooKeeper-based clusters. Such a cluster must first migrate to KRaft with Kafka 3.9. */
+/** Legacy settings of ZooKeeper-based clusters. `ottla migrate from-zookeeper` converts such a cluster. */
 export const zookeeperSettings = {
   'zookeeper.connect': setting(string().unset(), 'read-only', 'Formerly the addresses of ZooKeeper.', {
     importance: 'high',

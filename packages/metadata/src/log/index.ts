@@ -1,6 +1,6 @@
 export { type FormatClusterOptions, formatCluster, type InitialVoter, METADATA_FOLDER } from './format-cluster.ts'
 export { loaderMetrics } from './loader-metrics.ts'
-export { type MetadataLogParts, metadataLogConfig, metadataLogOn } from './log-adapter.ts'
+export { BOOTSTRAP_CHECKPOINT, type MetadataLogParts, metadataLogConfig, metadataLogOn } from './log-adapter.ts'
 export { MetadataLoader, type PreparedImage } from './metadata-loader.ts'
 export type { MetadataLog } from './metadata-log.ts'
 export type { MetadataQuorum, SnapshotStore } from './metadata-quorum.ts'

@@ -2,6 +2,8 @@ import type { Random } from '@ottla/platform'
 
 /** The file and directory names in a log directory. See docs/formats/segment.md. */
 export const META_PROPERTIES = 'meta.properties'
+/** Records what `ottla migrate from-zookeeper` has replaced in a log directory, so that it can be restored. */
+export const MIGRATION_JOURNAL = 'zookeeper-migration.json'
 export const CLEAN_SHUTDOWN_MARK = '.kafka_cleanshutdown'
 export const RECOVERY_POINT_CHECKPOINT = 'recovery-point-offset-checkpoint'
 export const LOG_START_OFFSET_CHECKPOINT = 'log-start-offset-checkpoint'

@@ -40,7 +40,10 @@ test('round-trips unknown keys and special characters', () => {
 })
 
 test.each([
-  ['version is 0', 'version=0\nbroker.id=1\ncluster.id=x'],
+  [
+    'version is 0, which Kafka writes in ZooKeeper mode. Convert the directory with ottla migrate from-zookeeper',
+    'version=0\nbroker.id=1\ncluster.id=x',
+  ],
   ['version is missing', 'node.id=1'],
   ['cluster.id is missing', 'version=1\nnode.id=1'],
   ['node.id is -1', 'version=1\nnode.id=-1\ncluster.id=x'],

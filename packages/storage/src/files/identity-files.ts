@@ -64,6 +64,12 @@ export function parseMetaProperties(text: string, path: string): MetaProperties 
   const { entries } = parseProperties(text)
   const version = take(entries, 'version')
   if (version === undefined) throw new LostPropertiesError(path, 'version is missing')
+  if (version === '0') {
+    throw corrupt(
+      path,
+      'version is 0, which Kafka writes in ZooKeeper mode. Convert the directory with ottla migrate from-zookeeper',
+    )
+  }
   if (version !== '1') throw corrupt(path, `version is ${version}`)
   const clusterId = take(entries, 'cluster.id')
   if (clusterId === undefined || clusterId === '') throw new LostPropertiesError(path, 'cluster.id is missing')

@@ -1,0 +1,8 @@
+export type { BrokerFile } from './convert/node-settings.ts'
+export { type Finding, MigrationError } from './findings.ts'
+export { type MigrationPlan, type PlannedNode, planMigration } from './plan-migration.ts'
+export { planUndo, type UndoPlan } from './plan-undo.ts'
+export { findLogDirs, type MigrationRequest } from './request.ts'
+export { findAccess, type ZooKeeperLogins } from './zookeeper/access.ts'
+export { type ZooKeeperAccess, ZooKeeperClient } from './zookeeper/client.ts'
+export type { Znode, ZnodeReader } from './zookeeper/znode-reader.ts'
