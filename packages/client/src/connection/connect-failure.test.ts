@@ -1,3 +1,4 @@
+import http from 'node:http'
 import net from 'node:net'
 import tls from 'node:tls'
 import { NodeClock, NodeNetwork } from '@ottla/platform/node'
@@ -38,6 +39,13 @@ it('reports that the broker uses TLS if the client does not', async () => {
     kind: 'tls',
     message: `127.0.0.1:${address.port} speaks TLS: set security.protocol=SSL, or SASL_SSL with a login`,
   })
+})
+
+it.each([
+  ['an HTTP server', () => http.createServer(), 'speaks HTTP, not the Kafka protocol'],
+  ['a TLS server that sends no alert', () => net.createServer((socket) => socket.resume().end()), 'if it speaks TLS'],
+])('explains what is wrong if the address is that of %s', async (_title, createServer, advice) => {
+  await expect(openConnection(platform, await listen(createServer()))).rejects.toThrow(advice)
 })
 
 it('suggests that the broker may not use TLS if the handshake fails', async () => {

@@ -4,6 +4,8 @@ import { ConnectionError } from './connection-error.ts'
 interface ClosedAddress extends FailedAddress {
   readonly hasLogin: boolean
   readonly isAtFirstRequest: boolean
+  /** Whether the connection closed before the response to ApiVersions, which a broker sends even without a login. */
+  readonly isAtApiVersions: boolean
 }
 
 interface Address {
@@ -43,6 +45,11 @@ export function connectFailure(address: FailedAddress, error: unknown): Connecti
  */
 export function closeFailure(address: ClosedAddress, error: unknown): ConnectionError {
   const text = `${address.host}:${address.port} closed the connection`
+  if (address.isAtApiVersions && !address.isEncrypted) {
+    // A TLS server in Node.js, such as Ottla's broker, closes a plaintext connection without sending an alert.
+    const hint = 'without a response; if it speaks TLS, set security.protocol=SSL, or SASL_SSL with a login'
+    return new ConnectionError('closed', `${text} ${hint}`, { cause: error })
+  }
   const protocol = address.isEncrypted ? 'SASL_SSL' : 'SASL_PLAINTEXT'
   // A broker that requires SASL closes an unauthenticated connection without an error response.
   const isLoginMissing = address.isAtFirstRequest && !address.hasLogin
@@ -58,6 +65,12 @@ export function closeFailure(address: ClosedAddress, error: unknown): Connection
  */
 export function tlsExpected({ host, port }: Address): ConnectionError {
   return new ConnectionError('tls', `${host}:${port} speaks TLS: set security.protocol=SSL, or SASL_SSL with a login`)
+}
+
+/** The error for a response that starts with `HTTP`. */
+export function httpReceived({ host, port }: Address): ConnectionError {
+  const advice = 'use the address of a broker, not that of a console, registry, proxy or Connect worker'
+  return new ConnectionError('malformed-response', `${host}:${port} speaks HTTP, not the Kafka protocol: ${advice}`)
 }
 
 function tlsFailure({ host, port }: Address, error: unknown): ConnectionError | undefined {

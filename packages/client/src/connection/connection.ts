@@ -10,7 +10,7 @@ import {
   responseCorrelationId,
 } from '@ottla/protocol'
 import { apiVersionsApi } from '@ottla/protocol/messages'
-import { closeFailure, connectFailure, tlsExpected } from './connect-failure.ts'
+import { closeFailure, connectFailure, httpReceived, tlsExpected } from './connect-failure.ts'
 import { ConnectionError } from './connection-error.ts'
 import { FrameLengthError } from './frame-assembler.ts'
 import { FrameReceiver } from './frame-receiver.ts'
@@ -261,7 +261,10 @@ export class Connection {
       socket.setHandlers({
         receiveInto: () => this.#frames.memory,
         onData: (chunk) => this.#receive(chunk),
-        onClose: (error) => this.#fail(closeFailure({ ...address, isAtFirstRequest: this.#isAtFirstRequest }, error)),
+        onClose: (error) => {
+          const isAtApiVersions = this.#versions.size === 0
+          this.#fail(closeFailure({ ...address, isAtApiVersions, isAtFirstRequest: this.#isAtFirstRequest }, error))
+        },
       })
     } catch (error) {
       throw connectFailure(address, error)
@@ -383,6 +386,8 @@ export class Connection {
     } catch (error) {
       if (error instanceof FrameLengthError && error.length >>> 16 === TLS_ALERT) {
         this.#fail(tlsExpected(this))
+      } else if (error instanceof FrameLengthError && error.length === HTTP_RESPONSE) {
+        this.#fail(httpReceived(this))
       } else if (error instanceof FrameLengthError) {
         this.#fail(new ConnectionError('response-too-large', `${this.host}:${this.port}: ${error.message}`))
       } else if (error instanceof DecodeError) {
@@ -443,6 +448,8 @@ export class Connection {
 
 /** The first two bytes of a TLS alert record (type 21, version 3.x), as read in place of a frame length. */
 const TLS_ALERT = 0x1503
+/** The letters `HTTP`, as read in place of a frame length. */
+const HTTP_RESPONSE = 0x48545450
 
 let scratch: Uint8Array | undefined
 
