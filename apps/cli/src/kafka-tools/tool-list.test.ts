@@ -143,6 +143,42 @@ test('a CRLF that is split across two chunks counts as one line break', async ()
   expect(values).toEqual(['a', 'bc', '', 'd'])
 })
 
+test("the flags of Kafka 3.9's tools work", async () => {
+  await kafka.topic('old').produce('a')
+  const run = (line: string) => captured(() => runTool(line.replace('BROKER', kafka.bootstrapServers).split(' ')))
+  expect(await run('kafka-get-offsets --broker-list=BROKER --topic old')).toMatchObject({ out: 'old:0:1\n', err: '' })
+  expect(await tool('kafka-get-offsets --broker-list other --topic old')).toMatchObject({
+    out: 'old:0:1\n',
+    err: 'Warning: --broker-list is ignored, because --bootstrap-server is given.\n',
+  })
+  const reading = '--whitelist ol. --from-beginning --max-messages 1 --formatter kafka.tools.DefaultMessageFormatter'
+  expect((await tool(`kafka-console-consumer ${reading}`)).out).toBe('a\n')
+  expect((await run('kafka-verifiable-producer --broker-list BROKER --topic old --max-messages 1')).out).toContain(
+    '"acked":1',
+  )
+  expect((await tool('kafka-configs --alter --force --topic old --add-config retention.ms=5000000')).code).toBe(0)
+  for (const line of ['kafka-topics --list --zookeeper zk:2181', 'kafka-acls --authorizer-properties a=b --list']) {
+    expect(await run(line)).toMatchObject({ code: 1, out: '', err: expect.stringContaining('Use --bootstrap-server') })
+  }
+})
+
+// The expected results are those of Apache Kafka 4.3.1.
+test.each([
+  ['kafka-storage version-mapping -r=3.9', 'metadata.version=21'],
+  ['kafka-storage version-mapping -r3.9', 'metadata.version=21'],
+  ['kafka-storage version-mapping --rel 3.9', 'metadata.version=21'],
+  ['kafka-storage version-mapping --release=3.9', 'metadata.version=21'],
+  ['kafka-storage version-mapping -r==3.9', '=3.9'],
+  ['kafka-storage version-mapping -r =3.9', '=3.9'],
+  ['kafka-cluster cluster-id -b=BROKER', 'Cluster ID: '],
+  ['kafka-reassign-partitions -list -bootstrap-server=BROKER', 'No partition reassignments found'],
+  ['kafka-reassign-partitions --lis --bootstrap-server BROKER', "unknown option '--lis'"],
+  ['kafka-reassign-partitions --execute --throttle 1MB', "'1MB' is not an integer"],
+])('parses %s as Kafka does', async (line, expected) => {
+  const { out, err } = await captured(() => runTool(line.replace('BROKER', kafka.bootstrapServers).split(' ')))
+  expect(out + err).toContain(expected)
+})
+
 test('an unavailable tool explains why', async () => {
   expect(toolList.size).toBe(43)
   expect(await tool('kafka-run-class')).toMatchObject({ code: 1, err: expect.stringContaining('Java class') })

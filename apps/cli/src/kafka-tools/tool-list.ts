@@ -1,3 +1,5 @@
+import { UsageError } from '../errors/user-errors.ts'
+import { translateFormerFlags } from './runner/former-flags.ts'
 import type { ToolMain } from './runner/tool-main.ts'
 
 /** A script in Apache Kafka's `bin` directory. */
@@ -204,12 +206,24 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
  * Runs one of Kafka's tools, or reports why it is unavailable. Resolves to false if Kafka has no tool with this name.
  */
 export async function runTool([name = '', ...args]: readonly string[]): Promise<boolean> {
-  const tool = toolList.get(name.replace(/\.sh$/, ''))
+  const toolName = name.replace(/\.sh$/, '')
+  const tool = toolList.get(toolName)
   if (tool === undefined) return false
-  if (tool.load === undefined) {
-    process.stderr.write(`ottla: ${name} is not available. ${tool.note}\n`)
-    process.exitCode = 1
-  } else await (await tool.load())(args)
+  if (tool.load === undefined) return fail(`ottla: ${name} is not available. ${tool.note}`)
+  let translated: string[]
+  try {
+    translated = translateFormerFlags(toolName, args)
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error
+    return fail(error.message)
+  }
+  await (await tool.load())(translated)
+  return true
+}
+
+function fail(message: string): true {
+  process.stderr.write(`${message}\n`)
+  process.exitCode = 1
   return true
 }
 

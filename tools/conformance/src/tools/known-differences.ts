@@ -74,3 +74,16 @@ const KNOWN: readonly (readonly [RegExp, string])[] = [
 export function knownReason({ tool, name }: RecordedRun): string | undefined {
   return KNOWN.find(([pattern]) => pattern.test(`${tool}: ${name}`))?.[1]
 }
+
+/** The runs in which Kafka 4 rejects a flag or class name of Kafka 3.9 that Ottla accepts. */
+const ACCEPTED_FROM_KAFKA_3 = [
+  /^kafka-(console-producer|get-offsets|consumer-perf-test|verifiable-(producer|consumer)): old broker-list flag$/,
+  /^kafka-console-consumer: (old whitelist flag|formatter old name)$/,
+  /^kafka-console-producer: reader old name$/,
+  /^kafka-consumer-perf-test: unknown flag$/,
+]
+
+/** Whether a run cannot be replayed, because with Ottla it would not end, or would change the state for later runs. */
+export function isAcceptedFromKafka3({ tool, name }: RecordedRun): boolean {
+  return ACCEPTED_FROM_KAFKA_3.some((pattern) => pattern.test(`${tool}: ${name}`))
+}

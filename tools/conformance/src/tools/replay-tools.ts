@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { type BrokerProgram, ottla } from '@ottla/rig'
 import { Tally } from '../operating/recorded-lines.ts'
 import { differenceOf } from './compare-output.ts'
-import { knownReason } from './known-differences.ts'
+import { isAcceptedFromKafka3, knownReason } from './known-differences.ts'
 import { apacheKafkaNode, ottlaByKafkaNames } from './node-programs.ts'
 import { type RecordedRun, readRecording } from './recording.ts'
 import { inOwnProcess, inThisProcess, type Printed } from './tool-runner.ts'
@@ -44,6 +44,10 @@ export async function replayTools(folder: string, options: ReplayOptions): Promi
     try {
       await stage.open({ ...setup, settings }, join(folder, 'files'))
       for (const run of own) {
+        if (isAcceptedFromKafka3(run)) {
+          skip(run)
+          continue
+        }
         const printed = await play(run, stage, options)
         if (printed.stderr.startsWith(`ottla: ${run.tool} is not available`)) skip(run)
         else

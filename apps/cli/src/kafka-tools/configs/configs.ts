@@ -51,6 +51,7 @@ function kafkaConfigs(): Command {
     .option('--add-config <list>', 'NAME=VALUE,NAME=[VALUE,VALUE]')
     .option('--add-config-file <file>', 'like --add-config, from a properties file')
     .option('--delete-config <list>', 'NAME,NAME', collectValues)
+    .option('--force', 'accepted as in Kafka 3.9; the tool never asks for confirmation')
     .action(async (options) => runKafkaConfigs(options))
 }
 

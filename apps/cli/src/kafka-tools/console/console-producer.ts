@@ -23,6 +23,8 @@ const SETTING_FLAGS = {
   'socket-buffer-size': 'send.buffer.bytes',
 }
 const LINE_READER = 'org.apache.kafka.tools.LineMessageReader'
+/** The name of the same reader in Kafka 3.9. */
+const FORMER_LINE_READER = 'kafka.tools.ConsoleProducer$LineMessageReader'
 /** The maximum number of input chunks whose records are in flight. */
 const CHUNKS_IN_FLIGHT = 64
 
@@ -54,7 +56,7 @@ export const main = flagTool({
     const given = renamedFlags(flags, former, 'Warning:')
     if (flags.has('max-partition-memory-bytes'))
       print('Warning: --max-partition-memory-bytes is deprecated. Use --batch-size.')
-    if ((flags.text('line-reader') ?? LINE_READER) !== LINE_READER) {
+    if (![LINE_READER, FORMER_LINE_READER].includes(flags.text('line-reader') ?? LINE_READER)) {
       throw new UsageError(`--line-reader: Java classes cannot be loaded; only ${LINE_READER} is built in`)
     }
     const reader = new LineReader(mergedSettings(flags, 'reader-config', given('reader-property')))

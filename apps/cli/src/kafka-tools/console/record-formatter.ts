@@ -9,10 +9,13 @@ type Properties = ReadonlyMap<string, string>
 type Deserializer = (bytes: Uint8Array) => Uint8Array
 
 const FORMATTERS = 'org.apache.kafka.tools.consumer.'
+/** Matches the package in the former names of three formatters, which Kafka 3.9 still accepts. */
+const FORMER_PACKAGE = /^kafka\.tools\.(?=(Default|Logging|NoOp)MessageFormatter$)/
 const SERIALIZATION = 'org.apache.kafka.common.serialization.'
 
 export async function formatterOf(className: string | undefined, properties: Properties): Promise<RecordFormatter> {
-  const name = className?.startsWith(FORMATTERS) ? className.slice(FORMATTERS.length) : className && ''
+  const current = className?.replace(FORMER_PACKAGE, FORMATTERS)
+  const name = current?.startsWith(FORMATTERS) ? current.slice(FORMATTERS.length) : current && ''
   if (name === undefined || name === 'DefaultMessageFormatter' || name === 'LoggingMessageFormatter') {
     return defaultFormatter(properties)
   }

@@ -1,5 +1,6 @@
 import { type Command, CommanderError } from 'commander'
 import { isWrongUse } from '../../errors/report.ts'
+import { respellFlags } from '../../flags/flag-spellings.ts'
 import { print } from '../../output/print-text.ts'
 import { failureText, warn } from './flag-tool.ts'
 import type { ToolMain } from './tool-main.ts'
@@ -17,6 +18,22 @@ export interface FailureStyle {
   readonly failuresTo?: 'stdout' | 'stderr'
 }
 
+/**
+ * The tools that Kafka parses with argparse4j, which accepts any unambiguous prefix of a long flag. The others use
+ * jopt-simple, which accepts no prefixes, but accepts a long flag with one dash.
+ */
+const ABBREVIATING_TOOLS =
+  /^(kafka-(cluster|features|metadata-quorum|producer-perf-test|storage|transactions|verifiable-.*)|metadata-shell|connect-(mirror-maker|plugin-path))$/
+
+function findAbbreviated(typed: string, longFlags: readonly string[]): string | undefined {
+  const candidates = longFlags.filter((flag) => /^--./.test(typed) && flag.startsWith(typed))
+  return candidates.length === 1 ? candidates[0] : undefined
+}
+
+function findWithOneDash(typed: string): string {
+  return `-${typed}`
+}
+
 /** Creates a tool whose command line is parsed by Commander. */
 export function commandTool(build: () => Command, style: FailureStyle = {}): ToolMain {
   const { wrongUseCode = 1, helpCode = wrongUseCode, failureCode, suggestsHelp, failuresTo } = style
@@ -26,7 +43,9 @@ export function commandTool(build: () => Command, style: FailureStyle = {}): Too
   }
   return async (args) => {
     try {
-      await throwing(build()).parseAsync([...args], { from: 'user' })
+      const tool = throwing(build())
+      const findFlag = ABBREVIATING_TOOLS.test(tool.name()) ? findAbbreviated : findWithOneDash
+      await respellFlags(tool, { findFlag, allowsEmptyValue: true }).parseAsync([...args], { from: 'user' })
     } catch (error) {
       if (error instanceof CommanderError) {
         const { code } = error
