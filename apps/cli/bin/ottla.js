@@ -17,7 +17,7 @@ const args = [...(/^(kafka|connect)-/.test(name) ? [name] : []), ...process.argv
 const [command, action] = args
 const isHelp = process.argv.includes('--help') || process.argv.includes('-h')
 const isBroker = command === 'broker' && action === 'start' && !isHelp
-const isQuick = ['topics', 'groups', 'cluster', 'log-dirs', 'api-versions'].includes(command)
+const isQuick = ['topics', 'topic', 'groups', 'group', 'cluster', 'log-dirs', 'api-versions'].includes(command)
 const bundleName = isBroker ? 'broker/script' : isQuick ? 'ottla/quick' : 'ottla'
 const bundle = new URL(`../dist/${bundleName}.js`, pathToFileURL(__filename))
 if (!existsSync(bundle)) {

@@ -25,16 +25,23 @@ export async function withClient<T>(
   }
 }
 
-export function clientOptionsOf({ bootstrapServer, commandConfig }: ClusterAccess): ClientOptions {
+export function clientOptionsOf(
+  { bootstrapServer, commandConfig }: ClusterAccess,
+  clientId = 'ottla-cli',
+): ClientOptions {
   const settings = commandConfig === undefined ? {} : connectionSettings(commandConfig)
   const { 'bootstrap.servers': servers = LOCAL_BROKER, ...others } = settings
-  return { 'client.id': 'ottla-cli', logger: false, ...others, bootstrapServers: bootstrapServer ?? servers }
+  return { 'client.id': clientId, logger: false, ...others, bootstrapServers: bootstrapServer ?? servers }
+}
+
+/** Whether a setting of a profile is for the schema registry, Connect or the SQL server rather than the Kafka client. */
+export function isServiceSetting(name: string): boolean {
+  return isRegistrySetting(name) || /^(connect|sql)\.(url|user\.info)$/.test(name)
 }
 
 /** Reads client options from a `--command-config` file, and warns about unknown settings. */
 export function connectionSettings(file: string): ClientOptions & { readonly 'bootstrap.servers'?: string } {
-  // Skip schema registry settings, which are often kept in the same file as the Kafka client settings.
-  const entries = [...readSettingsFile(file).entries].filter(([name]) => !isRegistrySetting(name))
+  const entries = [...readSettingsFile(file).entries].filter(([name]) => !isServiceSetting(name))
   const { client, unknown } = settingsByOwner(entries)
   for (const { name, nearest } of unknown) {
     const hint = nearest === undefined ? '' : `; did you mean ${nearest}?`

@@ -59,7 +59,7 @@ export function configsCommand(): Command {
     'after',
     `
 Examples:
-  ottla configs set --broker-defaults log.retention.ms=86400000
+  ottla configs set --broker-defaults log.retention.ms=1d log.segment.bytes=256MiB
   ottla configs describe --broker 1 log.retention.ms
   ottla configs set --broker-logger 1 kafka.request.logger=DEBUG`,
   )

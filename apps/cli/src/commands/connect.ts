@@ -6,6 +6,7 @@ import * as manage from '../connect-worker/manage-connectors.ts'
 import { newConnector } from '../connect-worker/scaffold/new-connector.ts'
 import { accessOptions } from '../connection/cluster-access.ts'
 import { outputOption } from '../output/format.ts'
+import { serviceProfileOption } from '../profile/service-profile.ts'
 import { confirmOptions, withConfirmation } from '../prompts/confirm.ts'
 
 /** `ottla connect`: runs a worker, or manages the connectors of any worker. */
@@ -84,8 +85,7 @@ function workerCommand(command: Command, mode?: WorkerArguments['mode']): Comman
 
 function addManagement(connect: Command): void {
   const add = (name: string, description: string, example = '') =>
-    connect
-      .command(name)
+    serviceProfileOption(connect.command(name), 'connect')
       .description(description)
       .addOption(
         new Option('--url <url>', "the URL of a worker's REST API")

@@ -20,6 +20,10 @@ export function copyCommand(): Command {
       ),
     )
   return readOptions(copy)
+    .option(
+      '--registry <url>',
+      'let --filter, --key and --grep see records decoded with the schemas in this registry; the bytes are copied unchanged',
+    )
     .addOption(new Option('--follow', 'keep copying new records until interrupted').conflicts('until'))
     .option('--append', 'allow a target topic that already has other records')
     .option(
@@ -37,7 +41,8 @@ After an interruption, the same command resumes where it stopped and copies no r
 Examples:
   ottla copy orders orders-backup
   ottla copy orders --profile prod --to-profile staging --from -1d
-  ottla copy orders large-orders --filter 'value.total > 1000'`,
+  ottla copy orders large-orders --filter 'value.total > 1000'
+  ottla copy payments refunds --registry http://127.0.0.1:8081 --filter 'value.type == "REFUND"'`,
     )
     .action(runCopy)
 }

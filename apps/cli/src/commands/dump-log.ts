@@ -1,10 +1,10 @@
 import { Command, Option } from 'commander'
 import { type DumpFlags, MAX_BYTES_UNLIMITED, STRING_DECODER } from '../dump-log/dump-flags.ts'
 import { UsageError } from '../errors/report.ts'
-import { integerAtLeast } from '../flags/value-parsers.ts'
+import { WITH_UNITS } from '../flags/value-parsers.ts'
 
 /** `ottla dump-log`, which has the flags and the text output of kafka-dump-log. */
-export function dumpLogCommand(): Command {
+export function dumpLogCommand({ size } = WITH_UNITS): Command {
   return new Command('dump-log')
     .description('Print the contents of log, index and snapshot files, and report corruption.')
     .requiredOption('--files <file,...>', 'files to dump, separated by commas', files)
@@ -20,16 +20,11 @@ export function dumpLogCommand(): Command {
     .option('--remote-log-metadata-decoder', 'decode records of __remote_log_metadata')
     .option('--key-decoder-class <class>', "one of Kafka's built-in decoders, for keys", STRING_DECODER)
     .option('--value-decoder-class <class>', "one of Kafka's built-in decoders, for values", STRING_DECODER)
-    .option(
-      '--max-bytes <size>',
-      'read at most this many bytes of each log',
-      integerAtLeast('--max-bytes'),
-      MAX_BYTES_UNLIMITED,
-    )
+    .option('--max-bytes <size>', 'read at most this many bytes of each log', size('--max-bytes'), MAX_BYTES_UNLIMITED)
     .option(
       '--max-message-size <size>',
       'accepted for compatibility and ignored',
-      integerAtLeast('--max-message-size'),
+      size('--max-message-size'),
       5 * 1024 * 1024,
     )
     .addOption(

@@ -86,3 +86,20 @@ describe('completion', () => {
     expect(ids).toEqual([...kafka.client.metadata.brokers.keys()].map(String))
   })
 })
+
+it("takes units and rpk's spellings", async () => {
+  const ottla = (line: string) => runOttla(...line.split(' '), `--brokers=${kafka.bootstrap}`)
+  expect((await ottla('topic create weekly -p=2 -c=retention.ms=7d')).code).toBe(0)
+  expect((await ottla('configs set --topic weekly segment.bytes=16MiB')).code).toBe(0)
+  expect((await ottla('topic alter weekly -c retention.bytes=7d')).err).toContain("'7d' is not a size")
+  const configs = { 'retention.ms': '604800000', 'segment.bytes': '16777216' }
+  await vi.waitFor(async () => {
+    expect(JSON.parse((await ottla('topic describe weekly -o=json')).out)).toMatchObject([
+      { configs, partitions: [{}, {}] },
+    ])
+  }, 60_000)
+  expect((await ottla('topic ls')).out).toContain('weekly')
+  // A value that looks like a flag is left alone.
+  await ottla('produce weekly --key --brokers --value -p=1')
+  expect((await ottla('consume weekly --from :end -f=%k,%v')).out).toBe('--brokers,-p=1')
+})

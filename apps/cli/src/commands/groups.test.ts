@@ -85,6 +85,7 @@ describe('ottla groups reset-offsets', () => {
     const third = '1970-01-01T00:16:40.002'
     expect(await reset(...orders, '--to-datetime', third)).toEqual({ 0: 2, 1: 0 })
     expect(await reset(...orders, '--by-duration', 'PT1H')).toEqual({ 0: 7, 1: 0 })
+    expect(await reset(...orders, '--by-duration', '1h')).toEqual({ 0: 7, 1: 0 })
     expect(await reset(...orders, '--by-duration', 'P99999D')).toEqual({ 0: 0, 1: 0 })
     // Only the resets with --execute changed the offsets.
     expect(await reset(...g, '--all-topics', '--to-current')).toEqual({ 0: 4, 1: 0 })

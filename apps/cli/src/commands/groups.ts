@@ -1,3 +1,4 @@
+import { parseDuration } from '@ottla/operations'
 import { isoTime, utcTimeMs } from '@ottla/record-io'
 import { Command } from 'commander'
 import { accessOptions, withClient } from '../connection/cluster-access.ts'
@@ -76,7 +77,11 @@ export function groupsCommand(): Command {
       "reset to the first record at or after this time: 2026-01-31T14:00 (UTC unless it has an offset), -2h or 'yesterday 14:00'",
       isoOf,
     )
-    .option('--by-duration <duration>', 'reset to the first record within this duration before now, as PnDTnHnMnS')
+    .option(
+      '--by-duration <duration>',
+      'reset to the first record within this duration before now, such as 2h or PT2H',
+      isoDurationOf,
+    )
     .option(
       '--from-file <file>',
       'read the offsets from lines of topic,partition,offset or group,topic,partition,offset',
@@ -121,4 +126,10 @@ function isoOf(text: string): string {
   }
   process.stderr.write(`${text} is ${isoTime(ms)}\n`)
   return isoTime(ms)
+}
+
+/** Converts a duration with units to ISO 8601, which the code that is shared with Kafka's tools expects. */
+function isoDurationOf(text: string): string {
+  const ms = parseDuration(text)
+  return ms === undefined ? text : `PT${(ms / 1_000).toFixed(3)}S`
 }

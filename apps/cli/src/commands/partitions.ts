@@ -1,7 +1,7 @@
 import { Command } from 'commander'
 import { accessOptions } from '../connection/cluster-access.ts'
 import { UsageError } from '../errors/report.ts'
-import { collectValues, integerAtLeast } from '../flags/value-parsers.ts'
+import { collectValues, integerAtLeast, WITH_UNITS } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import type { ElectOptions } from '../partitions/run-elect.ts'
 import type { OwnReassignOptions } from '../partitions/run-reassign.ts'
@@ -27,7 +27,7 @@ export function partitionsCommand(): Command {
       `
 Examples:
   ottla partitions reassign                                   show the moves that would balance the cluster
-  ottla partitions reassign --execute --throttle 50000000     start them, limited to 50 MB/s between brokers
+  ottla partitions reassign --execute --throttle 50MB         start them, limited to 50 MB/s between brokers
   ottla partitions reassign --verify                          show progress, and remove the throttle when done
   ottla partitions reassign --broker-list 1,2 --execute       move all replicas to brokers 1 and 2
   ottla partitions reassign -o json > plan.json               save a plan to edit, for --reassignment-json-file`,
@@ -50,7 +50,7 @@ Examples:
 
 const TIMEOUT_MS = 10_000
 
-export function reassignOptions(command: Command): Command {
+export function reassignOptions(command: Command, { milliseconds, size } = WITH_UNITS): Command {
   return command
     .option('--bootstrap-controller <host:port>', 'with --list: connect to these controllers instead of a broker')
     .option('--execute', 'start the reassignment')
@@ -63,15 +63,11 @@ export function reassignOptions(command: Command): Command {
     )
     .option('--broker-list <ids>', 'the brokers to place the replicas on, separated by commas', brokerIds)
     .option('--disable-rack-aware', 'ignore racks when placing replicas')
-    .option(
-      '--throttle <bytes>',
-      'limit replication between brokers to this many bytes per second',
-      integerAtLeast('--throttle'),
-    )
+    .option('--throttle <bytes>', 'limit replication between brokers to this many bytes per second', size('--throttle'))
     .option(
       '--replica-alter-log-dirs-throttle <bytes>',
       'limit copying between the log directories of a broker to this many bytes per second',
-      integerAtLeast('--replica-alter-log-dirs-throttle'),
+      size('--replica-alter-log-dirs-throttle'),
     )
     .option('--preserve-throttles', 'with --verify or --cancel: keep the throttles')
     .option('--additional', 'start a reassignment while others are in progress, or change their throttle')
@@ -79,7 +75,7 @@ export function reassignOptions(command: Command): Command {
     .option(
       '--timeout <ms>',
       'how long to wait for moves between log directories to start',
-      integerAtLeast('--timeout'),
+      milliseconds('--timeout'),
       TIMEOUT_MS,
     )
 }

@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander'
 import { accessOptions } from '../connection/cluster-access.ts'
 import { progressOption } from '../consume/read-options.ts'
-import { duration, integerAtLeast } from '../flags/value-parsers.ts'
+import { duration, integerAtLeast, size } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import { perfConsume, perfEndToEnd, perfProduce } from '../perf/run-perf.ts'
 import { acksOption, compressionOption, rateOption } from '../produce/write-options.ts'
@@ -15,11 +15,10 @@ export function perfCommand(): Command {
       .option('--duration <time>', 'stop after this time, such as 30s', duration('--duration'))
       .addOption(progressOption())
       .addOption(outputOption())
-  const size = () =>
-    new Option('--size <bytes>', 'the size of each value').argParser(integerAtLeast('--size')).default(100)
+  const sizeOption = () => new Option('--size <bytes>', 'the size of each value').argParser(size('--size')).default(100)
 
   add('produce', 'Write random records, and measure throughput and latency.', 'defaults to 1000000 without --duration')
-    .addOption(size())
+    .addOption(sizeOption())
     .addOption(rateOption())
     .addOption(acksOption())
     .addOption(compressionOption())
@@ -30,7 +29,7 @@ export function perfCommand(): Command {
     'Write one record at a time, and measure how long it takes to reach a consumer.',
     'defaults to 1000 without --duration',
   )
-    .addOption(size())
+    .addOption(sizeOption())
     .addOption(acksOption().choices(['1', 'all']))
     .action(perfEndToEnd)
   return perf.addHelpText(
@@ -39,7 +38,7 @@ export function perfCommand(): Command {
 The records stay in the topic, so use one that no application reads.
 
 Examples:
-  ottla perf produce load --duration 30s --size 1024 -z lz4
+  ottla perf produce load --duration 30s --size 1KiB -z lz4
   ottla perf consume load
   ottla perf e2e load -o json`,
   )

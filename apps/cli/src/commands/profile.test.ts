@@ -1,7 +1,10 @@
+import { once } from 'node:events'
 import { statSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { profilePath } from '../profile/profile-files.ts'
 import { type CommandFixture, startCommandFixture } from '../testing/command-fixture.ts'
 import { runOttla } from '../testing/run-ottla.ts'
@@ -27,6 +30,23 @@ it('saves a private profile that commands use by name', async () => {
   expect((await kafka.ottla('topics', 'list', '--profile', 'there')).err).toContain('no profile there; there are here')
   expect((await kafka.ottla('profile', 'create', 'here')).err).toContain('add --yes')
   expect((await kafka.ottla('profile', 'create', '../here')).code).toBe(2)
+})
+
+it("sends a profile's Connect login only to the profile's URL", async () => {
+  const logins: (string | undefined)[] = []
+  const worker = createServer((request, response) => {
+    logins.push(request.headers.authorization)
+    response.setHeader('content-type', 'application/json').end('{}')
+  })
+  await once(worker.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void worker.close())
+  vi.stubEnv('XDG_CONFIG_HOME', join(kafka.folder, 'services'))
+  const url = `http://127.0.0.1:${(worker.address() as AddressInfo).port}`
+  await kafka.ottla('profile', 'create', 'both', '--use', '--connect', url, '--set', 'connect.user.info=a:b')
+  for (const flags of [['--profile', 'both'], [], ['--url', url]]) await runOttla('connect', 'ls', ...flags)
+  expect(logins).toEqual(['Basic YTpi', 'Basic YTpi', undefined])
+  expect(await runOttla('topics', 'list')).toMatchObject({ code: 0, err: '' })
+  expect((await runOttla('sql', '--profile', 'both', '-e', 'SHOW TABLES')).err).toContain('both has no sql.url')
 })
 
 it("does not send the current profile's credentials to an explicitly given address", async () => {

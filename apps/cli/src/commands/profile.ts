@@ -18,6 +18,8 @@ export function profileCommand(): Command {
     .option('--from <file>', 'import the settings from a client.properties, kcat.conf or rpk.yaml file')
     .option('--rpk-profile <name>', 'import this profile from rpk.yaml instead of its current profile')
     .option('--registry <url>', "the cluster's schema registry")
+    .option('--connect <url>', "the cluster's Connect REST API; --set connect.user.info=user:password adds a login")
+    .option('--sql <url>', "the cluster's SQL server; --set sql.user.info=user:password adds a login")
     .option('--set <name=value>', 'a client setting; can be repeated', assignments('--set'))
     .option('--use', 'make it the current profile')
     .option('-y, --yes', 'overwrite an existing profile without asking')

@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander'
 import { outputOption } from '../output/format.ts'
+import { serviceProfileOption } from '../profile/service-profile.ts'
 import type { SqlFlags } from '../sql/run-sql.ts'
 import type { SqlTestFlags } from '../sql/run-sql-test.ts'
 
@@ -8,7 +9,7 @@ const defineOption = () => new Option('-d, --define <name=value>', 'set a variab
 
 /** `ottla sql`: a shell for the SQL server, and tests that need no server. */
 export function sqlCommand(): Command {
-  const sql = new Command('sql')
+  const sql = serviceProfileOption(new Command('sql'), 'sql')
     .description('Run streaming SQL on a SQL server, in a shell or from files.')
     .addOption(
       new Option('--url <url>', 'the URL of the SQL server').env('OTTLA_SQL_URL').default('http://127.0.0.1:8088'),

@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import { accessOptions } from '../connection/cluster-access.ts'
-import { assignments, collectValues, duration, integerAtLeast } from '../flags/value-parsers.ts'
+import { assignments, collectValues, duration, integerAtLeast, settings } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import { confirmOptions } from '../prompts/confirm.ts'
 import type { RestoreOptions } from '../tiered/restore.ts'
@@ -51,7 +51,7 @@ export function tieredCommand(): Command {
     .option(
       '--config <name=value>',
       'a topic setting that replaces the saved one; can be repeated',
-      assignments('--config'),
+      settings('--config'),
     )
     .option('--take-over', 'let the topic copy and delete segments; the old cluster must never run again')
     .option('--allow-gaps', 'restore even if segments are missing or corrupt; consumers skip their offsets')

@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import { accessOptions } from '../connection/cluster-access.ts'
-import { collectValues, integerAtLeast } from '../flags/value-parsers.ts'
+import { collectValues, milliseconds } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import { confirmOptions } from '../prompts/confirm.ts'
 
@@ -23,7 +23,7 @@ export function tokensCommand(): Command {
     .option(
       '--max-lifetime-ms <ms>',
       'the lifetime beyond which the token cannot be renewed',
-      integerAtLeast('--max-lifetime-ms', 1),
+      milliseconds('--max-lifetime-ms', 1),
     )
     .addOption(outputOption())
     .action(async (options) => (await load()).createToken(options))
@@ -36,7 +36,7 @@ export function tokensCommand(): Command {
     .option(
       '--period-ms <ms>',
       "the new validity period, counted from now; defaults to the broker's setting",
-      integerAtLeast('--period-ms', 1),
+      milliseconds('--period-ms', 1),
     )
     .addOption(outputOption())
     .action(async (id, options) => (await load()).renewToken(id, options))
@@ -45,7 +45,7 @@ export function tokensCommand(): Command {
     .option(
       '--period-ms <ms>',
       'expire the token after this period; defaults to immediately',
-      integerAtLeast('--period-ms'),
+      milliseconds('--period-ms'),
     )
     .addOption(outputOption())
     .action(async (id, options) => (await load()).expireToken(id, options))

@@ -5,7 +5,7 @@ import { Command } from 'commander'
 import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { UsageError } from '../errors/report.ts'
 import { TOPIC_OPTION, withTopicArgument, withTopicArguments } from '../flags/topic-argument.ts'
-import { assignments, collectValues, integerAtLeast } from '../flags/value-parsers.ts'
+import { collectValues, integerAtLeast, settings } from '../flags/value-parsers.ts'
 import { counted } from '../output/amounts.ts'
 import { type OutputFormat, outputOption, printData, printRows, tableOf } from '../output/format.ts'
 import { confirmOptions, withConfirmation } from '../prompts/confirm.ts'
@@ -32,7 +32,11 @@ export function topicsCommand(): Command {
       'the number of replicas of each partition',
       integerAtLeast('--replication-factor', 1),
     )
-    .option('-c, --config <name=value>', 'a topic setting; can be repeated', assignments('--config'))
+    .option(
+      '-c, --config <name=value>',
+      'a topic setting, such as retention.ms=7d; can be repeated',
+      settings('--config'),
+    )
     .option('--if-not-exists', 'succeed if the topic already exists')
     .option('--validate-only', 'validate the request without creating the topic')
     .addOption(outputOption())
@@ -53,7 +57,7 @@ export function topicsCommand(): Command {
     .argument('[topic]')
     .option(...TOPIC_OPTION)
     .option('-p, --partitions <count>', 'the new total number of partitions', integerAtLeast('--partitions', 1))
-    .option('-c, --config <name=value>', 'set a topic setting; can be repeated', assignments('--config'))
+    .option('-c, --config <name=value>', 'set a topic setting; can be repeated', settings('--config'))
     .option('--delete-config <name>', 'reset a setting to its default; can be repeated', collectValues)
     .addOption(outputOption())
     .action(withTopicArgument('topics alter', alter))
@@ -120,9 +124,9 @@ async function describe(named: string[], options: Common & { topic?: string[] })
       return
     }
     for (const { name, id, configs, partitions } of described) {
-      const settings = Object.entries(configs).map(([key, value]) => `${key}=${value}`)
+      const pairs = Object.entries(configs).map(([key, value]) => `${key}=${value}`)
       process.stdout.write(`${name}  ${id ?? ''}\n`)
-      if (settings.length > 0) process.stdout.write(`settings: ${settings.join(' ')}\n`)
+      if (pairs.length > 0) process.stdout.write(`settings: ${pairs.join(' ')}\n`)
       process.stdout.write(`${tableOf(partitions, ['partition', 'leader', 'replicas', 'isr', 'earliest', 'latest'])}\n`)
     }
   })

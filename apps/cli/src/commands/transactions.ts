@@ -3,7 +3,7 @@ import { findHangingTransactions, transactionProducerAt } from '@ottla/operation
 import { Command } from 'commander'
 import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { UsageError } from '../errors/report.ts'
-import { integerAtLeast } from '../flags/value-parsers.ts'
+import { type AmountParsers, integerAtLeast, WITH_UNITS } from '../flags/value-parsers.ts'
 import { type OutputFormat, outputOption, printData, printRows } from '../output/format.ts'
 import { type ConfirmOptions, confirmOptions, isConfirmed } from '../prompts/confirm.ts'
 
@@ -18,7 +18,7 @@ const MINUTE_MS = 60_000
 const TIMEOUT_MAX_MINUTES = 15
 
 /** `ottla transactions list|describe|describe-producers|abort|find-hanging`, with the flags of Kafka's own tool (KIP-664). */
-export function transactionsCommand(): Command {
+export function transactionsCommand(amounts = WITH_UNITS): Command {
   const transactions = new Command('transactions').description('Inspect transactions, and find and abort hanging ones.')
   const add = (name: string, description: string) => accessOptions(transactions.command(name).description(description))
   const partition = (command: Command) =>
@@ -30,7 +30,7 @@ export function transactionsCommand(): Command {
     .option(
       '--duration-filter <ms>',
       'only transactions running for longer than this; a negative value lists all',
-      milliseconds('--duration-filter'),
+      signedDuration('--duration-filter', amounts),
     )
     .option('--transactional-id-pattern <regex>', 'only ids that fully match this RE2 regular expression')
     .addOption(outputOption())
@@ -217,6 +217,7 @@ async function findHanging(
 }
 
 /** Returns a parser for a duration in milliseconds. Negative values are allowed and mean no filter. */
-function milliseconds(name: string): (text: string) => number {
-  return (text) => (text.startsWith('-') ? -integerAtLeast(name)(text.slice(1)) : integerAtLeast(name)(text))
+function signedDuration(name: string, amounts: AmountParsers): (text: string) => number {
+  const parse = amounts.milliseconds(name)
+  return (text) => (text.startsWith('-') ? -parse(text.slice(1)) : parse(text))
 }

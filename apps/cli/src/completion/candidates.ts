@@ -37,11 +37,15 @@ function placeAfter(root: Command, words: readonly string[]): Place {
       option = undefined
     } else if (word.startsWith('-')) {
       const [flag, value] = word.split(/=(.*)/s)
-      const found = optionsOf(commands).find(({ long, short }) => flag === long || flag === short)
+      const find = (name?: string) => optionsOf(commands).find(({ long, short }) => name === long || name === short)
+      const found = find(flag) ?? (flag === '--brokers' ? find('--bootstrap-server') : undefined)
       if (found !== undefined && value !== undefined) remember(commands, found, value)
       else if (found?.required) option = found
     } else {
-      const child = argumentCount === 0 ? commands[0]!.commands.find((one) => one.name() === word) : undefined
+      const child =
+        argumentCount === 0
+          ? commands[0]!.commands.find((one) => [one.name(), ...one.aliases()].includes(word))
+          : undefined
       if (child === undefined) argumentCount += 1
       else commands.unshift(child)
     }

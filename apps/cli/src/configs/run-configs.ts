@@ -3,6 +3,7 @@ import type { Admin, ConfigResource, QuotaEntity } from '@ottla/client'
 import {
   alterQuotas,
   describeSettings,
+  expandUnits,
   findQuotas,
   quotaEntityText,
   quotasInForce,
@@ -67,7 +68,9 @@ export function describeConfigs(names: readonly string[], options: ConfigsOption
 
 export function setConfigs(pairs: readonly string[], options: ConfigsOptions): Promise<void> {
   const ofFile = options.file === undefined ? [] : readSettingsFile(options.file).entries
-  const changes = new Map([...ofFile, ...changesOf(pairs)])
+  const changes = new Map(
+    [...ofFile, ...changesOf(pairs)].map(([name, value]) => [name, value && expandUnits(name, value)]),
+  )
   if (changes.size === 0) throw new UsageError('give at least one name=value, or a --file with settings')
   return changeConfigs(changes, options)
 }

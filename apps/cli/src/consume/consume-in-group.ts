@@ -9,6 +9,7 @@ import type { RangeOptions } from './read-plan.ts'
 import type { RecordPrinter } from './record-printer.ts'
 import type { Select } from './record-selection.ts'
 import { rangeOf } from './start-position.ts'
+import { WAITING } from './waiting.ts'
 
 const POLL_MS = 200
 const POLL_RECORDS_MAX = 2_000
@@ -47,7 +48,8 @@ export async function consumeInGroup(client: Client, options: GroupOptions, read
   let lag: number | undefined
   const status = () => {
     if (!printer.isAtLineStart) return undefined
-    return ends === undefined ? `joining ${options.group} ...` : `${progress.text()}  lag ${countText(lag ?? 0)}`
+    if (ends === undefined) return `joining ${options.group} ...`
+    return lag === 0 ? `${WAITING}  ${progress.text()}` : `${progress.text()}  lag ${countText(lag ?? 0)}`
   }
   const isLagShown = options.progress && canShowStatus()
   const read = async () => {

@@ -6,6 +6,7 @@ import { Progress } from '../output/progress.ts'
 import { withStatus } from '../output/status-line.ts'
 import type { GroupReading } from './consume-in-group.ts'
 import { countRecords } from './planned-reader.ts'
+import { WAITING } from './waiting.ts'
 
 const POLL_MS = 200
 const POLL_RECORDS_MAX = 500
@@ -43,13 +44,16 @@ export async function consumeShared(
     ...(max !== undefined && { shareAcquireMode: 'record_limit', maxPollRecords: Math.min(max, POLL_RECORDS_MAX) }),
   })
   const progress = new Progress()
+  let isIdle = false
   const status = () => {
     if (!printer.isAtLineStart) return undefined
-    return consumer.assigned.length === 0 ? `joining ${groupId} ...` : progress.text()
+    if (consumer.assigned.length === 0) return `joining ${groupId} ...`
+    return isIdle ? `${WAITING}  ${progress.text()}` : progress.text()
   }
   const read = async () => {
     while (!stop.aborted && printer.room > 0) {
       const records = await consumer.poll({ timeoutMs: POLL_MS, recordsMax: Math.min(printer.room, POLL_RECORDS_MAX) })
+      isIdle = records.length === 0
       countRecords(progress, records)
       await printer.print(await select(records), printFlushed)
       for (const record of records) record[acknowledge]()

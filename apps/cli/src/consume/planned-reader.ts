@@ -82,6 +82,11 @@ export class PlannedReader {
     this.#ended.abort()
   }
 
+  /** Whether the reader has no end offset, and has read all records that the partitions are known to have. */
+  get isWaiting(): boolean {
+    return !this.#options.isBounded && this.#plan.every(({ next, latest }) => consumerLag(next, latest) === 0)
+  }
+
   /** Returns the status line: a progress bar for a bounded read, otherwise the lag. */
   status(): string {
     if (this.#options.isBounded) return this.progress.text(fractionRead(this.#plan))

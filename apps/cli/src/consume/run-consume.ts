@@ -22,6 +22,7 @@ import {
 import { type PrintOptions, RecordPrinter } from './record-printer.ts'
 import { isSelective, type SelectionOptions, withSelection } from './record-selection.ts'
 import type { PositionRange } from './start-position.ts'
+import { announceWaiting, READING, WAITING, WAITING_AT_END } from './waiting.ts'
 
 export interface ConsumeOptions extends Omit<RangeOptions, 'from'>, SelectionOptions, PrintOptions, ShareOptions {
   /** `null` if the user gave no start position. */
@@ -55,6 +56,8 @@ export async function runConsume(names: readonly string[], given: ConsumeOptions
     if (found.length === 0 && range.until !== undefined) throw noTopicMatches(names)
     if (found.length === 0) printNotice(`no topic matches ${names.join(' or ')} yet`)
     const { group, shareGroup } = options
+    const isAtEnd = options.from === 'latest' && (group ?? shareGroup) === undefined
+    if (range.until === undefined && options.progress) announceWaiting(isAtEnd ? WAITING_AT_END : READING)
     if (shareGroup !== undefined) return consumeShared(client, shareGroup, options, reading)
     if (group !== undefined) return consumeInGroup(client, { ...options, group }, reading)
     const plan = await planReads(client, chosenPartitions(found, options.partition), range, options.isolation)
@@ -84,10 +87,9 @@ export async function runConsume(names: readonly string[], given: ConsumeOptions
 function printAll(reader: PlannedReader, options: Settled, { select, printer }: GroupReading): Promise<void> {
   const status = () => {
     if (!printer.isAtLineStart) return undefined
-    if (options.from === 'latest' && reader.progress.records === 0) {
-      return 'waiting for new records; --from earliest reads the old ones too'
-    }
-    return isSelective(options) ? `${reader.status()}  ${printer.count} found` : reader.status()
+    if (options.from === 'latest' && reader.progress.records === 0) return WAITING_AT_END
+    const found = isSelective(options) ? `  ${printer.count} found` : ''
+    return reader.isWaiting ? `${WAITING}  ${reader.status()}${found}` : reader.status() + found
   }
   return withStatus(options.progress ? status : undefined, () =>
     reader.run(async (records) => {

@@ -1,6 +1,7 @@
+import { parseDuration } from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
 import { UsageError } from '../errors/report.ts'
-import { shortDurationMs, timeMs } from '../flags/parse-time.ts'
+import { timeMs } from '../flags/parse-time.ts'
 
 /** A position in a partition, as given with `--from` or `--until`. */
 export type Position =
@@ -53,7 +54,7 @@ export function rangeOf(text: string, nowMs: number = Date.now()): PositionRange
 
 /** Interprets a duration that follows a start time as the length of the range. */
 function endAfter(from: Position, text: string): Position | undefined {
-  const lengthMs = shortDurationMs(text.replace(/^\+/, ''))
+  const lengthMs = parseDuration(text.replace(/^\+/, ''))
   if (lengthMs === undefined || typeof from !== 'object' || !('timestampMs' in from)) return undefined
   return { timestampMs: Math.floor(from.timestampMs + lengthMs) }
 }

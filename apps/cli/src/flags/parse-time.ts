@@ -1,18 +1,10 @@
+import { parseDuration } from '@ottla/operations'
 import { utcTimeMs } from '@ottla/record-io'
-
-const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 }
-
-/** Parses a duration such as `90s`, `1.5h` or `1h30m` to milliseconds. Returns `undefined` for any other string. */
-export function shortDurationMs(text: string): number | undefined {
-  if (!/^(\d+(\.\d+)?(ms|[smhd]))+$/.test(text)) return undefined
-  const parts = [...text.matchAll(/([\d.]+)([a-z]+)/g)]
-  return parts.reduce((sum, [, amount, unit]) => sum + Number(amount) * unitMs[unit!]!, 0)
-}
 
 /** Parses an ISO time, `-1h`, `now`, `yesterday 14:00` or the output of `date` to milliseconds since the epoch. */
 export function timeMs(text: string, nowMs: number = Date.now()): number | undefined {
   if (text === 'now') return nowMs
-  const agoMs = text[0] === '-' ? shortDurationMs(text.slice(1)) : undefined
+  const agoMs = text[0] === '-' ? parseDuration(text.slice(1)) : undefined
   if (agoMs !== undefined) return Math.floor(nowMs - agoMs)
   return utcTimeMs(text) ?? recentDayMs(text, nowMs) ?? zonedTimeMs(text)
 }

@@ -1,5 +1,5 @@
+import { expandAllUnits, parseDuration, parseSize } from '@ottla/operations'
 import { UsageError } from '../errors/user-errors.ts'
-import { shortDurationMs } from './parse-time.ts'
 
 /** Returns an option parser for an integer of at least `minimum`. */
 export function integerAtLeast(name: string, minimum = 0): (text: string) => number {
@@ -39,12 +39,49 @@ const DURATION_MS_MAX = 24 * 86_400_000
 /** Returns an option parser that converts `30s`, `500ms`, `1h30m` or a number of seconds to milliseconds. */
 export function duration(name: string): (text: string) => number {
   return (text) => {
-    const ms = shortDurationMs(/^[\d.]+$/.test(text) ? `${text}s` : text)
+    const ms = parseDuration(/^[\d.]+$/.test(text) ? `${text}s` : text)
     if (ms === undefined || ms < 1 || ms > DURATION_MS_MAX) {
       throw new UsageError(`${name}: '${text}' is not a time from 1ms to 24d, such as 30s`)
     }
     return ms
   }
+}
+
+/** Returns an option parser for a number of milliseconds, or a duration with units such as `7d`. */
+export function milliseconds(name: string, minimum = 0): (text: string) => number {
+  return amountWithUnit(name, minimum, parseDuration, 'milliseconds, or a duration such as 30s or 7d')
+}
+
+/** Returns an option parser for a number of bytes, or a size with a unit such as `10MiB`. */
+export function size(name: string, minimum = 0): (text: string) => number {
+  return amountWithUnit(name, minimum, parseSize, 'bytes, or a size such as 500kB or 10MiB')
+}
+
+function amountWithUnit(name: string, minimum: number, parse: (text: string) => number | undefined, hint: string) {
+  return (text: string) => {
+    const value = /^\d+$/.test(text) ? Number(text) : parse(text)
+    if (value === undefined || !Number.isSafeInteger(value) || value < minimum) {
+      throw new UsageError(`${name}: '${text}' is not an integer of at least ${minimum}; give ${hint}`)
+    }
+    return value
+  }
+}
+
+/** The parsers of options that are shared by an `ottla` command and one of Kafka's tools. */
+export interface AmountParsers {
+  readonly milliseconds: typeof milliseconds
+  readonly size: typeof size
+}
+
+export const WITH_UNITS: AmountParsers = { milliseconds, size }
+
+/** Kafka's tools take no units, so that a script that works with Ottla's tools also works with Kafka's. */
+export const WITHOUT_UNITS: AmountParsers = { milliseconds: integerAtLeast, size: integerAtLeast }
+
+/** Like `assignments`, for Kafka's settings. It converts values with units, such as `retention.ms=7d`. */
+export function settings(name: string): ReturnType<typeof assignments> {
+  const add = assignments(name)
+  return (text, before) => expandAllUnits(add(text, before))
 }
 
 /** Returns a parser that collects the `name=value` pairs of a repeatable option. */

@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { UsageError } from '../errors/report.ts'
+import { WITHOUT_UNITS } from '../flags/value-parsers.ts'
 import { commandTool, splitAccess } from './runner/command-tool.ts'
 import { KAFKA_VERSION, type ToolMain } from './runner/tool-main.ts'
 
@@ -31,7 +32,7 @@ export async function metadataShell(): Promise<ToolMain> {
 export async function dumpLog(): Promise<ToolMain> {
   const { dumpLogCommand } = await import('../commands/dump-log.ts')
   const build = () =>
-    dumpLogCommand()
+    dumpLogCommand(WITHOUT_UNITS)
       .version(KAFKA_VERSION)
       .configureOutput({ writeOut: (text) => toStream(text) })
   const toStream = (text: string) => (text.startsWith(KAFKA_VERSION) ? process.stdout : process.stderr).write(text)

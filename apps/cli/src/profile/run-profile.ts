@@ -1,5 +1,5 @@
 import { existsSync, rmSync } from 'node:fs'
-import { isRegistrySetting } from '@ottla/app-kit/registry-settings'
+import { isServiceSetting } from '@ottla/app-kit/cluster-access'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { parseBootstrapServers, settingsByOwner } from '@ottla/client'
 import { UsageError } from '../errors/user-errors.ts'
@@ -26,6 +26,8 @@ export interface CreateOptions extends Common, ConfirmOptions {
   readonly from?: string
   readonly rpkProfile?: string
   readonly registry?: string
+  readonly connect?: string
+  readonly sql?: string
   readonly set?: Readonly<Record<string, string>>
   readonly use?: boolean
 }
@@ -47,7 +49,8 @@ export async function createProfile(name: string, options: CreateOptions): Promi
   printData(rowOf(name), options.output)
 }
 
-async function settingsOf({ from, rpkProfile, bootstrapServer, registry, set = {} }: CreateOptions): Promise<Settings> {
+async function settingsOf(options: CreateOptions): Promise<Settings> {
+  const { from, rpkProfile, bootstrapServer, registry, connect, sql, set = {} } = options
   const given: Settings = new Map([
     ...(from === undefined ? [] : foreignSettings(from, rpkProfile)),
     ...Object.entries(set),
@@ -59,7 +62,9 @@ async function settingsOf({ from, rpkProfile, bootstrapServer, registry, set = {
   const settings = inJavaNames(given, '.')
   if (bootstrapServer !== undefined) settings.set('bootstrap.servers', bootstrapServer)
   if (registry !== undefined) settings.set('schema.registry.url', registry)
-  for (const { name, nearest } of settingsByOwner([...settings].filter(([one]) => !isRegistrySetting(one))).unknown) {
+  if (connect !== undefined) settings.set('connect.url', connect)
+  if (sql !== undefined) settings.set('sql.url', sql)
+  for (const { name, nearest } of settingsByOwner([...settings].filter(([one]) => !isServiceSetting(one))).unknown) {
     const problem = `${name} is not a setting of this client${nearest === undefined ? '' : ` (${nearest} is)`}`
     if (Object.hasOwn(set, name)) throw new UsageError(`--set: ${problem}`)
     printNotice(`${problem}, and is left out`)

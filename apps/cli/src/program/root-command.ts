@@ -3,6 +3,7 @@ import { version } from '@ottla/app-kit/version'
 import { maskUrlPasswords } from '@ottla/platform'
 import { Command } from 'commander'
 import { addProfileOption } from '../profile/profile-option.ts'
+import { addAliases } from './aliases.ts'
 
 /** Builds the `ottla` root command with these subcommands. */
 export function rootCommand(commands: readonly Command[]): Command {
@@ -18,10 +19,13 @@ Examples:
   echo 'hello' | ottla produce orders
   ottla consume orders --from earliest --exit-at-end
 
+Durations and sizes take units, as in retention.ms=7d. As in rpk, ls means list and --brokers means -b.
+
 ${exitCodesHelp}`,
     )
   for (const command of commands) ottla.addCommand(command)
   addProfileOption(ottla)
+  addAliases(ottla)
   throwInsteadOfExit(ottla)
   return ottla
 }

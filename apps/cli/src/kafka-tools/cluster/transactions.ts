@@ -2,12 +2,13 @@ import { succeeded } from '@ottla/client'
 import { transactionsCommand } from '../../commands/transactions.ts'
 import { accessOptions, type ClusterAccess, withClient } from '../../connection/cluster-access.ts'
 import { UsageError } from '../../errors/report.ts'
+import { WITHOUT_UNITS } from '../../flags/value-parsers.ts'
 import { print } from '../../output/print-text.ts'
 import { commandTool, splitAccess } from '../runner/command-tool.ts'
 import { KAFKA_VERSION, type ToolMain } from '../runner/tool-main.ts'
 
 const run = commandTool(() => {
-  const tool = transactionsCommand().name('kafka-transactions').version(KAFKA_VERSION, '-v, --version')
+  const tool = transactionsCommand(WITHOUT_UNITS).name('kafka-transactions').version(KAFKA_VERSION, '-v, --version')
   accessOptions(tool.command('forceTerminateTransaction'))
     .description('Abort the open transaction of a transactional id, and fence its producer.')
     .requiredOption('--transactionalId <id>', 'the transactional id')

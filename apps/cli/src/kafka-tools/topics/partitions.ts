@@ -2,6 +2,7 @@ import { Command } from 'commander'
 import { electOptions, reassignOptions } from '../../commands/partitions.ts'
 import { accessOptions } from '../../connection/cluster-access.ts'
 import { UsageError } from '../../errors/user-errors.ts'
+import { WITHOUT_UNITS } from '../../flags/value-parsers.ts'
 import { type ElectOptions, elect } from '../../partitions/run-elect.ts'
 import { type ReassignOptions, reassignAsKafka } from '../../partitions/run-reassign.ts'
 import { commandTool } from '../runner/command-tool.ts'
@@ -15,7 +16,7 @@ export const leaderElection = commandTool(kafkaLeaderElection, { suggestsHelp: t
  * partitions.
  */
 export function kafkaReassignPartitions(): Command {
-  return reassignOptions(accessOptions(new Command('kafka-reassign-partitions')))
+  return reassignOptions(accessOptions(new Command('kafka-reassign-partitions')), WITHOUT_UNITS)
     .version(KAFKA_VERSION)
     .description(
       'Reassign partitions with JSON plan files. Takes exactly one action; `ottla partitions reassign` has defaults.',
