@@ -15,6 +15,7 @@ catalog:
   "@fastify/cookie": 11.0.2
   "@fastify/helmet": 13.2.0
   "@jitl/quickjs-singlefile-mjs-release-sync": 0.32.0
+  "@modelcontextprotocol/sdk": 1.32.3
   "@mongodb-js/zstd": 1.2.2
   "@nestjs/common": 11.2.12
   "@nestjs/core": 11.2.12
@@ -79,10 +80,11 @@ catalog:
   yaml: 2.9.1
   zod: 4.6.7
 
-# Dependencies of Fastify and NestJS 12. Later versions require Node 22.
+# Dependencies of Fastify, NestJS 12 and the MCP SDK. Later versions require Node 22.
 overrides:
   light-my-request: 6.6.0
   file-type: 21.3.4
+  "@hono/node-server": 1.19.20
 
 # Hoist the development tools of tools/workspace so that every package can use them. They are not root dependencies,
 # because npm would then download them whenever it installs the CLI from the repository.

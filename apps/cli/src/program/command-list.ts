@@ -68,6 +68,11 @@ export const commandList: readonly ListedCommand[] = [
     load: async () => (await import('../commands/console.ts')).consoleCommand,
   },
   {
+    name: 'mcp',
+    summary: 'Serve a cluster to an AI assistant over MCP.',
+    load: async () => (await import('../commands/mcp.ts')).mcpCommand,
+  },
+  {
     name: 'cluster',
     summary: "Show a cluster's brokers and health; balance, drain and remove brokers.",
     load: async () => (await import('../commands/cluster.ts')).clusterCommand,

@@ -10,6 +10,8 @@ import type { Grant } from './oidc.ts'
 import { keepRenewed } from './renewal.ts'
 import { newSecret, type Session } from './session.ts'
 
+type SessionOptions = Pick<ConsoleOptions, 'kafka' | 'signIn' | 'openRegistry' | 'sampleEveryMs' | 'platform'>
+
 interface Entry {
   /** The session object, which is replaced when its access token is renewed. */
   session: Session
@@ -43,12 +45,12 @@ export class Sessions {
    * used only to record chart history.
    */
   own: Session | undefined
-  readonly #options: ConsoleOptions
+  readonly #options: SessionOptions
   readonly #entries = new Map<string, Entry>()
   #ownEntry: Entry | undefined
   #signingIn = 0
 
-  constructor(options: ConsoleOptions) {
+  constructor(options: SessionOptions) {
     this.#options = options
   }
 

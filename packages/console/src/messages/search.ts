@@ -30,6 +30,8 @@ export interface Search {
   /** The offset ranges that the previous page of results left unsearched, or at which a live tail resumes. */
   readonly rest: readonly Range[] | undefined
   readonly signal: AbortSignal
+  /** Ends a page early. It is called between reads, with the number of messages that the page has so far. */
+  readonly isPageFull?: (count: number) => boolean
   /** Sends an event and resolves when it is flushed, so that a slow browser slows the search down. */
   readonly emit: (event: SearchEvent) => Promise<void>
 }
@@ -76,7 +78,7 @@ export async function searchPage(search: Search): Promise<void> {
   }
   const rankOf = ({ found, reachedMs }: PartitionScan) => (found[0]?.timestampMs ?? reachedMs) * (isBackward ? -1 : 1)
   let reportedMs = client.clock.monotonicMs()
-  for (let count = 0; count < PAGE; ) {
+  for (let count = 0; count < PAGE && !search.isPageFull?.(count); ) {
     const open = scans.filter(({ found, range }) => found.length > 0 || range.start < range.end)
     if (open.length === 0) break
     const scan = open.reduce((best, one) => (rankOf(one) < rankOf(best) ? one : best))

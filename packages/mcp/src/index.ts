@@ -1,0 +1,2 @@
+export { RESULT_BYTES_DEFAULT, RESULT_BYTES_MIN } from './bounded-result.ts'
+export { type McpOptions, type RunningMcpServer, serveStdio, startMcpServer } from './mcp-server.ts'
