@@ -24,7 +24,8 @@ function parseServer(entry: string): { host: string; port: number } {
   const host = match?.[1] ?? match?.[2]
   const port = Number(match?.[3])
   if (host === undefined || port < 1 || port > 65_535) {
-    throw new RangeError(`bootstrap servers: '${entry}' is not host:port with a port from 1 to 65535`)
+    const hint = /^https?:\/\//i.test(entry) ? '; brokers do not speak HTTP, so this may be another server' : ''
+    throw new RangeError(`bootstrap servers: '${entry}' is not host:port with a port from 1 to 65535${hint}`)
   }
   return { host, port }
 }

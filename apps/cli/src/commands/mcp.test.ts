@@ -20,7 +20,7 @@ const PAYMENT = {
 }
 
 beforeAll(async () => {
-  const topics = { orders: 3, payments: 1, large: 1 }
+  const topics = { orders: 3, payments: 1, large: 1, idle: 1 }
   kafka = await startPlatform({ registry: true, connect: true, sql: true, topics, timeout: '2m' })
   client = await connect({ bootstrapServers: kafka.bootstrapServers })
   const orders = Array.from({ length: 60 }, (_, id) => ({
@@ -99,7 +99,11 @@ it('changes nothing by default, and leaves no topics or groups', async () => {
   const { call, callText, tools } = await openMcp()
   const names = async () => ({
     topics: (await client.admin.topics.list()).map(({ name }) => name).sort(),
-    groups: (await client.admin.groups.list()).map(({ groupId }) => groupId).sort(),
+    // Connect's own groups come and go independently of this test.
+    groups: (await client.admin.groups.list())
+      .map(({ groupId }) => groupId)
+      .filter((id) => !id.startsWith('connect'))
+      .sort(),
   })
   const before = await names()
   expect(tools.filter(({ annotations }) => !annotations?.readOnlyHint)).toEqual([])
@@ -157,7 +161,7 @@ it('hides masked fields from reads, searches and filters, and offers no SQL', as
 
 it("hides the passwords of connectors, also in Connect's config topic", async () => {
   const { call, callText } = await openMcp()
-  const properties = { 'connector.class': 'FileStreamSink', topics: 'none', 'db.password': 'hunter2' }
+  const properties = { 'connector.class': 'FileStreamSink', topics: 'idle', 'db.password': 'hunter2' }
   await kafka.connect.putConnector('files', properties)
   await client.admin.createTopic({ name: 'worker-configs', partitions: 1 })
   await client.produce('worker-configs', [{ key: 'connector-files', value: JSON.stringify({ properties }) }])

@@ -94,8 +94,12 @@ function parseStart(from: string | number, { clock }: ToolContext) {
 async function readPage(search: Continuation, limit: number, cursors: Cursors, context: ToolContext) {
   const { operations, clock, signal, resultBytesMax } = context
   const { query, unsent } = search
-  const deadlineMs = clock.monotonicMs() + SCAN_MS
-  const isPageFull = (count: number) => unsent.length + count >= limit || clock.monotonicMs() > deadlineMs
+  let deadlineMs: number | undefined
+  const isPageFull = (count: number) => {
+    // The time starts after the first read of each partition, so that a search advances even if those reads are slow.
+    deadlineMs ??= clock.monotonicMs() + SCAN_MS
+    return unsent.length + count >= limit || clock.monotonicMs() > deadlineMs
+  }
   const isScanNeeded = unsent.length < limit && search.rest?.length !== 0
   const page = isScanNeeded ? await operations.search(query, { rest: search.rest, signal, isPageFull }) : undefined
   const found = [...unsent, ...(page?.messages ?? [])]
@@ -105,8 +109,8 @@ async function readPage(search: Continuation, limit: number, cursors: Cursors, c
   const hasMore = sent.length < found.length || rest.length > 0
   if (sent.some(isCut)) notes.push('Content with a "…Bytes" field was cut; get_record returns more of it.')
   if (hasMore) {
-    const reason = sent.length === limit ? `${limit} records` : sent.length < found.length ? 'size' : 'time'
-    notes.push(`The result was cut at the limit of ${reason}. Pass the cursor to read_more_records to continue.`)
+    const reason = sent.length === limit ? 'record' : sent.length < found.length ? 'size' : 'time'
+    notes.push(`The result was cut at its ${reason} limit. Pass the cursor to read_more_records to continue.`)
   }
   const cursor = hasMore ? cursors.add({ query, unsent: found.slice(sent.length), rest }) : undefined
   return { records: sent.map(recordOf), scanned: page?.scanned ?? 0, cursor, notes }
