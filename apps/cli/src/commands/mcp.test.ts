@@ -1,3 +1,6 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { Client } from '@modelcontextprotocol/sdk/client/index.js'
 import { InMemoryTransport } from '@modelcontextprotocol/sdk/inMemory.js'
 import { connect, type Client as KafkaClient } from '@ottla/client'
@@ -45,9 +48,9 @@ afterAll(async () => {
 })
 
 /** Starts a server for the current test. `call` returns a tool's result, or `{ error }`. */
-async function openMcp(flags: Partial<McpFlags> = {}) {
+async function openMcp(flags: Partial<McpFlags> = {}, env = {}) {
   const services = { registry: kafka.registry.url, connect: kafka.connect.url, sql: kafka.sql.url }
-  const options = buildMcpOptions({ bootstrapServer: kafka.bootstrapServers, ...services, ...flags }, {})
+  const options = buildMcpOptions({ bootstrapServer: kafka.bootstrapServers, ...services, ...flags }, env)
   const audited: unknown[] = []
   const info = (fields: unknown) => void audited.push(fields)
   const logger = { ...options.platform.logger, withLevel: undefined, info, warn() {}, error: console.error } as never
@@ -175,4 +178,19 @@ it("hides the passwords of connectors, also in Connect's config topic", async ()
   await kafka.sql.execute("CREATE STREAM raw (text STRING) WITH (kafka_topic='worker-configs', format='KAFKA');")
   onTestFinished(async () => void (await kafka.sql.execute('DROP STREAM raw;')))
   expect((await call('query_sql', { sql: 'SELECT UCASE(text) FROM raw' })).error).toContain('SQL is disabled while RAW')
+})
+
+it('sends Connect and the SQL server each their own login', async () => {
+  const logins: string[] = []
+  const server = createServer(({ url, headers }, response) => {
+    logins.push(`${url} ${headers.authorization}`)
+    response.setHeader('content-type', 'application/json').end('[]')
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`
+  const { call } = await openMcp({ connect: `http://a:b@${address}`, sql: address }, { OTTLA_SQL_TOKEN: 'token' })
+  await call('list_connectors')
+  await call('list_sql_sources')
+  expect(logins).toEqual(['/connectors?expand=status Basic YTpi', '/ksql Bearer token'])
 })
