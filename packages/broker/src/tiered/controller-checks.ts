@@ -15,7 +15,7 @@ const API_VERSION = 3
 const DEADLINE_MS = 10_000
 
 /**
- * Confirms facts with the active controller before remote segments are deleted because of them. This broker's metadata
+ * Confirms facts with the active controller before remote segments are deleted or reported as lost. This broker's metadata
  * can be out of date: a topic that it does not know may be new, and a partition that it leads may have a new leader.
  *
  * Each check is an AlterPartition request with partition epoch -1. The controllers of both Ottla and Kafka always

@@ -256,11 +256,21 @@ export class RemoteRequests {
         ) {
           throw new KafkaError(refusal)
         }
+        if (isMissing && refusal === undefined) await this.#confirmLeadership(remote)
         const { topic, partition } = remote.id
         logFailure(this.#context, { topic, partition }, error, 'cannot read from remote storage')
         throw new KafkaError('UNKNOWN_SERVER_ERROR', undefined, { cause: error })
       }
     }
+  }
+
+  /** A broker that was cut off may not know that it was replaced as leader, nor what its successor has deleted. */
+  async #confirmLeadership({ partition }: RemoteLog): Promise<void> {
+    const isLeader = await this.#context.checks.isLeader(partition).catch((cause: unknown) => {
+      if (!(cause instanceof KafkaError)) throw cause
+      throw new KafkaError('REPLICA_NOT_AVAILABLE', 'the controller cannot confirm the leader', { cause })
+    })
+    if (!isLeader) throw new KafkaError('NOT_LEADER_OR_FOLLOWER')
   }
 
   async #refresh({ id }: RemoteLog): Promise<void> {
