@@ -11,7 +11,7 @@ catalog:
   "@bokuweb/zstd-wasm": 0.0.27
   "@bufbuild/cel": 0.6.2
   "@bufbuild/protobuf": 2.17.0
-  "@changesets/cli": 2.9.2
+  "@changesets/cli": 2.31.1
   "@fastify/cookie": 11.0.2
   "@fastify/helmet": 13.2.0
   "@jitl/quickjs-singlefile-mjs-release-sync": 0.32.0
