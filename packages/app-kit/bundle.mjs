@@ -154,8 +154,17 @@ function replaceFiles(files, dist) {
 function licenseOf(path) {
   const { name, version, license } = readManifest(path)
   const file = readdirSync(path).find((entry) => /^licen[cs]e/i.test(entry))
-  const text = file === undefined ? '' : readFileSync(join(path, file), 'utf8').trim()
+  const files = file === undefined ? substituteLicenses(name, license) : [join(path, file)]
+  const text = files.map((each) => readFileSync(each, 'utf8').trim()).join('\n\n')
   return `${name} ${version} (${license})\n\n${text}\n\n${'-'.repeat(80)}\n`
+}
+
+/** Returns the license files for a package that ships none. */
+function substituteLicenses(name, license = '') {
+  const own = fileURLToPath(new URL(`licenses/${name.replace('/', '+')}.txt`, import.meta.url))
+  const files = [...(license.includes('Apache-2.0') ? [join(root, 'LICENSE')] : []), ...(existsSync(own) ? [own] : [])]
+  if (files.length === 0) throw new Error(`the bundled package ${name} has no license text; add it as ${own}`)
+  return files
 }
 
 function readManifest(path) {
