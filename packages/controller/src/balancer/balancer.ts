@@ -202,6 +202,8 @@ export class Balancer {
     ])
     if (conditions !== this.#conditions) this.#plan = undefined
     this.#conditions = conditions
+    // By pausing and resuming, an operator makes the balancer retry postponed partitions at once.
+    if (config.balancerPaused) this.#postponedUntilMs.clear()
     return { image, config, stored, statuses }
   }
 

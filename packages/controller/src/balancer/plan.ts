@@ -39,7 +39,8 @@ const BLOCKS = {
   'no-leader': 'there is no leader to copy from',
   'min-isr': 'min.insync.replicas could not be met',
   reassigning: 'a reassignment that the balancer did not start is in progress',
-  postponed: 'the last move was cancelled or timed out, and is tried again later',
+  postponed:
+    'the last move was cancelled or timed out, and is tried again later; pause and resume the balancer to try now',
 } as const
 
 type Block = keyof typeof BLOCKS

@@ -124,6 +124,15 @@ describe('moves in flight', () => {
     expect(cluster.partition().replicas).toEqual([1, 2, 3])
   })
 
+  it('restores the preferred leader when it cancels a move', () => {
+    const cluster = clusterOf('aaaa', [[3, 1, 2]], DRAIN)
+    const { directories } = cluster.partition()
+    cluster.step()
+    cluster.set(BROKER, '', 'balancer.paused', 'true')
+    expect(cluster.step().ended).toMatchObject([{ end: 'cancelled' }])
+    expect(cluster.partition()).toMatchObject({ replicas: [3, 1, 2], directories, leader: 3, addingReplicas: [] })
+  })
+
   it('keeps a move whose new replica is needed for the minimum ISR', () => {
     const cluster = clusterOf('aaaa', [[3, 1, 2]], DRAIN)
     cluster.step()

@@ -1,9 +1,9 @@
 import { type MetadataRecord, metadataRecord, type PartitionImage, recordVersions } from '@ottla/metadata'
-import { errorCodes } from '@ottla/protocol'
+import { errorCodes, KafkaError } from '@ottla/protocol'
 import { alterPartitionReassignmentsRequest } from '@ottla/protocol/messages'
 import type { ControllerState, Outcome } from '../operations/operation.ts'
 import { canBrokerLead, electionSettings } from '../operations/partition-change.ts'
-import { alterPartitionReassignments } from '../operations/reassignments.ts'
+import { alterPartitionReassignments, revertReassignment } from '../operations/reassignments.ts'
 import { type BrokerStatus, brokersWith, isDown } from './broker-watch.ts'
 import { canCancel, findHazard, isFullyInSync, isInFlight, isReassigning } from './move-safety.ts'
 import { type Move, partitionKey, readStoredState, type StartedMove, stateRecords } from './stored-state.ts'
@@ -99,8 +99,18 @@ function reviewMove(
   const isUnwanted = config.balancerPaused || partition.addingReplicas.some(hasLeft)
   const isLate = nowMs - move.startedMs >= config.balancerMoveTimeoutMs
   if (!(isUnwanted || isLate) || !canCancel(partition, minInsyncReplicasOf(state, move))) return {}
-  const records = reassign(state, move, null)
-  return records === undefined ? {} : { end: isUnwanted ? 'cancelled' : 'timed-out', records }
+  const record = revert(state, move)
+  return record === undefined ? {} : { end: isUnwanted ? 'cancelled' : 'timed-out', records: [record] }
+}
+
+/** Returns the record that cancels a move, or `undefined` if none of the old replicas could lead. */
+function revert(state: ControllerState, { topicId, partition, replicas }: Move): MetadataRecord | undefined {
+  try {
+    return revertReassignment(state, state.image.topicsById.get(topicId)!.name, partition, replicas)
+  } catch (error) {
+    if (error instanceof KafkaError) return undefined
+    throw error
+  }
 }
 
 /** Returns the records that start a move, or `undefined` if the move is no longer safe or its plan is outdated. */
@@ -114,7 +124,7 @@ function startMove(state: ControllerState, move: Move, isCopied: boolean): reado
   if (findHazard(partition, newReplicas, minInsyncReplicasOf(state, move)) !== undefined) return undefined
   const isUp = (id: number) => image.brokers.has(id) && !isDown(image.brokers.get(id)!)
   if (!newReplicas.every((id) => replicas.includes(id) || isUp(id))) return undefined
-  const records = reassign(state, move, newReplicas)
+  const records = reassign(state, move)
   const leader = newReplicas[0]!
   if (records === undefined || isCopied || leader === partition.leader) return records
   if (!canBrokerLead(image.brokers.get(leader), partition.directories[replicas.indexOf(leader)]!)) return records
@@ -122,10 +132,10 @@ function startMove(state: ControllerState, move: Move, isCopied: boolean): reado
   return [...records, metadataRecord('partitionChange', recordVersions.partition(image.features), election)]
 }
 
-/** Runs an ordinary reassignment, or cancels one if `replicas` is null. Returns `undefined` if it is rejected. */
-function reassign(state: ControllerState, move: Move, replicas: readonly number[] | null) {
+/** Runs an ordinary reassignment. Returns `undefined` if it is rejected. */
+function reassign(state: ControllerState, move: Move) {
   const { name } = state.image.topicsById.get(move.topicId)!
-  const topics = [{ name, partitions: [{ partitionIndex: move.partition, replicas: replicas && [...replicas] }] }]
+  const topics = [{ name, partitions: [{ partitionIndex: move.partition, replicas: [...move.newReplicas] }] }]
   const request = alterPartitionReassignmentsRequest.create({ allowReplicationFactorChange: false, topics })
   const { records, response } = alterPartitionReassignments(state, request)
   return response.responses[0]!.partitions[0]!.errorCode === errorCodes.NONE ? records : undefined

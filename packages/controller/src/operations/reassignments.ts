@@ -37,10 +37,7 @@ export function alterPartitionReassignments(
   if (request.topics.length === 0) {
     return { records: [], response: { ...whole, errorMessage: '', allowReplicationFactorChange: true, responses: [] } }
   }
-  const change: Change = {
-    ...electionSettings(image, state.config),
-    canLead: (id, directory) => canBrokerLead(image.brokers.get(id), directory),
-  }
+  const change = changeIn(state)
   // Keyed by partition, so that the last entry wins if a partition is named several times.
   const records = new Map<string, MetadataRecord>()
   const responses = request.topics.map(({ name, partitions }) => ({
@@ -67,6 +64,29 @@ export function alterPartitionReassignments(
     }),
   }))
   return requestOutcome([...records.values()], { ...whole, responses })
+}
+
+/**
+ * Returns the record that cancels a reassignment and puts the replicas back in their earlier order. An ordinary
+ * cancellation does not know that order, and so may change the preferred leader. Throws a `KafkaError` if the
+ * reassignment cannot be cancelled.
+ */
+export function revertReassignment(
+  state: ControllerState,
+  name: string,
+  index: number,
+  order: readonly number[],
+): MetadataRecord | undefined {
+  const place = findPartition(state.image.topicsByName.get(name), name, index)
+  const replicas = replicasBefore(place).toSorted((a, b) => order.indexOf(a) - order.indexOf(b))
+  return reassignment(place, replicas, changeIn(state))
+}
+
+function changeIn({ image, config }: ControllerState): Change {
+  return {
+    ...electionSettings(image, config),
+    canLead: (id, directory) => canBrokerLead(image.brokers.get(id), directory),
+  }
 }
 
 /** Lists the ongoing reassignments. Other partitions, including unknown ones, are omitted. */
