@@ -135,7 +135,7 @@ export const replicationSettings = {
   'controller.socket.timeout.ms': setting(
     int32().default('30000'),
     'read-only',
-    'How long a broker waits for a response from the controller before it retries. Unless it is set explicitly, only the timeout of each request applies.',
+    'How long a broker waits for a response from the controller before it retries. Unless it is set explicitly to more than 0, only the timeout of each request applies.',
   ),
   'inter.broker.protocol.version': setting(
     string().default('3.9-IV0'),

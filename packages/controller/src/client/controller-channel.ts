@@ -67,7 +67,7 @@ export class ControllerChannel {
   constructor(options: ControllerChannelOptions) {
     const { platform, config } = options
     const { network, clock, logger } = platform
-    const isLimited = config.layers.static.has('controller.socket.timeout.ms')
+    const isLimited = config.layers.static.has('controller.socket.timeout.ms') && config.controllerSocketTimeoutMs > 0
     this.#responseTimeoutMs = isLimited ? config.controllerSocketTimeoutMs : Number.POSITIVE_INFINITY
     const timeoutMs = Math.min(config.controllerQuorumRequestTimeoutMs, this.#responseTimeoutMs)
     const timeouts = { connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs }
