@@ -2,6 +2,7 @@ import { maskUrlPasswords } from '@ottla/platform'
 import type { Setting, SettingTexts } from '@ottla/platform/config'
 import type { ErrorName } from '@ottla/protocol'
 import type { BrokerConfig } from './broker-config.ts'
+import { findConfigRulesProblem } from './config-rules.ts'
 import {
   brokerDefinition,
   brokerSettingOf,
@@ -171,15 +172,16 @@ function tableProblem(
 ): ConfigError | undefined {
   for (const [name, text] of texts) {
     const setting = settings.get(name)
-    if (setting === undefined) {
-      const nearest = nearestOf(name, settings.keys())
-      const hint = nearest === undefined ? '' : ` (nearest known: ${nearest})`
-      return invalidConfig(`Unknown ${kind} setting: ${name}${hint}`)
-    }
+    if (setting === undefined) return unknownSetting(settings, kind, name)
     const problem = valueProblem(name, text, setting)
     if (problem !== undefined) return invalidConfig(problem)
   }
   return undefined
+}
+
+function unknownSetting(settings: ReadonlyMap<string, Setting>, kind: string, name: string): ConfigError {
+  const nearest = nearestOf(name, settings.keys())
+  return invalidConfig(`Unknown ${kind} setting: ${name}${nearest === undefined ? '' : ` (nearest known: ${nearest})`}`)
 }
 
 /** As in Kafka, an invalid `match` selector is INVALID_CONFIG and any other error is INVALID_REQUEST. */
@@ -209,6 +211,12 @@ function brokerProblem(
     const single = set.filter((name) => brokerSettingOf(name)?.setting.updateMode === 'per-broker')
     if (single.length > 0) return invalidRequest(`These settings can be changed for one broker only: [${single}]`)
   }
+  const ofController = set.filter((name) => CONTROLLER_SETTING.test(name))
+  const unknown = ofController.find((name) => !brokerDefinition.settings.has(name))
+  if (unknown !== undefined) return unknownSetting(brokerDefinition.settings, 'broker', unknown)
+  if (scope === 'broker' && ofController.length > 0) {
+    return invalidRequest(`These settings can be changed only as the default of all brokers: [${ofController}]`)
+  }
   const bare = set.filter((name) => LISTENER_SECURITY.test(name))
   if (bare.length > 0) {
     return invalidRequest(
@@ -237,11 +245,9 @@ function brokerProblem(
   return open.length === 0 ? undefined : invalidRequest(openListenersProblem(open))
 }
 
-/**
- * Validates the broker settings that need more than a type check: `cordoned.log.dirs` and
- * `max.connections.per.ip.overrides`.
- */
+/** Validates the broker settings that need more than a type check. */
 function brokerRuleProblem(name: string, text: string, { logDirs, logDirPaths }: BrokerConfig): string | undefined {
+  if (name === 'topic.policy.configs') return findConfigRulesProblem(splitList(text))
   if (name === 'cordoned.log.dirs')
     return cordonProblems(
       splitList(text).map((folder) => logDirPaths.get(folder) ?? folder),
@@ -297,6 +303,12 @@ function threadCounts(broker: BrokerConfig): Readonly<Record<string, number>> {
     'remote.log.reader.threads': broker.remoteLogReaderThreads,
   }
 }
+
+/**
+ * The settings of the balancer and of topic policies. No plugin uses these prefixes, so an unknown name is a typo. Only
+ * the active controller reads them, so a value for one node would be ignored, or would change with each failover.
+ */
+const CONTROLLER_SETTING = /^(balancer|topic\.policy)\./
 
 /** Key store and trust store settings, which can only be altered per listener. */
 const LISTENER_SECURITY = /^ssl\.(key|keystore|truststore)\./

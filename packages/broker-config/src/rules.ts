@@ -1,5 +1,6 @@
 import { camelCase, type SettingTexts } from '@ottla/platform/config'
 import type { ResolvedSettings } from './broker-config.ts'
+import { findConfigRulesProblem } from './config-rules.ts'
 import type { BrokerSettings } from './definitions.ts'
 import {
   formatListener,
@@ -41,6 +42,8 @@ export function resolveBrokerSettings(
   const logDirs = written.map(pathOf)
   const cordonedLogDirs = settings.cordonedLogDirs.map((folder) => (folder === ALL ? ALL : pathOf(folder)))
   problems.push(...cordonProblems(cordonedLogDirs, logDirs))
+  const policyProblem = findConfigRulesProblem(settings.topicPolicyConfigs)
+  if (policyProblem !== undefined) problems.push(policyProblem)
   const retentionMs =
     settings.logRetentionMs ??
     (settings.logRetentionMinutes === undefined ? undefined : settings.logRetentionMinutes * MINUTE_MS) ??

@@ -1,5 +1,4 @@
 import { int16, list, setting } from '@ottla/platform/config'
-import { parseConfigRule } from '../config-rules.ts'
 import { areTopicPatterns, TOPIC_PATTERNS } from '../topic-patterns.ts'
 
 /** Declarative topic policies, which replace Kafka's policy classes. Apache Kafka does not have these settings. */
@@ -15,11 +14,7 @@ export const topicPolicySettings = {
     'The lowest replication factor that a new topic may have, or that a reassignment may leave.',
   ),
   'topic.policy.configs': setting(
-    list()
-      .refine('a list of rules on topic settings, such as retention.ms<=604800000 or cleanup.policy=delete', (rules) =>
-        rules.every((rule) => parseConfigRule(rule) !== undefined),
-      )
-      .default(''),
+    list().default(''),
     'cluster-wide',
     'The rules that the settings of topics must satisfy, each as NAME>=NUMBER, NAME<=NUMBER or NAME=VALUE.',
   ),

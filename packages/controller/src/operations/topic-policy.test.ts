@@ -30,10 +30,10 @@ function create(state: TestState, name: string, replicationFactor = 2, settings:
   return outcomeOf(state.run((now) => createTopics(now, request)).topics[0]!)
 }
 
-/** Sets a setting of a topic, or of all brokers if the name is empty. A null value deletes it. */
+/** Sets a setting of a topic, or of a broker if the name is a number or empty. A null value deletes it. */
 function alter(state: TestState, resourceName: string, name: string, value: string | null) {
   const configs = [{ name, value, configOperation: value === null ? 1 : 0 }]
-  const resources = [{ resourceType: resourceName === '' ? 4 : 2, resourceName, configs }]
+  const resources = [{ resourceType: /^\d*$/.test(resourceName) ? 4 : 2, resourceName, configs }]
   const request = incrementalAlterConfigsRequest.create({ resources })
   return outcomeOf(state.run((now) => incrementalAlterConfigs(now, request)).responses[0]!)
 }
@@ -49,6 +49,7 @@ describe('topic policies', () => {
     ['audit', 1, {}, /^POLICY_VIOLATION: .*replication factor of 1, and topic.policy.min.replication.factor is 2/],
     ['audit', 2, { 'retention.ms': '-1' }, /^POLICY_VIOLATION: .*retention.ms=-1, .* requires retention.ms<=604800000/],
     ['audit', 2, { 'cleanup.policy': 'compact,delete' }, /^POLICY_VIOLATION: .*requires cleanup.policy=delete/],
+    ['audit', 2, { 'cleanup.policy': '' }, /^POLICY_VIOLATION: .*requires cleanup.policy=delete/],
     ['audit', 2, { 'compression.type': 'gzip' }, /^POLICY_VIOLATION: .*compression.type=gzip/],
   ])('checks the new topic %s with %i replicas and %j', (name, factor, settings, outcome) => {
     expect(create(stateWith(POLICY), name, factor, settings)).toMatch(outcome)
@@ -75,12 +76,26 @@ describe('topic policies', () => {
   })
 
   it.each([
-    ['topic.policy.configs', 'retention.mss<=5'],
-    ['topic.policy.configs', 'cleanup.policy>=delete'],
-    ['topic.policy.configs', 'cleanup.policy=purge'],
-    ['topic.policy.configs', 'retention.ms<5'],
-    ['topic.policy.names', '[a-z]+'],
-  ])('rejects %s=%s', (name, value) => {
-    expect(alter(stateWith({}), '', name, value)).toMatch(/^INVALID_REQUEST: .*expected a list of/)
+    ['retention.mss<=5', 'rule retention.mss<=5: there is no topic setting retention.mss'],
+    ['cleanup.policy>=delete', '>= needs a numeric setting'],
+    ['segment.ms>=1,retention.ms<=7d', 'rule retention.ms<=7d: <= needs a numeric setting and a number without a unit'],
+    ['cleanup.policy=purge', 'rule cleanup.policy=purge: expected'],
+    ['retention.ms<5', 'expected NAME>=NUMBER'],
+    ['retention.ms>=10,retention.ms<=5', 'no value satisfies: retention.ms>=10 and retention.ms<=5'],
+    ['compression.type=zstd,compression.type=lz4', 'no value satisfies'],
+  ])('rejects the rules %s, at runtime and at startup', (rules, cause) => {
+    expect(alter(stateWith({}), '', 'topic.policy.configs', rules)).toMatch(new RegExp(`^INVALID_REQUEST: .*${cause}`))
+    expect(() => testConfig({ 'topic.policy.configs': rules })).toThrow(cause)
+  })
+
+  it.each([
+    ['', 'topic.policy.configs', 'retention.ms>=5,retention.ms<=10,retention.ms=1|7', /^ok$/],
+    ['', 'topic.policy.names', '[a-z]+', /^INVALID_REQUEST: .*expected a list of/],
+    ['', 'topic.policy.name', 'a', /^INVALID_CONFIG: .*nearest known: topic.policy.names/],
+    ['', 'balancer.enabled', 'true', /^INVALID_CONFIG: .*nearest known: balancer.enable/],
+    ['1', 'topic.policy.names', 'a', /^INVALID_REQUEST: .*only as the default of all brokers/],
+    ['1', 'balancer.enable', 'true', /^INVALID_REQUEST: .*only as the default of all brokers/],
+  ])("checks the broker '%s' with %s=%s", (broker, name, value, outcome) => {
+    expect(alter(stateWith({}), broker, name, value)).toMatch(outcome)
   })
 })
