@@ -17,8 +17,11 @@ export function showBalancer(options: ClusterOptions): Promise<void> {
 
 export function switchBalancer(isEnabled: boolean, options: ClusterOptions): Promise<void> {
   return withClient(options, async (client) => {
+    const { state } = await describeBalancer(client)
     await enableBalancer(client, isEnabled)
-    printNotice(isEnabled ? 'the balancer is enabled' : 'the balancer is disabled; moves in flight and drains continue')
+    const notice = `the balancer is ${isEnabled ? 'enabled' : 'disabled'}`
+    if (state === 'paused') printNotice(`${notice}, and is paused until you run 'ottla cluster balancer resume'`)
+    else printNotice(isEnabled ? notice : `${notice}; moves in flight and drains continue`)
     printData({ isEnabled }, options.output)
   })
 }

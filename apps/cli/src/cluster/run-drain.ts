@@ -35,6 +35,7 @@ export function drainBroker(id: number, options: DrainOptions): Promise<void> {
 export function decommissionBroker(id: number, options: DrainOptions): Promise<void> {
   return withClient(options, async (client) => {
     const action = `move ${counted(await checkDrain(client, id), 'replica')} away from broker ${id} and unregister it`
+    await checkRemoval(client, id)
     if (!(await isConfirmed(options, action, 'refuse'))) return printData({ dryRun: true, action }, options.output)
     await startDrain(client, id)
     await awaitDrain(client, id)
@@ -46,6 +47,23 @@ export function decommissionBroker(id: number, options: DrainOptions): Promise<v
     printNotice(`decommissioned broker ${id}`)
     printData({ broker: id, drained: true, unregistered: true }, options.output)
   })
+}
+
+/** Finds the obstacles to unregistering a broker before its replicas are moved and the operator has stopped it. */
+async function checkRemoval({ admin }: Client, id: number): Promise<void> {
+  const { brokers, authorizedOperations } = await admin.cluster.describe({ includeAuthorizedOperations: true })
+  if (authorizedOperations?.includes('alter') === false) {
+    throw new KafkaError('CLUSTER_AUTHORIZATION_FAILED', 'this needs the ALTER permission on the cluster')
+  }
+  if (brokers.every((broker) => broker.id === id)) {
+    throw new InputError(`broker ${id} is the only broker that is running; add another one first`)
+  }
+  const { voters } = await admin.quorum.describe()
+  if (!voters.some((voter) => voter.id === id)) return
+  const role = voters.length === 1 ? 'the only controller' : `one of the ${voters.length} controllers`
+  printNotice(
+    `warning: node ${id} is also ${role}; remove it from the quorum before you stop it, or restart it with process.roles=controller`,
+  )
 }
 
 async function cancelDrain(client: Client, id: number, options: DrainOptions): Promise<void> {

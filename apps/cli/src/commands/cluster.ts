@@ -17,6 +17,7 @@ export function clusterCommand(): Command {
 
   add('describe', 'Show the cluster id and the brokers with their partition counts.', true).action(describeCluster)
   add('health', 'List offline and under-replicated partitions; exits with 1 if there are any.').action(checkHealth)
+  rejectUnknownCommands(cluster)
   addBalancer(cluster)
   confirmOptions(add('drain', 'Move all replicas away from a broker, and show the progress. Repeat it to resume.'))
     .argument('<broker>', 'the broker id', integerAtLeast('the broker'))
@@ -37,6 +38,7 @@ function addBalancer(cluster: Command): void {
   const add = (name: string, description: string, isDefault = false) =>
     accessOptions(balancer.command(name, { isDefault }).description(description)).addOption(outputOption())
 
+  rejectUnknownCommands(balancer)
   add('status', 'Show the moves in flight, the drains, and what the balancer waits for.', true).action(showBalancer)
   add('enable', 'Keep the cluster balanced, and replace dead brokers.').action((options) =>
     switchBalancer(true, options),
@@ -48,4 +50,14 @@ function addBalancer(cluster: Command): void {
     .alias('cancel')
     .action((options) => holdBalancer(true, options))
   add('resume', 'Continue after a pause.').action((options) => holdBalancer(false, options))
+}
+
+/** Commander would pass a mistyped command to the default command as an argument, and report too many arguments. */
+function rejectUnknownCommands(parent: Command): void {
+  parent.hook('preSubcommand', (_, chosen) => {
+    const [word] = parent.args
+    if (word === undefined || word.startsWith('-') || [chosen.name(), ...chosen.aliases()].includes(word)) return
+    const names = parent.commands.map((command) => command.name()).join(', ')
+    parent.error(`error: unknown command '${word}'; the commands are ${names}`)
+  })
 }

@@ -211,12 +211,24 @@ describe('cluster drain and decommission', () => {
     expect((await run('cluster', 'balancer')).out).toBe('balancer: off\n')
   })
 
+  it('names a mistyped command', async () => {
+    expect(await run('cluster', 'balancer', 'enabel')).toMatchObject({
+      code: 2,
+      err: expect.stringMatching("unknown command 'enabel'"),
+    })
+  })
+
+  it('warns before a controller is decommissioned', async () => {
+    expect((await run('cluster', 'decommission', '1', '--dry-run')).err).toMatch('node 1 is also the only controller')
+  })
+
   it('resumes a drain after a pause, and unregisters the broker once it has stopped', {
     timeout: WAIT_MS,
   }, async () => {
     await client.admin.topics.create([{ name: 'leaving', assignment: [[2]] }])
     await client.produce('leaving', [{ value: 'kept' }])
     await run('cluster', 'balancer', 'pause')
+    expect((await run('cluster', 'balancer', 'disable')).err).toMatch('is paused until')
     expect(await run('cluster', 'drain', '2')).toMatchObject({
       code: 1,
       err: expect.stringMatching('the balancer is paused'),

@@ -1,4 +1,5 @@
 import { type BalancerStatus, type Client, type ConfigChange, succeeded } from '@ottla/client'
+import { KafkaError } from '@ottla/protocol'
 import { InputError } from '@ottla/record-io'
 import { partitionName } from '../partition-order.ts'
 
@@ -6,7 +7,7 @@ const DRAINED = 'balancer.drain.brokers'
 
 /** Returns the state of the controller's balancer. Throws if the active controller has none. */
 export async function describeBalancer({ admin }: Client): Promise<BalancerStatus> {
-  const status = await admin.partitions.balancer()
+  const status = await needing('DESCRIBE', () => admin.partitions.balancer())
   if (status !== undefined) return status
   throw new InputError(
     "the active controller has no balancer, because it runs Apache Kafka or an earlier Ottla; use 'ottla partitions reassign' instead",
@@ -64,5 +65,17 @@ export function endDrain(client: Client, brokerId: number): Promise<void> {
 async function alter(client: Client, change: ConfigChange): Promise<void> {
   // Apache Kafka's controller would store the setting without acting on it.
   await describeBalancer(client)
-  succeeded(await client.admin.configs.alter([{ resource: { type: 'broker', name: '' }, changes: [change] }]))
+  await needing('ALTER_CONFIGS', async () =>
+    succeeded(await client.admin.configs.alter([{ resource: { type: 'broker', name: '' }, changes: [change] }])),
+  )
+}
+
+/** Runs a request, and names the permission that it needs if it is denied. */
+async function needing<Result>(permission: string, request: () => Promise<Result>): Promise<Result> {
+  try {
+    return await request()
+  } catch (error) {
+    if (!(error instanceof KafkaError && error.errorName === 'CLUSTER_AUTHORIZATION_FAILED')) throw error
+    throw new KafkaError(error.errorName, `this needs the ${permission} permission on the cluster`, { cause: error })
+  }
 }
