@@ -49,11 +49,23 @@ export function drawBalancePlan(random: SeededRandom): ClusterPlan {
     },
     turns: [undefined, 'killed' as const, undefined].map((outage) => ({
       loss: undefined,
-      // A reassignment to the dead broker would never end, and the balancer must not cancel an operator's.
-      faults: drawFaults().filter((fault) => outage === undefined || fault !== 'reassign'),
+      faults: outage === undefined ? drawFaults() : survivableWithDeadBroker(drawFaults()),
       ...(outage && { outage }),
     })),
   }
+}
+
+/**
+ * Adapts the faults that accompany the permanent loss of a broker, so that the cluster can recover without an operator.
+ *
+ * A reassignment to the dead broker would never end, and the balancer must not cancel an operator's. A killed broker is
+ * not eligible to lead when it returns. If a second fault has removed the third replica from the ISR, only the dead
+ * broker could lead, and the partition stays offline, as in Kafka. Such a kill therefore becomes a pause.
+ */
+function survivableWithDeadBroker(drawn: readonly ClusterFault[]): ClusterFault[] {
+  const faults = drawn.filter((fault) => fault !== 'reassign')
+  const hitsTwoBrokers = faults.filter((fault) => fault !== 'controller').length > 1
+  return faults.map((fault) => (fault === 'kill' && hitsTwoBrokers ? 'pause' : fault))
 }
 
 export class BalanceStory {
@@ -134,7 +146,9 @@ export class BalanceStory {
       const partitions = await this.#steps.inspector.partitions()
       const isInSync = partitions.every(({ replicaNodes, isrNodes }) => replicaNodes.length === isrNodes.length)
       if (status?.state !== 'balanced' || !isInSync) busyMs = stage.world.nowMs
-      return stage.world.nowMs - busyMs > 4 * INTERVAL_MS ? undefined : `the balancer reports ${JSON.stringify(status)}`
+      if (stage.world.nowMs - busyMs > 4 * INTERVAL_MS) return undefined
+      const replicas = partitions.map(({ replicaNodes, isrNodes }) => `${replicaNodes} (in sync: ${isrNodes})`)
+      return `the balancer reports ${JSON.stringify(status)}, and the replicas are ${replicas.join('; ')}`
     })
     const assignment = await this.#readAssignment()
     checkEvenSpread(assignment, new Map(brokerIds.map((id) => [id, rackOf(id)])), 0.1)
