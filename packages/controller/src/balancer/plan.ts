@@ -84,6 +84,10 @@ export function* planMoves(input: PlanInput): Steps<Plan> {
     }
     yield
   }
+  // A postponed partition may still need a move, so the cluster does not count as balanced yet.
+  if (config.balancerEnable && input.postponed.size > 0) {
+    obstacles.push('balancing leaves out partitions whose last move was cancelled or timed out, and tries them later')
+  }
   return { moves, blockedCount: blocked.count, obstacles: [...obstacles, ...blocked.describe()] }
 }
 

@@ -16,7 +16,7 @@ import { brokerRecord, featureRecords, TestState, testConfig } from '../testing/
 import { BrokerWatch } from './broker-watch.ts'
 import { type PlanInput, planMoves } from './plan.ts'
 import { stepBalancer } from './step.ts'
-import { readStoredState } from './stored-state.ts'
+import { partitionKey, readStoredState } from './stored-state.ts'
 
 const [TOPIC, BROKER] = [2, 4]
 const LEADER_RATE = 'leader.replication.throttled.rate'
@@ -35,18 +35,18 @@ function clusterOf(racks: string, assignment: number[][], settings: Record<strin
   state.run((now) => createTopics(now, createTopicsRequest.create({ topics })))
   const topic = () => state.image.topicsByName.get('t')!
   let watch = new BrokerWatch()
+  const postponed = new Set<string>()
   const statusesAt = (nowMs: number) =>
     watch.read(state.image, state.config, readStoredState(state.image).deadBrokers, nowMs)
   const plan = (nowMs = 0, spaceOf: PlanInput['diskUse']['spaceOf'] = () => undefined) => {
     const { image, config } = state
     const diskUse = { spaceOf, sizesOf: () => undefined }
-    return runSteps(
-      planMoves({ image, config, statuses: statusesAt(nowMs), diskUse, postponed: new Set(), plansDisks: false }),
-    )
+    return runSteps(planMoves({ image, config, statuses: statusesAt(nowMs), diskUse, postponed, plansDisks: false }))
   }
   return {
     state,
     plan,
+    postpone: () => postponed.add(partitionKey({ topicId: topic().id, partition: 0 })),
     partition: () => topic().partitions[0]!,
     settingsOf: (type: number, name: string) =>
       Object.fromEntries(state.image.configs.get(configKey(type, name)) ?? []),
@@ -161,6 +161,12 @@ describe('plans', () => {
       blockedCount: 1,
       obstacles: [`t-0 cannot move: ${cause}`],
     })
+  })
+
+  it('reports a postponed partition as an obstacle', () => {
+    const cluster = clusterOf('aab', [[1, 2]], ENABLED)
+    cluster.postpone()
+    expect(cluster.plan()).toMatchObject({ moves: [], obstacles: [expect.stringMatching('tries them later')] })
   })
 
   it('moves nothing to a broker that is full or cordoned', () => {
