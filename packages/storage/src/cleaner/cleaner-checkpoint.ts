@@ -1,7 +1,6 @@
 import type { Disk, Logger } from '@ottla/platform'
-import { readTextFile } from '../files/atomic-file.ts'
-import { type OffsetCheckpointEntry, parseOffsetCheckpoint } from '../files/checkpoint.ts'
-import { CheckpointFile } from '../files/checkpoint-file.ts'
+import type { OffsetCheckpointEntry } from '../files/checkpoint.ts'
+import { CheckpointFile, readCheckpointEntries } from '../files/checkpoint-file.ts'
 import { joinPath } from '../files/disk-layout.ts'
 import { partitionKey } from '../partition-key.ts'
 
@@ -13,11 +12,8 @@ export class CleanerCheckpoint {
   readonly #offsets: Map<string, OffsetCheckpointEntry>
 
   static async read(disk: Disk, logger: Logger, directory: string): Promise<CleanerCheckpoint> {
-    const path = joinPath(directory, CLEANER_OFFSET_CHECKPOINT)
-    const text = await readTextFile(disk, path)
-    const entries = text === undefined ? [] : parseOffsetCheckpoint(text)
+    const entries = await readCheckpointEntries(disk, logger, joinPath(directory, CLEANER_OFFSET_CHECKPOINT))
     // Without a checkpoint every log counts as dirty, which only costs an extra cleaning round.
-    if (entries === undefined) logger.warn({ path }, 'checkpoint is damaged')
     return new CleanerCheckpoint(disk, directory, entries ?? [])
   }
 

@@ -1,6 +1,6 @@
 import { World } from '@ottla/platform/simulated'
 import { expect, test } from 'vitest'
-import { CheckpointFile, offsetIn, readCheckpoint } from './checkpoint-file.ts'
+import { CheckpointFile, LOST_CHECKPOINT, offsetIn, readCheckpoint } from './checkpoint-file.ts'
 
 async function inWorld(body: (world: World) => Promise<void>): Promise<void> {
   const world = new World(4)
@@ -62,6 +62,14 @@ test('treats a corrupt file as empty and logs a warning', () =>
     await damaged.write([new TextEncoder().encode('0\n5\nt 0 1\n')], 0)
     expect(offsetIn(await readCheckpoint(disk, logger, '/d', 'c'), 't', 0)).toBe(0)
     expect(world.log.lines().map(({ message }) => message)).toEqual(['checkpoint is damaged'])
+  }))
+
+test('treats the empty file that Kafka creates as missing, without a warning', () =>
+  inWorld(async (world) => {
+    const { disk, logger } = world.node('a').platform
+    await (await disk.open('/d/c', 'create')).close()
+    expect(await readCheckpoint(disk, logger, '/d', 'c')).toBe(LOST_CHECKPOINT)
+    expect(world.log.lines()).toEqual([])
   }))
 
 test('rewrites the file to forget a partition only if the file may contain it', () =>

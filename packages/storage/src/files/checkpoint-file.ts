@@ -82,16 +82,27 @@ export function offsetIn(content: CheckpointContent, topic: string, partition: n
   return content.get(partitionKey(topic, partition)) ?? 0
 }
 
+/** Returns the entries of an offset checkpoint, or undefined if the file is missing, empty or malformed. */
+export async function readCheckpointEntries(
+  disk: Disk,
+  logger: Logger,
+  path: string,
+): Promise<OffsetCheckpointEntry[] | undefined> {
+  const text = await readTextFile(disk, path)
+  // Kafka creates its checkpoint files empty, and they stay empty until it has an offset to store.
+  if (text === undefined || text === '') return undefined
+  const entries = parseOffsetCheckpoint(text)
+  if (entries === undefined) logger.warn({ path }, 'checkpoint is damaged')
+  return entries
+}
+
 export async function readCheckpoint(
   disk: Disk,
   logger: Logger,
   directory: string,
   name: string,
 ): Promise<CheckpointContent> {
-  const path = joinPath(directory, name)
-  const text = await readTextFile(disk, path)
-  const entries = text === undefined ? undefined : parseOffsetCheckpoint(text)
-  if (text !== undefined && entries === undefined) logger.warn({ path }, 'checkpoint is damaged')
+  const entries = await readCheckpointEntries(disk, logger, joinPath(directory, name))
   return entries === undefined
     ? LOST_CHECKPOINT
     : new Map(entries.map(({ topic, partition, offset }) => [partitionKey(topic, partition), offset]))
