@@ -1,10 +1,11 @@
 import type { Connection } from '@ottla/client/connection'
 import { type LogLine, World } from '@ottla/platform/simulated'
-import { errorNameOf } from '@ottla/protocol'
+import { encodeRequest, errorNameOf } from '@ottla/protocol'
 import {
   addRaftVoterApi,
   createTopicsApi,
   describeQuorumApi,
+  envelopeApi,
   metadataApi,
   removeRaftVoterApi,
   updateFeaturesApi,
@@ -56,6 +57,20 @@ const quorumOn = (node: SimulatedBroker) =>
     const { leaderId, currentVoters, observers } = answer.topics[0]!.partitions[0]!
     const ids = (replicas: typeof observers) => replicas.map(({ replicaId }) => replicaId).sort()
     return { leaderId, voters: ids(currentVoters), observers, observerIds: ids(observers), nodes: answer.nodes }
+  })
+
+/** Sends DescribeQuorum in an envelope, as a Kafka broker does, and returns the error of the envelope. */
+const forwardDescribeQuorum = (node: SimulatedBroker) =>
+  ask(node, async (connection) => {
+    const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
+    const frame = Buffer.concat(encodeRequest(describeQuorumApi, 1, { correlationId: 0, clientId: null }, { topics }))
+    const { errorCode } = await connection.send(envelopeApi, {
+      requestData: frame.subarray(4),
+      // These bytes are version 0 of Kafka's DefaultPrincipalData for User:ANONYMOUS.
+      requestPrincipal: Buffer.from('\0\0\x05User\x0aANONYMOUS\0\0'),
+      clientHostAddress: Uint8Array.of(127, 0, 0, 1),
+    })
+    return errorNameOf(errorCode)
   })
 
 const create = (node: SimulatedBroker, name: string) =>
@@ -114,6 +129,8 @@ it('a standalone node adds a broker and a controller, and then hands over its co
     expect(await upgrade(broker)).toMatchObject({ errorCode: 0 })
     expect(await addVoter()).toMatchObject({ errorCode: 0 })
     expect(await quorumOn(first)).toMatchObject({ leaderId: 1, voters: [1, 3], observerIds: [2] })
+    // A Kafka broker looks for another controller only if the envelope itself fails.
+    expect(await forwardDescribeQuorum(controller)).toBe('NOT_CONTROLLER')
 
     const own = await ask(first, async (connection) => {
       const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
@@ -125,6 +142,7 @@ it('a standalone node adds a broker and a controller, and then hands over its co
       errorCode: 0,
     })
     await until('the other one leads', async () => (await quorumOn(controller)).leaderId === 3)
+    expect(await forwardDescribeQuorum(controller)).toBe('NONE')
     expect(await create(first, 'after')).toBe('NONE')
     expect(await quorumOn(broker)).toMatchObject({ leaderId: 3, voters: [3], observerIds: [1, 2] })
 
