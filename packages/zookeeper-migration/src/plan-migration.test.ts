@@ -168,6 +168,28 @@ it('needs the controllers if brokers are elsewhere, and rejects directories that
   })
 })
 
+it('compares nothing with the ZooKeeper of another cluster, and writes no commands for it', async () => {
+  const cluster = new RecordedCluster('3.6.0')
+  await cluster.run(async () => {
+    const request = cluster.request([1])
+    const plan = await planMigration({ ...request, controllers })
+    await plan.apply()
+    const base = '/data-1a/__cluster_metadata-0/00000000000000000100'
+    await cluster.write(`${base}-0000000001.checkpoint`, encodeCheckpoint(plan.records, 0))
+    await cluster.write(`${base}.log`, '')
+    cluster.set('/brokers/topics/theirs', { partitions: { 0: [1] } })
+    expect((await planUndo(request, CHROOT)).commands).toContain(`deleteall ${CHROOT}/brokers/topics/theirs`)
+
+    cluster.set('/cluster/id', { id: 'other' })
+    cluster.set('/brokers/topics/payments', { topic_id: 'Zm9vYmFyZm9vYmFyZm9vYg', partitions: { 0: [3, 2, 1] } })
+    const undo = await planUndo(request, CHROOT)
+    expect(undo.commands).toEqual([])
+    const onePerDirectory = Array(2).fill(expect.stringContaining('check the servers and the chroot'))
+    expect(blockersOf(undo)).toEqual(onePerDirectory)
+    expect(blockersOf(await planMigration({ ...request, controllers }))).toEqual(onePerDirectory)
+  })
+})
+
 it('writes the commands that bring ZooKeeper up to date, but none from an older copy of the metadata', async () => {
   const cluster = new RecordedCluster('3.6.0')
   const { records } = await cluster.run(() => planMigration(cluster.request()))

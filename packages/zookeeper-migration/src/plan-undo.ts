@@ -5,6 +5,7 @@ import { describeAcl } from '@ottla/security/acl'
 import { joinPath } from '@ottla/storage/format'
 import { FEATURES, toBrokerSettings } from './convert/first-records.ts'
 import { toShellCommands } from './convert/shell-commands.ts'
+import { isOfCluster } from './directories/check-broker.ts'
 import { restoreDirectories } from './directories/rewrite.ts'
 import { type Finding, Findings } from './findings.ts'
 import { type MigrationRequest, readLocalBrokers } from './request.ts'
@@ -27,13 +28,10 @@ export async function planUndo(request: MigrationRequest, chroot: string): Promi
   const brokers = await readLocalBrokers(request)
   const directories = brokers.flatMap((broker) => broker.directories)
   const images: MetadataImage[] = []
-  for (const { path, meta, journal, hasMetadataRecords, otherFolders } of directories) {
-    if ((meta.get('cluster.id') ?? cluster.clusterId) !== cluster.clusterId) {
-      findings.obstacle(
-        path,
-        `it belongs to cluster ${meta.get('cluster.id')}, but ZooKeeper has cluster ${cluster.clusterId}`,
-      )
-    }
+  for (const directory of directories) {
+    const { path, meta, journal, hasMetadataRecords, otherFolders } = directory
+    // Commands that are derived from another cluster's metadata would delete the topics of the cluster in ZooKeeper.
+    if (!isOfCluster(directory, cluster.clusterId, findings)) continue
     if (journal === undefined) {
       if (meta.get('version') === '1')
         findings.obstacle(path, 'this command did not migrate it, so it cannot restore it')

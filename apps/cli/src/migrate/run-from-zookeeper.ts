@@ -24,6 +24,7 @@ import {
 import { InputError, UsageError } from '../errors/user-errors.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
+import { isSameNode, isShellScript, requireReplaceable } from './output-file.ts'
 
 export interface FromZooKeeperOptions {
   readonly write?: string
@@ -40,6 +41,7 @@ export async function fromZooKeeper(paths: readonly string[], options: FromZooKe
   if (options.write === undefined && !options.dryRun && !options.undo) {
     throw new UsageError('name the new settings file with --write, or use --dry-run')
   }
+  if (options.undo && options.controllers !== undefined) throw new UsageError('--undo does not take --controllers')
   const locks: FolderLock[] = []
   try {
     await run(paths, options, locks)
@@ -102,7 +104,10 @@ async function migrate(request: MigrationRequest, plan: MigrationPlan, options: 
   const targetOf = (nodeId: number) =>
     write !== undefined && plan.nodes.length > 1 ? join(write, `server-${nodeId}.properties`) : write
   const nodes = plan.nodes.map(({ nodeId, logDirs }) => ({ nodeId, logDirs, settingsFile: targetOf(nodeId) }))
-  for (const { settingsFile } of nodes) requireNewFile(settingsFile, request)
+  const inputs = request.files.map(({ path }) => path)
+  for (const { nodeId, settingsText } of plan.nodes) {
+    if (write !== undefined) requireReplaceable(targetOf(nodeId)!, inputs, isSameNode(settingsText))
+  }
   const countOf = (kind: string) => plan.records.filter((record) => record.kind === kind).length
   const counts = {
     topics: countOf('topic'),
@@ -135,9 +140,12 @@ async function migrate(request: MigrationRequest, plan: MigrationPlan, options: 
 async function undo(request: MigrationRequest, chroot: string, options: FromZooKeeperOptions): Promise<void> {
   const { findings, commands, apply } = await planUndo(request, chroot)
   const { write } = options
-  requireNewFile(write, request)
-  const isWritten = commands.length > 0 && write !== undefined && !options.dryRun
-  if (isWritten) await writePrivately(request, write, `${commands.join('\n')}\n`)
+  const inputs = request.files.map(({ path }) => path)
+  if (write !== undefined) requireReplaceable(write, inputs, isShellScript)
+  // The file is written even without commands. Otherwise the operator's next step could run those of an earlier attempt,
+  // which would put old ISRs back into ZooKeeper.
+  const isWritten = write !== undefined && !options.dryRun
+  if (isWritten) await writePrivately(request, write, commands.map((command) => `${command}\n`).join(''))
   const steps = isWritten
     ? `run zookeeper-shell HOST:PORT < ${write} (without the chroot)`
     : 'get the commands for zookeeper-shell with --write FILE, run them'
@@ -178,15 +186,6 @@ function report(
   }
   if (options.dryRun) process.stderr.write('There are no obstacles. Nothing was changed, because this is a dry run.\n')
   return !options.dryRun
-}
-
-function requireNewFile(target: string | undefined, { files }: MigrationRequest): void {
-  const status = target === undefined ? undefined : statSync(target, { throwIfNoEntry: false })
-  if (status === undefined) return
-  if (status.isDirectory()) throw new UsageError(`--write: ${target} is a directory; name a file`)
-  if (files.map(({ path }) => statSync(path)).some(({ dev, ino }) => dev === status.dev && ino === status.ino)) {
-    throw new UsageError(`--write would replace ${target}, which is needed for the way back; name another file`)
-  }
 }
 
 async function writePrivately({ platform: { disk } }: MigrationRequest, path: string, text: string): Promise<void> {

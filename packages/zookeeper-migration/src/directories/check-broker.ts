@@ -12,7 +12,7 @@ export function findNodeId(file: string, configured: string | undefined, directo
   const paths = directories.map(({ path }) => path).join(', ')
   if (stored.length === 0) {
     throw new MigrationError(
-      `${file}: no broker id is stored in a meta.properties in ${paths}; run the command on that broker's machine`,
+      `${file}: no broker id is stored in a meta.properties in ${paths}; check log.dirs, and run the command on that broker's machine`,
     )
   }
   const ids = new Set([...stored, configured ?? '-1'].map(Number).filter((id) => id !== -1))
@@ -35,9 +35,12 @@ export interface BrokerCheck {
 /** Checks that a broker's log directories agree with ZooKeeper. */
 export async function checkBroker(check: BrokerCheck, findings: Findings): Promise<void> {
   const { disk, nodeId, directories, topics } = check
+  // A comparison with the wrong metadata would advise the operator to move away logs that are in good order.
+  const matches = directories.map((directory) => isDescribedByZooKeeper(directory, check.clusterId, findings))
+  if (matches.includes(false)) return
   const present = new Set<string>()
   for (const directory of directories) {
-    checkDirectory(directory, check.clusterId, findings)
+    checkOtherFolders(directory, findings)
     for (const replica of directory.replicas) {
       const path = joinPath(directory.path, replica.name)
       const topic = topics.get(replica.topic)
@@ -78,15 +81,29 @@ export async function checkBroker(check: BrokerCheck, findings: Findings): Promi
   }
 }
 
-function checkDirectory(directory: LogDirectory, clusterId: string, findings: Findings): void {
-  const { path, meta, journal, otherFolders } = directory
-  const version = meta.get('version')
+/** Returns whether a log directory belongs to the cluster in ZooKeeper, and reports an obstacle if not. */
+export function isOfCluster({ path, meta }: LogDirectory, clusterId: string, findings: Findings): boolean {
   const storedId = meta.get('cluster.id') ?? clusterId
-  if (storedId !== clusterId)
-    findings.obstacle(path, `it belongs to cluster ${storedId}, but ZooKeeper has cluster ${clusterId}`)
-  if (version === '1' && (journal === undefined || directory.hasMetadataRecords)) {
-    findings.obstacle(path, 'it is already in use with KRaft, so ZooKeeper no longer describes it')
-  } else if (version !== '1' && otherFolders.includes(METADATA_FOLDER)) {
+  if (storedId === clusterId) return true
+  findings.obstacle(
+    path,
+    `it belongs to cluster ${storedId}, but ZooKeeper has cluster ${clusterId}; check the servers and the chroot in zookeeper.connect`,
+  )
+  return false
+}
+
+function isDescribedByZooKeeper(directory: LogDirectory, clusterId: string, findings: Findings): boolean {
+  const { path, meta, journal, hasMetadataRecords } = directory
+  if (!isOfCluster(directory, clusterId, findings)) return false
+  if (meta.get('version') !== '1' || (journal !== undefined && !hasMetadataRecords)) return true
+  const advice =
+    journal === undefined ? 'it needs no migration' : 'start Ottla with the new settings file, or go back with --undo'
+  findings.obstacle(path, `it is already in use with KRaft, so ZooKeeper no longer describes it; ${advice}`)
+  return false
+}
+
+function checkOtherFolders({ path, meta, otherFolders }: LogDirectory, findings: Findings): void {
+  if (meta.get('version') !== '1' && otherFolders.includes(METADATA_FOLDER)) {
     findings.obstacle(
       joinPath(path, METADATA_FOLDER),
       'it is left from an earlier migration; finish --undo, or move it away',
