@@ -28,10 +28,20 @@ it.each(['hang', 'fail'])(
     await world.advance(3_000)
     expect(reports).toEqual([[2]])
     expect(waiting.length).toBeLessThanOrEqual(1)
+    // A page is reloaded.
+    probe.stopSoon()
+    await world.advance(4_000)
+    probe.start()
+    await world.advance(60_000)
+    expect([reports, probe.silent.map(({ id }) => id)]).toEqual([[[2]], [2]])
     isBroken = false
     for (const respond of waiting) respond()
     await world.advance(2_000)
     expect(reports).toEqual([[2], []])
-    probe.stop()
+    probe.stopSoon()
+    await world.advance(32_000)
+    isBroken = true
+    await world.advance(20_000)
+    expect(reports).toEqual([[2], []])
   },
 )

@@ -29,6 +29,8 @@ const ROUND_MS = 2_000
  * the console's own process does not make every broker look silent.
  */
 const SILENT_ROUNDS = 3
+/** The probe runs this many more rounds after `stopSoon`, so that a page that is reloaded still sees a silent broker. */
+const LINGER_ROUNDS = 15
 
 /**
  * Detects a frozen or unreachable broker within eight seconds. A snapshot of the cluster cannot do that, because its
@@ -39,13 +41,20 @@ export class BrokerProbe {
   readonly #options: ProbeOptions
   readonly #unanswered = new Map<number, Unanswered>()
   #timer: Timer | undefined
+  #roundsLeft = Number.POSITIVE_INFINITY
 
   constructor(options: ProbeOptions) {
     this.#options = options
   }
 
   start(): void {
+    this.#roundsLeft = Number.POSITIVE_INFINITY
     if (this.#timer === undefined) this.#runRound()
+  }
+
+  /** Stops after half a minute, unless `start` is called before then. */
+  stopSoon(): void {
+    this.#roundsLeft = LINGER_ROUNDS
   }
 
   stop(): void {
@@ -56,6 +65,11 @@ export class BrokerProbe {
   }
 
   #runRound(): void {
+    if (this.#roundsLeft === 0) {
+      this.stop()
+      return
+    }
+    this.#roundsLeft -= 1
     const { clock, listBrokers } = this.#options
     this.#timer = clock.setTimer(ROUND_MS, () => this.#runRound())
     const ids = new Set(listBrokers())

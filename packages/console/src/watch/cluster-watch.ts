@@ -72,7 +72,7 @@ export class ClusterWatch {
     if (options.isAlwaysOn) void this.#sample()
   }
 
-  /** The brokers that have stopped responding. They are probed only while there is a listener. */
+  /** The brokers that have stopped responding. They are probed while there is a listener, and briefly after it. */
   get silentBrokers(): readonly SilentBroker[] {
     return this.#probe.silent
   }
@@ -116,7 +116,7 @@ export class ClusterWatch {
     if (!this.#isStopped) this.#probe.start()
     return () => {
       this.#listeners.delete(listener)
-      if (this.#listeners.size === 0) this.#probe.stop()
+      if (this.#listeners.size === 0) this.#probe.stopSoon()
     }
   }
 
