@@ -79,7 +79,7 @@ export {
   roleOperations,
   rulesOn,
 } from './security/acl-rules.ts'
-export { HIDDEN_SECRET, isSecretSetting, maskConnectSecrets } from './security/connect-secrets.ts'
+export { HIDDEN_SECRET, isSecretSetting, maskConnectSecrets, maskConnectValue } from './security/connect-secrets.ts'
 export { parsePrincipal, parseTypedPrincipal } from './security/principal.ts'
 export { findTieredTopics, sumLocalBytes, sumTiering } from './tiering.ts'
 export {

@@ -1,5 +1,5 @@
 import { HttpError } from '@ottla/http-server'
-import { maskConnectSecrets } from '@ottla/operations'
+import { maskConnectSecrets, maskConnectValue } from '@ottla/operations'
 import { maskUrlPasswords, shorten } from '@ottla/platform'
 import { elementsOf, membersOf } from '@ottla/record-io'
 import type { CallContext } from '../calls/call.ts'
@@ -72,7 +72,7 @@ async function* fetchLines(url: string, request: RequestInit): AsyncGenerator<st
 }
 
 /** Parses a response of `POST /query`: a JSON array with one element on each line, or plain lines for `PRINT`. */
-class ResultParser {
+export class ResultParser {
   columns: SqlEvent['columns']
   ending: string | undefined
   error: string | undefined
@@ -139,7 +139,7 @@ function memberOf(json: string, name: string): string {
 }
 
 function toCell(json: string): string | null {
-  return json === 'null' ? null : shorten(json[0] === '"' ? JSON.parse(json) : json, CELL_LENGTH_MAX)
+  return json === 'null' ? null : shorten(maskConnectValue(json[0] === '"' ? JSON.parse(json) : json), CELL_LENGTH_MAX)
 }
 
 /** Splits a list such as `` `ID` BIGINT KEY, `PRICE` DECIMAL(9, 2) `` at the commas outside names and brackets. */

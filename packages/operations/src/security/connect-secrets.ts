@@ -28,8 +28,19 @@ export function isSecretSetting(name: string, value = ''): boolean {
 export function maskConnectSecrets(key: Uint8Array | null, value: Uint8Array | null): Buffer | undefined {
   if (key === null || value === null) return undefined
   if (!KEY_PREFIXES.some((prefix) => prefix.every((byte, index) => key[index] === byte))) return undefined
-  const text = bufferOf(value).toString()
-  const isSessionKey = bufferOf(key).toString() === SESSION_KEY
+  const masked = maskValue(bufferOf(value).toString(), bufferOf(key).toString() === SESSION_KEY)
+  return masked === undefined ? undefined : Buffer.from(masked)
+}
+
+/**
+ * Hides the same secrets as `maskConnectSecrets` in a value whose record key is unknown, such as a column of a query
+ * result. Returns any other string unchanged.
+ */
+export function maskConnectValue(text: string): string {
+  return maskValue(text, false) ?? (text.includes('"algorithm"') ? maskValue(text, true) : undefined) ?? text
+}
+
+function maskValue(text: string, isSessionKey: boolean): string | undefined {
   if (!(isSessionKey ? /"creation-timestamp"/ : /"(connector|task)\.class"/).test(text)) return undefined
   let isChanged = false
   const hide = (name: string, member: unknown) => {
@@ -40,9 +51,9 @@ export function maskConnectSecrets(key: Uint8Array | null, value: Uint8Array | n
   }
   try {
     const masked = JSON.stringify(JSON.parse(text, hide))
-    return isChanged ? Buffer.from(masked) : undefined
+    return isChanged ? masked : undefined
   } catch {
     // The secrets could be anywhere in a value that is not valid JSON.
-    return Buffer.from(HIDDEN_SECRET)
+    return HIDDEN_SECRET
   }
 }
