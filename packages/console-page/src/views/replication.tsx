@@ -86,6 +86,30 @@ function Throttle({ isMoving }: { isMoving: boolean }) {
   )
 }
 
+function Balancer() {
+  const { data, error } = useRead('balancer')
+  if (data?.status === undefined) return <Problem text={error} isMild />
+  const { state, moves, plannedCount, drains, deadBrokers, obstacles } = data.status
+  const counts =
+    state === 'moving' ? `, with ${counted(moves.length, 'move')} in flight and ${exact(plannedCount)} planned` : ''
+  const sentences = [
+    `The balancer is ${state === 'balanced' ? 'on, and the cluster is balanced' : state}${counts}.`,
+    ...drains.map(
+      ({ brokerId, replicaCount }) =>
+        `Broker ${brokerId} is being drained${replicaCount < 0 ? '' : `, with ${counted(replicaCount, 'replica')} left`}.`,
+    ),
+    ...deadBrokers.map((id) => `Broker ${id} is dead.`),
+  ]
+  return (
+    <>
+      <p class="faint">{sentences.join(' ')}</p>
+      {obstacles.map((text) => (
+        <Problem key={text} text={text} isMild />
+      ))}
+    </>
+  )
+}
+
 export function Replication() {
   const unhealthy = useRead('unhealthy', listParams())
   const notPreferred = unhealthy.data?.notPreferred ?? 0
@@ -108,6 +132,7 @@ export function Replication() {
         <Loaded reading={useRead('moves')}>
           {({ rows, total }) => (
             <>
+              <Balancer />
               {can('alter-configs', 'cluster') && <Throttle isMoving={total > 0} />}
               <Table
                 rows={rows}

@@ -20,7 +20,7 @@ export function SignIn({ session }: { session: SessionInfo }) {
       <h1 class="brand">Ottla</h1>
       <ClusterSwitch path="/" />
       {session.outage === undefined ? (
-        <p class="faint">Sign in as a user of the cluster. The console has your rights, and no others.</p>
+        <p class="faint">Sign in as a user of the cluster. The console has only that user's permissions.</p>
       ) : (
         <Problem text={`The console is not connected to this cluster (${session.outage}). It keeps trying.`} />
       )}

@@ -234,6 +234,10 @@ it('previews a reassignment, starts it with a throttle, and rejects an outdated 
   await expect.poll(() => served.read('throttles'), WITHIN).toEqual([])
 })
 
+it("reports the state of the controller's balancer", async () => {
+  await expect.poll(() => served.read('balancer'), WITHIN).toMatchObject({ status: { state: 'off', drains: [] } })
+})
+
 it('registers schemas with references, and explains why the registry rejects one', async () => {
   const record = (name: string, ...fields: object[]) => JSON.stringify({ type: 'record', name, fields })
   const money = { subject: 'shop/money', schemaType: 'AVRO', schema: record('Money'), references: [] }

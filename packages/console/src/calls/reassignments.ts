@@ -97,6 +97,9 @@ export const reassignmentReads = {
     },
   ),
 
+  /** Returns the state of the controller's balancer. Apache Kafka has no balancer, so it returns no `status`. */
+  balancer: call({}, async ({ client }) => ({ status: await client.admin.partitions.balancer() })),
+
   /** Lists the brokers that have a replication throttle of their own, with the lowest rate of each. */
   throttles: call({}, async ({ client, watch }) => {
     const silent = watch.silentBrokers.map(({ id }) => id)
