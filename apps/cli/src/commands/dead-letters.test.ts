@@ -63,6 +63,33 @@ it('keeps separate progress for each source, and writes nothing while a target i
     { source: 'mails', pending: 1, withoutRecord: 1 },
     { source: 'orders', pending: 0, replayed: 1 },
   ])
+  expect(await run('replay', 'shop.dead', '--source', '-', '--to', 'parked', '--dry-run')).toMatchObject({
+    targets: [{ source: null, count: 1 }],
+  })
   expect(await run('replay', 'shop.dead', '--to', 'parked')).toMatchObject({ replayed: 2, skipped: 1 })
   expect(await kafka.contents('parked')).toHaveLength(2)
+})
+
+it.each([
+  ['keyless', { value: 'b' }, { 'cleanup.policy': 'compact' }],
+  ['large', { key: 'b', value: 'b'.repeat(2_000) }, { 'max.message.bytes': '1000' }],
+  [
+    'old',
+    { key: 'b', value: 'b', timestampMs: Date.now() - 86_400_000 },
+    { 'message.timestamp.before.max.ms': '3600000' },
+  ],
+])('stops at a %s dead letter that its target rejects, and skips it on request', async (name, rejected, config) => {
+  const topic = `${name}.dead`
+  await kafka.ottla('topics', 'create', name, '--config', Object.entries(config)[0]!.join('='))
+  const records = [{ key: 'a', value: 'a' }, rejected, { key: 'c', value: 'c' }]
+  await kafka.topic(
+    topic,
+    1,
+    records.map((record) => failed(record, '__connect.errors.', name)),
+  )
+  const { err } = await kafka.ottla('dead-letters', 'replay', topic)
+  expect(err).toContain(`${name} rejects the dead letter at offset 1 of ${topic}-0`)
+  expect(await run('list', topic)).toMatchObject([{ replayed: 1, pending: 2 }])
+  expect(await run('replay', topic, '--skip-rejected')).toMatchObject({ replayed: 1, rejected: 1 })
+  expect(await run('list', topic)).toMatchObject([{ pending: 0 }])
 })

@@ -4,6 +4,7 @@ import { accessOptions, type ClusterAccess, withClient } from '../connection/clu
 import { InputError } from '../errors/user-errors.ts'
 import { collectValues } from '../flags/value-parsers.ts'
 import { type OutputFormat, outputOption, printOutcome, printRows } from '../output/format.ts'
+import { printable } from '../output/printable.ts'
 import { type ConfirmOptions, confirmIfInteractive, confirmOptions } from '../prompts/confirm.ts'
 
 interface ListOptions extends ClusterAccess {
@@ -14,7 +15,11 @@ interface ReplayOptions extends ListOptions, ConfirmOptions {
   readonly source?: readonly string[]
   readonly to?: string
   readonly again?: boolean
+  readonly skipRejected?: boolean
 }
+
+/** The source that `list` prints for the dead letters whose headers name none. */
+const UNNAMED = '-'
 
 /** `ottla dead-letters list|replay` */
 export function deadLettersCommand(): Command {
@@ -27,9 +32,17 @@ export function deadLettersCommand(): Command {
   add('list', 'Count the dead letters of a topic by their source topic.').addOption(outputOption()).action(list)
 
   confirmOptions(add('replay', 'Write dead letters back to their source topics, without the failure headers.'))
-    .option('--source <topic>', 'only the dead letters from this topic; may be repeated', collectValues)
-    .option('--to <topic>', 'write to this topic instead; required for dead letters that name no source')
+    .option(
+      '--source <topic>',
+      'only the dead letters from this topic, or - for those that name none; may be repeated',
+      collectValues,
+    )
+    .option(
+      '--to <topic>',
+      'write all chosen dead letters to this topic; required for dead letters that name no source',
+    )
     .option('--again', 'include the dead letters that were replayed before')
+    .option('--skip-rejected', 'report and skip the dead letters that the target rejects, instead of stopping')
     .addOption(outputOption())
     .addHelpText(
       'after',
@@ -70,19 +83,27 @@ async function replay(topic: string, options: ReplayOptions): Promise<void> {
     if (skipped > 0) process.stderr.write(`skipping ${skipped} dead letters that have no copy of the failed record\n`)
     const plan = { topic, ends: summary.ends, sources: targets.map(({ source }) => source), to, isRepeat }
     await checkReplay(client, plan)
-    const data = { topic, dryRun, targets, skipped, replayed: 0 }
-    if (targets.length === 0) return printOutcome(`${topic} has no dead letters to replay`, data, output)
+    const data = { topic, dryRun, targets, skipped, replayed: 0, rejected: 0 }
+    if (targets.length === 0) {
+      const hint = chosen.some(({ replayed }) => replayed > 0) ? '; --again includes those that were replayed' : ''
+      return printOutcome(`${topic} has no dead letters to replay${hint}`, data, output)
+    }
     const what = `dead letters of ${topic}: ${targets.map((one) => `${one.count} to ${one.to}`).join(', ')}`
     if (dryRun) return printOutcome(`would replay ${what}`, data, output)
     await confirmIfInteractive(options, `replay ${what}`)
-    printOutcome(`replayed ${what}`, { ...data, replayed: await replayDeadLetters(client, plan) }, output)
+    const skip = (description: string) => {
+      data.rejected += 1
+      process.stderr.write(`skipped: ${printable(description)}\n`)
+    }
+    data.replayed = await replayDeadLetters(client, { ...plan, onRejected: options.skipRejected ? skip : undefined })
+    printOutcome(`replayed ${what}${data.rejected > 0 ? `, except ${data.rejected} rejected` : ''}`, data, output)
   })
 }
 
 function chooseSources({ topic, sources }: DeadLetterSummary, names: readonly string[] | undefined) {
-  const missing = names?.find((name) => !sources.some(({ source }) => source === name))
+  const missing = names?.find((name) => !sources.some(({ source }) => (source ?? UNNAMED) === name))
   if (missing !== undefined) {
     throw new InputError(`${topic} has no dead letters from ${missing}; ottla dead-letters list shows their sources`)
   }
-  return sources.filter(({ source }) => names === undefined || (source !== null && names.includes(source)))
+  return sources.filter(({ source }) => names === undefined || names.includes(source ?? UNNAMED))
 }

@@ -13,28 +13,37 @@ type Source = ResultOf<'dead-letters'>['sources'][number]
 /** The dialog that writes the dead letters of a topic back to their source topics. */
 export function ReplayDeadLetters({ topic }: { topic: string }) {
   const [isOpen, setOpen] = useState(false)
-  const [excluded, setExcluded] = useState<readonly Source['source'][]>([])
+  const [choices, setChoices] = useState<ReadonlyMap<Source['source'], boolean>>(new Map())
+  const [isSkippingRejected, setSkippingRejected] = useState(false)
   const [isRepeat, setRepeat] = useState(false)
   const reading = usePreview('dead-letters', isOpen ? { topic } : undefined)
   const countOf = ({ pending, replayed }: Source) => pending + (isRepeat ? replayed : 0)
-  const chosen = (reading.data?.sources ?? []).filter((one) => countOf(one) > 0 && !excluded.includes(one.source))
+  const available = (reading.data?.sources ?? []).filter((one) => countOf(one) > 0)
+  // A target topic applies to every chosen source. Sources that need one are therefore not preselected beside others.
+  const canReturn = (source: Source['source']) => source !== null && source !== topic && !source.startsWith('__')
+  const isChosen = (source: Source['source']) =>
+    choices.get(source) ?? (canReturn(source) || !available.some((one) => canReturn(one.source)))
+  const chosen = available.filter(({ source }) => isChosen(source))
   const total = chosen.reduce((sum, one) => sum + countOf(one), 0)
-  const needsTarget = chosen.some(({ source }) => source === null)
+  const needsTarget = chosen.some(({ source }) => !canReturn(source))
   const replay = async (to: string | undefined) => {
     const sources = chosen.map(({ source }) => source)
     const ends = [...reading.data!.ends]
-    const { count } = await change('replay-dead-letters', {
+    const { count, rejected } = await change('replay-dead-letters', {
       topic,
       ends,
       sources,
       isRepeat,
+      isSkippingRejected,
       to: to?.trim() || undefined,
     })
-    return `Replayed ${counted(count, 'message')}`
+    const skipped = rejected ? `, and skipped ${exact(rejected.count)}. The first: ${rejected.first}` : ''
+    return `Replayed ${counted(count, 'message')}${skipped}`
   }
   const toggle = (isNowOpen: boolean) => {
     setOpen(isNowOpen)
-    setExcluded([])
+    setChoices(new Map())
+    setSkippingRejected(false)
     setRepeat(false)
   }
   const columns: Column<Source>[] = [
@@ -42,10 +51,7 @@ export function ReplayDeadLetters({ topic }: { topic: string }) {
       title: 'Source topic',
       look: 'key',
       cell: ({ source }) => (
-        <Check
-          isChecked={!excluded.includes(source)}
-          onToggle={(isOn) => setExcluded(isOn ? excluded.filter((one) => one !== source) : [...excluded, source])}
-        >
+        <Check isChecked={isChosen(source)} onToggle={(isOn) => setChoices(new Map(choices).set(source, isOn))}>
           {source === null ? 'Not named' : <Name of={source} />}
         </Check>
       ),
@@ -77,13 +83,16 @@ export function ReplayDeadLetters({ topic }: { topic: string }) {
                 <Problem text={`Skipping ${counted(skipped, 'dead letter')} without a copy of the message.`} isMild />
               )}
               <Field
-                label={needsTarget ? 'Target topic (required, because some messages name no source)' : 'Target topic'}
+                label={`Target topic for all chosen messages${needsTarget ? ' (required, because some have no usable source)' : ''}`}
                 name="to"
                 placeholder={needsTarget ? '' : 'the source topic of each message'}
                 required={needsTarget}
               />
               <Check isChecked={isRepeat} onToggle={setRepeat}>
                 Include messages that were replayed before
+              </Check>
+              <Check isChecked={isSkippingRejected} onToggle={setSkippingRejected}>
+                Skip rejected messages, such as those that are too large for the target
               </Check>
               <p role="status">{counted(total, 'message')} will be written.</p>
             </>

@@ -62,6 +62,7 @@ export const deadLetterChanges = {
       sources: z.array(name.nullable()).min(1).max(1_000),
       to: name.optional(),
       isRepeat: z.boolean().optional(),
+      isSkippingRejected: z.boolean().optional(),
     },
     async (context, replay) => {
       const { topic, sources, to } = replay
@@ -70,7 +71,14 @@ export const deadLetterChanges = {
       if (replaying.has(key)) throw new HttpError(409, `The dead letters of ${topic} are already being replayed`)
       replaying.add(key)
       try {
-        return { count: await replayDeadLetters(context.client, replay, context.ended) }
+        let rejected: { count: number; first: string } | undefined
+        const skip = (description: string) => {
+          rejected ??= { count: 0, first: description }
+          rejected.count += 1
+        }
+        const onRejected = replay.isSkippingRejected ? skip : undefined
+        const count = await replayDeadLetters(context.client, { ...replay, onRejected }, context.ended)
+        return { count, rejected }
       } finally {
         replaying.delete(key)
       }

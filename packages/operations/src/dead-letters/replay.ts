@@ -1,4 +1,5 @@
-import type { Client, ConsumedRecord, Producer, RecordToProduce } from '@ottla/client'
+import { type Client, type ConsumedRecord, PartialSendError, type Producer, type RecordToProduce } from '@ottla/client'
+import { KafkaError } from '@ottla/protocol'
 import { InputError } from '@ottla/record-io'
 import { isUnknownTopic } from '../topics.ts'
 import { type DeadLetter, parseDeadLetter } from './dead-letter.ts'
@@ -38,6 +39,17 @@ export interface Replay {
   readonly to?: string | undefined
   /** Whether to include the dead letters that were replayed before. */
   readonly isRepeat?: boolean | undefined
+  /**
+   * Is called with a sentence about each dead letter that its target rejects, for example because it is too large. The
+   * replay then skips that dead letter. Without this function, the replay stops at it and throws.
+   */
+  readonly onRejected?: ((description: string) => void) | undefined
+}
+
+/** A record to write, and the offset of its dead letter. */
+interface Restored {
+  readonly offset: number
+  readonly record: RecordToProduce
 }
 
 /** The target and progress of the dead letters from one source topic. */
@@ -52,6 +64,9 @@ interface Route {
 const SOURCES_MAX = 200
 const ERROR_LENGTH_MAX = 500
 const RECORD_BYTES_MAX = 100 * 1024 * 1024
+/** The errors that one record causes. The broker then rejects the other records of its batch too. */
+const RECORD_ERRORS = ['INVALID_RECORD', 'INVALID_TIMESTAMP', 'MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE']
+const MISSING_SOURCE_HINT = '; create it, give its dead letters another target topic, or choose only other sources'
 const TOPIC_NAME = /^[\w.-]{1,249}$/
 
 /**
@@ -147,21 +162,58 @@ class ReplayRun {
     // The first commit changes no progress. It fails before any record is written if the user may not commit.
     for (const route of routes) await this.#commit(route, partition, 0)
     for await (const records of readLetters(this.#client, { topic, partition, start, end }, signal)) {
-      const batches = new Map(routes.map((route): [Route, RecordToProduce[]] => [route, []]))
+      const batches = new Map(routes.map((route): [Route, Restored[]] => [route, []]))
       for (const record of records) {
         const letter = parseDeadLetter(record)
         const route = this.#routes.get(sourceOf(letter))
         if (route === undefined || !letter.hasRecord || record.offset < startOf(route)) continue
-        batches.get(route)!.push(restoreRecord(record, letter, route))
+        batches.get(route)!.push({ offset: record.offset, record: restoreRecord(record, letter, route) })
       }
       for (const [route, batch] of batches) {
         if (batch.length === 0) continue
-        await this.#producer.send(route.target, batch)
-        this.count += batch.length
+        for (const one of await this.#sendBatch(route, batch)) {
+          signal?.throwIfAborted()
+          await this.#sendAlone(route, partition, one)
+        }
         await this.#commit(route, partition, records.at(-1)!.offset + 1)
       }
     }
     for (const route of routes) await this.#commit(route, partition, end)
+  }
+
+  /** Returns the records that were not written because the target rejected them, or another record of their batch. */
+  async #sendBatch({ target }: Route, batch: readonly Restored[]): Promise<readonly Restored[]> {
+    let unwritten: readonly Restored[] = []
+    try {
+      await this.#producer.send(
+        target,
+        batch.map(({ record }) => record),
+      )
+    } catch (error) {
+      const outcomes = error instanceof PartialSendError ? error.outcomes : batch.map(() => ({ error }))
+      if (outcomes.some((outcome) => 'error' in outcome && !isRecordError(outcome.error))) throw error
+      unwritten = batch.filter((_, index) => 'error' in outcomes[index]!)
+    }
+    this.count += batch.length - unwritten.length
+    return unwritten
+  }
+
+  /** Sends a record in a batch of its own, which shows whether this record is the one that the target rejects. */
+  async #sendAlone(route: Route, partition: number, { offset, record }: Restored): Promise<void> {
+    try {
+      await this.#producer.send(route.target, record)
+      this.count += 1
+    } catch (cause) {
+      if (!isRecordError(cause)) throw cause
+      const { topic, onRejected } = this.#replay
+      const description = `${route.target} rejects the dead letter at offset ${offset} of ${topic}-${partition} (${cause.errorName}: ${cause.message})`
+      if (onRejected !== undefined) return onRejected(description)
+      await this.#commit(route, partition, offset)
+      throw new InputError(
+        `${description}; the replay stopped there, so change the topic's settings, choose another target, or skip rejected records`,
+        { cause },
+      )
+    }
   }
 
   /** Never lowers the progress, which an interrupted repeat would otherwise do. */
@@ -170,6 +222,10 @@ class ReplayRun {
     await this.#client.admin.groups.commit(groupId, [{ topic: this.#replay.topic, partition, offset }])
     progress.set(partition, offset)
   }
+}
+
+function isRecordError(error: unknown): error is KafkaError {
+  return error instanceof KafkaError && RECORD_ERRORS.includes(error.errorName)
 }
 
 /** Any producer can write the header, so a value that is not a topic name counts as missing. */
@@ -190,7 +246,7 @@ async function findRoutes(client: Client, { topic, sources, to }: Replay): Promi
     const target = to ?? source
     if (target === null) {
       throw new InputError(
-        `some records of ${topic} do not name their source topic, so they need a target topic; ` +
+        `some records of ${topic} do not name their source topic, so give them a target topic or choose only other sources; ` +
           'a sink connector names the source if errors.deadletterqueue.context.headers.enable is true',
       )
     }
@@ -198,7 +254,7 @@ async function findRoutes(client: Client, { topic, sources, to }: Replay): Promi
     if (target.startsWith('__')) throw new InputError(`dead letters cannot be replayed to the internal topic ${target}`)
     routes.set(source, {
       target,
-      partitionCount: await countPartitions(client, target),
+      partitionCount: await countPartitions(client, target, to === undefined ? MISSING_SOURCE_HINT : ''),
       groupId: replayGroupOf(topic, source),
       progress: await readProgress(client, topic, source),
     })
@@ -206,11 +262,11 @@ async function findRoutes(client: Client, { topic, sources, to }: Replay): Promi
   return routes
 }
 
-async function countPartitions(client: Client, topic: string): Promise<number> {
+async function countPartitions(client: Client, topic: string, hint = ''): Promise<number> {
   try {
     return (await client.topic(topic, { fresh: true, allowAutoTopicCreation: false })).partitions.length
   } catch (cause) {
-    throw isUnknownTopic(cause) ? new InputError(`the topic ${topic} does not exist`, { cause }) : cause
+    throw isUnknownTopic(cause) ? new InputError(`the topic ${topic} does not exist${hint}`, { cause }) : cause
   }
 }
 
