@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { type Client, succeeded, type TopicMetadata } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
+import { isSelective, type SelectionOptions } from '../consume/record-selection.ts'
 
 /**
  * The copy progress of one partition, saved before each write. Source records before `from` have been copied, and those
@@ -21,16 +22,27 @@ export class Checkpoints {
   readonly groupId: string
   readonly #target: Client
   readonly #topic: string
+  /** Identifies the options that choose records. It is empty if the copy takes all records. */
+  readonly #selection: string
 
-  constructor(source: { client: Client; topic: TopicMetadata }, target: Client, topic: string) {
+  constructor(
+    source: { client: Client; topic: TopicMetadata },
+    target: Client,
+    topic: string,
+    selection: SelectionOptions = {},
+  ) {
     const { name, id } = source.topic
     const origin = createHash('sha256').update(`${source.client.metadata.clusterId} ${name} ${id}`).digest('hex')
     this.groupId = `ottla-copy.${topic}.${origin.slice(0, 12)}`
     this.#target = target
     this.#topic = topic
+    this.#selection = isSelective(selection) ? ` selection ${hashSelection(selection)}` : ''
   }
 
-  /** Returns the saved checkpoints by partition. */
+  /**
+   * Returns the saved checkpoints by partition. It ignores those of a copy with another filter, because that copy has
+   * skipped records which this one may need.
+   */
   async load(): Promise<Map<number, Checkpoint>> {
     const committed = await this.#target.admin.groups.committed(this.groupId).catch((error: unknown) => {
       if (error instanceof KafkaError && error.errorName === 'GROUP_ID_NOT_FOUND') return []
@@ -39,8 +51,9 @@ export class Checkpoints {
     const id = await this.#targetId()
     const found = new Map<number, Checkpoint>()
     for (const { topic, partition, offset, metadata } of committed) {
-      const match = /^source (\d+):(\d+) target (\S+)$/.exec(metadata)
+      const match = /^source (\d+):(\d+) target (\S+)( selection \S+)?$/.exec(metadata)
       if (topic !== this.#topic || match?.[3] !== id) continue
+      if (match[4] !== undefined && match[4] !== this.#selection) continue
       found.set(partition, { from: Number(match[1]), until: Number(match[2]), targetOffset: offset })
     }
     return found
@@ -52,7 +65,7 @@ export class Checkpoints {
       topic: this.#topic,
       partition,
       offset: targetOffset,
-      metadata: `source ${from}:${until} target ${id}`,
+      metadata: `source ${from}:${until} target ${id}${this.#selection}`,
     }))
     if (offsets.length > 0) succeeded(await this.#target.admin.groups.setOffsets(this.groupId, offsets))
   }
@@ -64,4 +77,9 @@ export class Checkpoints {
   async #targetId(): Promise<string> {
     return String((await this.#target.retrying(() => this.#target.topic(this.#topic))).id)
   }
+}
+
+function hashSelection({ key, grep, filter }: SelectionOptions): string {
+  const chosen = JSON.stringify([key?.toString('hex'), grep?.toString('hex'), filter])
+  return createHash('sha256').update(chosen).digest('hex').slice(0, 12)
 }

@@ -70,7 +70,7 @@ async function copyTopic(job: Job, select: Select): Promise<void> {
   const range = wantedRange(options, !options.follow)
   const wanted = await planReads(source, chosenPartitions([from], options.partition), range, options.isolation)
   const existing = await checkedTarget(job, wanted)
-  const checkpoints = new Checkpoints({ client: source, topic: from }, target, to)
+  const checkpoints = new Checkpoints({ client: source, topic: from }, target, to, options)
   const saved = existing === undefined || options.restart ? new Map<number, Checkpoint>() : await checkpoints.load()
   const plan = wanted.map((read) => resumed(read, saved.get(read.partition)))
   const ends = existing === undefined ? from.partitions.map(() => 0) : await targetEnds(job, existing, saved.size > 0)
@@ -151,7 +151,10 @@ async function targetEnds({ target, to, options }: Job, topic: TopicMetadata, is
     target.admin.partitions.offsetsAt(partitions, 'latest'),
   ])
   if (isResumed || options.append || options.restart || ends.every((end, index) => end === starts[index])) return ends
-  throw new InputError(`${to} has records, and no earlier copy into it is known; --append adds to them`)
+  throw new InputError(
+    `${to} has records, and no earlier copy into it is known; --append adds to them. ` +
+      'A copy with --filter, --key or --grep resumes only if these flags are the same.',
+  )
 }
 
 function printPlan({ from, to, options }: Job, plan: readonly PlannedRead[], isNew: boolean): void {
