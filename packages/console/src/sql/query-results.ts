@@ -60,6 +60,8 @@ async function* fetchLines(url: string, request: RequestInit): AsyncGenerator<st
       if (end >= 0) yield (rest + text.slice(0, end)).split('\n')
       rest = end >= 0 ? text.slice(end + 1) : rest + text
       if (rest.length > LINE_LENGTH_MAX) throw new HttpError(502, `A row has more than ${LINE_LENGTH_MAX} characters`)
+      // If the signal aborts after the whole response has arrived, Node's fetch may never settle the next read.
+      request.signal?.throwIfAborted()
     }
     if (response.ok) return yield [rest]
     const isJson = /json/.test(response.headers.get('content-type') ?? '')
