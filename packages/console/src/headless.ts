@@ -15,6 +15,7 @@ import { sqlInput } from './sql/sql-requests.ts'
 
 export type { Credentials } from './console-options.ts'
 export { toHttpError } from './errors.ts'
+export { isPushSelect } from './sql/statement-text.ts'
 
 export interface HeadlessOptions
   extends Pick<ConsoleOptions, 'kafka' | 'masks' | 'openRegistry' | 'connectUrl' | 'sqlUrl' | 'platform'> {

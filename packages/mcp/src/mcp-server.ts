@@ -92,11 +92,11 @@ function hasMasks({ masks = [] }: McpOptions): boolean {
 }
 
 function chooseTools(options: McpOptions): Tool[] {
-  const { openRegistry, connectUrl, sqlUrl, allowsChanges } = options
+  const { openRegistry, connectUrl, sqlUrl, allowsChanges = false } = options
   const tools = [...clusterTools, ...groupTools, ...recordTools(), ...clusterChangeTools]
   if (openRegistry !== undefined) tools.push(...schemaTools)
   if (connectUrl !== undefined) tools.push(...connectorTools, ...connectorChangeTools)
-  if (sqlUrl !== undefined && !hasMasks(options)) tools.push(...sqlTools(), ...sqlChangeTools)
+  if (sqlUrl !== undefined && !hasMasks(options)) tools.push(...sqlTools({ allowsChanges }), ...sqlChangeTools)
   return tools.filter(({ effect }) => allowsChanges || effect === undefined)
 }
 

@@ -34,6 +34,8 @@ export function tool<Shape extends z.ZodRawShape>(declared: Tool<Shape>): Tool {
 
 export const name = z.string().min(1)
 export const index = z.number().int().min(0)
+/** The value of a setting. Models often send a number or a boolean in place of its string. */
+export const settingValue = z.union([z.string(), z.number(), z.boolean()])
 
 /** The inputs of a tool that returns a list in pages. */
 export const paging = {
@@ -65,10 +67,15 @@ export function withoutTrend(row: object): object {
   return { ...row, trend: undefined }
 }
 
-/** Parses an ISO 8601 time, or a duration before now such as `-1h`, to milliseconds since the epoch. */
-export function parseTime(text: string, clock: Clock): number {
+/**
+ * Parses an ISO 8601 time, or a duration before now such as `-1h`, to milliseconds since the epoch. `alternatives` lists
+ * the input's other values for the error message.
+ */
+export function parseTime(text: string, clock: Clock, alternatives: string): number {
   const agoMs = text.startsWith('-') ? parseDuration(text.slice(1)) : undefined
   const timeMs = agoMs === undefined ? utcTimeMs(text) : Math.floor(clock.now() - agoMs)
-  if (timeMs === undefined) throw new UsageError(`'${text}' is not a time such as 2026-01-31T12:00:00Z or -2h`)
+  if (timeMs === undefined) {
+    throw new UsageError(`'${text}' is not ${alternatives}, or a time such as 2026-01-31T12:00:00Z or -2h`)
+  }
   return Math.max(0, timeMs)
 }

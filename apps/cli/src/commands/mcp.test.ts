@@ -113,6 +113,8 @@ it('changes nothing by default, and leaves no topics or groups', async () => {
   expect(await callText('delete_topic', { topic: 'orders' })).toContain('not found')
   expect(await callText('read_records', { topic: 'orders', serach: 'a' })).toContain('serach')
   expect(await call('read_records', { topic: 'missing' })).toHaveProperty('error')
+  expect((await call('get_settings', { type: 'topic', name: 'missing' })).error).toContain('missing')
+  expect((await call('read_records', { topic: 'orders', from: 'earliest' })).records[0]).toMatchObject({ offset: 0 })
   for (const sql of [
     'DROP STREAM orders',
     'SHOW STREAMS; DROP STREAM orders;',
@@ -125,7 +127,24 @@ it('changes nothing by default, and leaves no topics or groups', async () => {
     columns: [{ name: 'ID', type: 'BIGINT' }],
     rows: [['7']],
   })
-  const counts = await query('SELECT email, COUNT(*) FROM orders GROUP BY email EMIT CHANGES', 2)
+  const stateless = await query('SELECT id + 1 FROM orders WHERE id = 7 EMIT CHANGES; ', 1)
+  expect(stateless).toMatchObject({ rows: [['8']] })
+  const aggregate = 'SELECT email, COUNT(*) FROM orders GROUP BY email'
+  expect(await query(aggregate, 2)).toMatchObject({ rows: [{}, {}] })
+  for (const sql of [
+    `${aggregate} EMIT CHANGES`,
+    `/* a comment */ ${aggregate} emit/**/changes`,
+    `WITH counts AS (${aggregate}) SELECT * FROM counts EMIT CHANGES`,
+    'SELECT * FROM (SELECT id FROM orders) o EMIT CHANGES',
+    'SELECT id FROM orders UNION ALL SELECT id FROM orders EMIT CHANGES',
+  ]) {
+    expect((await query(sql, 1)).error).toContain('Omit EMIT CHANGES')
+  }
+  expect((await query(`${aggregate} HAVING email <> ';' EMIT CHANGES`, 1)).error).toContain('no semicolon')
+  expect(await names()).toEqual(before)
+
+  const allowed = await openMcp({ allowChanges: true })
+  const counts = await allowed.call('query_sql', { sql: `${aggregate} EMIT CHANGES`, limit: 2, waitSeconds: 40 })
   expect(counts).toMatchObject({ rows: [{}, {}], notes: [expect.stringContaining('cut at the limit of 2 rows')] })
   await vi.waitFor(async () => expect(await names()).toEqual(before), { timeout: 60_000, interval: 100 })
 })
@@ -141,6 +160,12 @@ it('makes and audits changes if they are allowed', async () => {
     expect(await client.admin.groups.committed('replay')).toMatchObject([{ offset: execute ? 0 : 1 }])
   }
   expect(audited).toMatchObject([{ action: 'create-topic', address: 'mcp' }, { action: 'reset-offsets' }])
+
+  const retention = { setting: 'retention.ms', value: 1 }
+  expect(await call('change_topic_setting', { topic: 'weekly', ...retention })).toMatchObject({ isDone: true })
+  const topic = '__consumer_offsets'
+  expect((await call('change_topic_setting', { topic, ...retention })).error).toContain('internal topic')
+  expect((await call('delete_topic', { topic })).error).toContain('internal topic')
 })
 
 it('hides masked fields from reads, searches and filters, and offers no SQL', async () => {
@@ -160,6 +185,8 @@ it('hides masked fields from reads, searches and filters, and offers no SQL', as
   const copy = ['copy', 'payments', 'cards', '-b', kafka.bootstrapServers, '--registry', kafka.registry.url]
   expect((await runOttla(...copy, '--filter', 'value.card_number == "4111-1111"')).err).toContain('1 record copied')
   expect(await call('get_record', { topic: 'cards', partition: 0, offset: 0 })).toMatchObject({ value })
+  expect((await runOttla(...copy, '--filter', 'value.card_number == "4111-1111"')).err).toContain('resuming')
+  expect((await runOttla(...copy)).err).toContain('resumes only if these flags are the same')
 })
 
 it("hides the passwords of connectors, also in Connect's config topic", async () => {

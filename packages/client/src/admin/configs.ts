@@ -252,7 +252,8 @@ function errorOf(
   result: { readonly errorCode: number; readonly errorMessage: string | null },
   resource: ConfigResource,
 ) {
-  return KafkaError.fromCode(result.errorCode, result.errorMessage ?? `${resource.type} ${resource.name}`)
+  // Brokers send an empty message for an unknown topic.
+  return KafkaError.fromCode(result.errorCode, result.errorMessage || `${resource.type} ${resource.name}`)
 }
 
 function settingOf(entry: DescribeConfigsResponse['results'][number]['configs'][number]): ConfigSetting {

@@ -27,6 +27,12 @@ export function classify(text: string): 'push' | 'pull' | 'listing' | 'change' {
   return isSingle && /^\s*(SHOW|LIST|DESCRIBE|EXPLAIN)\b/i.test(keywords) ? 'listing' : 'change'
 }
 
+/** Returns whether the text ends with a `SELECT` that waits for new records. */
+export function isPushSelect(text: string): boolean {
+  const keywords = keywordsOf(text)
+  return classify(text) === 'push' && /\bSELECT\b/i.test(keywords) && /\bEMIT\b/i.test(keywords)
+}
+
 /** Appends the final semicolon if it is missing. It goes on a line of its own, because the text may end in a comment. */
 export function terminate(text: string): string {
   return keywordsOf(text).trimEnd().endsWith(';') ? text : `${text}\n;`

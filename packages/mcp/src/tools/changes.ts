@@ -1,7 +1,7 @@
 import { expandAllUnits, expandUnits } from '@ottla/operations'
 import { UsageError } from '@ottla/record-io'
 import { z } from 'zod'
-import { index, name, parseTime, tool } from '../tool.ts'
+import { index, name, parseTime, settingValue, type ToolContext, tool } from '../tool.ts'
 import { sqlText } from './sql.ts'
 
 const UNITS = 'Durations and sizes may have units, as in 7d or 1GiB'
@@ -20,11 +20,12 @@ export const clusterChangeTools = [
       topic: name,
       partitions: index.min(1).optional(),
       replicas: index.min(1).optional(),
-      settings: z.record(z.string(), z.string()).default({}).describe(UNITS),
+      settings: z.record(z.string(), settingValue).default({}).describe(UNITS),
     },
     effect: 'adds',
     async run({ topic, ...input }, { operations }) {
-      await operations.change('create-topic', { name: topic, ...input, settings: expandAllUnits(input.settings) })
+      const settings = Object.fromEntries(Object.entries(input.settings).map(([key, value]) => [key, String(value)]))
+      await operations.change('create-topic', { name: topic, ...input, settings: expandAllUnits(settings) })
       return done
     },
   }),
@@ -34,7 +35,9 @@ export const clusterChangeTools = [
     description: 'Deletes a topic with all its records. This cannot be undone.',
     input: { topic: name },
     effect: 'destroys',
+    needsSnapshot: true,
     async run({ topic }, { operations }) {
+      await rejectInternalTopic(topic, operations)
       await operations.change('delete-topic', { name: topic })
       return done
     },
@@ -43,10 +46,16 @@ export const clusterChangeTools = [
   tool({
     name: 'change_topic_setting',
     description: 'Changes one setting of a topic. A shorter retention deletes records.',
-    input: { topic: name, setting: name, value: z.string().nullable().describe(`${UNITS}; null restores the default`) },
+    input: {
+      topic: name,
+      setting: name,
+      value: settingValue.nullable().describe(`${UNITS}; null restores the default`),
+    },
     effect: 'destroys',
+    needsSnapshot: true,
     async run({ topic, setting, value }, { operations }) {
-      const change = { setting, value: value && expandUnits(setting, value) }
+      await rejectInternalTopic(topic, operations)
+      const change = { setting, value: value === null ? null : expandUnits(setting, String(value)) }
       await operations.change('change-setting', { type: 'topic', name: topic, ...change })
       return done
     },
@@ -97,9 +106,10 @@ export const clusterChangeTools = [
     async run({ group: id, topic, partition, to, execute }, { operations, clock }) {
       if (partition !== undefined && topic === undefined) throw new UsageError('"partition" needs "topic"')
       const parseTarget = () => {
-        if (to === 'earliest' || to === 'latest') return { to }
+        if (to === 'earliest' || to === 'oldest') return { to: 'earliest' }
+        if (to === 'latest' || to === 'newest') return { to: 'latest' }
         if (typeof to === 'number' || /^\d+$/.test(to)) return { to: 'offset', value: Number(to) }
-        return { to: 'time', value: parseTime(to, clock) }
+        return { to: 'time', value: parseTime(to, clock, 'earliest, latest, an offset') }
       }
       const offsets = await operations.read('reset-preview', { id, topic, partition, ...parseTarget() })
       if (execute) await operations.change('reset-offsets', { id, offsets })
@@ -107,6 +117,12 @@ export const clusterChangeTools = [
     },
   }),
 ]
+
+/** Brokers let an administrator delete or expire their internal topics, which loses the state of every group. */
+async function rejectInternalTopic(topic: string, operations: ToolContext['operations']): Promise<void> {
+  if (!(await operations.read('topic', { name: topic })).isInternal) return
+  throw new UsageError(`${topic} is an internal topic of the brokers. This server does not change or delete it.`)
+}
 
 export const connectorChangeTools = [
   tool({

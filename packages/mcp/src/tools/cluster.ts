@@ -1,5 +1,6 @@
+import { UsageError } from '@ottla/record-io'
 import { z } from 'zod'
-import { listing, name, pageResult, paging, sorting, tool, withoutTrend } from '../tool.ts'
+import { index, listing, name, pageResult, paging, sorting, tool, withoutTrend } from '../tool.ts'
 
 export const clusterTools = [
   tool({
@@ -65,11 +66,15 @@ export const clusterTools = [
       'that differ from the default.',
     input: {
       type: z.enum(['topic', 'broker']),
-      name: name.describe("The topic's name or the broker's id"),
+      name: z.union([name, index]).describe("The topic's name or the broker's id"),
       all: z.boolean().default(false),
       ...paging,
     },
-    async run({ type, name, all, ...input }, { operations }) {
+    async run({ type, name: given, all, ...input }, { operations }) {
+      const name = String(given)
+      if (type === 'broker' && !/^\d+$/.test(name)) {
+        throw new UsageError(`'${name}' is not a broker's id; describe_cluster lists the ids`)
+      }
       const page = await operations.read('settings', { type, name, all: String(all), ...listing(input) })
       const rows = page.rows.map(({ name, value, source, byDefault }) => ({ name, value, source, default: byDefault }))
       return pageResult({ ...page, rows }, 'settings')

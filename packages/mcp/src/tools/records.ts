@@ -86,9 +86,10 @@ export function recordTools(): Tool[] {
 }
 
 function parseStart(from: string | number, { clock }: ToolContext) {
-  if (from === 'newest' || from === 'oldest') return { from }
+  if (from === 'newest' || from === 'latest') return { from: 'newest' }
+  if (from === 'oldest' || from === 'earliest') return { from: 'oldest' }
   if (typeof from === 'number' || /^\d+$/.test(from)) return { from: 'offset', at: Number(from) }
-  return { from: 'time', at: parseTime(from, clock) }
+  return { from: 'time', at: parseTime(from, clock, 'newest, oldest, an offset') }
 }
 
 async function readPage(search: Continuation, limit: number, cursors: Cursors, context: ToolContext) {

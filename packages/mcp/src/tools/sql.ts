@@ -1,5 +1,5 @@
 import type { SqlEvent, SqlRow } from '@ottla/console/api'
-import { toHttpError } from '@ottla/console/headless'
+import { isPushSelect, toHttpError } from '@ottla/console/headless'
 import { UsageError } from '@ottla/record-io'
 import { z } from 'zod'
 import { jsonBytes } from '../bounded-result.ts'
@@ -8,10 +8,16 @@ import { name, type Tool, type ToolContext, tool } from '../tool.ts'
 /** The console cuts each cell to this many characters. */
 const CELL_CHARACTERS = 4_096
 
+/**
+ * Matches a line of an execution plan whose step keeps no state. Ottla's SQL server runs a push query without a group or
+ * topics only if all its steps are such steps. A plan in another format does not match, so its query is rejected.
+ */
+const STATELESS_STEP = /^ *> (SOURCE|READ|FILTER|PROJECT|FLATTEN|NEW KEY|REMOVE KEY)\b/
+
 export const sqlText = name.max(100_000)
 
 /** Creates the tools that read from the SQL server. Each server has its own, because they remember checked topics. */
-export function sqlTools(): Tool[] {
+export function sqlTools({ allowsChanges }: { allowsChanges: boolean }): Tool[] {
   const harmlessTopics = new Set<string>()
   return [
     tool({
@@ -28,9 +34,12 @@ export function sqlTools(): Tool[] {
       name: 'query_sql',
       description:
         'Runs one SELECT, SHOW, DESCRIBE or EXPLAIN statement in the dialect of ksqlDB. Statements that change ' +
-        'something are rejected. A SELECT with EMIT CHANGES, which joins and GROUP BY need, runs until it has "limit" ' +
-        'rows or "waitSeconds" have passed, and each row of an aggregate replaces the earlier ones of its key. All ' +
-        'values are returned as strings.',
+        'something are rejected. A SELECT without EMIT CHANGES reads the records that exist now, and can use GROUP BY ' +
+        'and ORDER BY on a stream. With EMIT CHANGES it runs until it has "limit" rows or "waitSeconds" have passed. ' +
+        (allowsChanges
+          ? 'Joins and windows need EMIT CHANGES; each row of an aggregate then replaces the earlier ones of its key. '
+          : 'On this read-only server, EMIT CHANGES can only filter and transform one stream. ') +
+        'All values are returned as strings.',
       input: {
         sql: sqlText,
         fromStart: z.boolean().default(true).describe('Whether EMIT CHANGES reads old records too'),
@@ -40,6 +49,7 @@ export function sqlTools(): Tool[] {
       needsSnapshot: true,
       async run(input, context) {
         await rejectSourcesWithSecrets(context, harmlessTopics)
+        if (!allowsChanges && isPushSelect(input.sql)) await rejectStatefulQuery(input.sql, context)
         return collectRows(input, context)
       },
     }),
@@ -82,7 +92,7 @@ async function collectRows({ sql, fromStart, limit, waitSeconds }: Query, contex
   }
   if (latest.isChange) {
     throw new UsageError(
-      'query_sql runs only a single SELECT, SHOW, DESCRIBE or EXPLAIN. Other statements need the tool run_sql, ' +
+      'query_sql runs only a single SELECT, PRINT, SHOW, DESCRIBE or EXPLAIN. Other statements need the tool run_sql, ' +
         'which exists if the server was started with --allow-changes.',
     )
   }
@@ -95,6 +105,29 @@ async function collectRows({ sql, fromStart, limit, waitSeconds }: Query, contex
   }
   const shown = rows.map(({ cells, isTombstone }) => (isTombstone ? { deleted: cells } : cells))
   return { columns: latest.columns, rows: shown, notes }
+}
+
+/** Rejects a push query unless its plan shows that the SQL server will create no group or topic for it. */
+async function rejectStatefulQuery(sql: string, { operations, signal }: ToolContext): Promise<void> {
+  let explained: SqlEvent = {}
+  await operations.query({ text: `EXPLAIN ${sql}`, isFromStart: false }, signal, (event) => {
+    explained = event
+  })
+  if (explained.isChange) {
+    throw new UsageError(
+      'On a read-only server, a query with EMIT CHANGES must be a single statement, with no semicolon before its end.',
+    )
+  }
+  const description = explained.entities?.[0]?.queryDescription as { executionPlan?: string } | undefined
+  const steps = (description?.executionPlan ?? '').split('\n')
+  const kinds = steps.map((step) => STATELESS_STEP.exec(step)?.[1])
+  // A subquery adds a second READ step. The SQL server runs it with a group, even if it keeps no state.
+  if (!kinds.includes(undefined) && kinds.filter((kind) => kind === 'READ').length === 1) return
+  throw new UsageError(
+    'This server is read-only, and this query would make the SQL server create a temporary group and topics. Omit ' +
+      'EMIT CHANGES to query the records that exist now, as in SELECT c, COUNT(*) FROM s GROUP BY c. That form has ' +
+      'no JOIN, WINDOW or subquery; for those, the MCP server must be started with --allow-changes.',
+  )
 }
 
 /**
