@@ -29,14 +29,14 @@ export class Checkpoints {
     source: { client: Client; topic: TopicMetadata },
     target: Client,
     topic: string,
-    selection: SelectionOptions = {},
+    selection?: SelectionOptions,
   ) {
     const { name, id } = source.topic
     const origin = createHash('sha256').update(`${source.client.metadata.clusterId} ${name} ${id}`).digest('hex')
     this.groupId = `ottla-copy.${topic}.${origin.slice(0, 12)}`
     this.#target = target
     this.#topic = topic
-    this.#selection = isSelective(selection) ? ` selection ${hashSelection(selection)}` : ''
+    this.#selection = selection && isSelective(selection) ? ` selection ${hashSelection(selection)}` : ''
   }
 
   /**
