@@ -51,7 +51,7 @@ const testCodes = await Promise.all([
   // The tools' tests are the longest and often wait for other processes. In one run, turbo would start them last.
   runQuietly(pnpm, [...turboTest, '--filter=./tools/*', '--concurrency=2'], { env }),
   // Several members run at once, and every further worker of a member would load and compile the same modules again.
-  runQuietly(pnpm, [...turboTest, '--filter=!./tools/*'], {
+  runQuietly(pnpm, [...turboTest, '--filter=!./tools/*', '--concurrency=4'], {
     env: { VITEST_MAX_WORKERS: String(Math.ceil(availableParallelism() / 3)), ...env },
   }),
 ])
