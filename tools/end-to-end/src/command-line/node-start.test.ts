@@ -21,7 +21,9 @@ beforeAll(async () => {
 })
 afterAll(async () => {
   await client?.close()
-  node?.signal('SIGKILL')
+  // After a SIGKILL, the brokers would outlive the command and write to the folder during its removal.
+  node?.signal('SIGTERM')
+  await node?.exitCode()
   rmSync(folder, { recursive: true, force: true })
 })
 
