@@ -54,5 +54,6 @@ export type { TlsClientOptions, TlsIdentity, TlsServerOptions, TlsVersion } from
 export { isTransientFailure, TransientError } from './transient.ts'
 export { endsWithin, inTurns, nextTurn } from './turns.ts'
 export { maskUrlPasswords } from './url-passwords.ts'
+export { matchesWildcard } from './wildcard.ts'
 export type { Task, TaskTable, Workers, WorkerTasks } from './workers.ts'
 export { defineTasks, WorkerLost } from './workers.ts'

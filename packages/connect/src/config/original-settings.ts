@@ -1,4 +1,4 @@
-import type { Logger } from '@ottla/platform'
+import { type Logger, matchesWildcard } from '@ottla/platform'
 import { ConfigError } from '../errors.ts'
 import type { ConfigDef, Properties } from './config-def.ts'
 
@@ -116,18 +116,5 @@ export function warnOfIgnoredSettings(problems: OriginalSettingsCheck['problems'
 function findSetting({ settings }: Original, name: string): OriginalSetting | undefined {
   if (Object.hasOwn(settings, name)) return settings[name]
   if (WORKER_SETTING.test(name)) return undefined
-  return Object.entries(settings).find(([pattern]) => matches(pattern, name))?.[1]
-}
-
-function matches(pattern: string, name: string): boolean {
-  const [first = '', ...parts] = pattern.split('*')
-  const last = parts.pop()
-  if (last === undefined || !name.startsWith(first)) return false
-  let position = first.length
-  for (const part of parts) {
-    const found = name.indexOf(part, position)
-    if (found < 0) return false
-    position = found + part.length
-  }
-  return name.length - last.length >= position && name.endsWith(last)
+  return Object.entries(settings).find(([pattern]) => matchesWildcard(pattern, name))?.[1]
 }
