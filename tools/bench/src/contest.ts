@@ -13,6 +13,10 @@ import { launchSecured } from './secured-launch.ts'
 export interface Contestant {
   readonly name: string
   readonly target: BrokerTarget
+  /** The broker's PLAINTEXT listener, which differs from `target` if that uses TLS. */
+  readonly plainTarget?: BrokerTarget
+  /** The directory of a started broker. Its log directory is `data` in there. */
+  readonly folder?: string | undefined
   /** The broker's process ID. Undefined for an external broker, whose CPU and memory use are unknown. */
   readonly pid: number | undefined
   readonly client: Client
@@ -34,7 +38,8 @@ export async function withContestants(
       if (plain instanceof BrokerProcess) processes.push(plain)
       const pid = plain instanceof BrokerProcess ? plain.pid : undefined
       const client = await connect({ bootstrapServers: plain.bootstrap, clientId: 'bench' })
-      contestants.push({ name: plain.name, target: secured?.tls ?? plain, pid, client })
+      const folder = plain instanceof BrokerProcess ? plain.folder : undefined
+      contestants.push({ name: plain.name, target: secured?.tls ?? plain, plainTarget: plain, folder, pid, client })
     }
     await contest(contestants)
   } finally {

@@ -11,6 +11,13 @@ import { benchConnectors, connectorColumns } from './connectors.ts'
 import { benchConsole, type ConsoleOptions, consoleColumns } from './console.ts'
 import { benchDatabases, type DatabasesOptions, databasesColumns } from './databases.ts'
 import { benchDelays, type DelaysOptions, delaysColumns } from './delays.ts'
+import {
+  benchClientDuel,
+  clientDuelColumns,
+  type DuelOptions,
+  prepareDuel,
+  selectsReplayedBatches,
+} from './duel/index.ts'
 import { benchFirstByte, firstByteColumns } from './first-byte.ts'
 import { benchGroups, type GroupsOptions, groupsColumns } from './groups.ts'
 import { benchGrowth, type GrowthOptions } from './growth/index.ts'
@@ -24,6 +31,7 @@ import { type CommonOptions, parseBytes, type ThroughputOptions } from './option
 import { benchQuorum, type QuorumOptions, quorumColumns } from './quorum/index.ts'
 import { benchRegistry, type RegistryOptions, registryColumns } from './registry.ts'
 import { type Column, compareFirstWithEach, type Round, renderSummaries, summarize } from './report.ts'
+import { rerunWithReno } from './same-network.ts'
 import { benchSecurity, type SecurityOptions, securityColumns, securityParts } from './security.ts'
 import { benchShare, type ShareOptions, shareColumns } from './share.ts'
 import { benchSql, type SqlOptions, sqlColumns } from './sql/index.ts'
@@ -37,6 +45,9 @@ import { benchTransactions, type TransactionsOptions, transactionsColumns } from
 
 const TLS = ['--tls', 'use TLS 1.3 for the load'] as const
 
+/** The options of `duel` that apply only to replayed batches. */
+const REPLAY_OPTIONS = 'replay bytes batchBytes connections inFlight partitions acks passes librdkafka'.split(' ')
+
 /** Runs the benchmark CLI and resolves to the exit code. */
 export async function main(argv: readonly string[]): Promise<number> {
   let exitCode = 0
@@ -49,9 +60,26 @@ export async function main(argv: readonly string[]): Promise<number> {
     (options: ThroughputOptions) => report(options, throughputColumns, (onRound) => benchConsume(options, onRound)),
   )
   loadOptions(
-    command(program, 'duel', 'produce and fetch throughput of two brokers, in alternating rounds', 5),
+    command(program, 'duel', 'two brokers under the load of the franz-go client, in alternating rounds', 3, '4.3.1'),
     300e6,
-  ).action((options: ThroughputOptions) => report(options, duelColumns, (onRound) => benchDuel(options, onRound)))
+  )
+    .option('--scale <factor>', 'multiply the number of records in every row', Number, 1)
+    .option(
+      '--warm-ups <count>',
+      'the most runs before the rounds of a row; fewer if CPU time stops falling',
+      Number,
+      6,
+    )
+    .option('--replay', 'replay prebuilt batches instead; --bytes and the other options that shape the load imply it')
+    .action(async (options: DuelOptions, duel: Command) => {
+      const shapesLoad = REPLAY_OPTIONS.some((name) => duel.getOptionValueSource(name) === 'cli')
+      if (selectsReplayedBatches(options.only ?? []) || shapesLoad)
+        return report(options, duelColumns, (onRound) => benchDuel(options, onRound))
+      await prepareDuel(options)
+      const rerunCode = options.bootstrap === undefined ? await rerunWithReno() : undefined
+      if (rerunCode !== undefined) exitCode = rerunCode
+      else await report(options, clientDuelColumns, (onRound) => benchClientDuel(options, onRound))
+    })
   command(program, 'latency', 'end-to-end latency at a steady rate')
     .option('--rate <records>', 'records per second, one per request', Number, 1_000)
     .option('--seconds <seconds>', 'duration of a round', Number, 10)

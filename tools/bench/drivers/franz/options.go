@@ -1,0 +1,42 @@
+package main
+
+import (
+	"flag"
+	"strconv"
+)
+
+type options struct {
+	bootstrap   string
+	topic       string
+	authority   string
+	acks        string
+	compression string
+	records     int
+	recordBytes int
+	batchBytes  int
+	clients     int
+	rate        int
+	brokerPids  []int
+}
+
+func parseOptions(command string, args []string) options {
+	var o options
+	flags := flag.NewFlagSet(command, flag.ExitOnError)
+	flags.StringVar(&o.bootstrap, "bootstrap", "127.0.0.1:9092", "the address of a broker")
+	flags.StringVar(&o.topic, "topic", "bench", "the topic, which must exist")
+	flags.StringVar(&o.authority, "authority", "", "use TLS, and trust this certificate in PEM format")
+	flags.StringVar(&o.acks, "acks", "1", "1, or all for an idempotent producer")
+	flags.StringVar(&o.compression, "compression", "none", "none, gzip, snappy, lz4 or zstd")
+	flags.IntVar(&o.records, "records", 100_000, "the number of records")
+	flags.IntVar(&o.recordBytes, "record-bytes", 1000, "the size of a record's value")
+	flags.IntVar(&o.batchBytes, "batch-bytes", 1<<20, "the largest batch, before compression")
+	flags.IntVar(&o.clients, "clients", 1, "request: the number of clients, each with its own connection")
+	flags.IntVar(&o.rate, "rate", 1000, "latency: records per second")
+	flags.Func("broker-pid", "a process whose CPU time is measured; can be repeated", func(text string) error {
+		pid, err := strconv.Atoi(text)
+		o.brokerPids = append(o.brokerPids, pid)
+		return err
+	})
+	check(flags.Parse(args))
+	return o
+}

@@ -1,0 +1,147 @@
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { succeeded } from '@ottla/client'
+import { memoryOf, ToolError } from '@ottla/rig'
+import { type Contestant, makeTopic, measured, settleDisk, warmMemory, withContestants } from '../contest.ts'
+import { buildFranz, type FranzFlags, runFranz } from '../franz.ts'
+import { brokersOf, inTurn, settingsOf, type ThroughputOptions } from '../options.ts'
+import type { Column, Measures, Round } from '../report.ts'
+import { describeCongestionControl, KERNEL_TUNED_BUFFERS } from '../same-network.ts'
+import { workloads } from '../workload.ts'
+import { type DuelRow, duelRows, findRows } from './rows.ts'
+
+export interface DuelOptions extends ThroughputOptions {
+  readonly replay?: true
+  /** A factor for the number of records in every row. */
+  readonly scale: number
+  /** The largest number of unmeasured runs before the rounds of a row. */
+  readonly warmUps: number
+}
+
+export const clientDuelColumns: readonly Column[] = [
+  { measure: 'recordsPerSecond', title: 'records/s', digits: 0, better: 'more' },
+  { measure: 'cpuMs', title: 'broker CPU ms', digits: 0, better: 'less' },
+  { measure: 'p99Ms', title: 'p99 ms', digits: 2, better: 'less' },
+  { measure: 'peakMb', title: 'peak MB', digits: 0, better: 'less' },
+]
+
+const MEMORY_FOLDER = '/dev/shm'
+const PROMPT_DELETION = { 'log.segment.delete.delay.ms': '100', 'log.initial.task.delay.ms': '100' }
+const DELETION_TIMEOUT_MS = 60_000
+
+/** A broker counts as warm when a run needs at least this share of the CPU time of the run before it. */
+const WARM_SHARE = 0.9
+
+/** Whether `--only` selects workloads of replayed batches. Rejects a name that selects nothing. */
+export function selectsReplayedBatches(only: readonly string[]): boolean {
+  const others = only.filter((name) => findRows([name]).length === 0)
+  if (others.length === 0) return false
+  if (others.length === only.length && workloads.some(({ name }) => only.some((part) => name.includes(part))))
+    return true
+  const names = new Set([...duelRows.map(({ name }) => name), ...duelRows.map(({ group }) => `all-${group}`)])
+  throw new ToolError(`no row is named ${others.join(' or ')}; choose from ${[...names].join(', ')}`)
+}
+
+/** Downloads and compiles everything that the duel needs. */
+export async function prepareDuel(options: DuelOptions): Promise<void> {
+  if (options.peer === undefined) throw new ToolError('a duel takes two: --peer kafka, or --peer PATH of another build')
+  await buildFranz()
+  await brokersOf(options)
+}
+
+/** Compares two brokers under the load of a real client, franz-go. */
+export async function benchClientDuel(options: DuelOptions, onRound: (round: Round) => void): Promise<void> {
+  const isExternal = options.bootstrap !== undefined
+  const chosen = options.only === undefined ? duelRows : findRows(options.only)
+  const rows = chosen.filter(({ usesTls }) => !(usesTls && isExternal))
+  const parent = options.folder ?? (existsSync(MEMORY_FOLDER) ? MEMORY_FOLDER : tmpdir())
+  const folder = mkdtempSync(join(parent, 'ottla-duel-'))
+  // An interrupted run must not leave gigabytes in memory. The retries cover brokers that are still writing.
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }))
+  const settings = { ...KERNEL_TUNED_BUFFERS, ...PROMPT_DELETION, ...settingsOf(options) }
+  const buffers = Object.keys(KERNEL_TUNED_BUFFERS).map((name) => `${name}=${settings[name as keyof typeof settings]}`)
+  process.stderr.write(
+    `Data: ${parent}. Congestion control: ${describeCongestionControl()}.\n` +
+      `Socket buffers of the started brokers: ${buffers.join(', ')} (with -1 the kernel tunes them).\n` +
+      (rows.length < chosen.length ? 'The TLS rows are skipped, because --bootstrap names no TLS listener.\n' : ''),
+  )
+  await withContestants(
+    { ...options, folder, ...(rows.some(({ usesTls }) => usesTls) && { tls: true }) },
+    async (contestants) => {
+      for (const row of rows)
+        await runRow(contestants, { ...row, records: Math.ceil(row.records * options.scale) }, options, onRound)
+    },
+    settings,
+  )
+}
+
+async function runRow(
+  contestants: readonly Contestant[],
+  row: DuelRow,
+  { rounds, warmUps }: DuelOptions,
+  onRound: (round: Round) => void,
+): Promise<void> {
+  // A consumer reads the same topic in every round. A producer gets a new topic each time.
+  const filledTopics = new Map<Contestant, string>()
+  for (const contestant of row.command === 'consume' ? contestants : []) {
+    const topic = await makeTopic(contestant, row.partitions ?? 1)
+    await runFranz('produce', flagsOf(contestant, row, topic))
+    filledTopics.set(contestant, topic)
+  }
+  const run = async (contestant: Contestant): Promise<Measures> => {
+    const topic = filledTopics.get(contestant) ?? (await makeTopic(contestant, row.partitions ?? 1))
+    const measures = await measureRun(contestant, row, topic)
+    if (!filledTopics.has(contestant)) await removeWithFiles(contestant, topic)
+    return measures
+  }
+  for (const contestant of contestants) await warmUp(() => run(contestant), warmUps)
+  for (let round = 0; round < rounds; round++) {
+    for (const contestant of inTurn(contestants, round))
+      onRound({ row: row.name, broker: contestant.name, measures: await run(contestant) })
+  }
+  for (const [contestant, topic] of filledTopics) await removeWithFiles(contestant, topic)
+}
+
+/** Repeats a run until its CPU time stops falling, which shows that the JIT compiler has finished. */
+async function warmUp(run: () => Promise<Measures>, runsMax: number): Promise<void> {
+  let previousMs = Number.POSITIVE_INFINITY
+  for (let count = 0; count < runsMax; count++) {
+    const { cpuMs = 0 } = await run()
+    if (cpuMs >= previousMs * WARM_SHARE) return
+    previousMs = cpuMs
+  }
+}
+
+async function measureRun(contestant: Contestant, row: DuelRow, topic: string): Promise<Measures> {
+  const { pid, folder } = contestant
+  if (!folder?.startsWith(MEMORY_FOLDER)) await settleDisk()
+  if (row.group === 'in') warmMemory(row.records * Number(row.flags?.recordBytes ?? 1_000))
+  // Writing 5 resets the peak of the process's resident memory, so that each run reports its own.
+  if (pid !== undefined && process.platform === 'linux') writeFileSync(`/proc/${pid}/clear_refs`, '5')
+  const { result, use } = await measured(contestant, () => runFranz(row.command, flagsOf(contestant, row, topic)))
+  const cpuSeconds = result.brokerCpuSeconds ?? use.cpuSeconds
+  return {
+    // The latency row sends at a fixed rate.
+    recordsPerSecond: row.command === 'latency' ? undefined : result.records / result.seconds,
+    cpuMs: cpuSeconds === undefined ? undefined : cpuSeconds * 1000,
+    p99Ms: result.p99Ms,
+    peakMb: pid === undefined ? undefined : (await memoryOf(pid)).peakBytes / 1024 / 1024,
+  }
+}
+
+function flagsOf({ target, plainTarget = target, pid }: Contestant, row: DuelRow, topic: string): FranzFlags {
+  const { bootstrap, authority }: { bootstrap: string; authority?: string } = row.usesTls ? target : plainTarget
+  return { bootstrap, authority, topic, records: row.records, brokerPid: pid, ...row.flags }
+}
+
+/** Deletes a topic and waits until its files are gone, so that their deletion is not part of the next run. */
+async function removeWithFiles({ client, folder, name }: Contestant, topic: string): Promise<void> {
+  succeeded(await client.admin.topics.delete([topic]))
+  const deadline = performance.now() + DELETION_TIMEOUT_MS
+  while (folder !== undefined && readdirSync(join(folder, 'data')).some((entry) => entry.startsWith(topic))) {
+    if (performance.now() > deadline) throw new Error(`${name} did not remove the files of ${topic} within a minute`)
+    await delay(20)
+  }
+}
