@@ -41,17 +41,18 @@ export class ClassicMember implements BenchMember {
   }
 
   async live(isOver: () => boolean): Promise<void> {
-    await this.#join()
+    await this.join()
     while (!isOver()) {
       const { errorCode } = await this.#lane.ask(heartbeatApi, heartbeatVersion, this.#facts())
       if (errorCode !== 0) {
         this.owned = undefined
-        await this.#join()
+        await this.join()
       } else await new Promise((resolve) => setTimeout(resolve, beatEveryMs))
     }
   }
 
-  async #join(): Promise<void> {
+  /** Joins the group, and returns the fields that identify this member in later requests. */
+  async join(): Promise<{ groupId: string; generationId: number; memberId: string }> {
     for (;;) {
       const joined = await this.#lane.ask(joinGroupApi, joinVersion, {
         groupId: this.#plan.group,
@@ -63,7 +64,8 @@ export class ClassicMember implements BenchMember {
       })
       this.#memberId = joined.memberId
       const name = KafkaError.fromCode(joined.errorCode)?.errorName
-      if (name === 'MEMBER_ID_REQUIRED') continue
+      if (name === 'MEMBER_ID_REQUIRED' || name === 'COORDINATOR_LOAD_IN_PROGRESS' || name === 'NOT_COORDINATOR')
+        continue
       if (name !== undefined) throw new KafkaError(name, 'JoinGroup')
       this.#generationId = joined.generationId
       const members = joined.leader === this.#memberId ? joined.members.map(({ memberId }) => memberId) : []
@@ -75,7 +77,7 @@ export class ClassicMember implements BenchMember {
       })
       if (synced.errorCode !== 0) continue
       this.owned = Buffer.from(synced.assignment).readInt32BE(0)
-      return
+      return this.#facts()
     }
   }
 

@@ -34,6 +34,12 @@ import { type Column, compareFirstWithEach, type Round, renderSummaries, summari
 import { rerunWithReno } from './same-network.ts'
 import { benchSecurity, type SecurityOptions, securityColumns, securityParts } from './security.ts'
 import { benchShare, type ShareOptions, shareColumns } from './share.ts'
+import {
+  benchSmallRequests,
+  type SmallRequestsOptions,
+  smallRequestsColumns,
+  smallRequestsRows,
+} from './small-requests.ts'
 import { benchSql, type SqlOptions, sqlColumns } from './sql/index.ts'
 import { benchStartup, type StartupOptions, startupColumns } from './startup.ts'
 import { benchStoreEngines, type StoreEnginesOptions } from './store-engines.ts'
@@ -108,6 +114,14 @@ export async function main(argv: readonly string[]): Promise<number> {
   command(program, 'growth', 'time, CPU and memory as partitions, connections, groups and messages grow')
     .option('--only <subject...>', "run only these subjects, such as partitions or '1,000 groups'")
     .action((options: GrowthOptions) => report(options, growthColumns, (onRound) => benchGrowth(options, onRound)))
+  command(program, 'requests', 'Heartbeat, OffsetCommit and waiting Fetch requests of many clients', 3, '4.3.1')
+    .option('--clients <count>', 'connections, each with one request in flight', Number, 100)
+    .option('--requests <count>', 'requests per round', Number, 40_000)
+    .option('--warm-ups <count>', 'unmeasured rounds before the measured ones', Number, 3)
+    .addOption(new Option('--only <row...>', 'run only these rows').choices(smallRequestsRows))
+    .action((options: SmallRequestsOptions) =>
+      report(options, smallRequestsColumns, (onRound) => benchSmallRequests(options, onRound)),
+    )
   command(program, 'groups', 'rebalances, offset commits, and listing and loading groups')
     .option('--members <count>', 'members of the rebalancing group', Number, 100)
     .option('--groups <count>', 'groups to list and to load', Number, 10_000)
