@@ -177,3 +177,18 @@ it('reads a part of bytes and nothing beyond it', () => {
   expect(source.remaining).toBe(0)
   expect(kindOf(() => source.int8())).toBe('truncated')
 })
+
+it('tells apart strings and uuids that share a slot of their caches', () => {
+  const names = ['eu.orders-created', 'us.orders-created', 'é.orders-created', 'eu.orders-created', 'é.orders-created']
+  for (const name of names) {
+    const bytes = Buffer.from(name)
+    expect(new Reader(Buffer.concat([Buffer.of(bytes.length + 1), bytes])).compactString()).toBe(name)
+  }
+  expect(kindOf(() => reader(`12 e9 75${Buffer.from('.orders-created').toString('hex')}`).compactString())).toBe(
+    'bad-utf8',
+  )
+  for (const first of [1, 2, 1, 0]) {
+    const bytes = Buffer.alloc(16, 7).fill(first, 0, 1)
+    expect(new Reader(bytes).uuid()).toBe(bytes.toString('base64url'))
+  }
+})

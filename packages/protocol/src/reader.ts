@@ -1,5 +1,6 @@
 import { DecodeError, type DecodeErrorKind } from './decode-error.ts'
 import { readInt16, readInt32, readInt64 } from './record/fixed-int.ts'
+import { findShortString, keepShortString, SHORT_STRING_BYTES_MAX } from './short-strings.ts'
 import type { UnknownTag } from './unknown-tag.ts'
 import { UUID_BYTES, type Uuid, uuidFromBytes } from './uuid.ts'
 
@@ -255,6 +256,15 @@ export class Reader {
     }
     const start = this.#take(size)
     if (size === 0) return ''
+    if (size > SHORT_STRING_BYTES_MAX) return this.#decode(start, size)
+    const cached = findShortString(this.source, start, size)
+    if (cached !== undefined) return cached
+    const text = this.#decode(start, size)
+    keepShortString(text, this.source, start, size)
+    return text
+  }
+
+  #decode(start: number, size: number): string {
     const text = this.#buffer().toString('utf8', start, start + size)
     // U+FFFD in the decoded text means invalid UTF-8, unless the input itself contained that character. Only the strict
     // decoder can distinguish the two cases. The search costs nothing for strings that V8 stores with one byte per

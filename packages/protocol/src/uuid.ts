@@ -37,6 +37,26 @@ export function isUuid(text: string): text is Uuid {
 
 /** The uuid in the 16 bytes from `position` on; the caller has made sure that they are there. */
 export function uuidFromBytes(bytes: Uint8Array, position = 0): Uuid {
+  const slot = bytes[position + UUID_BYTES - 1]!
+  const cachedAt = slot * UUID_BYTES
+  let same = 0
+  while (same < UUID_BYTES && cachedBytes[cachedAt + same] === bytes[position + same]) same += 1
+  const cached = cachedUuids[slot]
+  if (same === UUID_BYTES && cached !== undefined) return cached
+  for (let index = 0; index < UUID_BYTES; index += 1) cachedBytes[cachedAt + index] = bytes[position + index]!
+  const uuid = formatUuid(bytes, position)
+  cachedUuids[slot] = uuid
+  return uuid
+}
+
+/**
+ * The most recently decoded uuid for each value of the last byte. Requests repeat the same few topic ids, and a string
+ * that is used again needs no allocation and no new hash for the map lookups that follow.
+ */
+const cachedUuids = new Array<Uuid | undefined>(256).fill(undefined)
+const cachedBytes = new Uint8Array(256 * UUID_BYTES)
+
+function formatUuid(bytes: Uint8Array, position: number): Uuid {
   let text = ''
   for (let offset = 0; offset < 15; offset += 3) {
     const at = position + offset
@@ -55,6 +75,12 @@ export function uuidToBytes(uuid: Uuid): Uint8Array {
 
 /** Writes a uuid as 16 bytes at `position`. Throws a RangeError if the string is not a valid uuid. */
 export function writeUuid(bytes: Uint8Array, position: number, uuid: Uuid): void {
+  const slot = ((sextetAt(uuid, 20) << 2) | (sextetAt(uuid, 21) >> 4)) & 0xff
+  if (cachedUuids[slot] === uuid) {
+    for (let index = 0; index < UUID_BYTES; index += 1)
+      bytes[position + index] = cachedBytes[slot * UUID_BYTES + index]!
+    return
+  }
   if (!isUuid(uuid)) throw new RangeError(`not a uuid: ${JSON.stringify(uuid)}`)
   for (let group = 0; group < 5; group++) {
     const at = group * 4

@@ -266,7 +266,8 @@ export class Writer {
    * that was written before the first such field.
    */
   chunks(): Uint8Array[] {
-    return this.#position === this.#start ? [...this.#segments] : [...this.#segments, this.#open()]
+    if (this.#position === this.#start) return [...this.#segments]
+    return this.#segments.length === 0 ? [this.#open()] : [...this.#segments, this.#open()]
   }
 
   /** Reserves `size` bytes in the buffer, advances past them, and returns their start position. */
