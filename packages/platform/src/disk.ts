@@ -80,6 +80,11 @@ export interface DiskFile {
   /** Writes the buffers consecutively from `position`, and resolves when all bytes are written. */
   write(buffers: readonly Uint8Array[], position: number): Promise<void>
   /**
+   * Writes the buffers on the calling thread if that is unlikely to block it, and returns whether all bytes were written.
+   * If it returns false, for any reason, the caller passes the same arguments to `write`, which also reports any error.
+   */
+  writeNow?(buffers: readonly Uint8Array[], position: number): boolean
+  /**
    * Makes earlier writes durable, without blocking reads. Never retry a failed `sync`: the operating system may have
    * dropped the dirty pages.
    */

@@ -66,6 +66,17 @@ describe('MemoryPool', () => {
     expect(pieces.map(({ length }) => length)).toEqual([0, 0, 0, 0])
   })
 
+  it('cuts small slices from slabs, which never overlap and never enter the pool', () => {
+    const pool = new MemoryPool(1_000_000, KB)
+    const slices = Array.from({ length: 200 }, (_, index) => pool.takeSlice((index * 41) % 2_049).fill(index))
+    for (const [index, slice] of slices.entries()) {
+      expect(slice).toEqual(new Uint8Array((index * 41) % 2_049).fill(index))
+      pool.give(slice)
+    }
+    expect(new Set(slices.map(({ buffer }) => buffer)).size).toBeLessThan(40)
+    expect(pool.freeBytes).toBe(0)
+  })
+
   it('throws if a buffer is returned twice', () => {
     const pool = new MemoryPool(1_000_000)
     const piece = pool.take(100 * KB)

@@ -18,6 +18,8 @@ export class MemoryPool {
   #freeBytes = 0
   /** The minimum of `#freeBytes` since the last `trim`. */
   #unusedBytes = 0
+  #slab = new ArrayBuffer(0)
+  #slabUsedBytes = SLAB_BYTES
 
   constructor(bytesMax: number, pieceBytesMin = POOLED_BYTES_MIN) {
     this.bytesMax = bytesMax
@@ -39,6 +41,22 @@ export class MemoryPool {
     this.#freeBytes -= wanted
     this.#unusedBytes = Math.min(this.#unusedBytes, this.#freeBytes)
     return new Uint8Array(memory)
+  }
+
+  /**
+   * Returns exactly `sizeBytes` of uninitialized memory for short use. Up to `SLICE_BYTES_MAX`, it is a slice of a shared
+   * slab, because each ArrayBuffer costs a native allocation and work for the garbage collector. A slice keeps its whole
+   * slab alive, and `give` ignores it.
+   */
+  takeSlice(sizeBytes: number): Uint8Array {
+    if (sizeBytes > SLICE_BYTES_MAX) return this.take(sizeBytes).subarray(0, sizeBytes)
+    if (this.#slabUsedBytes + sizeBytes > SLAB_BYTES) {
+      this.#slab = Buffer.allocUnsafeSlow(SLAB_BYTES).buffer
+      this.#slabUsedBytes = 0
+    }
+    const slice = new Uint8Array(this.#slab, sizeBytes === 0 ? 0 : this.#slabUsedBytes, sizeBytes)
+    this.#slabUsedBytes += sizeBytes
+    return slice
   }
 
   /** Returns a buffer from `take`, or any view of it, to the pool. Buffers of other sizes are ignored. */
@@ -156,6 +174,11 @@ export class HeldBytes {
 
 /** Below this size, the allocator is fast and does not return memory to the kernel. */
 const POOLED_BYTES_MIN = 64 * 1024
+
+/** The largest result of `MemoryPool.takeSlice` that shares its ArrayBuffer with others. */
+export const SLICE_BYTES_MAX = 2 * 1024
+/** This size is not a size class, so that a slab never enters the pool. */
+const SLAB_BYTES = 8_000
 
 /** Rounds up to a size class. There are eight classes per power of two, so at most an eighth is wasted. */
 function roundedUp(sizeBytes: number): number {

@@ -83,6 +83,11 @@ export interface Socket {
    * to `write`.
    */
   sendAhead?(bytes: Uint8Array): number
+  /**
+   * Sends a short message without the cost of a queued write, and returns whether it did. The caller may then reuse the
+   * chunks' memory at once. If it returns false, for any reason, nothing was sent and the caller uses `write`.
+   */
+  writeNow?(chunks: readonly Uint8Array[]): boolean
   /** Stops reading until `resume`, so that TCP flow control slows the peer down. */
   pause(): void
   resume(): void

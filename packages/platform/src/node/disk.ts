@@ -1,5 +1,6 @@
 import fs from 'node:fs'
 import type { DirectoryEntry, Disk, DiskFile, FileStatus, OpenMode } from '../disk.ts'
+import { DirectWrites } from './direct-writes.ts'
 import { diskError } from './disk-error.ts'
 import { NodeFile } from './file.ts'
 import { openFilesLimit } from './open-files-limit.ts'
@@ -29,6 +30,7 @@ const flagsByMode: Record<OpenMode, number> = {
 export class NodeDisk implements Disk {
   readonly openFilesMax = openFilesLimit()
   readonly #syncThreads: SyncThreads
+  readonly #directWrites = new DirectWrites()
 
   constructor(options: NodeDiskOptions = {}) {
     // Two threads by default, so that a short sync of the metadata log does not wait for the sync of a full segment.
@@ -38,7 +40,7 @@ export class NodeDisk implements Disk {
   open(path: string, mode: OpenMode): Promise<DiskFile> {
     return new Promise((resolve, reject) => {
       fs.open(path, flagsByMode[mode], FILE_MODE, (error, fd) => {
-        if (error === null) resolve(new NodeFile(path, fd, this.#syncThreads))
+        if (error === null) resolve(new NodeFile(path, fd, this.#syncThreads, this.#directWrites))
         else reject(diskError('open', path, error))
       })
     })

@@ -1,6 +1,7 @@
 import fs from 'node:fs'
 import { DiskError, type DiskFile } from '../disk.ts'
 import type { Socket } from '../network.ts'
+import type { DirectWrites } from './direct-writes.ts'
 import { diskError } from './disk-error.ts'
 import { pageCache } from './page-cache.ts'
 import type { SyncThreads } from './sync-threads.ts'
@@ -24,15 +25,21 @@ export class NodeFile implements DiskFile {
   readonly path: string
   readonly #fd: number
   readonly #syncThreads: SyncThreads
+  readonly #directWrites: DirectWrites
   #runningCount = 0
+  /** The number of syncs and truncations in flight. They hold locks of the file system that a write may wait for. */
+  #lockingCount = 0
   #closed: Promise<void> | undefined
   #onIdle: (() => void) | undefined
   #syncFailure: DiskError | undefined
+  /** The error of a failed `writeNow`. The next `write` reports it, because the kernel may report an error only once. */
+  #writeFailure: DiskError | undefined
 
-  constructor(path: string, fd: number, syncThreads: SyncThreads) {
+  constructor(path: string, fd: number, syncThreads: SyncThreads, directWrites: DirectWrites) {
     this.path = path
     this.#fd = fd
     this.#syncThreads = syncThreads
+    this.#directWrites = directWrites
   }
 
   read(target: Uint8Array, position: number): Promise<number> {
@@ -86,6 +93,11 @@ export class NodeFile implements DiskFile {
 
   write(buffers: readonly Uint8Array[], position: number): Promise<void> {
     return new Promise((resolve, reject) => {
+      if (this.#writeFailure !== undefined) {
+        reject(this.#writeFailure)
+        this.#writeFailure = undefined
+        return
+      }
       if (!this.#begin('write', reject)) return
       let rest = buffers
       let restBytes = sizeOf(buffers)
@@ -115,6 +127,25 @@ export class NodeFile implements DiskFile {
     })
   }
 
+  writeNow(buffers: readonly Uint8Array[], position: number): boolean {
+    if (this.#closed !== undefined || this.#lockingCount > 0) return false
+    const startMs = performance.now()
+    if (!this.#directWrites.isAllowed(startMs)) return false
+    try {
+      const [first] = buffers
+      const writtenBytes =
+        first !== undefined && buffers.length === 1
+          ? fs.writeSync(this.#fd, first, 0, first.length, position)
+          : fs.writevSync(this.#fd, buffers, position)
+      return writtenBytes === sizeOf(buffers)
+    } catch (error) {
+      this.#writeFailure = diskError('write', this.path, error)
+      return false
+    } finally {
+      this.#directWrites.record(startMs, performance.now())
+    }
+  }
+
   sync(): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#syncFailure !== undefined) {
@@ -122,8 +153,10 @@ export class NodeFile implements DiskFile {
         return
       }
       if (!this.#begin('sync', reject)) return
+      this.#lockingCount += 1
       this.#syncThreads.syncFile(this.#fd, this.path).then(
         () => {
+          this.#lockingCount -= 1
           this.#end()
           resolve()
         },
@@ -131,6 +164,7 @@ export class NodeFile implements DiskFile {
           // Linux marks pages clean even if writing them failed, so a second fsync would falsely succeed. Every later
           // sync of this file fails with the first error instead.
           this.#syncFailure ??= error
+          this.#lockingCount -= 1
           this.#end()
           reject(error)
         },
@@ -141,7 +175,9 @@ export class NodeFile implements DiskFile {
   truncate(sizeBytes: number): Promise<void> {
     return new Promise((resolve, reject) => {
       if (!this.#begin('truncate', reject)) return
+      this.#lockingCount += 1
       fs.ftruncate(this.#fd, sizeBytes, (error) => {
+        this.#lockingCount -= 1
         this.#end()
         if (error === null) resolve()
         else reject(diskError('truncate', this.path, error))

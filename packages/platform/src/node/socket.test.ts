@@ -80,3 +80,21 @@ it('stays paused if it was paused before its handlers were set', async () => {
   socket.resume()
   expect(await received).toMatchObject({ text: 'waits', isResumed: true })
 })
+
+it('loses no byte of direct writes when the peer reads late', async () => {
+  const { client, accepted } = await connectedPair()
+  const socket = new NodeSocket(accepted)
+  socket.setHandlers({ onData: () => undefined, onClose: () => undefined })
+  const chunks = [Buffer.alloc(4_999), Buffer.alloc(25_003)]
+  const expected: Buffer[] = []
+  for (let isSent = true; isSent; ) {
+    for (const chunk of chunks) chunk.fill(expected.length % 251)
+    expected.push(Buffer.concat(chunks))
+    isSent = socket.writeNow(chunks)
+  }
+  expect(expected.length).toBeGreaterThan(1)
+  socket.write([expected.at(-1)!])
+  socket.end()
+  expect(socket.writeNow(chunks)).toBe(false)
+  expect(Buffer.concat(await client.toArray()).equals(Buffer.concat(expected))).toBe(true)
+})

@@ -1,3 +1,4 @@
+import fs from 'node:fs'
 import net from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { Endpoint, NetworkError, Socket, SocketHandlers } from '../network.ts'
@@ -31,6 +32,8 @@ export class NodeSocket implements Socket {
   #isEnding = false
   #isDestroyedByUs = false
   #hasSentAhead = false
+  /** The descriptor of a plain TCP socket, or -1 for any other stream. It is cached, because reading it is a native call. */
+  #fd: number | undefined
   #linger: NodeJS.Timeout | undefined
   /** The function that starts the TLS handshake. It is cleared when the handshake starts. */
   #handshake: Handshake | undefined
@@ -55,9 +58,25 @@ export class NodeSocket implements Socket {
   get descriptor(): number | undefined {
     const socket = this.#socket
     if (this.#isSecuring || this.#isEnding || socket.destroyed || socket.writableLength > 0) return undefined
-    const { encrypted, _handle: handle } = socket as WithHandle
-    const descriptor = encrypted ? undefined : handle?.fd
-    return descriptor !== undefined && descriptor >= 0 ? descriptor : undefined
+    this.#fd ??= (socket as WithHandle).encrypted ? -1 : ((socket as WithHandle)._handle?.fd ?? -1)
+    return this.#fd >= 0 ? this.#fd : undefined
+  }
+
+  writeNow(chunks: readonly Uint8Array[]): boolean {
+    const { descriptor } = this
+    const [first] = chunks
+    if (descriptor === undefined || first === undefined) return false
+    let sentBytes: number
+    try {
+      sentBytes = chunks.length === 1 ? fs.writeSync(descriptor, first) : fs.writevSync(descriptor, chunks)
+    } catch {
+      // The socket's buffer is full, or the connection is broken. The caller's `write` waits or reports the error.
+      return false
+    }
+    let sizeBytes = 0
+    for (const chunk of chunks) sizeBytes += chunk.length
+    if (sentBytes < sizeBytes) this.#socket.write(Buffer.concat(chunks).subarray(sentBytes))
+    return true
   }
 
   sendAhead(bytes: Uint8Array): number {

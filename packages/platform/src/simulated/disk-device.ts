@@ -32,6 +32,7 @@ export class DiskDevice {
   readonly #time: SimulatedTime
   readonly #writeBackMs: number
   #isWriteBackDue = false
+  #directWriteProbability = 0
 
   constructor(
     node: string,
@@ -68,6 +69,17 @@ export class DiskDevice {
           : latency.name
     const stallMs = this.#random.chance(latency.stallProbability) ? this.#random.between(latency.stall) : 0
     return this.#random.between(usual) + stallMs
+  }
+
+  /** Makes the disk accept none, half or all of the direct writes, chosen at random. */
+  allowDirectWrites(): void {
+    this.#directWriteProbability = this.#random.fork('direct writes').pick([0, 0.5, 1])
+  }
+
+  /** Decides whether the next write completes immediately. A slow or failing disk leaves it to the ordinary write. */
+  acceptsDirectWrite(): boolean {
+    if (this.#directWriteProbability === 0 || this.faults.isAnyActive || this.latency.write[1] > 1) return false
+    return this.#random.chance(this.#directWriteProbability)
   }
 
   write({ file, buffers, position }: PendingWrite): void {

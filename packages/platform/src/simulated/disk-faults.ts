@@ -58,6 +58,10 @@ export class DiskFaults {
     this.#random = random
   }
 
+  get isAnyActive(): boolean {
+    return this.#active.size > 0
+  }
+
   /** Activates a fault and returns a function that deactivates it. */
   add(fault: DiskFault): () => void {
     const entry = { fault, leftCount: fault.times ?? Number.POSITIVE_INFINITY }

@@ -149,6 +149,14 @@ class SimulatedFile implements DiskFile {
     )
   }
 
+  writeNow(buffers: readonly Uint8Array[], position: number): boolean {
+    if (this.#closed !== undefined || this.#incarnation.isOver || !this.#isWritable) return false
+    const sizeBytes = buffers.reduce((sum, buffer) => sum + buffer.length, 0)
+    if (sizeBytes > this.#device.volume.usableBytes || !this.#device.acceptsDirectWrite()) return false
+    this.#device.write({ file: this.#stored, buffers, position })
+    return true
+  }
+
   sync(): Promise<void> {
     if (this.#syncFailure !== undefined) return Promise.reject(this.#syncFailure)
     // Writes that complete while this sync is in flight are not guaranteed to be durable.

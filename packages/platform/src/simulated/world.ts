@@ -16,6 +16,8 @@ export interface WorldOptions {
    * does not change the outcome, unless the simulated code waits for something real, such as an `import()`.
    */
   eventsPerTurn?: number
+  /** Whether disks accept `DiskFile.writeNow`, as a fast disk does. Each disk then accepts none, half or all of the calls. */
+  hasDirectWrites?: boolean
 }
 
 export interface RunLimits {
@@ -48,6 +50,7 @@ export class World {
   readonly #nodes = new Map<string, SimulatedNode>()
   readonly #startMs: number
   readonly #nodeRandom: SeededRandom
+  readonly #hasDirectWrites: boolean
   readonly #eventsPerTurn: number
   #isDriven = false
 
@@ -60,6 +63,7 @@ export class World {
     this.log = new MemoryLog(this.#scheduler, options.logLevel === undefined ? {} : { level: options.logLevel })
     this.#startMs = options.startMs ?? START_MS
     this.#nodeRandom = root.fork('nodes')
+    this.#hasDirectWrites = options.hasDirectWrites ?? false
     this.#eventsPerTurn = options.eventsPerTurn ?? 1
   }
 
@@ -90,6 +94,7 @@ export class World {
         startMs: this.#startMs,
       }
       node = new SimulatedNode(name, parts, options)
+      if (this.#hasDirectWrites) node.disk.allowDirectWrites()
       this.#nodes.set(name, node)
     }
     return node

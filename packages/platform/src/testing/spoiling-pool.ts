@@ -19,6 +19,10 @@ export class SpoilingPool extends MemoryPool {
     return new Uint8Array(sizeBytes).fill(SPOILED)
   }
 
+  override takeSlice(sizeBytes: number): Uint8Array {
+    return this.take(sizeBytes)
+  }
+
   override give(memory: Uint8Array): void {
     const buffer = memory.buffer as ArrayBuffer
     assert(!this.#given.has(buffer), 'a buffer was returned to the pool twice')

@@ -5,5 +5,5 @@ import { World } from '@ottla/platform/simulated'
 const EVENTS_PER_TURN = 128
 
 export function createWorld(seed: string, logLevel: LogLevel): World {
-  return new World(seed, { logLevel, eventsPerTurn: EVENTS_PER_TURN })
+  return new World(seed, { logLevel, eventsPerTurn: EVENTS_PER_TURN, hasDirectWrites: true })
 }
