@@ -158,6 +158,7 @@ const UNLISTED: readonly string[] = [
   'group.lag.history.enable',
   'allow.insecure.listeners',
   'socket.sendfile.enable',
+  'log.direct.write.max.bytes',
   ...Object.keys(auditSettings),
   ...Object.keys(balancerSettings),
   ...Object.keys(topicPolicySettings),

@@ -131,6 +131,8 @@ export interface StorageConfig {
    * loop turn and share one write.
    */
   readonly writeAtOnceBytes: number
+  /** `log.direct.write.max.bytes`: the largest write that may run on the main thread while the disk is fast. */
+  readonly directWriteBytesMax?: number
   /**
    * The size limit of the cache of recently written batches, across all logs. `recentBytesPerLogMax` limits a single
    * log.
@@ -156,6 +158,7 @@ export const DEFAULT_STORAGE_CONFIG: StorageConfig = Object.freeze({
   moveParallelism: undefined,
   openFilesMax: 1_000,
   writeAtOnceBytes: 64 * 1024,
+  directWriteBytesMax: 64 * 1024,
   recentBytesMax: 32 * 1024 * 1024,
   recentBytesPerLogMax: 8 * 1024 * 1024,
   loadedIndexBytesMax: 16 * 1024 * 1024,

@@ -136,6 +136,11 @@ export const logSettings = {
     'cluster-wide',
     'Whether a new segment file is allocated at its full size, and trimmed when the next segment starts.',
   ),
+  'log.direct.write.max.bytes': setting(
+    int32().min(0).default('65536'),
+    'read-only',
+    'The largest append that is written on the main thread while the disk is fast, which saves a hand-off to another thread. Set it to 0 if the storage can hang, as a network file system can. Apache Kafka does not have this setting.',
+  ),
   'num.recovery.threads.per.data.dir': setting(
     int32().min(1).default('2'),
     'cluster-wide',

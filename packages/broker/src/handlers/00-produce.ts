@@ -32,14 +32,7 @@ export const handler = defineHandler<ProduceRequest, ProduceResponse>({
   handle(request, context) {
     const asked = partitionsOf(request, context)
     validateBatchHeaders(asked, request)
-    return append(asked, request, context).then(() => {
-      if (request.acks !== 0) return responseOf(asked, context)
-      const failed = asked.find(({ result }) => result!.errorName !== 'NONE')
-      if (failed === undefined) return NO_RESPONSE
-      // With acks=0 the producer reads no response, so closing the connection is the only way to report the failure.
-      const { name, index, result } = failed
-      throw new CloseConnection(`Produce with acks=0 to ${name}-${index} failed: ${result!.errorName}`)
-    })
+    return append(asked, request, context)
   },
 
   failed(request, errorCode) {
@@ -54,6 +47,8 @@ export const handler = defineHandler<ProduceRequest, ProduceResponse>({
     }
   },
 })
+
+type Outcome = MessageInput<ProduceResponse> | typeof NO_RESPONSE
 
 /** Fails the whole request if any partition's records do not start with a valid batch header. */
 function validateBatchHeaders(asked: readonly RequestedPartition[], { acks }: ProduceRequest): void {
@@ -97,7 +92,11 @@ function withoutRepeats(asked: RequestedPartition[]): RequestedPartition[] {
  * Appends the records, and resolves when every partition has a result. The connection may start its next request as
  * soon as the order of the records in the logs is fixed.
  */
-function append(asked: readonly RequestedPartition[], request: ProduceRequest, context: RequestContext): Promise<void> {
+function append(
+  asked: readonly RequestedPartition[],
+  request: ProduceRequest,
+  context: RequestContext,
+): Promise<Outcome> {
   const wholeRefusal = refusalOfRequest(asked, request, context.access.rights)
   for (const partition of asked) {
     const refusal = wholeRefusal ?? refusalOf(partition, context)
@@ -112,7 +111,7 @@ function admitAndAppend(
   asked: readonly RequestedPartition[],
   request: ProduceRequest,
   context: RequestContext,
-): Promise<void> {
+): Promise<Outcome> {
   const admitted = admitTransaction(asked, request.transactionalId, context)
   if (admitted === undefined) return appendAdmitted(asked, request, context)
   return admitted.then(() => appendAdmitted(asked, request, context))
@@ -125,13 +124,11 @@ function appendAdmitted(
   asked: readonly RequestedPartition[],
   request: ProduceRequest,
   context: RequestContext,
-): Promise<void> {
-  const waiting: RequestedPartition[] = []
+): Promise<Outcome> {
   const partitions: WithAuthorizedIds<ProducedRecords>[] = []
   for (const partition of asked) {
     const { topic, index, records, guard, result } = partition
     if (result !== undefined) continue
-    waiting.push(partition)
     partitions.push({ topicId: topic!.id, partition: index, records: records!, guard })
     // From here on the log owns the buffer and may release it at any time.
     partition.records = null
@@ -142,12 +139,22 @@ function appendAdmitted(
   const produced = partitions.length === 0 ? Promise.resolve([]) : context.access.topics.replicas.produce(toReplicas)
   context.accepted()
   return produced.then((results) => {
-    for (const [position, result] of results.entries()) {
-      const partition = waiting[position]!
-      partition.result = result
+    let position = 0
+    for (const partition of asked) {
+      if (partition.result !== undefined) continue
+      partition.result = results[position++]
       if (partition.guard !== undefined) reportEndedTransaction(partition, context.apiVersion)
     }
+    return acks === 0 ? outcomeWithoutAcks(asked) : responseOf(asked, context)
   })
+}
+
+function outcomeWithoutAcks(asked: readonly RequestedPartition[]): typeof NO_RESPONSE {
+  const failed = asked.find(({ result }) => result!.errorName !== 'NONE')
+  if (failed === undefined) return NO_RESPONSE
+  // With acks=0 the producer reads no response, so closing the connection is the only way to report the failure.
+  const { name, index, result } = failed
+  throw new CloseConnection(`Produce with acks=0 to ${name}-${index} failed: ${result!.errorName}`)
 }
 
 function refusalOfRequest(

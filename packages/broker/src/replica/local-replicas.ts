@@ -1,4 +1,4 @@
-import { type Clock, type MemoryPool, SharedMemory } from '@ottla/platform'
+import { type Clock, type MemoryPool, SharedMemory, SLICE_BYTES_MAX } from '@ottla/platform'
 import { type ErrorName, KafkaError, type Uuid } from '@ottla/protocol'
 import { type LogManager, NO_GUARD, type TimestampedOffset, type VerifiedProducer } from '@ottla/storage'
 import { failedProduce } from './failed-produce.ts'
@@ -20,6 +20,7 @@ import type {
   ListOffsetResult,
   LogDirDescription,
   PartitionId,
+  ProducedRecords,
   ProduceResult,
   ProduceToReplicas,
   Replicas,
@@ -137,21 +138,33 @@ export class LocalReplicas implements Replicas {
   }
 
   produce(request: ProduceToReplicas): Promise<ProduceResult[]> {
-    const { partitions, acks, timeoutMs, ownsMemory, origin, raisesEpoch } = request
-    const [first] = partitions
-    const memory = ownsMemory && first ? new SharedMemory(this.#pool, first.records, partitions.length) : undefined
-    return Promise.all(
-      partitions.map(({ topicId, partition, records, guard, leaderEpoch = -1 }) => {
-        const found = this.get(topicId, partition)
-        if (found === undefined) {
-          const absence = this.#absenceOf(topicId, partition)
-          return failedProduce(absence, absence === 'KAFKA_STORAGE_ERROR' ? UNOPENED : null)
-        }
-        const count = this.#meter?.producing(found.topic, records)
-        const appended = found.append(records, { acks, timeoutMs, memory, origin, raisesEpoch, guard, leaderEpoch })
-        return count === undefined ? appended : appended.then(count)
-      }),
-    )
+    const { partitions, ownsMemory } = request
+    const first = partitions[0]
+    if (first === undefined) return Promise.resolve([])
+    if (partitions.length === 1) {
+      // The memory of a small request is not pooled, so it needs no reference count.
+      const isPooled = ownsMemory && first.records.length > SLICE_BYTES_MAX
+      return this.#append(first, request, isPooled ? new SharedMemory(this.#pool, first.records, 1) : undefined).then(
+        listOf,
+      )
+    }
+    const memory = ownsMemory ? new SharedMemory(this.#pool, first.records, partitions.length) : undefined
+    return Promise.all(partitions.map((partition) => this.#append(partition, request, memory)))
+  }
+
+  #append(
+    { topicId, partition, records, guard, leaderEpoch = -1 }: ProducedRecords,
+    { acks, timeoutMs, origin, raisesEpoch }: ProduceToReplicas,
+    memory: SharedMemory | undefined,
+  ): Promise<ProduceResult> {
+    const found = this.get(topicId, partition)
+    if (found === undefined) {
+      const absence = this.#absenceOf(topicId, partition)
+      return Promise.resolve(failedProduce(absence, absence === 'KAFKA_STORAGE_ERROR' ? UNOPENED : null))
+    }
+    const count = this.#meter?.producing(found.topic, records)
+    const appended = found.append(records, { acks, timeoutMs, memory, origin, raisesEpoch, guard, leaderEpoch })
+    return count === undefined ? appended : appended.then(count)
   }
 
   async fetch(request: FetchFromReplicas): Promise<FetchResult[]> {
@@ -167,7 +180,7 @@ export class LocalReplicas implements Replicas {
       // If a size limit truncated the response, waiting cannot make it larger.
       const isEnough = isUrgent || sizeBytes >= request.minBytes || (sizeBytes > 0 && hasMore)
       if (isLast || isEnough || leftMs <= 0 || results.length === 0) return this.#counted(request, results)
-      const needsRecheck = await this.#wait({ ...request, maxWaitMs: leftMs }, results, sizeBytes)
+      const needsRecheck = await this.#wait(request, leftMs, results, sizeBytes)
       this.giveBack(results)
       isLast = !needsRecheck
       if (needsRecheck) leftMs = request.maxWaitMs - (this.#clock.monotonicMs() - startedMs)
@@ -304,8 +317,13 @@ export class LocalReplicas implements Replicas {
   /**
    * Waits for more records. Resolves to true if the byte count is uncertain, so that the fetch may have to wait again.
    */
-  #wait(request: FetchFromReplicas, results: readonly FetchResult[], sizeBytes: number): Promise<boolean> {
-    const { ownerId, minBytes, maxWaitMs, reader } = request
+  #wait(
+    request: FetchFromReplicas,
+    maxWaitMs: number,
+    results: readonly FetchResult[],
+    sizeBytes: number,
+  ): Promise<boolean> {
+    const { ownerId, minBytes, reader } = request
     const limit = readLimitOf(reader)
     const partitions: WaitedPartition[] = []
     for (const { topicId, partition, maxBytes, fetchOffset } of request.partitions) {
@@ -422,6 +440,10 @@ export const ListOffsetsTimestamp = {
 const UNOPENED = 'the log cannot be opened at the broker'
 
 const DELETE_TO_HIGH_WATERMARK = -1
+
+function listOf(result: ProduceResult): ProduceResult[] {
+  return [result]
+}
 
 function noOffset(errorName: ErrorName | undefined): ListOffsetResult {
   return { errorName: errorName ?? 'NONE', offset: -1, timestampMs: -1, leaderEpoch: -1 }

@@ -79,6 +79,7 @@ export function storageConfigOf(broker: BrokerConfig): StorageConfig {
     ...DEFAULT_STORAGE_CONFIG,
     cleaner: broker.logCleanerEnable ? cleanerConfigOf(broker) : undefined,
     recoveryParallelism: broker.numRecoveryThreadsPerDataDir * LOGS_PER_RECOVERY_THREAD,
+    directWriteBytesMax: broker.logDirectWriteMaxBytes,
     recoveryPointCheckpointMs: broker.logFlushOffsetCheckpointIntervalMs,
     logStartOffsetCheckpointMs: broker.logFlushStartOffsetCheckpointIntervalMs,
     highWatermarkCheckpointMs: broker.replicaHighWatermarkCheckpointIntervalMs,

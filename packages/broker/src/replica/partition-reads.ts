@@ -135,13 +135,13 @@ export class PartitionReads {
   #addRead(
     { maxBytes, reader, partitions }: FetchFromReplicas,
     round: ReadRound,
-    { index, partition, ...found }: PlacedRead,
+    { index, partition, read: found }: PlacedRead,
   ): void {
     // An oversized first batch may have used up the space of the partitions that were read concurrently.
-    const hasRoom = round.sizeBytes === 0 || round.sizeBytes + found.read.sizeBytes <= maxBytes
-    const read = hasRoom ? found.read : withoutRecords(found.read)
+    const hasRoom = round.sizeBytes === 0 || round.sizeBytes + found.sizeBytes <= maxBytes
+    const read = hasRoom ? found : withoutRecords(found)
     round.sizeBytes += read.sizeBytes
-    round.hasMore ||= found.read.hasMore
+    round.hasMore ||= found.hasMore
     if (read.errorName !== 'NONE') {
       round.hasEarlyResult = true
       // Decide after the read, because local retention may have deleted the segment during the read.

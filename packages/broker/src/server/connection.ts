@@ -236,14 +236,16 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
 
   onAnswered(request: Request): void {
     this.#startedBytes -= request.sizeBytes
-    if (request.heldBytes > 0 && this.#state !== 'closed' && !this.#isEvicted) {
+    const isSent = this.#sendAtOnce(request)
+    if (!isSent && request.heldBytes > 0 && this.#state !== 'closed' && !this.#isEvicted) {
       this.#environment.responses.take(this, request.heldBytes, request.heldRecordBytes)
     }
     this.#environment.memory.releaseWhole(request.sizeBytes)
     this.#environment.onRequestEnded(request)
     if (request.unread !== undefined) this.#environment.pool.give(request.unread)
     if (this.#current === request) this.#current = undefined
-    this.#sendAnswered()
+    if (isSent) this.#onSentAtOnce(request)
+    else this.#sendAnswered()
     this.#pump()
   }
 
@@ -300,7 +302,8 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
       this.#isPumping = false
     }
     if (this.#waitingTaken === this.#waiting.length) {
-      this.#waiting = []
+      // Popping keeps the array's memory for the next request.
+      while (this.#waiting.length > 0) this.#waiting.pop()
       this.#waitingTaken = 0
     } else if (this.#waitingTaken > WAITING_COUNT_MAX) {
       this.#waiting.splice(0, this.#waitingTaken)
@@ -334,6 +337,22 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
     this.#startedBytes += request.sizeBytes
     this.#current = request
     if (this.#authenticator === undefined || this.#authenticator.admit(request, frame)) this.route(request, frame)
+  }
+
+  /**
+   * Sends a response directly if the connection has no other request, and returns whether it did. No other response could
+   * share the write then, so the send queue would only add cost and latency.
+   */
+  #sendAtOnce({ outcome }: Request): boolean {
+    const isAlone = this.#started.length === 1 && this.#waitingTaken === this.#waiting.length
+    if (!isAlone || this.#state !== 'open' || outcome?.kind !== 'response' || outcome.isLast) return false
+    return this.#outgoing.sendNow(outcome.chunks, outcome.sizeBytes)
+  }
+
+  #onSentAtOnce({ outcome }: Request): void {
+    this.#started.pop()
+    this.lastActiveMs = this.#environment.clock.monotonicMs()
+    if (outcome?.kind === 'response') outcome.onSent?.()
   }
 
   /** Moves responses to the send queue in request order, stopping at the first request that has not completed. */

@@ -63,6 +63,12 @@ export class Outgoing {
     })
   }
 
+  /** Sends a small response immediately if nothing is queued before it, and returns whether it did. */
+  sendNow(parts: readonly ResponsePart[], sizeBytes: number): boolean {
+    if (sizeBytes > PIECE_BYTES || this.unsentBytes > 0 || !parts.every(isInMemory)) return false
+    return this.#socket.writeNow?.(parts) === true
+  }
+
   /** Drops the queued responses. */
   close(): void {
     this.#isClosed = true
@@ -175,6 +181,10 @@ export class Outgoing {
     else parts.splice(0, count)
     return slice
   }
+}
+
+function isInMemory(part: ResponsePart): part is Uint8Array {
+  return part instanceof Uint8Array
 }
 
 const SLICE_BYTES = 1024 * 1024

@@ -60,7 +60,8 @@ export class Router {
       this.#refuseVersion(request, api)
       return
     }
-    this.#withHandler(request, api, (handler) => this.#run(request, handler, reader))
+    if (api.handler !== undefined) this.#run(request, api.handler, reader)
+    else this.#withHandler(request, api, (handler) => this.#run(request, handler, reader))
   }
 
   #refuseVersion(request: Request, api: ServedApi | undefined): void {
@@ -112,12 +113,21 @@ export class Router {
           : this.#intercept(intercepted(request, handler, body))
       request.details?.pauseWork()
       if (outcome instanceof Promise) {
-        outcome
-          .then((response: unknown) => this.#answer(request, handler, body, response))
-          .catch((error: unknown) => this.#failed(request, handler, body, error))
+        outcome.then(
+          (response: unknown) => this.#answerOrFail(request, handler, body, response),
+          (error: unknown) => this.#failed(request, handler, body, error),
+        )
       } else {
         this.#answer(request, handler, body, outcome)
       }
+    } catch (error) {
+      this.#failed(request, handler, body, error)
+    }
+  }
+
+  #answerOrFail(request: Request, handler: AnyHandler, body: unknown, response: unknown): void {
+    try {
+      this.#answer(request, handler, body, response)
     } catch (error) {
       this.#failed(request, handler, body, error)
     }

@@ -40,12 +40,12 @@ function textsOf(frames: readonly Uint8Array[]): string[] {
 }
 
 describe('FrameReceiver', () => {
-  it('copies small frames into buffers of their own', () => {
+  it('copies small frames out of the scratch buffer, into a small slab', () => {
     const { assembler, scratch } = makeAssembler(100)
     const frames = framesOf(assembler, framed(Buffer.from('one'), Buffer.alloc(0), Buffer.from('three')))
     scratch.fill(0)
     expect(textsOf(frames)).toEqual(['one', '', 'three'])
-    expect(frames[0]!.buffer.byteLength).toBe(3)
+    expect(frames[0]!.buffer.byteLength).toBeLessThanOrEqual(8_192)
     expect(assembler.isInsideFrame).toBe(false)
     expect(assembler.heldBytes).toBe(0)
   })

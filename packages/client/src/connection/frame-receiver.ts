@@ -88,8 +88,7 @@ export class FrameReceiver {
     }
     this.#position = end
     this.#frameBytes = -1
-    if (end - start < this.#pool.pieceBytesMin) return chunk.slice(start, end)
-    const frame = this.#pool.take(end - start).subarray(0, end - start)
+    const frame = this.#pool.takeSlice(end - start)
     frame.set(chunk.subarray(start, end))
     return frame
   }

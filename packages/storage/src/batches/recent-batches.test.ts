@@ -4,13 +4,18 @@ import { describe, expect, test } from 'vitest'
 import { joined, testBatch } from '../testing/test-logs.ts'
 import { batchesWithin, RecentBatches, RecentBytes } from './recent-batches.ts'
 
+/** Batches with values of this size are too large for the cache to copy them. */
+const valueBytes = 1_100
+
 /** A chunk of `count` batches of two records each, from `baseOffset` on. */
 function chunk(baseOffset: number, count = 1): [HeldBytes, number, number] {
-  const batches = Array.from({ length: count }, (_, index) => testBatch(2, { baseOffset: baseOffset + index * 2 }))
+  const batches = Array.from({ length: count }, (_, index) =>
+    testBatch(2, { baseOffset: baseOffset + index * 2, valueBytes }),
+  )
   return [new HeldBytes(joined(batches), undefined), baseOffset, baseOffset + count * 2 - 1]
 }
 
-const batchBytes = testBatch(2).length
+const batchBytes = testBatch(2, { valueBytes }).length
 const costOf = (count: number) => count * batchBytes + 300
 
 function offsets(chunks: readonly Uint8Array[] | undefined): number[] {
@@ -98,6 +103,43 @@ describe('the memory budget', () => {
       expect(recent.startOffset).toBe(oldest)
       expect(offsets(recent.read(oldest + 1, offset + 2, 1e6, true)!.chunks).length).toBe((offset - oldest) / 2 + 1)
     }
+  })
+})
+
+describe('small writes', () => {
+  const small = (offset: number) => testBatch(1, { baseOffset: offset, valueBytes: 50 + (offset % 7) * 90 })
+  const add = (recent: RecentBatches, offset: number) => {
+    const bytes = small(offset)
+    recent.add(new HeldBytes(bytes, undefined), offset, offset)
+    bytes.fill(0)
+  }
+
+  test('are copied into a few entries, and can be read from any offset', () => {
+    const budget = new RecentBytes(1e6, 1e6)
+    const recent = new RecentBatches(budget)
+    for (let offset = 0; offset < 200; offset += 1) add(recent, offset)
+    const expected = Array.from({ length: 200 }, (_, offset) => small(offset))
+    for (const from of [0, 1, 57, 199]) {
+      const found = recent.read(from, 200, 1e6, true)!
+      expect(Buffer.concat(found.chunks).equals(Buffer.concat(expected.slice(from)))).toBe(true)
+      expect(found.chunks.length).toBeLessThan(20)
+    }
+    expect(budget.heldBytes).toBeLessThan(1.25 * Buffer.concat(expected).length)
+  })
+
+  test('do not change what a reader already has', () => {
+    const recent = new RecentBatches(new RecentBytes(1e6, 1e6))
+    const reads = Array.from({ length: 50 }, (_, offset) => {
+      add(recent, offset)
+      return recent.read(offset, offset + 1, 1e6, true)!
+    })
+    for (const [offset, { chunks }] of reads.entries()) expect(joined([...chunks])).toEqual(small(offset))
+  })
+
+  test('take no spare room in a log that was written once', () => {
+    const budget = new RecentBytes(1e6, 1e6)
+    add(new RecentBatches(budget), 0)
+    expect(budget.heldBytes).toBe(small(0).length + 300)
   })
 })
 

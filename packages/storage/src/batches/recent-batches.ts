@@ -1,8 +1,10 @@
-import type { HeldBytes, SharedMemory } from '@ottla/platform'
+import { HeldBytes, type SharedMemory, SLICE_BYTES_MAX } from '@ottla/platform'
 import { BatchCursor } from '@ottla/protocol/record'
 
 /** The estimated overhead of a cache entry: its objects, array slot and buffer header. */
 const OVERHEAD_BYTES = 300
+/** The largest cache entry that collects small writes. A read that starts inside an entry scans it from its start. */
+const COLLECTING_BYTES_MAX = 8 * 1024
 
 /**
  * The memory budget for recently written batches, shared by the caches of all logs. The oldest cache entry across all
@@ -43,11 +45,12 @@ export class RecentBytes {
 
 interface RecentChunk {
   readonly owner: RecentBatches
-  /** One or more complete batches. */
+  /** One or more complete batches in the first `sizeBytes`. An entry that collects small writes has room after them. */
   readonly records: HeldBytes
+  sizeBytes: number
   readonly costBytes: number
   readonly baseOffset: number
-  readonly lastOffset: number
+  lastOffset: number
   older: RecentChunk | undefined
   newer: RecentChunk | undefined
 }
@@ -85,6 +88,33 @@ export class RecentBatches {
    * at the offset where the previous one ended.
    */
   add(records: HeldBytes, baseOffset: number, lastOffset: number): void {
+    if (records.sizeBytes > SLICE_BYTES_MAX) {
+      this.#addChunk(records, records.sizeBytes, baseOffset, lastOffset)
+      return
+    }
+    this.#collect(records.bytes, baseOffset, lastOffset)
+    records.letGo()
+  }
+
+  /**
+   * Copies a small write into the room of the newest entry. An entry for each write would leave several long-lived
+   * objects per request to the garbage collector. Entries double in size, so a log that is rarely written wastes little.
+   */
+  #collect(bytes: Uint8Array, baseOffset: number, lastOffset: number): void {
+    const newest = this.#chunks[this.#chunks.length - 1]
+    if (newest !== undefined && newest.sizeBytes + bytes.length <= newest.records.sizeBytes) {
+      newest.records.bytes.set(bytes, newest.sizeBytes)
+      newest.sizeBytes += bytes.length
+      newest.lastOffset = lastOffset
+      return
+    }
+    const limitBytes = Math.min(COLLECTING_BYTES_MAX, this.#budget.bytesPerLogMax / 16)
+    const room = new Uint8Array(Math.max(bytes.length, Math.min(2 * (newest?.records.sizeBytes ?? 0), limitBytes)))
+    room.set(bytes)
+    this.#addChunk(new HeldBytes(room, undefined), bytes.length, baseOffset, lastOffset)
+  }
+
+  #addChunk(records: HeldBytes, sizeBytes: number, baseOffset: number, lastOffset: number): void {
     const costBytes = records.memoryBytes + OVERHEAD_BYTES
     if (costBytes > this.#budget.bytesPerLogMax) {
       // These batches are too large to cache. The cache must have no offset gaps, so evict the older batches too.
@@ -95,6 +125,7 @@ export class RecentBatches {
     const chunk = {
       owner: this,
       records,
+      sizeBytes,
       costBytes,
       baseOffset,
       lastOffset,
@@ -146,7 +177,8 @@ export class RecentBatches {
     for (let index = this.#find(offset); index < this.#chunks.length; index += 1) {
       const chunk = this.#chunks[index]!
       if (chunk.baseOffset >= endOffset) break
-      const { bytes } = chunk.records
+      const held = chunk.records.bytes
+      const bytes = chunk.sizeBytes === held.length ? held : held.subarray(0, chunk.sizeBytes)
       const isWhole = chunk.baseOffset >= offset && chunk.lastOffset < endOffset
       if (isWhole && sizeBytes + bytes.length <= maxBytes) {
         share(chunk.records, memory)

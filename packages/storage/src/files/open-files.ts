@@ -49,6 +49,8 @@ export class OpenFiles {
 
   /** Marks a file as most recently used, and closes idle files above the limit. */
   touch(file: LazyFile): void {
+    // The order matters only near the limit, and keeping it costs time on every read and write.
+    if (this.#open.size * 2 <= this.#openMax && this.#open.has(file)) return
     // The Set keeps the order of insertion, so this moves the file to the end.
     this.#open.delete(file)
     this.#open.add(file)

@@ -353,7 +353,7 @@ export class LogWriter {
       if (written.length > 0) this.#answer(written)
     }
     if (this.#queue.length > 0) this.#workAfterTurn()
-    else for (const resolve of this.#idleWaiters.splice(0)) resolve()
+    else if (this.#idleWaiters.length > 0) for (const resolve of this.#idleWaiters.splice(0)) resolve()
   }
 
   /** Performs the roll or the group of appends at the head of the queue, and returns the appends that it wrote. */
@@ -384,10 +384,9 @@ export class LogWriter {
       try {
         const opened = segment.log.acquire()
         const file = opened instanceof Promise ? await opened : opened
-        await file.write(
-          gathered.map(({ records }) => records.bytes),
-          position,
-        )
+        const buffers = gathered.map(({ records }) => records.bytes)
+        const isSmall = last.endPosition - position <= (state.environment.config.directWriteBytesMax ?? 0)
+        if (!(isSmall && file.writeNow?.(buffers, position))) await file.write(buffers, position)
       } finally {
         segment.log.release()
       }
@@ -397,7 +396,8 @@ export class LogWriter {
       for (const { records, baseOffset, lastOffset } of gathered) state.recent.add(records, baseOffset, lastOffset)
       state.logEndOffset = last.endOffset
     }
-    this.#queue.splice(0, group.length)
+    if (group.length === 1) this.#queue.shift()
+    else this.#queue.splice(0, group.length)
     this.#lastWriteBytes = 0
     for (const { sizeBytes } of group) this.#lastWriteBytes += sizeBytes
     this.#queuedBytes -= this.#lastWriteBytes
@@ -555,5 +555,15 @@ export class LogWriter {
 function success(
   fields: Pick<AppendResult, 'baseOffset' | 'lastOffset' | 'logAppendTimeMs' | 'logStartOffset'>,
 ): AppendResult {
-  return { errorName: 'NONE', errorMessage: null, recordErrors: NO_RECORD_ERRORS, isDuplicate: false, ...fields }
+  // The fields are listed, because spreading them costs several times as much and this runs for every append.
+  return {
+    errorName: 'NONE',
+    errorMessage: null,
+    recordErrors: NO_RECORD_ERRORS,
+    isDuplicate: false,
+    baseOffset: fields.baseOffset,
+    lastOffset: fields.lastOffset,
+    logAppendTimeMs: fields.logAppendTimeMs,
+    logStartOffset: fields.logStartOffset,
+  }
 }

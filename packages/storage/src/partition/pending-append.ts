@@ -1,4 +1,4 @@
-import { HeldBytes, type MemoryPool, SharedMemory } from '@ottla/platform'
+import { HeldBytes, type MemoryPool, SharedMemory, SLICE_BYTES_MAX } from '@ottla/platform'
 import type { AppendResult } from '../batches/append.ts'
 import type { NotedBatch } from '../producers/producer-batch.ts'
 import type { MaxTimestamp, Segment } from '../segment/segment.ts'
@@ -52,7 +52,7 @@ export function recordsToWrite(bytes: Uint8Array, memory: SharedMemory | undefin
 /**
  * Combines the records of the appends in one write into a few buffers. Adjacent small batches are copied into one
  * buffer. A batch that would keep a much larger request buffer alive is copied too, because the resulting buffers stay
- * in the cache of recently written batches.
+ * in the cache of recently written batches. That does not apply to the smallest batches, which the cache copies itself.
  */
 export function gather(group: readonly PendingAppend[], pool: MemoryPool): Gathered[] {
   const gathered: Gathered[] = []
@@ -69,7 +69,8 @@ export function gather(group: readonly PendingAppend[], pool: MemoryPool): Gathe
     }
     if (sizeBytes > 0) {
       const { records, result } = first
-      const isAsItCame = end - index === 1 && records !== undefined && sizeBytes * 2 >= records.memoryBytes
+      const isAlone = end - index === 1 && records !== undefined
+      const isAsItCame = isAlone && (sizeBytes <= SLICE_BYTES_MAX || sizeBytes * 2 >= records.memoryBytes)
       gathered.push(
         isAsItCame
           ? { records, baseOffset: result.baseOffset, lastOffset: result.lastOffset }
@@ -82,7 +83,7 @@ export function gather(group: readonly PendingAppend[], pool: MemoryPool): Gathe
 }
 
 function joined(group: readonly PendingAppend[], sizeBytes: number, pool: MemoryPool): Gathered {
-  const bytes = pool.take(sizeBytes).subarray(0, sizeBytes)
+  const bytes = pool.takeSlice(sizeBytes)
   let baseOffset = -1
   let lastOffset = -1
   let position = 0
@@ -95,5 +96,6 @@ function joined(group: readonly PendingAppend[], sizeBytes: number, pool: Memory
     if (baseOffset < 0) baseOffset = result.baseOffset
     lastOffset = result.lastOffset
   }
-  return { records: new HeldBytes(bytes, new SharedMemory(pool, bytes, 1)), baseOffset, lastOffset }
+  const memory = sizeBytes > SLICE_BYTES_MAX ? new SharedMemory(pool, bytes, 1) : undefined
+  return { records: new HeldBytes(bytes, memory), baseOffset, lastOffset }
 }

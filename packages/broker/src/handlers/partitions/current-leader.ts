@@ -18,7 +18,8 @@ export interface NodeEndpoint {
 /** Collects the leader hints of one response, and the endpoints of those leaders. */
 export class LeaderHints {
   readonly #context: RequestContext
-  readonly #leaderIds = new Set<number>()
+  /** Created on first use, because nearly all responses have no hints. */
+  #leaderIds: Set<number> | undefined
 
   constructor(context: RequestContext) {
     this.#context = context
@@ -29,12 +30,14 @@ export class LeaderHints {
     if (errorName !== 'NOT_LEADER_OR_FOLLOWER' && errorName !== 'FENCED_LEADER_EPOCH') return undefined
     const image = topic && this.#context.access.topics.latest(topic)?.partitions[partition]
     if (image === undefined) return undefined
+    this.#leaderIds ??= new Set()
     if (image.leader >= 0) this.#leaderIds.add(image.leader)
     return { leaderId: image.leader, leaderEpoch: image.leaderEpoch }
   }
 
   /** Returns the hinted leaders' endpoints for the listener that the client is connected to. */
   endpoints(): NodeEndpoint[] {
+    if (this.#leaderIds === undefined) return []
     const { broker, connection } = this.#context
     const endpoints: NodeEndpoint[] = []
     for (const nodeId of this.#leaderIds) {
