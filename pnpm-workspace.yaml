@@ -43,6 +43,8 @@ catalog:
   fast-check: 4.10.2
   fastify: 5.12.10
   fzstd: 0.1.1
+  github-slugger: 2.0.0
+  highlight.js: 11.12.0
   hyparquet: 1.35.0
   hyparquet-writer: 0.17.0
   iconv-lite: 0.7.3
@@ -55,6 +57,8 @@ catalog:
   koffi: 3.3.4
   lz4-napi: 2.10.0
   lz4-wasm-nodejs: 0.9.2
+  markdown-it: 15.0.3
+  minisearch: 7.2.0
   mysql2: 3.27.0
   node-forge: 1.4.5
   nx: 22.7.9
@@ -68,6 +72,7 @@ catalog:
   re2js: 2.10.0
   rxjs: 7.8.2
   s3rver: 3.7.1
+  sirv: 3.0.2
   snappy: 7.4.3
   snappy-wasm: 0.3.0
   sucrase: 3.35.1
