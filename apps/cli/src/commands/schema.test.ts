@@ -162,7 +162,7 @@ it('prints or writes the types of a directory and of subjects as one module', as
   expect(out).toContain('export interface Customer {\n  name: string\n}')
   expect(out).toContain('export interface Order {\n  id: bigint\n  customer: Customer\n}')
   expect(out).toContain('export interface TypedValue {\n  a?: string\n}')
-  const file = join(folder, 'types.ts')
+  const file = join(folder, 'new-directory/types.ts')
   await run('types', join(folder, 't'), 'typed-value', '--longs', 'bigint', '--out', file)
   expect(readFileSync(file, 'utf8')).toBe(out)
   expect((await run('types', 'nowhere')).err).toBe('nowhere is neither a file nor a schema of the registry')

@@ -1,5 +1,5 @@
-import { existsSync, statSync, writeFileSync } from 'node:fs'
-import { parse } from 'node:path'
+import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
+import { dirname, parse } from 'node:path'
 import type { RegistryClient } from '@ottla/serdes'
 import { isSchemaType, TypeScriptTypes, type TypeSource } from '@ottla/serdes/schemas'
 import { InputError } from '../errors/report.ts'
@@ -68,6 +68,7 @@ async function sourceOfSubject(registry: RegistryClient, place: string): Promise
 
 function save(path: string, text: string): void {
   try {
+    mkdirSync(dirname(path), { recursive: true })
     writeFileSync(path, text)
   } catch (error) {
     throw new InputError(`${path} cannot be written: ${(error as Error).message}`, { cause: error })
