@@ -940,6 +940,25 @@ importers:
 
   examples/test-broker: {}
 
+  examples/tutorial:
+    dependencies:
+      '@ottla/cli':
+        specifier: workspace:*
+        version: link:../../apps/cli
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../../packages/serdes
+      libsql:
+        specifier: 'catalog:'
+        version: 0.5.29
+    devDependencies:
+      '@ottla/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
+
   packages/aliases/http:
     dependencies:
       '@ottla/rest-proxy':
@@ -7197,8 +7216,7 @@ snapshots:
       '@tybys/wasm-util': 0.10.5
     optional: true
 
-  '@neon-rs/load@0.0.4':
-    optional: true
+  '@neon-rs/load@0.0.4': {}
 
   '@nestjs/common@11.2.12(reflect-metadata@0.2.2)(rxjs@7.8.2)':
     dependencies:
@@ -8051,8 +8069,7 @@ snapshots:
 
   detect-indent@6.1.0: {}
 
-  detect-libc@2.0.2:
-    optional: true
+  detect-libc@2.0.2: {}
 
   detect-libc@2.1.2: {}
 
@@ -8711,7 +8728,6 @@ snapshots:
       '@libsql/linux-x64-gnu': 0.5.29
       '@libsql/linux-x64-musl': 0.5.29
       '@libsql/win32-x64-msvc': 0.5.29
-    optional: true
 
   light-my-request@6.6.0:
     dependencies:
