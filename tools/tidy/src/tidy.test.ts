@@ -73,6 +73,24 @@ describe('tidy', () => {
     })
   })
 
+  it.for([
+    ['docs/start/a.md', 'sh', 'ottla topics list', 'step by step'],
+    ['docs/a.md', 'ts', 'console.log(1) // prints: 1', 'shows its output'],
+    ['docs/a.md', 'sh', 'ottla --version\n```\n\n```text output\n1', 'shows its output'],
+    ['docs/a.md', 'sh', 'ottla broker start\nottla topics list', 'starts a broker'],
+    ['docs/a.md', 'ts', "import { a } from 'a'", 'is not compiled'],
+    ['docs/a.md', 'sh rnu', 'ls', "unknown mark 'rnu'"],
+    ['docs/a.md', 'sh skip', 'ls', 'needs a reason'],
+    ['docs/a.md', 'sh poll', 'ls', 'no output to wait for'],
+    ['docs/start/shop.md', 'sql file=a.sql', 'SELECT 2;', 'differs from examples/shop/a.sql'],
+    ['docs/start/shop.md', 'sql file=a.sql', 'SELECT 1;', undefined],
+    ['docs/start/a.md', 'sh skip="needs Docker"', 'docker ps', undefined],
+    ['docs/a.md', 'sh', 'ottla topics list', undefined],
+  ])('checks whether a test covers a block in %s that is marked "%s": %j', ([page, info, code, message]) => {
+    const tree = treeOf({ [page!]: `\`\`\`${info}\n${code}\n\`\`\`\n`, 'examples/shop/a.sql': 'SELECT 1;\n' })
+    expect(Object.values(failures(tree)).flat()).toEqual(message ? [expect.stringContaining(message)] : [])
+  })
+
   it('finds clocks and files outside the platform, but not in comments', () => {
     const source =
       "import fs from 'node:fs'\n// Date.now() is fine here\nexport const a = Date.now() + fs.constants.F_OK\n"

@@ -13,6 +13,7 @@ import { plainProperties } from './checks/plain-properties.ts'
 import { pureFolders } from './checks/pure-folders.ts'
 import { rootManifest } from './checks/root-manifest.ts'
 import { size } from './checks/size.ts'
+import { snippets } from './checks/snippets.ts'
 import { unusedFiles } from './checks/unused-files.ts'
 import type { Check, Finding } from './finding.ts'
 import { Tree } from './tree.ts'
@@ -26,6 +27,7 @@ export const checks: readonly Check[] = [
   fileMap,
   folderOrder,
   citations,
+  snippets,
   names,
   members,
   lockFile,

@@ -1,26 +1,27 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as zlib from 'node:zlib'
-import { adopt, ottla, runProgram, workspaceFolder } from '@ottla/rig'
+import { adopt, ottla, RUNS_SLOW_TESTS, runProgram, SLOW_TEST, workspaceFolder } from '@ottla/rig'
+import { parseCodeBlocks, readCodeBlocks, runMarkOf } from '@ottla/rig/code-blocks'
 import { startBroker } from '@ottla/testing'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { CLIENT_PAGES, PageReader } from './page-reader.ts'
+import { buildLibraries, ReaderProject } from './reader-project.ts'
 
 const root = workspaceFolder()
 const timeout = '2m'
 
-function codeBlocks(file: string, language: string): string[] {
-  const text = readFileSync(join(root, file), 'utf8')
-  return [...text.matchAll(/^```(\w*)\n(.*?)^```$/gms)]
-    .filter(([, kind]) => kind === language)
-    .map(([, , code]) => code!)
-}
+const allBlocks = readCodeBlocks(root)
+const clientBlocks = CLIENT_PAGES.flatMap((page) =>
+  allBlocks.filter((block) => block.page === page && block.language === 'ts' && runMarkOf(block)),
+)
 
 describe("the examples of the client's README and the root README, bundled and without node_modules", () => {
-  const blocks = ['packages/client/README.md', 'README.md'].flatMap((file) => codeBlocks(file, 'ts'))
+  const blocks = clientBlocks.map(({ code }) => code)
   const first = blocks[0]!
   /** The setup that later examples assume: the first example up to `connect`, and a steady stream of orders. */
   const prelude = `${first.slice(0, first.indexOf('\n', first.indexOf('await connect')))}
@@ -145,25 +146,75 @@ describe("the examples of the client's README and the root README, bundled and w
   })
 })
 
-describe('the quickstart', () => {
-  /** The quickstart's shell blocks, except installation and startup, which the published-package tests and CI cover. */
-  const blocks = codeBlocks('docs/start/quickstart.md', 'sh').filter((block) => !/^(npm|npx|pnpm) /.test(block))
+// A page starts dozens of processes, so it gets more time than other tests. Each block has its own limit.
+describe('a reader who follows a page', { timeout: 900_000 }, () => {
+  const blocks = allBlocks.filter(
+    (block) => (runMarkOf(block) || block.marks.has('file')) && !clientBlocks.includes(block),
+  )
+  const pages = [...new Set(blocks.filter(runMarkOf).map(({ page }) => page))]
+  const TUTORIAL = 'docs/start/tutorial.md'
+  const ALWAYS_RUN = [TUTORIAL, 'docs/start/quickstart.md']
 
-  beforeAll(() => ottla().prepare({ folder: '', ports: [], settings: {} }))
+  beforeAll(async () => {
+    await ottla().prepare({ folder: '', ports: [], settings: {} })
+    await buildLibraries()
+  })
 
-  test.for(blocks)('%s', async (block, { skip }) => {
-    if (block.includes('kcat') && (await runProgram('sh', ['-c', 'command -v kcat'])).code !== 0)
-      skip('kcat is not installed')
-    await using kafka = await startBroker({ timeout })
-    const address = kafka.brokers.join()
-    const env = { ...process.env, NODE_OPTIONS: '', OTTLA_BOOTSTRAP_SERVER: address }
-    const script = block.replaceAll('127.0.0.1:9092', address)
-    const { code, stdout, stderr } = await runProgram('sh', ['-e', '-c', script], {
-      cwd: root,
-      env,
-      timeoutMs: 240_000,
-    })
-    expect(code, stderr).toBe(0)
-    expect(stdout.toString()).toContain(/echo '(.*?)'/.exec(block)?.[1] ?? 'grace')
+  test.for(pages)('gets the output that %s shows', async (page, { skip }) => {
+    skip(!RUNS_SLOW_TESTS && !ALWAYS_RUN.includes(page), SLOW_TEST)
+    let steps = blocks.filter((block) => block.page === page && (RUNS_SLOW_TESTS || !block.marks.has('slow')))
+    const missing = []
+    for (const program of ['kcat', 'curl']) {
+      const others = steps.filter(({ code }) => !code.includes(`${program} `))
+      if (others.length === steps.length || (await runProgram('sh', ['-c', `command -v ${program}`])).code === 0)
+        continue
+      missing.push(program)
+      steps = others
+    }
+    await using project = await ReaderProject.create()
+    await new PageReader(project).follow(steps)
+
+    // The example has no source file that the tutorial leaves out, and its generated types are current.
+    if (page === TUTORIAL) {
+      const read = (folder: string) =>
+        readdirSync(folder).map((name) => [name, project.relocate(readFileSync(join(folder, name), 'utf8'))])
+      expect(read(join(project.folder, 'src'))).toEqual(read(join(root, 'examples/tutorial/src')))
+    }
+    skip(missing.length > 0, `the blocks that need ${missing.join(' or ')} did not run, because it is not installed`)
+  })
+
+  test('can start the finished tutorial, stop it with Ctrl-C and start it again', async ({ skip }) => {
+    skip(!RUNS_SLOW_TESTS, SLOW_TEST)
+    await using project = await ReaderProject.create()
+    project.copy('examples/tutorial', '.')
+    expect(await project.start('tsc').ended).toBe(0)
+    const countOrders = async () => {
+      const report = project.start('node dist/report.js')
+      await report.ended
+      return Number(/'DE' +│ (\d+)/.exec(report.output)?.[1] ?? 0)
+    }
+    for (const run of ['first run', 'second run']) {
+      const before = await countOrders()
+      const shop = project.start(`node start.mjs ${project.brokerFlags('--with schema-registry,sql,connect,console')}`)
+      try {
+        await shop.waitForOutput((output) => output.includes('placing orders'))
+        await expect.poll(countOrders, { interval: 2000, timeout: 120_000, message: run }).toBeGreaterThan(before)
+      } finally {
+        // The script's children have their own process groups, so only the script can stop them.
+        shop.interrupt()
+        expect(await shop.ended, shop.output).toBe(0)
+      }
+      expect(shop.output).not.toContain('"level":"error"')
+    }
+  })
+
+  test.for([
+    ['run prints=3', 'echo 35', 'page.md:1: it did not print: 3'],
+    ['run', 'false\necho done', 'page.md:1: it exited with code 1'],
+    ['follow prints=ready', 'echo failed', 'before it printed its output. Its output:\nfailed'],
+  ])('is reported by page and line if a block with "%s" goes wrong', async ([marks, script, message]) => {
+    await using project = await ReaderProject.create()
+    const steps = parseCodeBlocks('page.md', `\`\`\`sh ${marks}\n${script}\n\`\`\`\n`)
+    await expect(new PageReader(project).follow(steps)).rejects.toThrow(message)
   })
 })

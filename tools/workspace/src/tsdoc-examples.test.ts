@@ -1,8 +1,11 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runProgram, workspaceFolder } from '@ottla/rig'
+import { readCodeBlocks, runMarkOf } from '@ottla/rig/code-blocks'
 import { expect, onTestFinished, test } from 'vitest'
+import { CLIENT_PAGES } from './page-reader.ts'
+import { buildLibraries, linkPackages } from './reader-project.ts'
 
 const root = workspaceFolder()
 const PACKAGES = ['client', 'streams', 'testing', 'serdes', 'connect']
@@ -23,19 +26,28 @@ function examplesOf(name: string): [file: string, code: string][] {
   })
 }
 
-test('every @example in the TSDoc of the public libraries compiles in a project of its own', async () => {
+/** The marked TypeScript blocks of the Markdown pages. A block that imports a file of its page is compiled when it runs. */
+function pageExamples(): [file: string, code: string][] {
+  return readCodeBlocks(root)
+    .filter((block) => block.marks.has('check') || (runMarkOf(block) && !CLIENT_PAGES.includes(block.page)))
+    .filter(({ language, marks, code }) => language === 'ts' && (marks.has('check') || !code.includes("from './")))
+    .map(({ page, line, marks, code }) => {
+      const assumed = (marks.get('check') ?? '').split(',').filter(Boolean)
+      const declarations = assumed.map((name) => `declare const ${name}: any\n`).join('')
+      return [`${page.replaceAll('/', '-')}-line-${line}.mts`, `${code}${declarations}export {}\n`]
+    })
+}
+
+test('every @example in the TSDoc of the public libraries, and every marked block in the docs, compiles', async () => {
   const project = mkdtempSync(join(tmpdir(), 'ottla-examples-'))
   onTestFinished(() => rmSync(project, { recursive: true, force: true }))
-  mkdirSync(join(project, 'node_modules/@ottla'), { recursive: true })
-  for (const name of ['@types', 'vitest'])
-    symlinkSync(join(root, 'node_modules', name), join(project, 'node_modules', name))
-  symlinkSync(join(root, 'packages/connect/node_modules/zod'), join(project, 'node_modules/zod'))
+  linkPackages(project)
   for (const name of PACKAGES) {
-    symlinkSync(join(root, 'packages', name), join(project, 'node_modules/@ottla', name))
     const examples = examplesOf(name)
     expect(examples.length, `examples in ${name}`).toBeGreaterThan(0)
     for (const [file, code] of examples) writeFileSync(join(project, file), code)
   }
+  for (const [file, code] of pageExamples()) writeFileSync(join(project, file), code)
   const compilerOptions = {
     target: 'ES2023',
     lib: ['ESNext'],
@@ -47,8 +59,7 @@ test('every @example in the TSDoc of the public libraries compiles in a project 
   }
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions }))
 
-  // The examples are checked against the built declarations, which is what users see.
-  await tsc('-b', ...PACKAGES.map((name) => join(root, 'packages', name)))
+  await buildLibraries()
   const { code, stdout } = await tsc('-p', project)
   expect({ code, errors: stdout.toString() }).toEqual({ code: 0, errors: '' })
 })
