@@ -228,6 +228,7 @@ export class PartitionRuntime<State extends Shard> {
     const refusal = transaction && this.#producers.validateRecords(transaction, guard)
     if (refusal !== undefined) throw new KafkaError(refusal)
     const roomBytes = this.#options.log.batchBytesMax() - BATCH_HEADER_BYTES
+    if (sizeBoundOf(records) <= roomBytes) return outcome
     const parts = isDivisible === true ? records.map((record) => [record]) : [records]
     for (const part of parts) {
       const sizeBytes = sizeBoundOf(part)
@@ -254,7 +255,7 @@ export class PartitionRuntime<State extends Shard> {
     try {
       for (const record of records) {
         if (isDivisible === true) batch = this.#batchFor(write, transaction, sizeBoundOf([record]), roomBytes)
-        shard.replay({ ...record, offset: this.#nextOffset, timestampMs: nowMs, transaction })
+        shard.replay({ key: record.key, value: record.value, offset: this.#nextOffset, timestampMs: nowMs, transaction })
         batch.add(record, nowMs)
         this.#nextOffset += 1
       }

@@ -16,9 +16,11 @@ import { Writer } from './writer.ts'
  * A null value is a tombstone. Readers skip records of unknown types, which a newer release wrote.
  */
 const KEY_VERSION = 0
+/** Most keys and values are those of committed offsets, which fit in this size. */
+const INITIAL_BYTES = 128
 
 export function encodeCoordinatorKey<Key>(codec: MessageCodec<Key>, key: MessageInput<Key>): Uint8Array {
-  const writer = new Writer()
+  const writer = new Writer(INITIAL_BYTES)
   writer.int16(codec.apiKey!)
   codec.write(writer, key, KEY_VERSION)
   return writer.finish()
@@ -29,7 +31,7 @@ export function encodeCoordinatorValue<Value>(
   value: MessageInput<Value>,
   version: number,
 ): Uint8Array {
-  const writer = new Writer()
+  const writer = new Writer(INITIAL_BYTES)
   writer.int16(version)
   codec.write(writer, value, version)
   return writer.finish()

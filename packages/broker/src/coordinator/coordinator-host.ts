@@ -126,8 +126,13 @@ export class CoordinatorHost<State extends Shard> {
    * Runs an operation on the shard (the coordinator state of one partition) that owns a key. Rejects with a
    * `KafkaError` if the shard is on another broker or is still loading.
    */
-  async run<Response>(key: string, operation: Operation<State, Response>): Promise<Response> {
-    return this.runtimeOf(key).run(operation)
+  run<Response>(key: string, operation: Operation<State, Response>): Promise<Response> {
+    // An async function would add a promise and two microtasks to every heartbeat.
+    try {
+      return this.runtimeOf(key).run(operation)
+    } catch (error) {
+      return Promise.reject(error)
+    }
   }
 
   /**

@@ -101,11 +101,12 @@ export class ReplicaLog implements CoordinatorLog {
   }
 
   async append(batches: Uint8Array): Promise<AppendOutcome> {
+    const { topicId, partition } = this.#partition
     const [result] = await this.#replicas.produce({
       acks: -1,
       timeoutMs: this.#settings.timeoutMs(),
       origin: 'coordinator',
-      partitions: [{ ...this.#partition, records: batches, leaderEpoch: this.#leaderEpoch }],
+      partitions: [{ topicId, partition, records: batches, leaderEpoch: this.#leaderEpoch }],
     })
     return result!
   }

@@ -27,7 +27,7 @@ export const handler = defineHandler<OffsetCommitRequest, OffsetCommitResponse>(
     }
     if (known.length === 0) return { topics: refused }
     const answer = await group.run((shard) => shard.commitOffsets({ ...request, topics: known }, groupContext(context)))
-    return { ...answer, topics: [...(answer.topics ?? []), ...refused] }
+    return refused.length === 0 ? answer : { ...answer, topics: [...(answer.topics ?? []), ...refused] }
   },
 
   failed: ({ topics }, errorCode) => ({ topics: topics.map((topic) => failedTopic(topic, errorCode)) }),

@@ -69,10 +69,11 @@ export class OffsetOperations {
     { apiVersion }: GroupRequestContext,
   ): Outcome<MessageInput<OffsetCommitResponse>> {
     const { groupId, memberId, groupInstanceId: instanceId, generationIdOrMemberEpoch: generation } = request
-    const partitions = request.topics.flatMap(({ name, topicId, partitions }) => {
-      const id = this.#idOf(name, topicId)
-      return partitions.map(({ partitionIndex }) => ({ topicId: id, partition: partitionIndex }))
-    })
+    const partitions: { topicId: Uuid; partition: number }[] = []
+    for (const topic of request.topics) {
+      const topicId = this.#idOf(topic.name, topic.topicId)
+      for (const { partitionIndex } of topic.partitions) partitions.push({ topicId, partition: partitionIndex })
+    }
     const committer = { memberId, instanceId, generation }
     const refusal = this.#validateCommit(groupId, { committer, isTransactional: false, apiVersion, partitions })
     const nowMs = this.#clock.now()
@@ -87,7 +88,7 @@ export class OffsetOperations {
         const { commitTimestamp } = asked
         const commitTimestampMs = commitTimestamp === DEFAULT_TIMESTAMP ? nowMs : commitTimestamp
         const errorName = this.#validatePartition(place) ?? refusal ?? this.#validateMetadata(asked.committedMetadata)
-        const committed = { ...committedBy(asked, topicId), commitTimestampMs, expireTimestampMs }
+        const committed = committedBy(asked, topicId, commitTimestampMs, expireTimestampMs)
         if (errorName === undefined) records.push(offsetRecord(place, committed, writesKafka3Offsets))
         return { partitionIndex: asked.partitionIndex, errorCode: errorCodes[errorName ?? 'NONE'] }
       })
@@ -113,7 +114,7 @@ export class OffsetOperations {
       const answers = partitions.map((asked) => {
         const place = { groupId, topic, partition: asked.partitionIndex }
         const errorName = this.#validatePartition(place) ?? refusal ?? this.#validateMetadata(asked.committedMetadata)
-        const committed = { ...committedBy(asked, topicId), commitTimestampMs: nowMs, expireTimestampMs: undefined }
+        const committed = committedBy(asked, topicId, nowMs, undefined)
         if (errorName === undefined) records.push(offsetRecord(place, committed, writesKafka3Offsets))
         return { partitionIndex: asked.partitionIndex, errorCode: errorCodes[errorName ?? 'NONE'] }
       })
@@ -264,10 +265,13 @@ export class OffsetOperations {
 function committedBy(
   asked: { committedOffset: number; committedLeaderEpoch: number; committedMetadata: string | null },
   topicId: Uuid,
-) {
+  commitTimestampMs: number,
+  expireTimestampMs: number | undefined,
+): CommittedOffset {
   const { committedOffset: offset, committedLeaderEpoch, committedMetadata } = asked
   const leaderEpoch = committedLeaderEpoch === NO_EPOCH ? undefined : committedLeaderEpoch
-  return { offset, leaderEpoch, metadata: committedMetadata ?? '', topicId, recordOffset: -1 }
+  const metadata = committedMetadata ?? ''
+  return { offset, leaderEpoch, metadata, topicId, recordOffset: -1, commitTimestampMs, expireTimestampMs }
 }
 
 /**
