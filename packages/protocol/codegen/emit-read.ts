@@ -46,20 +46,24 @@ function readField(field: FieldModel, struct: StructModel): string[] {
     return [`  const ${local}${type} = ${condition} ? ${expression} : ${defaultOf(field)}`]
   }
   const isNullable = field.nullable !== undefined
-  const lines = [
-    `  ${isNullable ? 'let' : 'const'} ${local}: ${typeOf(field)} = ${condition === undefined ? '[]' : defaultOf(field)}`,
-  ]
-  const body = isNullable ? readNullableArray(field, struct) : readArray(field, struct)
+  if (condition === undefined && !isNullable) {
+    return readArray(field, struct, `const ${local}: ${typeOf(field)}`).map((line) => `  ${line}`)
+  }
+  const lines = [`  let ${local}: ${typeOf(field)} = ${condition === undefined ? '[]' : defaultOf(field)}`]
+  const body = isNullable ? readNullableArray(field, struct) : readArray(field, struct, local)
   if (condition === undefined) lines.push(...body.map((line) => `  ${line}`))
   else lines.push(`  if (${condition}) {`, ...body.map((line) => `    ${line}`), '  }')
   return lines
 }
 
-function readArray(field: FieldModel, struct: StructModel): string[] {
+/** The array gets its exact length, because the first `push` would reserve 17 elements, and most arrays have one. */
+function readArray(field: FieldModel, struct: StructModel, target: string): string[] {
+  const { local } = field
   const count = lengthExpression(field, struct).replace(/^\((.*)\)$/, '$1')
   return [
-    `for (let count = ${count}; count > 0; count--) {`,
-    `  ${field.local}.push(${elementExpression(field, struct)})`,
+    `${target} = new Array(${count})`,
+    `for (let at = 0; at < ${local}.length; at++) {`,
+    `  ${local}[at] = ${elementExpression(field, struct)}`,
     '}',
   ]
 }
@@ -101,7 +105,7 @@ function readTags(tagged: readonly FieldModel[], struct: StructModel): string[] 
 function readTaggedValue(field: FieldModel, struct: StructModel): string[] {
   if (!field.isArray) return [`${field.local} = ${readExpression(field, struct)}`]
   if (field.nullable !== undefined) return readNullableArray(field, struct)
-  return [`${field.local} = []`, ...readArray(field, struct)]
+  return readArray(field, struct, field.local)
 }
 
 function lengthExpression(field: FieldModel, struct: StructModel): string {

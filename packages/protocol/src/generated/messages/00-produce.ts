@@ -60,9 +60,10 @@ function readProduceRequest(reader: Reader, version: number): ProduceRequest {
     version >= 3 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : null
   const acks = reader.int16()
   const timeoutMs = reader.int32()
-  const topicData: ProduceRequestTopicProduceData[] = []
-  for (let count = flexible ? reader.compactArrayLength(2) : reader.arrayLength(6); count > 0; count--) {
-    topicData.push(readProduceRequestTopicProduceData(reader, version))
+  const topicData: ProduceRequestTopicProduceData[] =
+    new Array(flexible ? reader.compactArrayLength(2) : reader.arrayLength(6))
+  for (let at = 0; at < topicData.length; at++) {
+    topicData[at] = readProduceRequestTopicProduceData(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: ProduceRequest = { transactionalId, acks, timeoutMs, topicData }
@@ -74,9 +75,10 @@ function readProduceRequestTopicProduceData(reader: Reader, version: number): Pr
   const flexible = version >= 9
   const name = version <= 12 ? (flexible ? reader.compactString() : reader.string()) : ''
   const topicId = version === 13 ? reader.uuid() : ZERO_UUID
-  const partitionData: ProduceRequestPartitionProduceData[] = []
-  for (let count = flexible ? reader.compactArrayLength(6) : reader.arrayLength(8); count > 0; count--) {
-    partitionData.push(readProduceRequestPartitionProduceData(reader, version))
+  const partitionData: ProduceRequestPartitionProduceData[] =
+    new Array(flexible ? reader.compactArrayLength(6) : reader.arrayLength(8))
+  for (let at = 0; at < partitionData.length; at++) {
+    partitionData[at] = readProduceRequestPartitionProduceData(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: ProduceRequestTopicProduceData = { name, topicId, partitionData }
@@ -246,9 +248,10 @@ export const produceResponse: MessageCodec<ProduceResponse> = {
 function readProduceResponse(reader: Reader, version: number): ProduceResponse {
   checkVersion('ProduceResponse', version, 0, 13)
   const flexible = version >= 9
-  const responses: ProduceResponseTopicProduceResponse[] = []
-  for (let count = flexible ? reader.compactArrayLength(2) : reader.arrayLength(6); count > 0; count--) {
-    responses.push(readProduceResponseTopicProduceResponse(reader, version))
+  const responses: ProduceResponseTopicProduceResponse[] =
+    new Array(flexible ? reader.compactArrayLength(2) : reader.arrayLength(6))
+  for (let at = 0; at < responses.length; at++) {
+    responses[at] = readProduceResponseTopicProduceResponse(reader, version)
   }
   const throttleTimeMs = version >= 1 ? reader.int32() : 0
   let nodeEndpoints: ProduceResponseNodeEndpoint[] = []
@@ -258,9 +261,9 @@ function readProduceResponse(reader: Reader, version: number): ProduceResponse {
       const tag = reader.tag()
       const size = reader.tagSize()
       if (tag === 0 && version >= 10) {
-        nodeEndpoints = []
-        for (let count = reader.compactArrayLength(11); count > 0; count--) {
-          nodeEndpoints.push(readProduceResponseNodeEndpoint(reader, version))
+        nodeEndpoints = new Array(reader.compactArrayLength(11))
+        for (let at = 0; at < nodeEndpoints.length; at++) {
+          nodeEndpoints[at] = readProduceResponseNodeEndpoint(reader, version)
         }
       } else (unknownTags ??= []).push({ tag, bytes: reader.view(size) })
     }
@@ -285,9 +288,10 @@ function readProduceResponseTopicProduceResponse(reader: Reader, version: number
   const flexible = version >= 9
   const name = version <= 12 ? (flexible ? reader.compactString() : reader.string()) : ''
   const topicId = version === 13 ? reader.uuid() : ZERO_UUID
-  const partitionResponses: ProduceResponsePartitionProduceResponse[] = []
-  for (let count = flexible ? reader.compactArrayLength(33) : reader.arrayLength(14); count > 0; count--) {
-    partitionResponses.push(readProduceResponsePartitionProduceResponse(reader, version))
+  const partitionResponses: ProduceResponsePartitionProduceResponse[] =
+    new Array(flexible ? reader.compactArrayLength(33) : reader.arrayLength(14))
+  for (let at = 0; at < partitionResponses.length; at++) {
+    partitionResponses[at] = readProduceResponsePartitionProduceResponse(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: ProduceResponseTopicProduceResponse = { name, topicId, partitionResponses }
@@ -305,10 +309,11 @@ function readProduceResponsePartitionProduceResponse(
   const baseOffset = reader.int64()
   const logAppendTimeMs = version >= 2 ? reader.int64() : -1
   const logStartOffset = version >= 5 ? reader.int64() : -1
-  const recordErrors: ProduceResponseBatchIndexAndErrorMessage[] = []
+  let recordErrors: ProduceResponseBatchIndexAndErrorMessage[] = []
   if (version >= 8) {
-    for (let count = flexible ? reader.compactArrayLength(6) : reader.arrayLength(6); count > 0; count--) {
-      recordErrors.push(readProduceResponseBatchIndexAndErrorMessage(reader, version))
+    recordErrors = new Array(flexible ? reader.compactArrayLength(6) : reader.arrayLength(6))
+    for (let at = 0; at < recordErrors.length; at++) {
+      recordErrors[at] = readProduceResponseBatchIndexAndErrorMessage(reader, version)
     }
   }
   const errorMessage: string | null =

@@ -107,14 +107,15 @@ function readFetchRequest(reader: Reader, version: number): FetchRequest {
   const isolationLevel = version >= 4 ? reader.int8() : 0
   const sessionId = version >= 7 ? reader.int32() : 0
   const sessionEpoch = version >= 7 ? reader.int32() : -1
-  const topics: FetchRequestFetchTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(2) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readFetchRequestFetchTopic(reader, version))
+  const topics: FetchRequestFetchTopic[] = new Array(flexible ? reader.compactArrayLength(2) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readFetchRequestFetchTopic(reader, version)
   }
-  const forgottenTopicsData: FetchRequestForgottenTopic[] = []
+  let forgottenTopicsData: FetchRequestForgottenTopic[] = []
   if (version >= 7) {
-    for (let count = flexible ? reader.compactArrayLength(2) : reader.arrayLength(6); count > 0; count--) {
-      forgottenTopicsData.push(readFetchRequestForgottenTopic(reader, version))
+    forgottenTopicsData = new Array(flexible ? reader.compactArrayLength(2) : reader.arrayLength(6))
+    for (let at = 0; at < forgottenTopicsData.length; at++) {
+      forgottenTopicsData[at] = readFetchRequestForgottenTopic(reader, version)
     }
   }
   const rackId = version >= 11 ? (flexible ? reader.compactString() : reader.string()) : ''
@@ -154,9 +155,9 @@ function readFetchRequestForgottenTopic(reader: Reader, version: number): FetchR
   const flexible = version >= 12
   const topic = version <= 12 ? (flexible ? reader.compactString() : reader.string()) : ''
   const topicId = version >= 13 ? reader.uuid() : ZERO_UUID
-  const partitions: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: FetchRequestForgottenTopic = { topic, topicId, partitions }
@@ -168,9 +169,10 @@ function readFetchRequestFetchTopic(reader: Reader, version: number): FetchReque
   const flexible = version >= 12
   const topic = version <= 12 ? (flexible ? reader.compactString() : reader.string()) : ''
   const topicId = version >= 13 ? reader.uuid() : ZERO_UUID
-  const partitions: FetchRequestFetchPartition[] = []
-  for (let count = flexible ? reader.compactArrayLength(33) : reader.arrayLength(16); count > 0; count--) {
-    partitions.push(readFetchRequestFetchPartition(reader, version))
+  const partitions: FetchRequestFetchPartition[] =
+    new Array(flexible ? reader.compactArrayLength(33) : reader.arrayLength(16))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readFetchRequestFetchPartition(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: FetchRequestFetchTopic = { topic, topicId, partitions }
@@ -581,9 +583,10 @@ function readFetchResponse(reader: Reader, version: number): FetchResponse {
   const throttleTimeMs = version >= 1 ? reader.int32() : 0
   const errorCode = version >= 7 ? reader.int16() : 0
   const sessionId = version >= 7 ? reader.int32() : 0
-  const responses: FetchResponseFetchableTopicResponse[] = []
-  for (let count = flexible ? reader.compactArrayLength(2) : reader.arrayLength(6); count > 0; count--) {
-    responses.push(readFetchResponseFetchableTopicResponse(reader, version))
+  const responses: FetchResponseFetchableTopicResponse[] =
+    new Array(flexible ? reader.compactArrayLength(2) : reader.arrayLength(6))
+  for (let at = 0; at < responses.length; at++) {
+    responses[at] = readFetchResponseFetchableTopicResponse(reader, version)
   }
   let nodeEndpoints: FetchResponseNodeEndpoint[] = []
   let unknownTags: UnknownTag[] | undefined
@@ -592,9 +595,9 @@ function readFetchResponse(reader: Reader, version: number): FetchResponse {
       const tag = reader.tag()
       const size = reader.tagSize()
       if (tag === 0 && version >= 16) {
-        nodeEndpoints = []
-        for (let count = reader.compactArrayLength(11); count > 0; count--) {
-          nodeEndpoints.push(readFetchResponseNodeEndpoint(reader, version))
+        nodeEndpoints = new Array(reader.compactArrayLength(11))
+        for (let at = 0; at < nodeEndpoints.length; at++) {
+          nodeEndpoints[at] = readFetchResponseNodeEndpoint(reader, version)
         }
       } else (unknownTags ??= []).push({ tag, bytes: reader.view(size) })
     }
@@ -619,9 +622,10 @@ function readFetchResponseFetchableTopicResponse(reader: Reader, version: number
   const flexible = version >= 12
   const topic = version <= 12 ? (flexible ? reader.compactString() : reader.string()) : ''
   const topicId = version >= 13 ? reader.uuid() : ZERO_UUID
-  const partitions: FetchResponsePartitionData[] = []
-  for (let count = flexible ? reader.compactArrayLength(37) : reader.arrayLength(18); count > 0; count--) {
-    partitions.push(readFetchResponsePartitionData(reader, version))
+  const partitions: FetchResponsePartitionData[] =
+    new Array(flexible ? reader.compactArrayLength(37) : reader.arrayLength(18))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readFetchResponsePartitionData(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: FetchResponseFetchableTopicResponse = { topic, topicId, partitions }

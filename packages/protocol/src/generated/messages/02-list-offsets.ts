@@ -51,9 +51,10 @@ function readListOffsetsRequest(reader: Reader, version: number): ListOffsetsReq
   const flexible = version >= 6
   const replicaId = reader.int32()
   const isolationLevel = version >= 2 ? reader.int8() : 0
-  const topics: ListOffsetsRequestListOffsetsTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readListOffsetsRequestListOffsetsTopic(reader, version))
+  const topics: ListOffsetsRequestListOffsetsTopic[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readListOffsetsRequestListOffsetsTopic(reader, version)
   }
   const timeoutMs = version >= 10 ? reader.int32() : 0
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -65,9 +66,10 @@ function readListOffsetsRequest(reader: Reader, version: number): ListOffsetsReq
 function readListOffsetsRequestListOffsetsTopic(reader: Reader, version: number): ListOffsetsRequestListOffsetsTopic {
   const flexible = version >= 6
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitions: ListOffsetsRequestListOffsetsPartition[] = []
-  for (let count = flexible ? reader.compactArrayLength(17) : reader.arrayLength(12); count > 0; count--) {
-    partitions.push(readListOffsetsRequestListOffsetsPartition(reader, version))
+  const partitions: ListOffsetsRequestListOffsetsPartition[] =
+    new Array(flexible ? reader.compactArrayLength(17) : reader.arrayLength(12))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readListOffsetsRequestListOffsetsPartition(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: ListOffsetsRequestListOffsetsTopic = { name, partitions }
@@ -213,9 +215,10 @@ function readListOffsetsResponse(reader: Reader, version: number): ListOffsetsRe
   checkVersion('ListOffsetsResponse', version, 0, 11)
   const flexible = version >= 6
   const throttleTimeMs = version >= 2 ? reader.int32() : 0
-  const topics: ListOffsetsResponseListOffsetsTopicResponse[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readListOffsetsResponseListOffsetsTopicResponse(reader, version))
+  const topics: ListOffsetsResponseListOffsetsTopicResponse[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readListOffsetsResponseListOffsetsTopicResponse(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: ListOffsetsResponse = { throttleTimeMs, topics }
@@ -229,9 +232,10 @@ function readListOffsetsResponseListOffsetsTopicResponse(
 ): ListOffsetsResponseListOffsetsTopicResponse {
   const flexible = version >= 6
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitions: ListOffsetsResponseListOffsetsPartitionResponse[] = []
-  for (let count = flexible ? reader.compactArrayLength(27) : reader.arrayLength(6); count > 0; count--) {
-    partitions.push(readListOffsetsResponseListOffsetsPartitionResponse(reader, version))
+  const partitions: ListOffsetsResponseListOffsetsPartitionResponse[] =
+    new Array(flexible ? reader.compactArrayLength(27) : reader.arrayLength(6))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readListOffsetsResponseListOffsetsPartitionResponse(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: ListOffsetsResponseListOffsetsTopicResponse = { name, partitions }
@@ -246,10 +250,11 @@ function readListOffsetsResponseListOffsetsPartitionResponse(
   const flexible = version >= 6
   const partitionIndex = reader.int32()
   const errorCode = reader.int16()
-  const oldStyleOffsets: number[] = []
+  let oldStyleOffsets: number[] = []
   if (version === 0) {
-    for (let count = reader.arrayLength(8); count > 0; count--) {
-      oldStyleOffsets.push(reader.int64())
+    oldStyleOffsets = new Array(reader.arrayLength(8))
+    for (let at = 0; at < oldStyleOffsets.length; at++) {
+      oldStyleOffsets[at] = reader.int64()
     }
   }
   const timestamp = version >= 1 ? reader.int64() : -1

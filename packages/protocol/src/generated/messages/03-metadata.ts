@@ -206,16 +206,16 @@ function readMetadataResponse(reader: Reader, version: number): MetadataResponse
   checkVersion('MetadataResponse', version, 0, 13)
   const flexible = version >= 9
   const throttleTimeMs = version >= 3 ? reader.int32() : 0
-  const brokers: MetadataResponseBroker[] = []
-  for (let count = flexible ? reader.compactArrayLength(11) : reader.arrayLength(10); count > 0; count--) {
-    brokers.push(readMetadataResponseBroker(reader, version))
+  const brokers: MetadataResponseBroker[] = new Array(flexible ? reader.compactArrayLength(11) : reader.arrayLength(10))
+  for (let at = 0; at < brokers.length; at++) {
+    brokers[at] = readMetadataResponseBroker(reader, version)
   }
   const clusterId: string | null =
     version >= 2 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : null
   const controllerId = version >= 1 ? reader.int32() : -1
-  const topics: MetadataResponseTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(10) : reader.arrayLength(8); count > 0; count--) {
-    topics.push(readMetadataResponseTopic(reader, version))
+  const topics: MetadataResponseTopic[] = new Array(flexible ? reader.compactArrayLength(10) : reader.arrayLength(8))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readMetadataResponseTopic(reader, version)
   }
   const clusterAuthorizedOperations = version >= 8 && version <= 10 ? reader.int32() : -2147483648
   const errorCode = version === 13 ? reader.int16() : 0
@@ -240,9 +240,10 @@ function readMetadataResponseTopic(reader: Reader, version: number): MetadataRes
     (version >= 12 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string()))
   const topicId = version >= 10 ? reader.uuid() : ZERO_UUID
   const isInternal = version >= 1 ? reader.bool() : false
-  const partitions: MetadataResponsePartition[] = []
-  for (let count = flexible ? reader.compactArrayLength(18) : reader.arrayLength(18); count > 0; count--) {
-    partitions.push(readMetadataResponsePartition(reader, version))
+  const partitions: MetadataResponsePartition[] =
+    new Array(flexible ? reader.compactArrayLength(18) : reader.arrayLength(18))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readMetadataResponsePartition(reader, version)
   }
   const topicAuthorizedOperations = version >= 8 ? reader.int32() : -2147483648
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -257,18 +258,19 @@ function readMetadataResponsePartition(reader: Reader, version: number): Metadat
   const partitionIndex = reader.int32()
   const leaderId = reader.int32()
   const leaderEpoch = version >= 7 ? reader.int32() : -1
-  const replicaNodes: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    replicaNodes.push(reader.int32())
+  const replicaNodes: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < replicaNodes.length; at++) {
+    replicaNodes[at] = reader.int32()
   }
-  const isrNodes: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    isrNodes.push(reader.int32())
+  const isrNodes: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < isrNodes.length; at++) {
+    isrNodes[at] = reader.int32()
   }
-  const offlineReplicas: number[] = []
+  let offlineReplicas: number[] = []
   if (version >= 5) {
-    for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-      offlineReplicas.push(reader.int32())
+    offlineReplicas = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+    for (let at = 0; at < offlineReplicas.length; at++) {
+      offlineReplicas[at] = reader.int32()
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined

@@ -81,21 +81,24 @@ function readLeaderAndIsrRequest(reader: Reader, version: number): LeaderAndIsrR
   const controllerEpoch = reader.int32()
   const brokerEpoch = version >= 2 ? reader.int64() : -1
   const type = version >= 5 ? reader.int8() : 0
-  const ungroupedPartitionStates: LeaderAndIsrRequestLeaderAndIsrPartitionState[] = []
+  let ungroupedPartitionStates: LeaderAndIsrRequestLeaderAndIsrPartitionState[] = []
   if (version <= 1) {
-    for (let count = reader.arrayLength(28); count > 0; count--) {
-      ungroupedPartitionStates.push(readLeaderAndIsrRequestLeaderAndIsrPartitionState(reader, version))
+    ungroupedPartitionStates = new Array(reader.arrayLength(28))
+    for (let at = 0; at < ungroupedPartitionStates.length; at++) {
+      ungroupedPartitionStates[at] = readLeaderAndIsrRequestLeaderAndIsrPartitionState(reader, version)
     }
   }
-  const topicStates: LeaderAndIsrRequestLeaderAndIsrTopicState[] = []
+  let topicStates: LeaderAndIsrRequestLeaderAndIsrTopicState[] = []
   if (version >= 2) {
-    for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-      topicStates.push(readLeaderAndIsrRequestLeaderAndIsrTopicState(reader, version))
+    topicStates = new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+    for (let at = 0; at < topicStates.length; at++) {
+      topicStates[at] = readLeaderAndIsrRequestLeaderAndIsrTopicState(reader, version)
     }
   }
-  const liveLeaders: LeaderAndIsrRequestLeaderAndIsrLiveLeader[] = []
-  for (let count = flexible ? reader.compactArrayLength(10) : reader.arrayLength(10); count > 0; count--) {
-    liveLeaders.push(readLeaderAndIsrRequestLeaderAndIsrLiveLeader(reader, version))
+  const liveLeaders: LeaderAndIsrRequestLeaderAndIsrLiveLeader[] =
+    new Array(flexible ? reader.compactArrayLength(10) : reader.arrayLength(10))
+  for (let at = 0; at < liveLeaders.length; at++) {
+    liveLeaders[at] = readLeaderAndIsrRequestLeaderAndIsrLiveLeader(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: LeaderAndIsrRequest = {
@@ -133,9 +136,10 @@ function readLeaderAndIsrRequestLeaderAndIsrTopicState(
   const flexible = version >= 4
   const topicName = (flexible ? reader.compactString() : reader.string())
   const topicId = version >= 5 ? reader.uuid() : ZERO_UUID
-  const partitionStates: LeaderAndIsrRequestLeaderAndIsrPartitionState[] = []
-  for (let count = flexible ? reader.compactArrayLength(26) : reader.arrayLength(28); count > 0; count--) {
-    partitionStates.push(readLeaderAndIsrRequestLeaderAndIsrPartitionState(reader, version))
+  const partitionStates: LeaderAndIsrRequestLeaderAndIsrPartitionState[] =
+    new Array(flexible ? reader.compactArrayLength(26) : reader.arrayLength(28))
+  for (let at = 0; at < partitionStates.length; at++) {
+    partitionStates[at] = readLeaderAndIsrRequestLeaderAndIsrPartitionState(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: LeaderAndIsrRequestLeaderAndIsrTopicState = { topicName, topicId, partitionStates }
@@ -153,25 +157,27 @@ function readLeaderAndIsrRequestLeaderAndIsrPartitionState(
   const controllerEpoch = reader.int32()
   const leader = reader.int32()
   const leaderEpoch = reader.int32()
-  const isr: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    isr.push(reader.int32())
+  const isr: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < isr.length; at++) {
+    isr[at] = reader.int32()
   }
   const partitionEpoch = reader.int32()
-  const replicas: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    replicas.push(reader.int32())
+  const replicas: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < replicas.length; at++) {
+    replicas[at] = reader.int32()
   }
-  const addingReplicas: number[] = []
+  let addingReplicas: number[] = []
   if (version >= 3) {
-    for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-      addingReplicas.push(reader.int32())
+    addingReplicas = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+    for (let at = 0; at < addingReplicas.length; at++) {
+      addingReplicas[at] = reader.int32()
     }
   }
-  const removingReplicas: number[] = []
+  let removingReplicas: number[] = []
   if (version >= 3) {
-    for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-      removingReplicas.push(reader.int32())
+    removingReplicas = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+    for (let at = 0; at < removingReplicas.length; at++) {
+      removingReplicas[at] = reader.int32()
     }
   }
   const isNew = version >= 1 ? reader.bool() : false
@@ -434,16 +440,18 @@ function readLeaderAndIsrResponse(reader: Reader, version: number): LeaderAndIsr
   checkVersion('LeaderAndIsrResponse', version, 0, 7)
   const flexible = version >= 4
   const errorCode = reader.int16()
-  const partitionErrors: LeaderAndIsrResponseLeaderAndIsrPartitionError[] = []
+  let partitionErrors: LeaderAndIsrResponseLeaderAndIsrPartitionError[] = []
   if (version <= 4) {
-    for (let count = flexible ? reader.compactArrayLength(7) : reader.arrayLength(8); count > 0; count--) {
-      partitionErrors.push(readLeaderAndIsrResponseLeaderAndIsrPartitionError(reader, version))
+    partitionErrors = new Array(flexible ? reader.compactArrayLength(7) : reader.arrayLength(8))
+    for (let at = 0; at < partitionErrors.length; at++) {
+      partitionErrors[at] = readLeaderAndIsrResponseLeaderAndIsrPartitionError(reader, version)
     }
   }
-  const topics: LeaderAndIsrResponseLeaderAndIsrTopicError[] = []
+  let topics: LeaderAndIsrResponseLeaderAndIsrTopicError[] = []
   if (version >= 5) {
-    for (let count = reader.compactArrayLength(18); count > 0; count--) {
-      topics.push(readLeaderAndIsrResponseLeaderAndIsrTopicError(reader, version))
+    topics = new Array(reader.compactArrayLength(18))
+    for (let at = 0; at < topics.length; at++) {
+      topics[at] = readLeaderAndIsrResponseLeaderAndIsrTopicError(reader, version)
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -457,9 +465,9 @@ function readLeaderAndIsrResponseLeaderAndIsrTopicError(
   version: number,
 ): LeaderAndIsrResponseLeaderAndIsrTopicError {
   const topicId = reader.uuid()
-  const partitionErrors: LeaderAndIsrResponseLeaderAndIsrPartitionError[] = []
-  for (let count = reader.compactArrayLength(7); count > 0; count--) {
-    partitionErrors.push(readLeaderAndIsrResponseLeaderAndIsrPartitionError(reader, version))
+  const partitionErrors: LeaderAndIsrResponseLeaderAndIsrPartitionError[] = new Array(reader.compactArrayLength(7))
+  for (let at = 0; at < partitionErrors.length; at++) {
+    partitionErrors[at] = readLeaderAndIsrResponseLeaderAndIsrPartitionError(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: LeaderAndIsrResponseLeaderAndIsrTopicError = { topicId, partitionErrors }

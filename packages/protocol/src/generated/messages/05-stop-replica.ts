@@ -70,22 +70,25 @@ function readStopReplicaRequest(reader: Reader, version: number): StopReplicaReq
   const controllerEpoch = reader.int32()
   const brokerEpoch = version >= 1 ? reader.int64() : -1
   const deletePartitions = version <= 2 ? reader.bool() : false
-  const ungroupedPartitions: StopReplicaRequestStopReplicaPartitionV0[] = []
+  let ungroupedPartitions: StopReplicaRequestStopReplicaPartitionV0[] = []
   if (version === 0) {
-    for (let count = reader.arrayLength(6); count > 0; count--) {
-      ungroupedPartitions.push(readStopReplicaRequestStopReplicaPartitionV0(reader, version))
+    ungroupedPartitions = new Array(reader.arrayLength(6))
+    for (let at = 0; at < ungroupedPartitions.length; at++) {
+      ungroupedPartitions[at] = readStopReplicaRequestStopReplicaPartitionV0(reader, version)
     }
   }
-  const topics: StopReplicaRequestStopReplicaTopicV1[] = []
+  let topics: StopReplicaRequestStopReplicaTopicV1[] = []
   if (version >= 1 && version <= 2) {
-    for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-      topics.push(readStopReplicaRequestStopReplicaTopicV1(reader, version))
+    topics = new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+    for (let at = 0; at < topics.length; at++) {
+      topics[at] = readStopReplicaRequestStopReplicaTopicV1(reader, version)
     }
   }
-  const topicStates: StopReplicaRequestStopReplicaTopicState[] = []
+  let topicStates: StopReplicaRequestStopReplicaTopicState[] = []
   if (version >= 3) {
-    for (let count = reader.compactArrayLength(3); count > 0; count--) {
-      topicStates.push(readStopReplicaRequestStopReplicaTopicState(reader, version))
+    topicStates = new Array(reader.compactArrayLength(3))
+    for (let at = 0; at < topicStates.length; at++) {
+      topicStates[at] = readStopReplicaRequestStopReplicaTopicState(reader, version)
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -108,9 +111,9 @@ function readStopReplicaRequestStopReplicaTopicState(
   version: number,
 ): StopReplicaRequestStopReplicaTopicState {
   const topicName = reader.compactString()
-  const partitionStates: StopReplicaRequestStopReplicaPartitionState[] = []
-  for (let count = reader.compactArrayLength(10); count > 0; count--) {
-    partitionStates.push(readStopReplicaRequestStopReplicaPartitionState(reader, version))
+  const partitionStates: StopReplicaRequestStopReplicaPartitionState[] = new Array(reader.compactArrayLength(10))
+  for (let at = 0; at < partitionStates.length; at++) {
+    partitionStates[at] = readStopReplicaRequestStopReplicaPartitionState(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StopReplicaRequestStopReplicaTopicState = { topicName, partitionStates }
@@ -137,9 +140,9 @@ function readStopReplicaRequestStopReplicaTopicV1(
 ): StopReplicaRequestStopReplicaTopicV1 {
   const flexible = version >= 2
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitionIndexes: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    partitionIndexes.push(reader.int32())
+  const partitionIndexes: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < partitionIndexes.length; at++) {
+    partitionIndexes[at] = reader.int32()
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: StopReplicaRequestStopReplicaTopicV1 = { name, partitionIndexes }
@@ -336,9 +339,10 @@ function readStopReplicaResponse(reader: Reader, version: number): StopReplicaRe
   checkVersion('StopReplicaResponse', version, 0, 4)
   const flexible = version >= 2
   const errorCode = reader.int16()
-  const partitionErrors: StopReplicaResponseStopReplicaPartitionError[] = []
-  for (let count = flexible ? reader.compactArrayLength(8) : reader.arrayLength(8); count > 0; count--) {
-    partitionErrors.push(readStopReplicaResponseStopReplicaPartitionError(reader, version))
+  const partitionErrors: StopReplicaResponseStopReplicaPartitionError[] =
+    new Array(flexible ? reader.compactArrayLength(8) : reader.arrayLength(8))
+  for (let at = 0; at < partitionErrors.length; at++) {
+    partitionErrors[at] = readStopReplicaResponseStopReplicaPartitionError(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: StopReplicaResponse = { errorCode, partitionErrors }

@@ -97,21 +97,24 @@ function readUpdateMetadataRequest(reader: Reader, version: number): UpdateMetad
   const isKRaftController = version === 8 ? reader.bool() : false
   const controllerEpoch = reader.int32()
   const brokerEpoch = version >= 5 ? reader.int64() : -1
-  const ungroupedPartitionStates: UpdateMetadataRequestUpdateMetadataPartitionState[] = []
+  let ungroupedPartitionStates: UpdateMetadataRequestUpdateMetadataPartitionState[] = []
   if (version <= 4) {
-    for (let count = reader.arrayLength(28); count > 0; count--) {
-      ungroupedPartitionStates.push(readUpdateMetadataRequestUpdateMetadataPartitionState(reader, version))
+    ungroupedPartitionStates = new Array(reader.arrayLength(28))
+    for (let at = 0; at < ungroupedPartitionStates.length; at++) {
+      ungroupedPartitionStates[at] = readUpdateMetadataRequestUpdateMetadataPartitionState(reader, version)
     }
   }
-  const topicStates: UpdateMetadataRequestUpdateMetadataTopicState[] = []
+  let topicStates: UpdateMetadataRequestUpdateMetadataTopicState[] = []
   if (version >= 5) {
-    for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-      topicStates.push(readUpdateMetadataRequestUpdateMetadataTopicState(reader, version))
+    topicStates = new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+    for (let at = 0; at < topicStates.length; at++) {
+      topicStates[at] = readUpdateMetadataRequestUpdateMetadataTopicState(reader, version)
     }
   }
-  const liveBrokers: UpdateMetadataRequestUpdateMetadataBroker[] = []
-  for (let count = flexible ? reader.compactArrayLength(7) : reader.arrayLength(4); count > 0; count--) {
-    liveBrokers.push(readUpdateMetadataRequestUpdateMetadataBroker(reader, version))
+  const liveBrokers: UpdateMetadataRequestUpdateMetadataBroker[] =
+    new Array(flexible ? reader.compactArrayLength(7) : reader.arrayLength(4))
+  for (let at = 0; at < liveBrokers.length; at++) {
+    liveBrokers[at] = readUpdateMetadataRequestUpdateMetadataBroker(reader, version)
   }
   let type: number = 0
   let unknownTags: UnknownTag[] | undefined
@@ -146,10 +149,11 @@ function readUpdateMetadataRequestUpdateMetadataBroker(
   const id = reader.int32()
   const v0Host = version === 0 ? reader.string() : ''
   const v0Port = version === 0 ? reader.int32() : 0
-  const endpoints: UpdateMetadataRequestUpdateMetadataEndpoint[] = []
+  let endpoints: UpdateMetadataRequestUpdateMetadataEndpoint[] = []
   if (version >= 1) {
-    for (let count = flexible ? reader.compactArrayLength(9) : reader.arrayLength(8); count > 0; count--) {
-      endpoints.push(readUpdateMetadataRequestUpdateMetadataEndpoint(reader, version))
+    endpoints = new Array(flexible ? reader.compactArrayLength(9) : reader.arrayLength(8))
+    for (let at = 0; at < endpoints.length; at++) {
+      endpoints[at] = readUpdateMetadataRequestUpdateMetadataEndpoint(reader, version)
     }
   }
   const rack: string | null = version >= 2 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : ''
@@ -181,9 +185,10 @@ function readUpdateMetadataRequestUpdateMetadataTopicState(
   const flexible = version >= 6
   const topicName = (flexible ? reader.compactString() : reader.string())
   const topicId = version >= 7 ? reader.uuid() : ZERO_UUID
-  const partitionStates: UpdateMetadataRequestUpdateMetadataPartitionState[] = []
-  for (let count = flexible ? reader.compactArrayLength(24) : reader.arrayLength(28); count > 0; count--) {
-    partitionStates.push(readUpdateMetadataRequestUpdateMetadataPartitionState(reader, version))
+  const partitionStates: UpdateMetadataRequestUpdateMetadataPartitionState[] =
+    new Array(flexible ? reader.compactArrayLength(24) : reader.arrayLength(28))
+  for (let at = 0; at < partitionStates.length; at++) {
+    partitionStates[at] = readUpdateMetadataRequestUpdateMetadataPartitionState(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: UpdateMetadataRequestUpdateMetadataTopicState = { topicName, topicId, partitionStates }
@@ -201,19 +206,20 @@ function readUpdateMetadataRequestUpdateMetadataPartitionState(
   const controllerEpoch = reader.int32()
   const leader = reader.int32()
   const leaderEpoch = reader.int32()
-  const isr: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    isr.push(reader.int32())
+  const isr: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < isr.length; at++) {
+    isr[at] = reader.int32()
   }
   const zkVersion = reader.int32()
-  const replicas: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    replicas.push(reader.int32())
+  const replicas: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < replicas.length; at++) {
+    replicas[at] = reader.int32()
   }
-  const offlineReplicas: number[] = []
+  let offlineReplicas: number[] = []
   if (version >= 4) {
-    for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-      offlineReplicas.push(reader.int32())
+    offlineReplicas = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+    for (let at = 0; at < offlineReplicas.length; at++) {
+      offlineReplicas[at] = reader.int32()
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined

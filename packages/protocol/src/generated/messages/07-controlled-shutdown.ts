@@ -89,9 +89,10 @@ function readControlledShutdownResponse(reader: Reader, version: number): Contro
   checkVersion('ControlledShutdownResponse', version, 0, 3)
   const flexible = version >= 3
   const errorCode = reader.int16()
-  const remainingPartitions: ControlledShutdownResponseRemainingPartition[] = []
-  for (let count = flexible ? reader.compactArrayLength(6) : reader.arrayLength(6); count > 0; count--) {
-    remainingPartitions.push(readControlledShutdownResponseRemainingPartition(reader, version))
+  const remainingPartitions: ControlledShutdownResponseRemainingPartition[] =
+    new Array(flexible ? reader.compactArrayLength(6) : reader.arrayLength(6))
+  for (let at = 0; at < remainingPartitions.length; at++) {
+    remainingPartitions[at] = readControlledShutdownResponseRemainingPartition(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: ControlledShutdownResponse = { errorCode, remainingPartitions }

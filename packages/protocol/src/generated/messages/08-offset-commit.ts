@@ -64,9 +64,9 @@ function readOffsetCommitRequest(reader: Reader, version: number): OffsetCommitR
   const groupInstanceId: string | null =
     version >= 7 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : null
   const retentionTimeMs = version >= 2 && version <= 4 ? reader.int64() : -1
-  const topics: OffsetCommitRequestTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(2) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readOffsetCommitRequestTopic(reader, version))
+  const topics: OffsetCommitRequestTopic[] = new Array(flexible ? reader.compactArrayLength(2) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readOffsetCommitRequestTopic(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: OffsetCommitRequest = {
@@ -85,9 +85,10 @@ function readOffsetCommitRequestTopic(reader: Reader, version: number): OffsetCo
   const flexible = version >= 8
   const name = version <= 9 ? (flexible ? reader.compactString() : reader.string()) : ''
   const topicId = version === 10 ? reader.uuid() : ZERO_UUID
-  const partitions: OffsetCommitRequestPartition[] = []
-  for (let count = flexible ? reader.compactArrayLength(18) : reader.arrayLength(14); count > 0; count--) {
-    partitions.push(readOffsetCommitRequestPartition(reader, version))
+  const partitions: OffsetCommitRequestPartition[] =
+    new Array(flexible ? reader.compactArrayLength(18) : reader.arrayLength(14))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readOffsetCommitRequestPartition(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: OffsetCommitRequestTopic = { name, topicId, partitions }
@@ -272,9 +273,9 @@ function readOffsetCommitResponse(reader: Reader, version: number): OffsetCommit
   checkVersion('OffsetCommitResponse', version, 0, 10)
   const flexible = version >= 8
   const throttleTimeMs = version >= 3 ? reader.int32() : 0
-  const topics: OffsetCommitResponseTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(2) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readOffsetCommitResponseTopic(reader, version))
+  const topics: OffsetCommitResponseTopic[] = new Array(flexible ? reader.compactArrayLength(2) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readOffsetCommitResponseTopic(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: OffsetCommitResponse = { throttleTimeMs, topics }
@@ -286,9 +287,10 @@ function readOffsetCommitResponseTopic(reader: Reader, version: number): OffsetC
   const flexible = version >= 8
   const name = version <= 9 ? (flexible ? reader.compactString() : reader.string()) : ''
   const topicId = version === 10 ? reader.uuid() : ZERO_UUID
-  const partitions: OffsetCommitResponsePartition[] = []
-  for (let count = flexible ? reader.compactArrayLength(7) : reader.arrayLength(6); count > 0; count--) {
-    partitions.push(readOffsetCommitResponsePartition(reader, version))
+  const partitions: OffsetCommitResponsePartition[] =
+    new Array(flexible ? reader.compactArrayLength(7) : reader.arrayLength(6))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readOffsetCommitResponsePartition(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: OffsetCommitResponseTopic = { name, topicId, partitions }

@@ -70,10 +70,11 @@ function readOffsetFetchRequest(reader: Reader, version: number): OffsetFetchReq
       topics!.push(readOffsetFetchRequestTopic(reader, version))
     }
   }
-  const groups: OffsetFetchRequestGroup[] = []
+  let groups: OffsetFetchRequestGroup[] = []
   if (version >= 8) {
-    for (let count = reader.compactArrayLength(3); count > 0; count--) {
-      groups.push(readOffsetFetchRequestGroup(reader, version))
+    groups = new Array(reader.compactArrayLength(3))
+    for (let at = 0; at < groups.length; at++) {
+      groups[at] = readOffsetFetchRequestGroup(reader, version)
     }
   }
   const requireStable = version >= 7 ? reader.bool() : false
@@ -102,9 +103,9 @@ function readOffsetFetchRequestGroup(reader: Reader, version: number): OffsetFet
 function readOffsetFetchRequestTopics(reader: Reader, version: number): OffsetFetchRequestTopics {
   const name = version <= 9 ? reader.compactString() : ''
   const topicId = version === 10 ? reader.uuid() : ZERO_UUID
-  const partitionIndexes: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitionIndexes.push(reader.int32())
+  const partitionIndexes: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitionIndexes.length; at++) {
+    partitionIndexes[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: OffsetFetchRequestTopics = { name, topicId, partitionIndexes }
@@ -115,9 +116,9 @@ function readOffsetFetchRequestTopics(reader: Reader, version: number): OffsetFe
 function readOffsetFetchRequestTopic(reader: Reader, version: number): OffsetFetchRequestTopic {
   const flexible = version >= 6
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitionIndexes: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    partitionIndexes.push(reader.int32())
+  const partitionIndexes: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < partitionIndexes.length; at++) {
+    partitionIndexes[at] = reader.int32()
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: OffsetFetchRequestTopic = { name, partitionIndexes }
@@ -301,17 +302,19 @@ function readOffsetFetchResponse(reader: Reader, version: number): OffsetFetchRe
   checkVersion('OffsetFetchResponse', version, 0, 10)
   const flexible = version >= 6
   const throttleTimeMs = version >= 3 ? reader.int32() : 0
-  const topics: OffsetFetchResponseTopic[] = []
+  let topics: OffsetFetchResponseTopic[] = []
   if (version <= 7) {
-    for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-      topics.push(readOffsetFetchResponseTopic(reader, version))
+    topics = new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+    for (let at = 0; at < topics.length; at++) {
+      topics[at] = readOffsetFetchResponseTopic(reader, version)
     }
   }
   const errorCode = version >= 2 && version <= 7 ? reader.int16() : 0
-  const groups: OffsetFetchResponseGroup[] = []
+  let groups: OffsetFetchResponseGroup[] = []
   if (version >= 8) {
-    for (let count = reader.compactArrayLength(5); count > 0; count--) {
-      groups.push(readOffsetFetchResponseGroup(reader, version))
+    groups = new Array(reader.compactArrayLength(5))
+    for (let at = 0; at < groups.length; at++) {
+      groups[at] = readOffsetFetchResponseGroup(reader, version)
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -322,9 +325,9 @@ function readOffsetFetchResponse(reader: Reader, version: number): OffsetFetchRe
 
 function readOffsetFetchResponseGroup(reader: Reader, version: number): OffsetFetchResponseGroup {
   const groupId = reader.compactString()
-  const topics: OffsetFetchResponseTopics[] = []
-  for (let count = reader.compactArrayLength(2); count > 0; count--) {
-    topics.push(readOffsetFetchResponseTopics(reader, version))
+  const topics: OffsetFetchResponseTopics[] = new Array(reader.compactArrayLength(2))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readOffsetFetchResponseTopics(reader, version)
   }
   const errorCode = reader.int16()
   const unknownTags = reader.unknownTags()
@@ -336,9 +339,9 @@ function readOffsetFetchResponseGroup(reader: Reader, version: number): OffsetFe
 function readOffsetFetchResponseTopics(reader: Reader, version: number): OffsetFetchResponseTopics {
   const name = version <= 9 ? reader.compactString() : ''
   const topicId = version === 10 ? reader.uuid() : ZERO_UUID
-  const partitions: OffsetFetchResponsePartitions[] = []
-  for (let count = reader.compactArrayLength(20); count > 0; count--) {
-    partitions.push(readOffsetFetchResponsePartitions(reader, version))
+  const partitions: OffsetFetchResponsePartitions[] = new Array(reader.compactArrayLength(20))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readOffsetFetchResponsePartitions(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: OffsetFetchResponseTopics = { name, topicId, partitions }
@@ -362,9 +365,10 @@ function readOffsetFetchResponsePartitions(reader: Reader, _version: number): Of
 function readOffsetFetchResponseTopic(reader: Reader, version: number): OffsetFetchResponseTopic {
   const flexible = version >= 6
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitions: OffsetFetchResponsePartition[] = []
-  for (let count = flexible ? reader.compactArrayLength(20) : reader.arrayLength(16); count > 0; count--) {
-    partitions.push(readOffsetFetchResponsePartition(reader, version))
+  const partitions: OffsetFetchResponsePartition[] =
+    new Array(flexible ? reader.compactArrayLength(20) : reader.arrayLength(16))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readOffsetFetchResponsePartition(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: OffsetFetchResponseTopic = { name, partitions }

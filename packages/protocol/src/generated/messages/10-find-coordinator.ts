@@ -34,10 +34,11 @@ function readFindCoordinatorRequest(reader: Reader, version: number): FindCoordi
   const flexible = version >= 3
   const key = version <= 3 ? (flexible ? reader.compactString() : reader.string()) : ''
   const keyType = version >= 1 ? reader.int8() : 0
-  const coordinatorKeys: string[] = []
+  let coordinatorKeys: string[] = []
   if (version >= 4) {
-    for (let count = reader.compactArrayLength(1); count > 0; count--) {
-      coordinatorKeys.push(reader.compactString())
+    coordinatorKeys = new Array(reader.compactArrayLength(1))
+    for (let at = 0; at < coordinatorKeys.length; at++) {
+      coordinatorKeys[at] = reader.compactString()
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -125,10 +126,11 @@ function readFindCoordinatorResponse(reader: Reader, version: number): FindCoord
   const nodeId = version <= 3 ? reader.int32() : 0
   const host = version <= 3 ? (flexible ? reader.compactString() : reader.string()) : ''
   const port = version <= 3 ? reader.int32() : 0
-  const coordinators: FindCoordinatorResponseCoordinator[] = []
+  let coordinators: FindCoordinatorResponseCoordinator[] = []
   if (version >= 4) {
-    for (let count = reader.compactArrayLength(14); count > 0; count--) {
-      coordinators.push(readFindCoordinatorResponseCoordinator(reader, version))
+    coordinators = new Array(reader.compactArrayLength(14))
+    for (let at = 0; at < coordinators.length; at++) {
+      coordinators[at] = readFindCoordinatorResponseCoordinator(reader, version)
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined

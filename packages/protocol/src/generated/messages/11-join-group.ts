@@ -51,9 +51,10 @@ function readJoinGroupRequest(reader: Reader, version: number): JoinGroupRequest
   const groupInstanceId: string | null =
     version >= 5 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : null
   const protocolType = (flexible ? reader.compactString() : reader.string())
-  const protocols: JoinGroupRequestProtocol[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    protocols.push(readJoinGroupRequestProtocol(reader, version))
+  const protocols: JoinGroupRequestProtocol[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < protocols.length; at++) {
+    protocols[at] = readJoinGroupRequestProtocol(reader, version)
   }
   const reason: string | null = version >= 8 ? reader.compactNullableString() : null
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -206,9 +207,9 @@ function readJoinGroupResponse(reader: Reader, version: number): JoinGroupRespon
   const leader = (flexible ? reader.compactString() : reader.string())
   const skipAssignment = version === 9 ? reader.bool() : false
   const memberId = (flexible ? reader.compactString() : reader.string())
-  const members: JoinGroupResponseMember[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(6); count > 0; count--) {
-    members.push(readJoinGroupResponseMember(reader, version))
+  const members: JoinGroupResponseMember[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(6))
+  for (let at = 0; at < members.length; at++) {
+    members[at] = readJoinGroupResponseMember(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: JoinGroupResponse = {

@@ -42,10 +42,11 @@ function readLeaveGroupRequest(reader: Reader, version: number): LeaveGroupReque
   const flexible = version >= 4
   const groupId = (flexible ? reader.compactString() : reader.string())
   const memberId = version <= 2 ? reader.string() : ''
-  const members: LeaveGroupRequestMemberIdentity[] = []
+  let members: LeaveGroupRequestMemberIdentity[] = []
   if (version >= 3) {
-    for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(4); count > 0; count--) {
-      members.push(readLeaveGroupRequestMemberIdentity(reader, version))
+    members = new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(4))
+    for (let at = 0; at < members.length; at++) {
+      members[at] = readLeaveGroupRequestMemberIdentity(reader, version)
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -149,10 +150,11 @@ function readLeaveGroupResponse(reader: Reader, version: number): LeaveGroupResp
   const flexible = version >= 4
   const throttleTimeMs = version >= 1 ? reader.int32() : 0
   const errorCode = reader.int16()
-  const members: LeaveGroupResponseMemberResponse[] = []
+  let members: LeaveGroupResponseMemberResponse[] = []
   if (version >= 3) {
-    for (let count = flexible ? reader.compactArrayLength(5) : reader.arrayLength(6); count > 0; count--) {
-      members.push(readLeaveGroupResponseMemberResponse(reader, version))
+    members = new Array(flexible ? reader.compactArrayLength(5) : reader.arrayLength(6))
+    for (let at = 0; at < members.length; at++) {
+      members[at] = readLeaveGroupResponseMemberResponse(reader, version)
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined

@@ -50,9 +50,10 @@ function readSyncGroupRequest(reader: Reader, version: number): SyncGroupRequest
     version >= 3 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : null
   const protocolType: string | null = version === 5 ? reader.compactNullableString() : null
   const protocolName: string | null = version === 5 ? reader.compactNullableString() : null
-  const assignments: SyncGroupRequestAssignment[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    assignments.push(readSyncGroupRequestAssignment(reader, version))
+  const assignments: SyncGroupRequestAssignment[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < assignments.length; at++) {
+    assignments[at] = readSyncGroupRequestAssignment(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: SyncGroupRequest = {

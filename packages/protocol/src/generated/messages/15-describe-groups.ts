@@ -30,9 +30,9 @@ export const describeGroupsRequest: MessageCodec<DescribeGroupsRequest> = {
 function readDescribeGroupsRequest(reader: Reader, version: number): DescribeGroupsRequest {
   checkVersion('DescribeGroupsRequest', version, 0, 6)
   const flexible = version >= 5
-  const groups: string[] = []
-  for (let count = flexible ? reader.compactArrayLength(1) : reader.arrayLength(2); count > 0; count--) {
-    groups.push((flexible ? reader.compactString() : reader.string()))
+  const groups: string[] = new Array(flexible ? reader.compactArrayLength(1) : reader.arrayLength(2))
+  for (let at = 0; at < groups.length; at++) {
+    groups[at] = (flexible ? reader.compactString() : reader.string())
   }
   const includeAuthorizedOperations = version >= 3 ? reader.bool() : false
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -110,9 +110,10 @@ function readDescribeGroupsResponse(reader: Reader, version: number): DescribeGr
   checkVersion('DescribeGroupsResponse', version, 0, 6)
   const flexible = version >= 5
   const throttleTimeMs = version >= 1 ? reader.int32() : 0
-  const groups: DescribeGroupsResponseDescribedGroup[] = []
-  for (let count = flexible ? reader.compactArrayLength(12) : reader.arrayLength(14); count > 0; count--) {
-    groups.push(readDescribeGroupsResponseDescribedGroup(reader, version))
+  const groups: DescribeGroupsResponseDescribedGroup[] =
+    new Array(flexible ? reader.compactArrayLength(12) : reader.arrayLength(14))
+  for (let at = 0; at < groups.length; at++) {
+    groups[at] = readDescribeGroupsResponseDescribedGroup(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DescribeGroupsResponse = { throttleTimeMs, groups }
@@ -131,9 +132,10 @@ function readDescribeGroupsResponseDescribedGroup(
   const groupState = (flexible ? reader.compactString() : reader.string())
   const protocolType = (flexible ? reader.compactString() : reader.string())
   const protocolData = (flexible ? reader.compactString() : reader.string())
-  const members: DescribeGroupsResponseDescribedGroupMember[] = []
-  for (let count = flexible ? reader.compactArrayLength(7) : reader.arrayLength(14); count > 0; count--) {
-    members.push(readDescribeGroupsResponseDescribedGroupMember(reader, version))
+  const members: DescribeGroupsResponseDescribedGroupMember[] =
+    new Array(flexible ? reader.compactArrayLength(7) : reader.arrayLength(14))
+  for (let at = 0; at < members.length; at++) {
+    members[at] = readDescribeGroupsResponseDescribedGroupMember(reader, version)
   }
   const authorizedOperations = version >= 3 ? reader.int32() : -2147483648
   const unknownTags = flexible ? reader.unknownTags() : undefined

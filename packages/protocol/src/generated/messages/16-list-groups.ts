@@ -30,16 +30,18 @@ export const listGroupsRequest: MessageCodec<ListGroupsRequest> = {
 function readListGroupsRequest(reader: Reader, version: number): ListGroupsRequest {
   checkVersion('ListGroupsRequest', version, 0, 5)
   const flexible = version >= 3
-  const statesFilter: string[] = []
+  let statesFilter: string[] = []
   if (version >= 4) {
-    for (let count = reader.compactArrayLength(1); count > 0; count--) {
-      statesFilter.push(reader.compactString())
+    statesFilter = new Array(reader.compactArrayLength(1))
+    for (let at = 0; at < statesFilter.length; at++) {
+      statesFilter[at] = reader.compactString()
     }
   }
-  const typesFilter: string[] = []
+  let typesFilter: string[] = []
   if (version === 5) {
-    for (let count = reader.compactArrayLength(1); count > 0; count--) {
-      typesFilter.push(reader.compactString())
+    typesFilter = new Array(reader.compactArrayLength(1))
+    for (let at = 0; at < typesFilter.length; at++) {
+      typesFilter[at] = reader.compactString()
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -107,9 +109,10 @@ function readListGroupsResponse(reader: Reader, version: number): ListGroupsResp
   const flexible = version >= 3
   const throttleTimeMs = version >= 1 ? reader.int32() : 0
   const errorCode = reader.int16()
-  const groups: ListGroupsResponseListedGroup[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(4); count > 0; count--) {
-    groups.push(readListGroupsResponseListedGroup(reader, version))
+  const groups: ListGroupsResponseListedGroup[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(4))
+  for (let at = 0; at < groups.length; at++) {
+    groups[at] = readListGroupsResponseListedGroup(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: ListGroupsResponse = { throttleTimeMs, errorCode, groups }

@@ -60,9 +60,9 @@ export const saslHandshakeResponse: MessageCodec<SaslHandshakeResponse> = {
 function readSaslHandshakeResponse(reader: Reader, version: number): SaslHandshakeResponse {
   checkVersion('SaslHandshakeResponse', version, 0, 1)
   const errorCode = reader.int16()
-  const mechanisms: string[] = []
-  for (let count = reader.arrayLength(2); count > 0; count--) {
-    mechanisms.push(reader.string())
+  const mechanisms: string[] = new Array(reader.arrayLength(2))
+  for (let at = 0; at < mechanisms.length; at++) {
+    mechanisms[at] = reader.string()
   }
   return { errorCode, mechanisms }
 }

@@ -116,9 +116,10 @@ function readApiVersionsResponse(reader: Reader, version: number): ApiVersionsRe
   checkVersion('ApiVersionsResponse', version, 0, 4)
   const flexible = version >= 3
   const errorCode = reader.int16()
-  const apiKeys: ApiVersionsResponseApiVersion[] = []
-  for (let count = flexible ? reader.compactArrayLength(7) : reader.arrayLength(6); count > 0; count--) {
-    apiKeys.push(readApiVersionsResponseApiVersion(reader, version))
+  const apiKeys: ApiVersionsResponseApiVersion[] =
+    new Array(flexible ? reader.compactArrayLength(7) : reader.arrayLength(6))
+  for (let at = 0; at < apiKeys.length; at++) {
+    apiKeys[at] = readApiVersionsResponseApiVersion(reader, version)
   }
   const throttleTimeMs = version >= 1 ? reader.int32() : 0
   let supportedFeatures: ApiVersionsResponseSupportedFeatureKey[] = []
@@ -131,16 +132,16 @@ function readApiVersionsResponse(reader: Reader, version: number): ApiVersionsRe
       const tag = reader.tag()
       const size = reader.tagSize()
       if (tag === 0) {
-        supportedFeatures = []
-        for (let count = reader.compactArrayLength(6); count > 0; count--) {
-          supportedFeatures.push(readApiVersionsResponseSupportedFeatureKey(reader, version))
+        supportedFeatures = new Array(reader.compactArrayLength(6))
+        for (let at = 0; at < supportedFeatures.length; at++) {
+          supportedFeatures[at] = readApiVersionsResponseSupportedFeatureKey(reader, version)
         }
       } else if (tag === 1) {
         finalizedFeaturesEpoch = reader.int64()
       } else if (tag === 2) {
-        finalizedFeatures = []
-        for (let count = reader.compactArrayLength(6); count > 0; count--) {
-          finalizedFeatures.push(readApiVersionsResponseFinalizedFeatureKey(reader, version))
+        finalizedFeatures = new Array(reader.compactArrayLength(6))
+        for (let at = 0; at < finalizedFeatures.length; at++) {
+          finalizedFeatures[at] = readApiVersionsResponseFinalizedFeatureKey(reader, version)
         }
       } else if (tag === 3) {
         zkMigrationReady = reader.bool()

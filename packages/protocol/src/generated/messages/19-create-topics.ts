@@ -61,9 +61,10 @@ export const createTopicsRequest: MessageCodec<CreateTopicsRequest> = {
 function readCreateTopicsRequest(reader: Reader, version: number): CreateTopicsRequest {
   checkVersion('CreateTopicsRequest', version, 0, 7)
   const flexible = version >= 5
-  const topics: CreateTopicsRequestCreatableTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(10) : reader.arrayLength(16); count > 0; count--) {
-    topics.push(readCreateTopicsRequestCreatableTopic(reader, version))
+  const topics: CreateTopicsRequestCreatableTopic[] =
+    new Array(flexible ? reader.compactArrayLength(10) : reader.arrayLength(16))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readCreateTopicsRequestCreatableTopic(reader, version)
   }
   const timeoutMs = reader.int32()
   const validateOnly = version >= 1 ? reader.bool() : false
@@ -78,13 +79,15 @@ function readCreateTopicsRequestCreatableTopic(reader: Reader, version: number):
   const name = (flexible ? reader.compactString() : reader.string())
   const numPartitions = reader.int32()
   const replicationFactor = reader.int16()
-  const assignments: CreateTopicsRequestCreatableReplicaAssignment[] = []
-  for (let count = flexible ? reader.compactArrayLength(6) : reader.arrayLength(8); count > 0; count--) {
-    assignments.push(readCreateTopicsRequestCreatableReplicaAssignment(reader, version))
+  const assignments: CreateTopicsRequestCreatableReplicaAssignment[] =
+    new Array(flexible ? reader.compactArrayLength(6) : reader.arrayLength(8))
+  for (let at = 0; at < assignments.length; at++) {
+    assignments[at] = readCreateTopicsRequestCreatableReplicaAssignment(reader, version)
   }
-  const configs: CreateTopicsRequestCreatableTopicConfig[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(4); count > 0; count--) {
-    configs.push(readCreateTopicsRequestCreatableTopicConfig(reader, version))
+  const configs: CreateTopicsRequestCreatableTopicConfig[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(4))
+  for (let at = 0; at < configs.length; at++) {
+    configs[at] = readCreateTopicsRequestCreatableTopicConfig(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: CreateTopicsRequestCreatableTopic = { name, numPartitions, replicationFactor, assignments, configs }
@@ -111,9 +114,9 @@ function readCreateTopicsRequestCreatableReplicaAssignment(
 ): CreateTopicsRequestCreatableReplicaAssignment {
   const flexible = version >= 5
   const partitionIndex = reader.int32()
-  const brokerIds: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    brokerIds.push(reader.int32())
+  const brokerIds: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < brokerIds.length; at++) {
+    brokerIds[at] = reader.int32()
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: CreateTopicsRequestCreatableReplicaAssignment = { partitionIndex, brokerIds }
@@ -289,9 +292,10 @@ function readCreateTopicsResponse(reader: Reader, version: number): CreateTopics
   checkVersion('CreateTopicsResponse', version, 0, 7)
   const flexible = version >= 5
   const throttleTimeMs = version >= 2 ? reader.int32() : 0
-  const topics: CreateTopicsResponseCreatableTopicResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(12) : reader.arrayLength(4); count > 0; count--) {
-    topics.push(readCreateTopicsResponseCreatableTopicResult(reader, version))
+  const topics: CreateTopicsResponseCreatableTopicResult[] =
+    new Array(flexible ? reader.compactArrayLength(12) : reader.arrayLength(4))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readCreateTopicsResponseCreatableTopicResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: CreateTopicsResponse = { throttleTimeMs, topics }

@@ -39,16 +39,18 @@ export const deleteTopicsRequest: MessageCodec<DeleteTopicsRequest> = {
 function readDeleteTopicsRequest(reader: Reader, version: number): DeleteTopicsRequest {
   checkVersion('DeleteTopicsRequest', version, 0, 6)
   const flexible = version >= 4
-  const topics: DeleteTopicsRequestDeleteTopicState[] = []
+  let topics: DeleteTopicsRequestDeleteTopicState[] = []
   if (version === 6) {
-    for (let count = reader.compactArrayLength(18); count > 0; count--) {
-      topics.push(readDeleteTopicsRequestDeleteTopicState(reader, version))
+    topics = new Array(reader.compactArrayLength(18))
+    for (let at = 0; at < topics.length; at++) {
+      topics[at] = readDeleteTopicsRequestDeleteTopicState(reader, version)
     }
   }
-  const topicNames: string[] = []
+  let topicNames: string[] = []
   if (version <= 5) {
-    for (let count = flexible ? reader.compactArrayLength(1) : reader.arrayLength(2); count > 0; count--) {
-      topicNames.push((flexible ? reader.compactString() : reader.string()))
+    topicNames = new Array(flexible ? reader.compactArrayLength(1) : reader.arrayLength(2))
+    for (let at = 0; at < topicNames.length; at++) {
+      topicNames[at] = (flexible ? reader.compactString() : reader.string())
     }
   }
   const timeoutMs = reader.int32()
@@ -153,9 +155,10 @@ function readDeleteTopicsResponse(reader: Reader, version: number): DeleteTopics
   checkVersion('DeleteTopicsResponse', version, 0, 6)
   const flexible = version >= 4
   const throttleTimeMs = version >= 1 ? reader.int32() : 0
-  const responses: DeleteTopicsResponseDeletableTopicResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    responses.push(readDeleteTopicsResponseDeletableTopicResult(reader, version))
+  const responses: DeleteTopicsResponseDeletableTopicResult[] =
+    new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < responses.length; at++) {
+    responses[at] = readDeleteTopicsResponseDeletableTopicResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DeleteTopicsResponse = { throttleTimeMs, responses }

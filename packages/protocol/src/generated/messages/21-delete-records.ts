@@ -41,9 +41,10 @@ export const deleteRecordsRequest: MessageCodec<DeleteRecordsRequest> = {
 function readDeleteRecordsRequest(reader: Reader, version: number): DeleteRecordsRequest {
   checkVersion('DeleteRecordsRequest', version, 0, 2)
   const flexible = version >= 2
-  const topics: DeleteRecordsRequestDeleteRecordsTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readDeleteRecordsRequestDeleteRecordsTopic(reader, version))
+  const topics: DeleteRecordsRequestDeleteRecordsTopic[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDeleteRecordsRequestDeleteRecordsTopic(reader, version)
   }
   const timeoutMs = reader.int32()
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -58,9 +59,10 @@ function readDeleteRecordsRequestDeleteRecordsTopic(
 ): DeleteRecordsRequestDeleteRecordsTopic {
   const flexible = version >= 2
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitions: DeleteRecordsRequestDeleteRecordsPartition[] = []
-  for (let count = flexible ? reader.compactArrayLength(13) : reader.arrayLength(12); count > 0; count--) {
-    partitions.push(readDeleteRecordsRequestDeleteRecordsPartition(reader, version))
+  const partitions: DeleteRecordsRequestDeleteRecordsPartition[] =
+    new Array(flexible ? reader.compactArrayLength(13) : reader.arrayLength(12))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readDeleteRecordsRequestDeleteRecordsPartition(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DeleteRecordsRequestDeleteRecordsTopic = { name, partitions }
@@ -187,9 +189,10 @@ function readDeleteRecordsResponse(reader: Reader, version: number): DeleteRecor
   checkVersion('DeleteRecordsResponse', version, 0, 2)
   const flexible = version >= 2
   const throttleTimeMs = reader.int32()
-  const topics: DeleteRecordsResponseDeleteRecordsTopicResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readDeleteRecordsResponseDeleteRecordsTopicResult(reader, version))
+  const topics: DeleteRecordsResponseDeleteRecordsTopicResult[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDeleteRecordsResponseDeleteRecordsTopicResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DeleteRecordsResponse = { throttleTimeMs, topics }
@@ -203,9 +206,10 @@ function readDeleteRecordsResponseDeleteRecordsTopicResult(
 ): DeleteRecordsResponseDeleteRecordsTopicResult {
   const flexible = version >= 2
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitions: DeleteRecordsResponseDeleteRecordsPartitionResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(15) : reader.arrayLength(14); count > 0; count--) {
-    partitions.push(readDeleteRecordsResponseDeleteRecordsPartitionResult(reader, version))
+  const partitions: DeleteRecordsResponseDeleteRecordsPartitionResult[] =
+    new Array(flexible ? reader.compactArrayLength(15) : reader.arrayLength(14))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readDeleteRecordsResponseDeleteRecordsPartitionResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DeleteRecordsResponseDeleteRecordsTopicResult = { name, partitions }

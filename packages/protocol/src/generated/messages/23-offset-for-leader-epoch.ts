@@ -44,9 +44,10 @@ function readOffsetForLeaderEpochRequest(reader: Reader, version: number): Offse
   checkVersion('OffsetForLeaderEpochRequest', version, 0, 4)
   const flexible = version >= 4
   const replicaId = version >= 3 ? reader.int32() : -2
-  const topics: OffsetForLeaderEpochRequestOffsetForLeaderTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readOffsetForLeaderEpochRequestOffsetForLeaderTopic(reader, version))
+  const topics: OffsetForLeaderEpochRequestOffsetForLeaderTopic[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readOffsetForLeaderEpochRequestOffsetForLeaderTopic(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: OffsetForLeaderEpochRequest = { replicaId, topics }
@@ -60,9 +61,10 @@ function readOffsetForLeaderEpochRequestOffsetForLeaderTopic(
 ): OffsetForLeaderEpochRequestOffsetForLeaderTopic {
   const flexible = version >= 4
   const topic = (flexible ? reader.compactString() : reader.string())
-  const partitions: OffsetForLeaderEpochRequestOffsetForLeaderPartition[] = []
-  for (let count = flexible ? reader.compactArrayLength(13) : reader.arrayLength(8); count > 0; count--) {
-    partitions.push(readOffsetForLeaderEpochRequestOffsetForLeaderPartition(reader, version))
+  const partitions: OffsetForLeaderEpochRequestOffsetForLeaderPartition[] =
+    new Array(flexible ? reader.compactArrayLength(13) : reader.arrayLength(8))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readOffsetForLeaderEpochRequestOffsetForLeaderPartition(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: OffsetForLeaderEpochRequestOffsetForLeaderTopic = { topic, partitions }
@@ -200,9 +202,10 @@ function readOffsetForLeaderEpochResponse(reader: Reader, version: number): Offs
   checkVersion('OffsetForLeaderEpochResponse', version, 0, 4)
   const flexible = version >= 4
   const throttleTimeMs = version >= 2 ? reader.int32() : 0
-  const topics: OffsetForLeaderEpochResponseOffsetForLeaderTopicResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(reader, version))
+  const topics: OffsetForLeaderEpochResponseOffsetForLeaderTopicResult[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: OffsetForLeaderEpochResponse = { throttleTimeMs, topics }
@@ -216,9 +219,10 @@ function readOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(
 ): OffsetForLeaderEpochResponseOffsetForLeaderTopicResult {
   const flexible = version >= 4
   const topic = (flexible ? reader.compactString() : reader.string())
-  const partitions: OffsetForLeaderEpochResponseEpochEndOffset[] = []
-  for (let count = flexible ? reader.compactArrayLength(19) : reader.arrayLength(14); count > 0; count--) {
-    partitions.push(readOffsetForLeaderEpochResponseEpochEndOffset(reader, version))
+  const partitions: OffsetForLeaderEpochResponseEpochEndOffset[] =
+    new Array(flexible ? reader.compactArrayLength(19) : reader.arrayLength(14))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readOffsetForLeaderEpochResponseEpochEndOffset(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: OffsetForLeaderEpochResponseOffsetForLeaderTopicResult = { topic, partitions }

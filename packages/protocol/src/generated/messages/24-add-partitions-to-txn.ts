@@ -53,19 +53,21 @@ export const addPartitionsToTxnRequest: MessageCodec<AddPartitionsToTxnRequest> 
 function readAddPartitionsToTxnRequest(reader: Reader, version: number): AddPartitionsToTxnRequest {
   checkVersion('AddPartitionsToTxnRequest', version, 0, 5)
   const flexible = version >= 3
-  const transactions: AddPartitionsToTxnRequestAddPartitionsToTxnTransaction[] = []
+  let transactions: AddPartitionsToTxnRequestAddPartitionsToTxnTransaction[] = []
   if (version >= 4) {
-    for (let count = reader.compactArrayLength(14); count > 0; count--) {
-      transactions.push(readAddPartitionsToTxnRequestAddPartitionsToTxnTransaction(reader, version))
+    transactions = new Array(reader.compactArrayLength(14))
+    for (let at = 0; at < transactions.length; at++) {
+      transactions[at] = readAddPartitionsToTxnRequestAddPartitionsToTxnTransaction(reader, version)
     }
   }
   const v3AndBelowTransactionalId = version <= 3 ? (flexible ? reader.compactString() : reader.string()) : ''
   const v3AndBelowProducerId = version <= 3 ? reader.int64() : 0
   const v3AndBelowProducerEpoch = version <= 3 ? reader.int16() : 0
-  const v3AndBelowTopics: AddPartitionsToTxnRequestAddPartitionsToTxnTopic[] = []
+  let v3AndBelowTopics: AddPartitionsToTxnRequestAddPartitionsToTxnTopic[] = []
   if (version <= 3) {
-    for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-      v3AndBelowTopics.push(readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader, version))
+    v3AndBelowTopics = new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+    for (let at = 0; at < v3AndBelowTopics.length; at++) {
+      v3AndBelowTopics[at] = readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader, version)
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -88,9 +90,9 @@ function readAddPartitionsToTxnRequestAddPartitionsToTxnTransaction(
   const producerId = reader.int64()
   const producerEpoch = reader.int16()
   const verifyOnly = reader.bool()
-  const topics: AddPartitionsToTxnRequestAddPartitionsToTxnTopic[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topics.push(readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader, version))
+  const topics: AddPartitionsToTxnRequestAddPartitionsToTxnTopic[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AddPartitionsToTxnRequestAddPartitionsToTxnTransaction =
@@ -105,9 +107,9 @@ function readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(
 ): AddPartitionsToTxnRequestAddPartitionsToTxnTopic {
   const flexible = version >= 3
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitions: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: AddPartitionsToTxnRequestAddPartitionsToTxnTopic = { name, partitions }
@@ -290,16 +292,18 @@ function readAddPartitionsToTxnResponse(reader: Reader, version: number): AddPar
   const flexible = version >= 3
   const throttleTimeMs = reader.int32()
   const errorCode = version >= 4 ? reader.int16() : 0
-  const resultsByTransaction: AddPartitionsToTxnResponseAddPartitionsToTxnResult[] = []
+  let resultsByTransaction: AddPartitionsToTxnResponseAddPartitionsToTxnResult[] = []
   if (version >= 4) {
-    for (let count = reader.compactArrayLength(3); count > 0; count--) {
-      resultsByTransaction.push(readAddPartitionsToTxnResponseAddPartitionsToTxnResult(reader, version))
+    resultsByTransaction = new Array(reader.compactArrayLength(3))
+    for (let at = 0; at < resultsByTransaction.length; at++) {
+      resultsByTransaction[at] = readAddPartitionsToTxnResponseAddPartitionsToTxnResult(reader, version)
     }
   }
-  const resultsByTopicV3AndBelow: AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult[] = []
+  let resultsByTopicV3AndBelow: AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult[] = []
   if (version <= 3) {
-    for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-      resultsByTopicV3AndBelow.push(readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader, version))
+    resultsByTopicV3AndBelow = new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+    for (let at = 0; at < resultsByTopicV3AndBelow.length; at++) {
+      resultsByTopicV3AndBelow[at] = readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader, version)
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -314,9 +318,10 @@ function readAddPartitionsToTxnResponseAddPartitionsToTxnResult(
   version: number,
 ): AddPartitionsToTxnResponseAddPartitionsToTxnResult {
   const transactionalId = reader.compactString()
-  const topicResults: AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topicResults.push(readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader, version))
+  const topicResults: AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult[] =
+    new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topicResults.length; at++) {
+    topicResults[at] = readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AddPartitionsToTxnResponseAddPartitionsToTxnResult = { transactionalId, topicResults }
@@ -330,9 +335,10 @@ function readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(
 ): AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult {
   const flexible = version >= 3
   const name = (flexible ? reader.compactString() : reader.string())
-  const resultsByPartition: AddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(7) : reader.arrayLength(6); count > 0; count--) {
-    resultsByPartition.push(readAddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult(reader, version))
+  const resultsByPartition: AddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult[] =
+    new Array(flexible ? reader.compactArrayLength(7) : reader.arrayLength(6))
+  for (let at = 0; at < resultsByPartition.length; at++) {
+    resultsByPartition[at] = readAddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult = { name, resultsByPartition }

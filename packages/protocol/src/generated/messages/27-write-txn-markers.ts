@@ -46,9 +46,10 @@ export const writeTxnMarkersRequest: MessageCodec<WriteTxnMarkersRequest> = {
 function readWriteTxnMarkersRequest(reader: Reader, version: number): WriteTxnMarkersRequest {
   checkVersion('WriteTxnMarkersRequest', version, 0, 2)
   const flexible = version >= 1
-  const markers: WriteTxnMarkersRequestWritableTxnMarker[] = []
-  for (let count = flexible ? reader.compactArrayLength(17) : reader.arrayLength(19); count > 0; count--) {
-    markers.push(readWriteTxnMarkersRequestWritableTxnMarker(reader, version))
+  const markers: WriteTxnMarkersRequestWritableTxnMarker[] =
+    new Array(flexible ? reader.compactArrayLength(17) : reader.arrayLength(19))
+  for (let at = 0; at < markers.length; at++) {
+    markers[at] = readWriteTxnMarkersRequestWritableTxnMarker(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: WriteTxnMarkersRequest = { markers }
@@ -64,9 +65,10 @@ function readWriteTxnMarkersRequestWritableTxnMarker(
   const producerId = reader.int64()
   const producerEpoch = reader.int16()
   const transactionResult = reader.bool()
-  const topics: WriteTxnMarkersRequestWritableTxnMarkerTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readWriteTxnMarkersRequestWritableTxnMarkerTopic(reader, version))
+  const topics: WriteTxnMarkersRequestWritableTxnMarkerTopic[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readWriteTxnMarkersRequestWritableTxnMarkerTopic(reader, version)
   }
   const coordinatorEpoch = reader.int32()
   const transactionVersion = version === 2 ? reader.int8() : 0
@@ -89,9 +91,9 @@ function readWriteTxnMarkersRequestWritableTxnMarkerTopic(
 ): WriteTxnMarkersRequestWritableTxnMarkerTopic {
   const flexible = version >= 1
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitionIndexes: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    partitionIndexes.push(reader.int32())
+  const partitionIndexes: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < partitionIndexes.length; at++) {
+    partitionIndexes[at] = reader.int32()
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: WriteTxnMarkersRequestWritableTxnMarkerTopic = { name, partitionIndexes }
@@ -235,9 +237,10 @@ export const writeTxnMarkersResponse: MessageCodec<WriteTxnMarkersResponse> = {
 function readWriteTxnMarkersResponse(reader: Reader, version: number): WriteTxnMarkersResponse {
   checkVersion('WriteTxnMarkersResponse', version, 0, 2)
   const flexible = version >= 1
-  const markers: WriteTxnMarkersResponseWritableTxnMarkerResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(10) : reader.arrayLength(12); count > 0; count--) {
-    markers.push(readWriteTxnMarkersResponseWritableTxnMarkerResult(reader, version))
+  const markers: WriteTxnMarkersResponseWritableTxnMarkerResult[] =
+    new Array(flexible ? reader.compactArrayLength(10) : reader.arrayLength(12))
+  for (let at = 0; at < markers.length; at++) {
+    markers[at] = readWriteTxnMarkersResponseWritableTxnMarkerResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: WriteTxnMarkersResponse = { markers }
@@ -251,9 +254,10 @@ function readWriteTxnMarkersResponseWritableTxnMarkerResult(
 ): WriteTxnMarkersResponseWritableTxnMarkerResult {
   const flexible = version >= 1
   const producerId = reader.int64()
-  const topics: WriteTxnMarkersResponseWritableTxnMarkerTopicResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readWriteTxnMarkersResponseWritableTxnMarkerTopicResult(reader, version))
+  const topics: WriteTxnMarkersResponseWritableTxnMarkerTopicResult[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readWriteTxnMarkersResponseWritableTxnMarkerTopicResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: WriteTxnMarkersResponseWritableTxnMarkerResult = { producerId, topics }
@@ -267,9 +271,10 @@ function readWriteTxnMarkersResponseWritableTxnMarkerTopicResult(
 ): WriteTxnMarkersResponseWritableTxnMarkerTopicResult {
   const flexible = version >= 1
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitions: WriteTxnMarkersResponseWritableTxnMarkerPartitionResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(7) : reader.arrayLength(6); count > 0; count--) {
-    partitions.push(readWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(reader, version))
+  const partitions: WriteTxnMarkersResponseWritableTxnMarkerPartitionResult[] =
+    new Array(flexible ? reader.compactArrayLength(7) : reader.arrayLength(6))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: WriteTxnMarkersResponseWritableTxnMarkerTopicResult = { name, partitions }

@@ -62,9 +62,10 @@ function readTxnOffsetCommitRequest(reader: Reader, version: number): TxnOffsetC
   const generationId = version >= 3 ? reader.int32() : -1
   const memberId = version >= 3 ? reader.compactString() : ''
   const groupInstanceId: string | null = version >= 3 ? reader.compactNullableString() : null
-  const topics: TxnOffsetCommitRequestTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readTxnOffsetCommitRequestTopic(reader, version))
+  const topics: TxnOffsetCommitRequestTopic[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readTxnOffsetCommitRequestTopic(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: TxnOffsetCommitRequest = {
@@ -84,9 +85,10 @@ function readTxnOffsetCommitRequest(reader: Reader, version: number): TxnOffsetC
 function readTxnOffsetCommitRequestTopic(reader: Reader, version: number): TxnOffsetCommitRequestTopic {
   const flexible = version >= 3
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitions: TxnOffsetCommitRequestPartition[] = []
-  for (let count = flexible ? reader.compactArrayLength(18) : reader.arrayLength(14); count > 0; count--) {
-    partitions.push(readTxnOffsetCommitRequestPartition(reader, version))
+  const partitions: TxnOffsetCommitRequestPartition[] =
+    new Array(flexible ? reader.compactArrayLength(18) : reader.arrayLength(14))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readTxnOffsetCommitRequestPartition(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: TxnOffsetCommitRequestTopic = { name, partitions }
@@ -266,9 +268,10 @@ function readTxnOffsetCommitResponse(reader: Reader, version: number): TxnOffset
   checkVersion('TxnOffsetCommitResponse', version, 0, 5)
   const flexible = version >= 3
   const throttleTimeMs = reader.int32()
-  const topics: TxnOffsetCommitResponseTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readTxnOffsetCommitResponseTopic(reader, version))
+  const topics: TxnOffsetCommitResponseTopic[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readTxnOffsetCommitResponseTopic(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: TxnOffsetCommitResponse = { throttleTimeMs, topics }
@@ -279,9 +282,10 @@ function readTxnOffsetCommitResponse(reader: Reader, version: number): TxnOffset
 function readTxnOffsetCommitResponseTopic(reader: Reader, version: number): TxnOffsetCommitResponseTopic {
   const flexible = version >= 3
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitions: TxnOffsetCommitResponsePartition[] = []
-  for (let count = flexible ? reader.compactArrayLength(7) : reader.arrayLength(6); count > 0; count--) {
-    partitions.push(readTxnOffsetCommitResponsePartition(reader, version))
+  const partitions: TxnOffsetCommitResponsePartition[] =
+    new Array(flexible ? reader.compactArrayLength(7) : reader.arrayLength(6))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readTxnOffsetCommitResponsePartition(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: TxnOffsetCommitResponseTopic = { name, partitions }

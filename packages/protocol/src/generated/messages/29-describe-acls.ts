@@ -154,9 +154,10 @@ function readDescribeAclsResponse(reader: Reader, version: number): DescribeAcls
   const throttleTimeMs = reader.int32()
   const errorCode = reader.int16()
   const errorMessage = (flexible ? reader.compactNullableString() : reader.nullableString())
-  const resources: DescribeAclsResponseDescribeAclsResource[] = []
-  for (let count = flexible ? reader.compactArrayLength(5) : reader.arrayLength(7); count > 0; count--) {
-    resources.push(readDescribeAclsResponseDescribeAclsResource(reader, version))
+  const resources: DescribeAclsResponseDescribeAclsResource[] =
+    new Array(flexible ? reader.compactArrayLength(5) : reader.arrayLength(7))
+  for (let at = 0; at < resources.length; at++) {
+    resources[at] = readDescribeAclsResponseDescribeAclsResource(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DescribeAclsResponse = { throttleTimeMs, errorCode, errorMessage, resources }
@@ -172,9 +173,10 @@ function readDescribeAclsResponseDescribeAclsResource(
   const resourceType = reader.int8()
   const resourceName = (flexible ? reader.compactString() : reader.string())
   const patternType = version >= 1 ? reader.int8() : 3
-  const acls: DescribeAclsResponseAclDescription[] = []
-  for (let count = flexible ? reader.compactArrayLength(5) : reader.arrayLength(6); count > 0; count--) {
-    acls.push(readDescribeAclsResponseAclDescription(reader, version))
+  const acls: DescribeAclsResponseAclDescription[] =
+    new Array(flexible ? reader.compactArrayLength(5) : reader.arrayLength(6))
+  for (let at = 0; at < acls.length; at++) {
+    acls[at] = readDescribeAclsResponseAclDescription(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DescribeAclsResponseDescribeAclsResource = { resourceType, resourceName, patternType, acls }

@@ -42,9 +42,10 @@ export const createAclsRequest: MessageCodec<CreateAclsRequest> = {
 function readCreateAclsRequest(reader: Reader, version: number): CreateAclsRequest {
   checkVersion('CreateAclsRequest', version, 0, 3)
   const flexible = version >= 2
-  const creations: CreateAclsRequestAclCreation[] = []
-  for (let count = flexible ? reader.compactArrayLength(8) : reader.arrayLength(9); count > 0; count--) {
-    creations.push(readCreateAclsRequestAclCreation(reader, version))
+  const creations: CreateAclsRequestAclCreation[] =
+    new Array(flexible ? reader.compactArrayLength(8) : reader.arrayLength(9))
+  for (let at = 0; at < creations.length; at++) {
+    creations[at] = readCreateAclsRequestAclCreation(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: CreateAclsRequest = { creations }
@@ -176,9 +177,10 @@ function readCreateAclsResponse(reader: Reader, version: number): CreateAclsResp
   checkVersion('CreateAclsResponse', version, 0, 3)
   const flexible = version >= 2
   const throttleTimeMs = reader.int32()
-  const results: CreateAclsResponseAclCreationResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    results.push(readCreateAclsResponseAclCreationResult(reader, version))
+  const results: CreateAclsResponseAclCreationResult[] =
+    new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readCreateAclsResponseAclCreationResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: CreateAclsResponse = { throttleTimeMs, results }

@@ -42,9 +42,10 @@ export const deleteAclsRequest: MessageCodec<DeleteAclsRequest> = {
 function readDeleteAclsRequest(reader: Reader, version: number): DeleteAclsRequest {
   checkVersion('DeleteAclsRequest', version, 0, 3)
   const flexible = version >= 2
-  const filters: DeleteAclsRequestDeleteAclsFilter[] = []
-  for (let count = flexible ? reader.compactArrayLength(8) : reader.arrayLength(9); count > 0; count--) {
-    filters.push(readDeleteAclsRequestDeleteAclsFilter(reader, version))
+  const filters: DeleteAclsRequestDeleteAclsFilter[] =
+    new Array(flexible ? reader.compactArrayLength(8) : reader.arrayLength(9))
+  for (let at = 0; at < filters.length; at++) {
+    filters[at] = readDeleteAclsRequestDeleteAclsFilter(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DeleteAclsRequest = { filters }
@@ -197,9 +198,10 @@ function readDeleteAclsResponse(reader: Reader, version: number): DeleteAclsResp
   checkVersion('DeleteAclsResponse', version, 0, 3)
   const flexible = version >= 2
   const throttleTimeMs = reader.int32()
-  const filterResults: DeleteAclsResponseDeleteAclsFilterResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(5) : reader.arrayLength(8); count > 0; count--) {
-    filterResults.push(readDeleteAclsResponseDeleteAclsFilterResult(reader, version))
+  const filterResults: DeleteAclsResponseDeleteAclsFilterResult[] =
+    new Array(flexible ? reader.compactArrayLength(5) : reader.arrayLength(8))
+  for (let at = 0; at < filterResults.length; at++) {
+    filterResults[at] = readDeleteAclsResponseDeleteAclsFilterResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DeleteAclsResponse = { throttleTimeMs, filterResults }
@@ -214,9 +216,10 @@ function readDeleteAclsResponseDeleteAclsFilterResult(
   const flexible = version >= 2
   const errorCode = reader.int16()
   const errorMessage = (flexible ? reader.compactNullableString() : reader.nullableString())
-  const matchingAcls: DeleteAclsResponseDeleteAclsMatchingAcl[] = []
-  for (let count = flexible ? reader.compactArrayLength(11) : reader.arrayLength(13); count > 0; count--) {
-    matchingAcls.push(readDeleteAclsResponseDeleteAclsMatchingAcl(reader, version))
+  const matchingAcls: DeleteAclsResponseDeleteAclsMatchingAcl[] =
+    new Array(flexible ? reader.compactArrayLength(11) : reader.arrayLength(13))
+  for (let at = 0; at < matchingAcls.length; at++) {
+    matchingAcls[at] = readDeleteAclsResponseDeleteAclsMatchingAcl(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DeleteAclsResponseDeleteAclsFilterResult = { errorCode, errorMessage, matchingAcls }

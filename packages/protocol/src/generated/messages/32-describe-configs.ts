@@ -39,9 +39,10 @@ export const describeConfigsRequest: MessageCodec<DescribeConfigsRequest> = {
 function readDescribeConfigsRequest(reader: Reader, version: number): DescribeConfigsRequest {
   checkVersion('DescribeConfigsRequest', version, 0, 4)
   const flexible = version >= 4
-  const resources: DescribeConfigsRequestDescribeConfigsResource[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(7); count > 0; count--) {
-    resources.push(readDescribeConfigsRequestDescribeConfigsResource(reader, version))
+  const resources: DescribeConfigsRequestDescribeConfigsResource[] =
+    new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(7))
+  for (let at = 0; at < resources.length; at++) {
+    resources[at] = readDescribeConfigsRequestDescribeConfigsResource(reader, version)
   }
   const includeSynonyms = version >= 1 ? reader.bool() : false
   const includeDocumentation = version >= 3 ? reader.bool() : false
@@ -189,9 +190,10 @@ function readDescribeConfigsResponse(reader: Reader, version: number): DescribeC
   checkVersion('DescribeConfigsResponse', version, 0, 4)
   const flexible = version >= 4
   const throttleTimeMs = reader.int32()
-  const results: DescribeConfigsResponseDescribeConfigsResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(7) : reader.arrayLength(11); count > 0; count--) {
-    results.push(readDescribeConfigsResponseDescribeConfigsResult(reader, version))
+  const results: DescribeConfigsResponseDescribeConfigsResult[] =
+    new Array(flexible ? reader.compactArrayLength(7) : reader.arrayLength(11))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readDescribeConfigsResponseDescribeConfigsResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DescribeConfigsResponse = { throttleTimeMs, results }
@@ -208,9 +210,10 @@ function readDescribeConfigsResponseDescribeConfigsResult(
   const errorMessage = (flexible ? reader.compactNullableString() : reader.nullableString())
   const resourceType = reader.int8()
   const resourceName = (flexible ? reader.compactString() : reader.string())
-  const configs: DescribeConfigsResponseDescribeConfigsResourceResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(9) : reader.arrayLength(6); count > 0; count--) {
-    configs.push(readDescribeConfigsResponseDescribeConfigsResourceResult(reader, version))
+  const configs: DescribeConfigsResponseDescribeConfigsResourceResult[] =
+    new Array(flexible ? reader.compactArrayLength(9) : reader.arrayLength(6))
+  for (let at = 0; at < configs.length; at++) {
+    configs[at] = readDescribeConfigsResponseDescribeConfigsResourceResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DescribeConfigsResponseDescribeConfigsResult =
@@ -230,10 +233,11 @@ function readDescribeConfigsResponseDescribeConfigsResourceResult(
   const isDefault = version === 0 ? reader.bool() : false
   const configSource = version >= 1 ? reader.int8() : -1
   const isSensitive = reader.bool()
-  const synonyms: DescribeConfigsResponseDescribeConfigsSynonym[] = []
+  let synonyms: DescribeConfigsResponseDescribeConfigsSynonym[] = []
   if (version >= 1) {
-    for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(5); count > 0; count--) {
-      synonyms.push(readDescribeConfigsResponseDescribeConfigsSynonym(reader, version))
+    synonyms = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(5))
+    for (let at = 0; at < synonyms.length; at++) {
+      synonyms[at] = readDescribeConfigsResponseDescribeConfigsSynonym(reader, version)
     }
   }
   const configType = version >= 3 ? reader.int8() : 0

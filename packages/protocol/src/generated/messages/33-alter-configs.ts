@@ -42,9 +42,10 @@ export const alterConfigsRequest: MessageCodec<AlterConfigsRequest> = {
 function readAlterConfigsRequest(reader: Reader, version: number): AlterConfigsRequest {
   checkVersion('AlterConfigsRequest', version, 0, 2)
   const flexible = version >= 2
-  const resources: AlterConfigsRequestAlterConfigsResource[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(7); count > 0; count--) {
-    resources.push(readAlterConfigsRequestAlterConfigsResource(reader, version))
+  const resources: AlterConfigsRequestAlterConfigsResource[] =
+    new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(7))
+  for (let at = 0; at < resources.length; at++) {
+    resources[at] = readAlterConfigsRequestAlterConfigsResource(reader, version)
   }
   const validateOnly = reader.bool()
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -60,9 +61,10 @@ function readAlterConfigsRequestAlterConfigsResource(
   const flexible = version >= 2
   const resourceType = reader.int8()
   const resourceName = (flexible ? reader.compactString() : reader.string())
-  const configs: AlterConfigsRequestAlterableConfig[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(4); count > 0; count--) {
-    configs.push(readAlterConfigsRequestAlterableConfig(reader, version))
+  const configs: AlterConfigsRequestAlterableConfig[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(4))
+  for (let at = 0; at < configs.length; at++) {
+    configs[at] = readAlterConfigsRequestAlterableConfig(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: AlterConfigsRequestAlterConfigsResource = { resourceType, resourceName, configs }
@@ -183,9 +185,10 @@ function readAlterConfigsResponse(reader: Reader, version: number): AlterConfigs
   checkVersion('AlterConfigsResponse', version, 0, 2)
   const flexible = version >= 2
   const throttleTimeMs = reader.int32()
-  const responses: AlterConfigsResponseAlterConfigsResourceResponse[] = []
-  for (let count = flexible ? reader.compactArrayLength(6) : reader.arrayLength(7); count > 0; count--) {
-    responses.push(readAlterConfigsResponseAlterConfigsResourceResponse(reader, version))
+  const responses: AlterConfigsResponseAlterConfigsResourceResponse[] =
+    new Array(flexible ? reader.compactArrayLength(6) : reader.arrayLength(7))
+  for (let at = 0; at < responses.length; at++) {
+    responses[at] = readAlterConfigsResponseAlterConfigsResourceResponse(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: AlterConfigsResponse = { throttleTimeMs, responses }

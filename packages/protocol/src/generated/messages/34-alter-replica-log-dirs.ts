@@ -39,9 +39,10 @@ export const alterReplicaLogDirsRequest: MessageCodec<AlterReplicaLogDirsRequest
 function readAlterReplicaLogDirsRequest(reader: Reader, version: number): AlterReplicaLogDirsRequest {
   checkVersion('AlterReplicaLogDirsRequest', version, 0, 2)
   const flexible = version >= 2
-  const dirs: AlterReplicaLogDirsRequestAlterReplicaLogDir[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    dirs.push(readAlterReplicaLogDirsRequestAlterReplicaLogDir(reader, version))
+  const dirs: AlterReplicaLogDirsRequestAlterReplicaLogDir[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < dirs.length; at++) {
+    dirs[at] = readAlterReplicaLogDirsRequestAlterReplicaLogDir(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: AlterReplicaLogDirsRequest = { dirs }
@@ -55,9 +56,10 @@ function readAlterReplicaLogDirsRequestAlterReplicaLogDir(
 ): AlterReplicaLogDirsRequestAlterReplicaLogDir {
   const flexible = version >= 2
   const path = (flexible ? reader.compactString() : reader.string())
-  const topics: AlterReplicaLogDirsRequestAlterReplicaLogDirTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readAlterReplicaLogDirsRequestAlterReplicaLogDirTopic(reader, version))
+  const topics: AlterReplicaLogDirsRequestAlterReplicaLogDirTopic[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readAlterReplicaLogDirsRequestAlterReplicaLogDirTopic(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: AlterReplicaLogDirsRequestAlterReplicaLogDir = { path, topics }
@@ -71,9 +73,9 @@ function readAlterReplicaLogDirsRequestAlterReplicaLogDirTopic(
 ): AlterReplicaLogDirsRequestAlterReplicaLogDirTopic {
   const flexible = version >= 2
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitions: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: AlterReplicaLogDirsRequestAlterReplicaLogDirTopic = { name, partitions }
@@ -190,9 +192,10 @@ function readAlterReplicaLogDirsResponse(reader: Reader, version: number): Alter
   checkVersion('AlterReplicaLogDirsResponse', version, 0, 2)
   const flexible = version >= 2
   const throttleTimeMs = reader.int32()
-  const results: AlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    results.push(readAlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult(reader, version))
+  const results: AlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readAlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: AlterReplicaLogDirsResponse = { throttleTimeMs, results }
@@ -206,9 +209,10 @@ function readAlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult(
 ): AlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult {
   const flexible = version >= 2
   const topicName = (flexible ? reader.compactString() : reader.string())
-  const partitions: AlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(7) : reader.arrayLength(6); count > 0; count--) {
-    partitions.push(readAlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult(reader, version))
+  const partitions: AlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult[] =
+    new Array(flexible ? reader.compactArrayLength(7) : reader.arrayLength(6))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readAlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: AlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult = { topicName, partitions }

@@ -51,9 +51,9 @@ function readDescribeLogDirsRequestDescribableLogDirTopic(
 ): DescribeLogDirsRequestDescribableLogDirTopic {
   const flexible = version >= 2
   const topic = (flexible ? reader.compactString() : reader.string())
-  const partitions: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DescribeLogDirsRequestDescribableLogDirTopic = { topic, partitions }
@@ -162,9 +162,10 @@ function readDescribeLogDirsResponse(reader: Reader, version: number): DescribeL
   const flexible = version >= 2
   const throttleTimeMs = reader.int32()
   const errorCode = version >= 3 ? reader.int16() : 0
-  const results: DescribeLogDirsResponseDescribeLogDirsResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(5) : reader.arrayLength(8); count > 0; count--) {
-    results.push(readDescribeLogDirsResponseDescribeLogDirsResult(reader, version))
+  const results: DescribeLogDirsResponseDescribeLogDirsResult[] =
+    new Array(flexible ? reader.compactArrayLength(5) : reader.arrayLength(8))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readDescribeLogDirsResponseDescribeLogDirsResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DescribeLogDirsResponse = { throttleTimeMs, errorCode, results }
@@ -179,9 +180,10 @@ function readDescribeLogDirsResponseDescribeLogDirsResult(
   const flexible = version >= 2
   const errorCode = reader.int16()
   const logDir = (flexible ? reader.compactString() : reader.string())
-  const topics: DescribeLogDirsResponseDescribeLogDirsTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readDescribeLogDirsResponseDescribeLogDirsTopic(reader, version))
+  const topics: DescribeLogDirsResponseDescribeLogDirsTopic[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDescribeLogDirsResponseDescribeLogDirsTopic(reader, version)
   }
   const totalBytes = version >= 4 ? reader.int64() : -1
   const usableBytes = version >= 4 ? reader.int64() : -1
@@ -199,9 +201,10 @@ function readDescribeLogDirsResponseDescribeLogDirsTopic(
 ): DescribeLogDirsResponseDescribeLogDirsTopic {
   const flexible = version >= 2
   const name = (flexible ? reader.compactString() : reader.string())
-  const partitions: DescribeLogDirsResponseDescribeLogDirsPartition[] = []
-  for (let count = flexible ? reader.compactArrayLength(22) : reader.arrayLength(21); count > 0; count--) {
-    partitions.push(readDescribeLogDirsResponseDescribeLogDirsPartition(reader, version))
+  const partitions: DescribeLogDirsResponseDescribeLogDirsPartition[] =
+    new Array(flexible ? reader.compactArrayLength(22) : reader.arrayLength(21))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readDescribeLogDirsResponseDescribeLogDirsPartition(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DescribeLogDirsResponseDescribeLogDirsTopic = { name, partitions }

@@ -41,9 +41,10 @@ export const createPartitionsRequest: MessageCodec<CreatePartitionsRequest> = {
 function readCreatePartitionsRequest(reader: Reader, version: number): CreatePartitionsRequest {
   checkVersion('CreatePartitionsRequest', version, 0, 3)
   const flexible = version >= 2
-  const topics: CreatePartitionsRequestCreatePartitionsTopic[] = []
-  for (let count = flexible ? reader.compactArrayLength(7) : reader.arrayLength(10); count > 0; count--) {
-    topics.push(readCreatePartitionsRequestCreatePartitionsTopic(reader, version))
+  const topics: CreatePartitionsRequestCreatePartitionsTopic[] =
+    new Array(flexible ? reader.compactArrayLength(7) : reader.arrayLength(10))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readCreatePartitionsRequestCreatePartitionsTopic(reader, version)
   }
   const timeoutMs = reader.int32()
   const validateOnly = reader.bool()
@@ -77,9 +78,9 @@ function readCreatePartitionsRequestCreatePartitionsAssignment(
   version: number,
 ): CreatePartitionsRequestCreatePartitionsAssignment {
   const flexible = version >= 2
-  const brokerIds: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    brokerIds.push(reader.int32())
+  const brokerIds: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < brokerIds.length; at++) {
+    brokerIds[at] = reader.int32()
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: CreatePartitionsRequestCreatePartitionsAssignment = { brokerIds }
@@ -195,9 +196,10 @@ function readCreatePartitionsResponse(reader: Reader, version: number): CreatePa
   checkVersion('CreatePartitionsResponse', version, 0, 3)
   const flexible = version >= 2
   const throttleTimeMs = reader.int32()
-  const results: CreatePartitionsResponseCreatePartitionsTopicResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(5) : reader.arrayLength(6); count > 0; count--) {
-    results.push(readCreatePartitionsResponseCreatePartitionsTopicResult(reader, version))
+  const results: CreatePartitionsResponseCreatePartitionsTopicResult[] =
+    new Array(flexible ? reader.compactArrayLength(5) : reader.arrayLength(6))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readCreatePartitionsResponseCreatePartitionsTopicResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: CreatePartitionsResponse = { throttleTimeMs, results }

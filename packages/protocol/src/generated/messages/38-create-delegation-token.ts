@@ -42,9 +42,10 @@ function readCreateDelegationTokenRequest(reader: Reader, version: number): Crea
   const flexible = version >= 2
   const ownerPrincipalType: string | null = version === 3 ? reader.compactNullableString() : ''
   const ownerPrincipalName: string | null = version === 3 ? reader.compactNullableString() : ''
-  const renewers: CreateDelegationTokenRequestCreatableRenewers[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(4); count > 0; count--) {
-    renewers.push(readCreateDelegationTokenRequestCreatableRenewers(reader, version))
+  const renewers: CreateDelegationTokenRequestCreatableRenewers[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(4))
+  for (let at = 0; at < renewers.length; at++) {
+    renewers[at] = readCreateDelegationTokenRequestCreatableRenewers(reader, version)
   }
   const maxLifetimeMs = reader.int64()
   const unknownTags = flexible ? reader.unknownTags() : undefined

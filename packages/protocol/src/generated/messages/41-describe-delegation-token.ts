@@ -156,9 +156,10 @@ function readDescribeDelegationTokenResponse(reader: Reader, version: number): D
   checkVersion('DescribeDelegationTokenResponse', version, 0, 3)
   const flexible = version >= 2
   const errorCode = reader.int16()
-  const tokens: DescribeDelegationTokenResponseDescribedDelegationToken[] = []
-  for (let count = flexible ? reader.compactArrayLength(30) : reader.arrayLength(38); count > 0; count--) {
-    tokens.push(readDescribeDelegationTokenResponseDescribedDelegationToken(reader, version))
+  const tokens: DescribeDelegationTokenResponseDescribedDelegationToken[] =
+    new Array(flexible ? reader.compactArrayLength(30) : reader.arrayLength(38))
+  for (let at = 0; at < tokens.length; at++) {
+    tokens[at] = readDescribeDelegationTokenResponseDescribedDelegationToken(reader, version)
   }
   const throttleTimeMs = reader.int32()
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -181,9 +182,10 @@ function readDescribeDelegationTokenResponseDescribedDelegationToken(
   const maxTimestamp = reader.int64()
   const tokenId = (flexible ? reader.compactString() : reader.string())
   const hmac = (flexible ? reader.compactBytes() : reader.bytes())
-  const renewers: DescribeDelegationTokenResponseDescribedDelegationTokenRenewer[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(4); count > 0; count--) {
-    renewers.push(readDescribeDelegationTokenResponseDescribedDelegationTokenRenewer(reader, version))
+  const renewers: DescribeDelegationTokenResponseDescribedDelegationTokenRenewer[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(4))
+  for (let at = 0; at < renewers.length; at++) {
+    renewers[at] = readDescribeDelegationTokenResponseDescribedDelegationTokenRenewer(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DescribeDelegationTokenResponseDescribedDelegationToken = {

@@ -27,9 +27,9 @@ export const deleteGroupsRequest: MessageCodec<DeleteGroupsRequest> = {
 function readDeleteGroupsRequest(reader: Reader, version: number): DeleteGroupsRequest {
   checkVersion('DeleteGroupsRequest', version, 0, 2)
   const flexible = version >= 2
-  const groupsNames: string[] = []
-  for (let count = flexible ? reader.compactArrayLength(1) : reader.arrayLength(2); count > 0; count--) {
-    groupsNames.push((flexible ? reader.compactString() : reader.string()))
+  const groupsNames: string[] = new Array(flexible ? reader.compactArrayLength(1) : reader.arrayLength(2))
+  for (let at = 0; at < groupsNames.length; at++) {
+    groupsNames[at] = (flexible ? reader.compactString() : reader.string())
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DeleteGroupsRequest = { groupsNames }
@@ -83,9 +83,10 @@ function readDeleteGroupsResponse(reader: Reader, version: number): DeleteGroups
   checkVersion('DeleteGroupsResponse', version, 0, 2)
   const flexible = version >= 2
   const throttleTimeMs = reader.int32()
-  const results: DeleteGroupsResponseDeletableGroupResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    results.push(readDeleteGroupsResponseDeletableGroupResult(reader, version))
+  const results: DeleteGroupsResponseDeletableGroupResult[] =
+    new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readDeleteGroupsResponseDeletableGroupResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DeleteGroupsResponse = { throttleTimeMs, results }

@@ -54,9 +54,9 @@ function readElectLeadersRequest(reader: Reader, version: number): ElectLeadersR
 function readElectLeadersRequestTopicPartitions(reader: Reader, version: number): ElectLeadersRequestTopicPartitions {
   const flexible = version >= 2
   const topic = (flexible ? reader.compactString() : reader.string())
-  const partitions: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: ElectLeadersRequestTopicPartitions = { topic, partitions }
@@ -152,9 +152,10 @@ function readElectLeadersResponse(reader: Reader, version: number): ElectLeaders
   const flexible = version >= 2
   const throttleTimeMs = reader.int32()
   const errorCode = version >= 1 ? reader.int16() : 0
-  const replicaElectionResults: ElectLeadersResponseReplicaElectionResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    replicaElectionResults.push(readElectLeadersResponseReplicaElectionResult(reader, version))
+  const replicaElectionResults: ElectLeadersResponseReplicaElectionResult[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < replicaElectionResults.length; at++) {
+    replicaElectionResults[at] = readElectLeadersResponseReplicaElectionResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: ElectLeadersResponse = { throttleTimeMs, errorCode, replicaElectionResults }
@@ -168,9 +169,10 @@ function readElectLeadersResponseReplicaElectionResult(
 ): ElectLeadersResponseReplicaElectionResult {
   const flexible = version >= 2
   const topic = (flexible ? reader.compactString() : reader.string())
-  const partitionResult: ElectLeadersResponsePartitionResult[] = []
-  for (let count = flexible ? reader.compactArrayLength(8) : reader.arrayLength(8); count > 0; count--) {
-    partitionResult.push(readElectLeadersResponsePartitionResult(reader, version))
+  const partitionResult: ElectLeadersResponsePartitionResult[] =
+    new Array(flexible ? reader.compactArrayLength(8) : reader.arrayLength(8))
+  for (let at = 0; at < partitionResult.length; at++) {
+    partitionResult[at] = readElectLeadersResponsePartitionResult(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: ElectLeadersResponseReplicaElectionResult = { topic, partitionResult }

@@ -44,9 +44,10 @@ export const incrementalAlterConfigsRequest: MessageCodec<IncrementalAlterConfig
 function readIncrementalAlterConfigsRequest(reader: Reader, version: number): IncrementalAlterConfigsRequest {
   checkVersion('IncrementalAlterConfigsRequest', version, 0, 1)
   const flexible = version >= 1
-  const resources: IncrementalAlterConfigsRequestAlterConfigsResource[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(7); count > 0; count--) {
-    resources.push(readIncrementalAlterConfigsRequestAlterConfigsResource(reader, version))
+  const resources: IncrementalAlterConfigsRequestAlterConfigsResource[] =
+    new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(7))
+  for (let at = 0; at < resources.length; at++) {
+    resources[at] = readIncrementalAlterConfigsRequestAlterConfigsResource(reader, version)
   }
   const validateOnly = reader.bool()
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -62,9 +63,10 @@ function readIncrementalAlterConfigsRequestAlterConfigsResource(
   const flexible = version >= 1
   const resourceType = reader.int8()
   const resourceName = (flexible ? reader.compactString() : reader.string())
-  const configs: IncrementalAlterConfigsRequestAlterableConfig[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(5); count > 0; count--) {
-    configs.push(readIncrementalAlterConfigsRequestAlterableConfig(reader, version))
+  const configs: IncrementalAlterConfigsRequestAlterableConfig[] =
+    new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(5))
+  for (let at = 0; at < configs.length; at++) {
+    configs[at] = readIncrementalAlterConfigsRequestAlterableConfig(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: IncrementalAlterConfigsRequestAlterConfigsResource = { resourceType, resourceName, configs }
@@ -196,9 +198,10 @@ function readIncrementalAlterConfigsResponse(reader: Reader, version: number): I
   checkVersion('IncrementalAlterConfigsResponse', version, 0, 1)
   const flexible = version >= 1
   const throttleTimeMs = reader.int32()
-  const responses: IncrementalAlterConfigsResponseAlterConfigsResourceResponse[] = []
-  for (let count = flexible ? reader.compactArrayLength(6) : reader.arrayLength(7); count > 0; count--) {
-    responses.push(readIncrementalAlterConfigsResponseAlterConfigsResourceResponse(reader, version))
+  const responses: IncrementalAlterConfigsResponseAlterConfigsResourceResponse[] =
+    new Array(flexible ? reader.compactArrayLength(6) : reader.arrayLength(7))
+  for (let at = 0; at < responses.length; at++) {
+    responses[at] = readIncrementalAlterConfigsResponseAlterConfigsResourceResponse(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: IncrementalAlterConfigsResponse = { throttleTimeMs, responses }

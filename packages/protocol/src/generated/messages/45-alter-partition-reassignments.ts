@@ -45,9 +45,9 @@ function readAlterPartitionReassignmentsRequest(reader: Reader, version: number)
   checkVersion('AlterPartitionReassignmentsRequest', version, 0, 1)
   const timeoutMs = reader.int32()
   const allowReplicationFactorChange = version === 1 ? reader.bool() : true
-  const topics: AlterPartitionReassignmentsRequestReassignableTopic[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topics.push(readAlterPartitionReassignmentsRequestReassignableTopic(reader, version))
+  const topics: AlterPartitionReassignmentsRequestReassignableTopic[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readAlterPartitionReassignmentsRequestReassignableTopic(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterPartitionReassignmentsRequest = { timeoutMs, allowReplicationFactorChange, topics }
@@ -60,9 +60,9 @@ function readAlterPartitionReassignmentsRequestReassignableTopic(
   version: number,
 ): AlterPartitionReassignmentsRequestReassignableTopic {
   const name = reader.compactString()
-  const partitions: AlterPartitionReassignmentsRequestReassignablePartition[] = []
-  for (let count = reader.compactArrayLength(6); count > 0; count--) {
-    partitions.push(readAlterPartitionReassignmentsRequestReassignablePartition(reader, version))
+  const partitions: AlterPartitionReassignmentsRequestReassignablePartition[] = new Array(reader.compactArrayLength(6))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readAlterPartitionReassignmentsRequestReassignablePartition(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterPartitionReassignmentsRequestReassignableTopic = { name, partitions }
@@ -205,9 +205,10 @@ function readAlterPartitionReassignmentsResponse(reader: Reader, version: number
   const allowReplicationFactorChange = version === 1 ? reader.bool() : true
   const errorCode = reader.int16()
   const errorMessage = reader.compactNullableString()
-  const responses: AlterPartitionReassignmentsResponseReassignableTopicResponse[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    responses.push(readAlterPartitionReassignmentsResponseReassignableTopicResponse(reader, version))
+  const responses: AlterPartitionReassignmentsResponseReassignableTopicResponse[] =
+    new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < responses.length; at++) {
+    responses[at] = readAlterPartitionReassignmentsResponseReassignableTopicResponse(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterPartitionReassignmentsResponse = {
@@ -226,9 +227,10 @@ function readAlterPartitionReassignmentsResponseReassignableTopicResponse(
   version: number,
 ): AlterPartitionReassignmentsResponseReassignableTopicResponse {
   const name = reader.compactString()
-  const partitions: AlterPartitionReassignmentsResponseReassignablePartitionResponse[] = []
-  for (let count = reader.compactArrayLength(8); count > 0; count--) {
-    partitions.push(readAlterPartitionReassignmentsResponseReassignablePartitionResponse(reader, version))
+  const partitions: AlterPartitionReassignmentsResponseReassignablePartitionResponse[] =
+    new Array(reader.compactArrayLength(8))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readAlterPartitionReassignmentsResponseReassignablePartitionResponse(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterPartitionReassignmentsResponseReassignableTopicResponse = { name, partitions }

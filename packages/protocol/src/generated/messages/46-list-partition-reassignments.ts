@@ -53,9 +53,9 @@ function readListPartitionReassignmentsRequestListPartitionReassignmentsTopics(
   _version: number,
 ): ListPartitionReassignmentsRequestListPartitionReassignmentsTopics {
   const name = reader.compactString()
-  const partitionIndexes: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitionIndexes.push(reader.int32())
+  const partitionIndexes: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitionIndexes.length; at++) {
+    partitionIndexes[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: ListPartitionReassignmentsRequestListPartitionReassignmentsTopics = { name, partitionIndexes }
@@ -152,9 +152,9 @@ function readListPartitionReassignmentsResponse(reader: Reader, version: number)
   const throttleTimeMs = reader.int32()
   const errorCode = reader.int16()
   const errorMessage = reader.compactNullableString()
-  const topics: ListPartitionReassignmentsResponseOngoingTopicReassignment[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topics.push(readListPartitionReassignmentsResponseOngoingTopicReassignment(reader, version))
+  const topics: ListPartitionReassignmentsResponseOngoingTopicReassignment[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readListPartitionReassignmentsResponseOngoingTopicReassignment(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ListPartitionReassignmentsResponse = { throttleTimeMs, errorCode, errorMessage, topics }
@@ -167,9 +167,10 @@ function readListPartitionReassignmentsResponseOngoingTopicReassignment(
   version: number,
 ): ListPartitionReassignmentsResponseOngoingTopicReassignment {
   const name = reader.compactString()
-  const partitions: ListPartitionReassignmentsResponseOngoingPartitionReassignment[] = []
-  for (let count = reader.compactArrayLength(8); count > 0; count--) {
-    partitions.push(readListPartitionReassignmentsResponseOngoingPartitionReassignment(reader, version))
+  const partitions: ListPartitionReassignmentsResponseOngoingPartitionReassignment[] =
+    new Array(reader.compactArrayLength(8))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readListPartitionReassignmentsResponseOngoingPartitionReassignment(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ListPartitionReassignmentsResponseOngoingTopicReassignment = { name, partitions }
@@ -182,17 +183,17 @@ function readListPartitionReassignmentsResponseOngoingPartitionReassignment(
   _version: number,
 ): ListPartitionReassignmentsResponseOngoingPartitionReassignment {
   const partitionIndex = reader.int32()
-  const replicas: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    replicas.push(reader.int32())
+  const replicas: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < replicas.length; at++) {
+    replicas[at] = reader.int32()
   }
-  const addingReplicas: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    addingReplicas.push(reader.int32())
+  const addingReplicas: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < addingReplicas.length; at++) {
+    addingReplicas[at] = reader.int32()
   }
-  const removingReplicas: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    removingReplicas.push(reader.int32())
+  const removingReplicas: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < removingReplicas.length; at++) {
+    removingReplicas[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: ListPartitionReassignmentsResponseOngoingPartitionReassignment =

@@ -35,18 +35,18 @@ export const offsetDeleteRequest: MessageCodec<OffsetDeleteRequest> = {
 function readOffsetDeleteRequest(reader: Reader, version: number): OffsetDeleteRequest {
   checkVersion('OffsetDeleteRequest', version, 0, 0)
   const groupId = reader.string()
-  const topics: OffsetDeleteRequestTopic[] = []
-  for (let count = reader.arrayLength(6); count > 0; count--) {
-    topics.push(readOffsetDeleteRequestTopic(reader, version))
+  const topics: OffsetDeleteRequestTopic[] = new Array(reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readOffsetDeleteRequestTopic(reader, version)
   }
   return { groupId, topics }
 }
 
 function readOffsetDeleteRequestTopic(reader: Reader, version: number): OffsetDeleteRequestTopic {
   const name = reader.string()
-  const partitions: OffsetDeleteRequestPartition[] = []
-  for (let count = reader.arrayLength(4); count > 0; count--) {
-    partitions.push(readOffsetDeleteRequestPartition(reader, version))
+  const partitions: OffsetDeleteRequestPartition[] = new Array(reader.arrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readOffsetDeleteRequestPartition(reader, version)
   }
   return { name, partitions }
 }
@@ -138,18 +138,18 @@ function readOffsetDeleteResponse(reader: Reader, version: number): OffsetDelete
   checkVersion('OffsetDeleteResponse', version, 0, 0)
   const errorCode = reader.int16()
   const throttleTimeMs = reader.int32()
-  const topics: OffsetDeleteResponseTopic[] = []
-  for (let count = reader.arrayLength(6); count > 0; count--) {
-    topics.push(readOffsetDeleteResponseTopic(reader, version))
+  const topics: OffsetDeleteResponseTopic[] = new Array(reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readOffsetDeleteResponseTopic(reader, version)
   }
   return { errorCode, throttleTimeMs, topics }
 }
 
 function readOffsetDeleteResponseTopic(reader: Reader, version: number): OffsetDeleteResponseTopic {
   const name = reader.string()
-  const partitions: OffsetDeleteResponsePartition[] = []
-  for (let count = reader.arrayLength(6); count > 0; count--) {
-    partitions.push(readOffsetDeleteResponsePartition(reader, version))
+  const partitions: OffsetDeleteResponsePartition[] = new Array(reader.arrayLength(6))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readOffsetDeleteResponsePartition(reader, version)
   }
   return { name, partitions }
 }

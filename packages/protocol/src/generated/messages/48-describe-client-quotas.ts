@@ -36,9 +36,10 @@ export const describeClientQuotasRequest: MessageCodec<DescribeClientQuotasReque
 function readDescribeClientQuotasRequest(reader: Reader, version: number): DescribeClientQuotasRequest {
   checkVersion('DescribeClientQuotasRequest', version, 0, 1)
   const flexible = version >= 1
-  const components: DescribeClientQuotasRequestComponentData[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(5); count > 0; count--) {
-    components.push(readDescribeClientQuotasRequestComponentData(reader, version))
+  const components: DescribeClientQuotasRequestComponentData[] =
+    new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(5))
+  for (let at = 0; at < components.length; at++) {
+    components[at] = readDescribeClientQuotasRequestComponentData(reader, version)
   }
   const strict = reader.bool()
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -173,13 +174,15 @@ function readDescribeClientQuotasResponseEntryData(
   version: number,
 ): DescribeClientQuotasResponseEntryData {
   const flexible = version >= 1
-  const entity: DescribeClientQuotasResponseEntityData[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(4); count > 0; count--) {
-    entity.push(readDescribeClientQuotasResponseEntityData(reader, version))
+  const entity: DescribeClientQuotasResponseEntityData[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(4))
+  for (let at = 0; at < entity.length; at++) {
+    entity[at] = readDescribeClientQuotasResponseEntityData(reader, version)
   }
-  const values: DescribeClientQuotasResponseValueData[] = []
-  for (let count = flexible ? reader.compactArrayLength(10) : reader.arrayLength(10); count > 0; count--) {
-    values.push(readDescribeClientQuotasResponseValueData(reader, version))
+  const values: DescribeClientQuotasResponseValueData[] =
+    new Array(flexible ? reader.compactArrayLength(10) : reader.arrayLength(10))
+  for (let at = 0; at < values.length; at++) {
+    values[at] = readDescribeClientQuotasResponseValueData(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: DescribeClientQuotasResponseEntryData = { entity, values }

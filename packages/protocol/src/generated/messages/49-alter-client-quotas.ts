@@ -47,9 +47,10 @@ export const alterClientQuotasRequest: MessageCodec<AlterClientQuotasRequest> = 
 function readAlterClientQuotasRequest(reader: Reader, version: number): AlterClientQuotasRequest {
   checkVersion('AlterClientQuotasRequest', version, 0, 1)
   const flexible = version >= 1
-  const entries: AlterClientQuotasRequestEntryData[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(8); count > 0; count--) {
-    entries.push(readAlterClientQuotasRequestEntryData(reader, version))
+  const entries: AlterClientQuotasRequestEntryData[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(8))
+  for (let at = 0; at < entries.length; at++) {
+    entries[at] = readAlterClientQuotasRequestEntryData(reader, version)
   }
   const validateOnly = reader.bool()
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -60,13 +61,15 @@ function readAlterClientQuotasRequest(reader: Reader, version: number): AlterCli
 
 function readAlterClientQuotasRequestEntryData(reader: Reader, version: number): AlterClientQuotasRequestEntryData {
   const flexible = version >= 1
-  const entity: AlterClientQuotasRequestEntityData[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(4); count > 0; count--) {
-    entity.push(readAlterClientQuotasRequestEntityData(reader, version))
+  const entity: AlterClientQuotasRequestEntityData[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(4))
+  for (let at = 0; at < entity.length; at++) {
+    entity[at] = readAlterClientQuotasRequestEntityData(reader, version)
   }
-  const ops: AlterClientQuotasRequestOpData[] = []
-  for (let count = flexible ? reader.compactArrayLength(11) : reader.arrayLength(11); count > 0; count--) {
-    ops.push(readAlterClientQuotasRequestOpData(reader, version))
+  const ops: AlterClientQuotasRequestOpData[] =
+    new Array(flexible ? reader.compactArrayLength(11) : reader.arrayLength(11))
+  for (let at = 0; at < ops.length; at++) {
+    ops[at] = readAlterClientQuotasRequestOpData(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: AlterClientQuotasRequestEntryData = { entity, ops }
@@ -228,9 +231,10 @@ function readAlterClientQuotasResponse(reader: Reader, version: number): AlterCl
   checkVersion('AlterClientQuotasResponse', version, 0, 1)
   const flexible = version >= 1
   const throttleTimeMs = reader.int32()
-  const entries: AlterClientQuotasResponseEntryData[] = []
-  for (let count = flexible ? reader.compactArrayLength(5) : reader.arrayLength(8); count > 0; count--) {
-    entries.push(readAlterClientQuotasResponseEntryData(reader, version))
+  const entries: AlterClientQuotasResponseEntryData[] =
+    new Array(flexible ? reader.compactArrayLength(5) : reader.arrayLength(8))
+  for (let at = 0; at < entries.length; at++) {
+    entries[at] = readAlterClientQuotasResponseEntryData(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: AlterClientQuotasResponse = { throttleTimeMs, entries }
@@ -242,9 +246,10 @@ function readAlterClientQuotasResponseEntryData(reader: Reader, version: number)
   const flexible = version >= 1
   const errorCode = reader.int16()
   const errorMessage = (flexible ? reader.compactNullableString() : reader.nullableString())
-  const entity: AlterClientQuotasResponseEntityData[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(4); count > 0; count--) {
-    entity.push(readAlterClientQuotasResponseEntityData(reader, version))
+  const entity: AlterClientQuotasResponseEntityData[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(4))
+  for (let at = 0; at < entity.length; at++) {
+    entity[at] = readAlterClientQuotasResponseEntityData(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: AlterClientQuotasResponseEntryData = { errorCode, errorMessage, entity }

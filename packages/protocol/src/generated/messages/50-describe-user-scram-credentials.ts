@@ -141,9 +141,10 @@ function readDescribeUserScramCredentialsResponse(
   const throttleTimeMs = reader.int32()
   const errorCode = reader.int16()
   const errorMessage = reader.compactNullableString()
-  const results: DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult[] = []
-  for (let count = reader.compactArrayLength(6); count > 0; count--) {
-    results.push(readDescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult(reader, version))
+  const results: DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult[] =
+    new Array(reader.compactArrayLength(6))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readDescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeUserScramCredentialsResponse = { throttleTimeMs, errorCode, errorMessage, results }
@@ -158,9 +159,9 @@ function readDescribeUserScramCredentialsResponseDescribeUserScramCredentialsRes
   const user = reader.compactString()
   const errorCode = reader.int16()
   const errorMessage = reader.compactNullableString()
-  const credentialInfos: DescribeUserScramCredentialsResponseCredentialInfo[] = []
-  for (let count = reader.compactArrayLength(6); count > 0; count--) {
-    credentialInfos.push(readDescribeUserScramCredentialsResponseCredentialInfo(reader, version))
+  const credentialInfos: DescribeUserScramCredentialsResponseCredentialInfo[] = new Array(reader.compactArrayLength(6))
+  for (let at = 0; at < credentialInfos.length; at++) {
+    credentialInfos[at] = readDescribeUserScramCredentialsResponseCredentialInfo(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult =

@@ -45,13 +45,13 @@ export const alterUserScramCredentialsRequest: MessageCodec<AlterUserScramCreden
 
 function readAlterUserScramCredentialsRequest(reader: Reader, version: number): AlterUserScramCredentialsRequest {
   checkVersion('AlterUserScramCredentialsRequest', version, 0, 0)
-  const deletions: AlterUserScramCredentialsRequestScramCredentialDeletion[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    deletions.push(readAlterUserScramCredentialsRequestScramCredentialDeletion(reader, version))
+  const deletions: AlterUserScramCredentialsRequestScramCredentialDeletion[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < deletions.length; at++) {
+    deletions[at] = readAlterUserScramCredentialsRequestScramCredentialDeletion(reader, version)
   }
-  const upsertions: AlterUserScramCredentialsRequestScramCredentialUpsertion[] = []
-  for (let count = reader.compactArrayLength(9); count > 0; count--) {
-    upsertions.push(readAlterUserScramCredentialsRequestScramCredentialUpsertion(reader, version))
+  const upsertions: AlterUserScramCredentialsRequestScramCredentialUpsertion[] = new Array(reader.compactArrayLength(9))
+  for (let at = 0; at < upsertions.length; at++) {
+    upsertions[at] = readAlterUserScramCredentialsRequestScramCredentialUpsertion(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterUserScramCredentialsRequest = { deletions, upsertions }
@@ -205,9 +205,10 @@ export const alterUserScramCredentialsResponse: MessageCodec<AlterUserScramCrede
 function readAlterUserScramCredentialsResponse(reader: Reader, version: number): AlterUserScramCredentialsResponse {
   checkVersion('AlterUserScramCredentialsResponse', version, 0, 0)
   const throttleTimeMs = reader.int32()
-  const results: AlterUserScramCredentialsResponseAlterUserScramCredentialsResult[] = []
-  for (let count = reader.compactArrayLength(5); count > 0; count--) {
-    results.push(readAlterUserScramCredentialsResponseAlterUserScramCredentialsResult(reader, version))
+  const results: AlterUserScramCredentialsResponseAlterUserScramCredentialsResult[] =
+    new Array(reader.compactArrayLength(5))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readAlterUserScramCredentialsResponseAlterUserScramCredentialsResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterUserScramCredentialsResponse = { throttleTimeMs, results }

@@ -55,9 +55,9 @@ function readVoteRequest(reader: Reader, version: number): VoteRequest {
   checkVersion('VoteRequest', version, 0, 2)
   const clusterId = reader.compactNullableString()
   const voterId = version >= 1 ? reader.int32() : -1
-  const topics: VoteRequestTopicData[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topics.push(readVoteRequestTopicData(reader, version))
+  const topics: VoteRequestTopicData[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readVoteRequestTopicData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: VoteRequest = { clusterId, voterId, topics }
@@ -67,9 +67,9 @@ function readVoteRequest(reader: Reader, version: number): VoteRequest {
 
 function readVoteRequestTopicData(reader: Reader, version: number): VoteRequestTopicData {
   const topicName = reader.compactString()
-  const partitions: VoteRequestPartitionData[] = []
-  for (let count = reader.compactArrayLength(25); count > 0; count--) {
-    partitions.push(readVoteRequestPartitionData(reader, version))
+  const partitions: VoteRequestPartitionData[] = new Array(reader.compactArrayLength(25))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readVoteRequestPartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: VoteRequestTopicData = { topicName, partitions }
@@ -242,9 +242,9 @@ export const voteResponse: MessageCodec<VoteResponse> = {
 function readVoteResponse(reader: Reader, version: number): VoteResponse {
   checkVersion('VoteResponse', version, 0, 2)
   const errorCode = reader.int16()
-  const topics: VoteResponseTopicData[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topics.push(readVoteResponseTopicData(reader, version))
+  const topics: VoteResponseTopicData[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readVoteResponseTopicData(reader, version)
   }
   let nodeEndpoints: VoteResponseNodeEndpoint[] = []
   let unknownTags: UnknownTag[] | undefined
@@ -252,9 +252,9 @@ function readVoteResponse(reader: Reader, version: number): VoteResponse {
     const tag = reader.tag()
     const size = reader.tagSize()
     if (tag === 0 && version >= 1) {
-      nodeEndpoints = []
-      for (let count = reader.compactArrayLength(8); count > 0; count--) {
-        nodeEndpoints.push(readVoteResponseNodeEndpoint(reader, version))
+      nodeEndpoints = new Array(reader.compactArrayLength(8))
+      for (let at = 0; at < nodeEndpoints.length; at++) {
+        nodeEndpoints[at] = readVoteResponseNodeEndpoint(reader, version)
       }
     } else (unknownTags ??= []).push({ tag, bytes: reader.view(size) })
   }
@@ -275,9 +275,9 @@ function readVoteResponseNodeEndpoint(reader: Reader, _version: number): VoteRes
 
 function readVoteResponseTopicData(reader: Reader, version: number): VoteResponseTopicData {
   const topicName = reader.compactString()
-  const partitions: VoteResponsePartitionData[] = []
-  for (let count = reader.compactArrayLength(16); count > 0; count--) {
-    partitions.push(readVoteResponsePartitionData(reader, version))
+  const partitions: VoteResponsePartitionData[] = new Array(reader.compactArrayLength(16))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readVoteResponsePartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: VoteResponseTopicData = { topicName, partitions }

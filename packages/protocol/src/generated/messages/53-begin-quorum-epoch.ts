@@ -66,14 +66,16 @@ function readBeginQuorumEpochRequest(reader: Reader, version: number): BeginQuor
   const flexible = version >= 1
   const clusterId = (flexible ? reader.compactNullableString() : reader.nullableString())
   const voterId = version === 1 ? reader.int32() : -1
-  const topics: BeginQuorumEpochRequestTopicData[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readBeginQuorumEpochRequestTopicData(reader, version))
+  const topics: BeginQuorumEpochRequestTopicData[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readBeginQuorumEpochRequestTopicData(reader, version)
   }
-  const leaderEndpoints: BeginQuorumEpochRequestLeaderEndpoint[] = []
+  let leaderEndpoints: BeginQuorumEpochRequestLeaderEndpoint[] = []
   if (version === 1) {
-    for (let count = reader.compactArrayLength(5); count > 0; count--) {
-      leaderEndpoints.push(readBeginQuorumEpochRequestLeaderEndpoint(reader, version))
+    leaderEndpoints = new Array(reader.compactArrayLength(5))
+    for (let at = 0; at < leaderEndpoints.length; at++) {
+      leaderEndpoints[at] = readBeginQuorumEpochRequestLeaderEndpoint(reader, version)
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -98,9 +100,10 @@ function readBeginQuorumEpochRequestLeaderEndpoint(
 function readBeginQuorumEpochRequestTopicData(reader: Reader, version: number): BeginQuorumEpochRequestTopicData {
   const flexible = version >= 1
   const topicName = (flexible ? reader.compactString() : reader.string())
-  const partitions: BeginQuorumEpochRequestPartitionData[] = []
-  for (let count = flexible ? reader.compactArrayLength(29) : reader.arrayLength(12); count > 0; count--) {
-    partitions.push(readBeginQuorumEpochRequestPartitionData(reader, version))
+  const partitions: BeginQuorumEpochRequestPartitionData[] =
+    new Array(flexible ? reader.compactArrayLength(29) : reader.arrayLength(12))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readBeginQuorumEpochRequestPartitionData(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: BeginQuorumEpochRequestTopicData = { topicName, partitions }
@@ -286,9 +289,10 @@ function readBeginQuorumEpochResponse(reader: Reader, version: number): BeginQuo
   checkVersion('BeginQuorumEpochResponse', version, 0, 1)
   const flexible = version >= 1
   const errorCode = reader.int16()
-  const topics: BeginQuorumEpochResponseTopicData[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readBeginQuorumEpochResponseTopicData(reader, version))
+  const topics: BeginQuorumEpochResponseTopicData[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readBeginQuorumEpochResponseTopicData(reader, version)
   }
   let nodeEndpoints: BeginQuorumEpochResponseNodeEndpoint[] = []
   let unknownTags: UnknownTag[] | undefined
@@ -297,9 +301,9 @@ function readBeginQuorumEpochResponse(reader: Reader, version: number): BeginQuo
       const tag = reader.tag()
       const size = reader.tagSize()
       if (tag === 0) {
-        nodeEndpoints = []
-        for (let count = reader.compactArrayLength(8); count > 0; count--) {
-          nodeEndpoints.push(readBeginQuorumEpochResponseNodeEndpoint(reader, version))
+        nodeEndpoints = new Array(reader.compactArrayLength(8))
+        for (let at = 0; at < nodeEndpoints.length; at++) {
+          nodeEndpoints[at] = readBeginQuorumEpochResponseNodeEndpoint(reader, version)
         }
       } else (unknownTags ??= []).push({ tag, bytes: reader.view(size) })
     }
@@ -325,9 +329,10 @@ function readBeginQuorumEpochResponseNodeEndpoint(
 function readBeginQuorumEpochResponseTopicData(reader: Reader, version: number): BeginQuorumEpochResponseTopicData {
   const flexible = version >= 1
   const topicName = (flexible ? reader.compactString() : reader.string())
-  const partitions: BeginQuorumEpochResponsePartitionData[] = []
-  for (let count = flexible ? reader.compactArrayLength(15) : reader.arrayLength(14); count > 0; count--) {
-    partitions.push(readBeginQuorumEpochResponsePartitionData(reader, version))
+  const partitions: BeginQuorumEpochResponsePartitionData[] =
+    new Array(flexible ? reader.compactArrayLength(15) : reader.arrayLength(14))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readBeginQuorumEpochResponsePartitionData(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: BeginQuorumEpochResponseTopicData = { topicName, partitions }

@@ -71,14 +71,16 @@ function readEndQuorumEpochRequest(reader: Reader, version: number): EndQuorumEp
   checkVersion('EndQuorumEpochRequest', version, 0, 1)
   const flexible = version >= 1
   const clusterId = (flexible ? reader.compactNullableString() : reader.nullableString())
-  const topics: EndQuorumEpochRequestTopicData[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readEndQuorumEpochRequestTopicData(reader, version))
+  const topics: EndQuorumEpochRequestTopicData[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readEndQuorumEpochRequestTopicData(reader, version)
   }
-  const leaderEndpoints: EndQuorumEpochRequestLeaderEndpoint[] = []
+  let leaderEndpoints: EndQuorumEpochRequestLeaderEndpoint[] = []
   if (version === 1) {
-    for (let count = reader.compactArrayLength(5); count > 0; count--) {
-      leaderEndpoints.push(readEndQuorumEpochRequestLeaderEndpoint(reader, version))
+    leaderEndpoints = new Array(reader.compactArrayLength(5))
+    for (let at = 0; at < leaderEndpoints.length; at++) {
+      leaderEndpoints[at] = readEndQuorumEpochRequestLeaderEndpoint(reader, version)
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -103,9 +105,10 @@ function readEndQuorumEpochRequestLeaderEndpoint(
 function readEndQuorumEpochRequestTopicData(reader: Reader, version: number): EndQuorumEpochRequestTopicData {
   const flexible = version >= 1
   const topicName = (flexible ? reader.compactString() : reader.string())
-  const partitions: EndQuorumEpochRequestPartitionData[] = []
-  for (let count = flexible ? reader.compactArrayLength(14) : reader.arrayLength(16); count > 0; count--) {
-    partitions.push(readEndQuorumEpochRequestPartitionData(reader, version))
+  const partitions: EndQuorumEpochRequestPartitionData[] =
+    new Array(flexible ? reader.compactArrayLength(14) : reader.arrayLength(16))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readEndQuorumEpochRequestPartitionData(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: EndQuorumEpochRequestTopicData = { topicName, partitions }
@@ -118,16 +121,18 @@ function readEndQuorumEpochRequestPartitionData(reader: Reader, version: number)
   const partitionIndex = reader.int32()
   const leaderId = reader.int32()
   const leaderEpoch = reader.int32()
-  const preferredSuccessors: number[] = []
+  let preferredSuccessors: number[] = []
   if (version === 0) {
-    for (let count = reader.arrayLength(4); count > 0; count--) {
-      preferredSuccessors.push(reader.int32())
+    preferredSuccessors = new Array(reader.arrayLength(4))
+    for (let at = 0; at < preferredSuccessors.length; at++) {
+      preferredSuccessors[at] = reader.int32()
     }
   }
-  const preferredCandidates: EndQuorumEpochRequestReplicaInfo[] = []
+  let preferredCandidates: EndQuorumEpochRequestReplicaInfo[] = []
   if (version === 1) {
-    for (let count = reader.compactArrayLength(21); count > 0; count--) {
-      preferredCandidates.push(readEndQuorumEpochRequestReplicaInfo(reader, version))
+    preferredCandidates = new Array(reader.compactArrayLength(21))
+    for (let at = 0; at < preferredCandidates.length; at++) {
+      preferredCandidates[at] = readEndQuorumEpochRequestReplicaInfo(reader, version)
     }
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
@@ -343,9 +348,10 @@ function readEndQuorumEpochResponse(reader: Reader, version: number): EndQuorumE
   checkVersion('EndQuorumEpochResponse', version, 0, 1)
   const flexible = version >= 1
   const errorCode = reader.int16()
-  const topics: EndQuorumEpochResponseTopicData[] = []
-  for (let count = flexible ? reader.compactArrayLength(3) : reader.arrayLength(6); count > 0; count--) {
-    topics.push(readEndQuorumEpochResponseTopicData(reader, version))
+  const topics: EndQuorumEpochResponseTopicData[] =
+    new Array(flexible ? reader.compactArrayLength(3) : reader.arrayLength(6))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readEndQuorumEpochResponseTopicData(reader, version)
   }
   let nodeEndpoints: EndQuorumEpochResponseNodeEndpoint[] = []
   let unknownTags: UnknownTag[] | undefined
@@ -354,9 +360,9 @@ function readEndQuorumEpochResponse(reader: Reader, version: number): EndQuorumE
       const tag = reader.tag()
       const size = reader.tagSize()
       if (tag === 0) {
-        nodeEndpoints = []
-        for (let count = reader.compactArrayLength(8); count > 0; count--) {
-          nodeEndpoints.push(readEndQuorumEpochResponseNodeEndpoint(reader, version))
+        nodeEndpoints = new Array(reader.compactArrayLength(8))
+        for (let at = 0; at < nodeEndpoints.length; at++) {
+          nodeEndpoints[at] = readEndQuorumEpochResponseNodeEndpoint(reader, version)
         }
       } else (unknownTags ??= []).push({ tag, bytes: reader.view(size) })
     }
@@ -379,9 +385,10 @@ function readEndQuorumEpochResponseNodeEndpoint(reader: Reader, _version: number
 function readEndQuorumEpochResponseTopicData(reader: Reader, version: number): EndQuorumEpochResponseTopicData {
   const flexible = version >= 1
   const topicName = (flexible ? reader.compactString() : reader.string())
-  const partitions: EndQuorumEpochResponsePartitionData[] = []
-  for (let count = flexible ? reader.compactArrayLength(15) : reader.arrayLength(14); count > 0; count--) {
-    partitions.push(readEndQuorumEpochResponsePartitionData(reader, version))
+  const partitions: EndQuorumEpochResponsePartitionData[] =
+    new Array(flexible ? reader.compactArrayLength(15) : reader.arrayLength(14))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readEndQuorumEpochResponsePartitionData(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: EndQuorumEpochResponseTopicData = { topicName, partitions }

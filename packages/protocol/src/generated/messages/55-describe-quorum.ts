@@ -38,9 +38,9 @@ export const describeQuorumRequest: MessageCodec<DescribeQuorumRequest> = {
 
 function readDescribeQuorumRequest(reader: Reader, version: number): DescribeQuorumRequest {
   checkVersion('DescribeQuorumRequest', version, 0, 2)
-  const topics: DescribeQuorumRequestTopicData[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topics.push(readDescribeQuorumRequestTopicData(reader, version))
+  const topics: DescribeQuorumRequestTopicData[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDescribeQuorumRequestTopicData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeQuorumRequest = { topics }
@@ -50,9 +50,9 @@ function readDescribeQuorumRequest(reader: Reader, version: number): DescribeQuo
 
 function readDescribeQuorumRequestTopicData(reader: Reader, version: number): DescribeQuorumRequestTopicData {
   const topicName = reader.compactString()
-  const partitions: DescribeQuorumRequestPartitionData[] = []
-  for (let count = reader.compactArrayLength(5); count > 0; count--) {
-    partitions.push(readDescribeQuorumRequestPartitionData(reader, version))
+  const partitions: DescribeQuorumRequestPartitionData[] = new Array(reader.compactArrayLength(5))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readDescribeQuorumRequestPartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeQuorumRequestTopicData = { topicName, partitions }
@@ -201,14 +201,15 @@ function readDescribeQuorumResponse(reader: Reader, version: number): DescribeQu
   checkVersion('DescribeQuorumResponse', version, 0, 2)
   const errorCode = reader.int16()
   const errorMessage: string | null = version === 2 ? reader.compactNullableString() : ''
-  const topics: DescribeQuorumResponseTopicData[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topics.push(readDescribeQuorumResponseTopicData(reader, version))
+  const topics: DescribeQuorumResponseTopicData[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDescribeQuorumResponseTopicData(reader, version)
   }
-  const nodes: DescribeQuorumResponseNode[] = []
+  let nodes: DescribeQuorumResponseNode[] = []
   if (version === 2) {
-    for (let count = reader.compactArrayLength(6); count > 0; count--) {
-      nodes.push(readDescribeQuorumResponseNode(reader, version))
+    nodes = new Array(reader.compactArrayLength(6))
+    for (let at = 0; at < nodes.length; at++) {
+      nodes[at] = readDescribeQuorumResponseNode(reader, version)
     }
   }
   const unknownTags = reader.unknownTags()
@@ -219,9 +220,9 @@ function readDescribeQuorumResponse(reader: Reader, version: number): DescribeQu
 
 function readDescribeQuorumResponseNode(reader: Reader, version: number): DescribeQuorumResponseNode {
   const nodeId = reader.int32()
-  const listeners: DescribeQuorumResponseListener[] = []
-  for (let count = reader.compactArrayLength(5); count > 0; count--) {
-    listeners.push(readDescribeQuorumResponseListener(reader, version))
+  const listeners: DescribeQuorumResponseListener[] = new Array(reader.compactArrayLength(5))
+  for (let at = 0; at < listeners.length; at++) {
+    listeners[at] = readDescribeQuorumResponseListener(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeQuorumResponseNode = { nodeId, listeners }
@@ -241,9 +242,9 @@ function readDescribeQuorumResponseListener(reader: Reader, _version: number): D
 
 function readDescribeQuorumResponseTopicData(reader: Reader, version: number): DescribeQuorumResponseTopicData {
   const topicName = reader.compactString()
-  const partitions: DescribeQuorumResponsePartitionData[] = []
-  for (let count = reader.compactArrayLength(25); count > 0; count--) {
-    partitions.push(readDescribeQuorumResponsePartitionData(reader, version))
+  const partitions: DescribeQuorumResponsePartitionData[] = new Array(reader.compactArrayLength(25))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readDescribeQuorumResponsePartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeQuorumResponseTopicData = { topicName, partitions }
@@ -258,13 +259,13 @@ function readDescribeQuorumResponsePartitionData(reader: Reader, version: number
   const leaderId = reader.int32()
   const leaderEpoch = reader.int32()
   const highWatermark = reader.int64()
-  const currentVoters: DescribeQuorumResponseReplicaState[] = []
-  for (let count = reader.compactArrayLength(13); count > 0; count--) {
-    currentVoters.push(readDescribeQuorumResponseReplicaState(reader, version))
+  const currentVoters: DescribeQuorumResponseReplicaState[] = new Array(reader.compactArrayLength(13))
+  for (let at = 0; at < currentVoters.length; at++) {
+    currentVoters[at] = readDescribeQuorumResponseReplicaState(reader, version)
   }
-  const observers: DescribeQuorumResponseReplicaState[] = []
-  for (let count = reader.compactArrayLength(13); count > 0; count--) {
-    observers.push(readDescribeQuorumResponseReplicaState(reader, version))
+  const observers: DescribeQuorumResponseReplicaState[] = new Array(reader.compactArrayLength(13))
+  for (let at = 0; at < observers.length; at++) {
+    observers[at] = readDescribeQuorumResponseReplicaState(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeQuorumResponsePartitionData = {

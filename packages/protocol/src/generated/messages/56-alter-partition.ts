@@ -61,9 +61,9 @@ function readAlterPartitionRequest(reader: Reader, version: number): AlterPartit
   checkVersion('AlterPartitionRequest', version, 0, 3)
   const brokerId = reader.int32()
   const brokerEpoch = reader.int64()
-  const topics: AlterPartitionRequestTopicData[] = []
-  for (let count = reader.compactArrayLength(2); count > 0; count--) {
-    topics.push(readAlterPartitionRequestTopicData(reader, version))
+  const topics: AlterPartitionRequestTopicData[] = new Array(reader.compactArrayLength(2))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readAlterPartitionRequestTopicData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterPartitionRequest = { brokerId, brokerEpoch, topics }
@@ -74,9 +74,9 @@ function readAlterPartitionRequest(reader: Reader, version: number): AlterPartit
 function readAlterPartitionRequestTopicData(reader: Reader, version: number): AlterPartitionRequestTopicData {
   const topicName = version <= 1 ? reader.compactString() : ''
   const topicId = version >= 2 ? reader.uuid() : ZERO_UUID
-  const partitions: AlterPartitionRequestPartitionData[] = []
-  for (let count = reader.compactArrayLength(13); count > 0; count--) {
-    partitions.push(readAlterPartitionRequestPartitionData(reader, version))
+  const partitions: AlterPartitionRequestPartitionData[] = new Array(reader.compactArrayLength(13))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readAlterPartitionRequestPartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterPartitionRequestTopicData = { topicName, topicId, partitions }
@@ -87,16 +87,18 @@ function readAlterPartitionRequestTopicData(reader: Reader, version: number): Al
 function readAlterPartitionRequestPartitionData(reader: Reader, version: number): AlterPartitionRequestPartitionData {
   const partitionIndex = reader.int32()
   const leaderEpoch = reader.int32()
-  const newIsr: number[] = []
+  let newIsr: number[] = []
   if (version <= 2) {
-    for (let count = reader.compactArrayLength(4); count > 0; count--) {
-      newIsr.push(reader.int32())
+    newIsr = new Array(reader.compactArrayLength(4))
+    for (let at = 0; at < newIsr.length; at++) {
+      newIsr[at] = reader.int32()
     }
   }
-  const newIsrWithEpochs: AlterPartitionRequestBrokerState[] = []
+  let newIsrWithEpochs: AlterPartitionRequestBrokerState[] = []
   if (version === 3) {
-    for (let count = reader.compactArrayLength(13); count > 0; count--) {
-      newIsrWithEpochs.push(readAlterPartitionRequestBrokerState(reader, version))
+    newIsrWithEpochs = new Array(reader.compactArrayLength(13))
+    for (let at = 0; at < newIsrWithEpochs.length; at++) {
+      newIsrWithEpochs[at] = readAlterPartitionRequestBrokerState(reader, version)
     }
   }
   const leaderRecoveryState = version >= 1 ? reader.int8() : 0
@@ -293,9 +295,9 @@ function readAlterPartitionResponse(reader: Reader, version: number): AlterParti
   checkVersion('AlterPartitionResponse', version, 0, 3)
   const throttleTimeMs = reader.int32()
   const errorCode = reader.int16()
-  const topics: AlterPartitionResponseTopicData[] = []
-  for (let count = reader.compactArrayLength(2); count > 0; count--) {
-    topics.push(readAlterPartitionResponseTopicData(reader, version))
+  const topics: AlterPartitionResponseTopicData[] = new Array(reader.compactArrayLength(2))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readAlterPartitionResponseTopicData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterPartitionResponse = { throttleTimeMs, errorCode, topics }
@@ -306,9 +308,9 @@ function readAlterPartitionResponse(reader: Reader, version: number): AlterParti
 function readAlterPartitionResponseTopicData(reader: Reader, version: number): AlterPartitionResponseTopicData {
   const topicName = version <= 1 ? reader.compactString() : ''
   const topicId = version >= 2 ? reader.uuid() : ZERO_UUID
-  const partitions: AlterPartitionResponsePartitionData[] = []
-  for (let count = reader.compactArrayLength(20); count > 0; count--) {
-    partitions.push(readAlterPartitionResponsePartitionData(reader, version))
+  const partitions: AlterPartitionResponsePartitionData[] = new Array(reader.compactArrayLength(20))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readAlterPartitionResponsePartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterPartitionResponseTopicData = { topicName, topicId, partitions }
@@ -321,9 +323,9 @@ function readAlterPartitionResponsePartitionData(reader: Reader, version: number
   const errorCode = reader.int16()
   const leaderId = reader.int32()
   const leaderEpoch = reader.int32()
-  const isr: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    isr.push(reader.int32())
+  const isr: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < isr.length; at++) {
+    isr[at] = reader.int32()
   }
   const leaderRecoveryState = version >= 1 ? reader.int8() : 0
   const partitionEpoch = reader.int32()

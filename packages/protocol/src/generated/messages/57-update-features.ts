@@ -42,9 +42,9 @@ export const updateFeaturesRequest: MessageCodec<UpdateFeaturesRequest> = {
 function readUpdateFeaturesRequest(reader: Reader, version: number): UpdateFeaturesRequest {
   checkVersion('UpdateFeaturesRequest', version, 0, 2)
   const timeoutMs = reader.int32()
-  const featureUpdates: UpdateFeaturesRequestFeatureUpdateKey[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    featureUpdates.push(readUpdateFeaturesRequestFeatureUpdateKey(reader, version))
+  const featureUpdates: UpdateFeaturesRequestFeatureUpdateKey[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < featureUpdates.length; at++) {
+    featureUpdates[at] = readUpdateFeaturesRequestFeatureUpdateKey(reader, version)
   }
   const validateOnly = version >= 1 ? reader.bool() : false
   const unknownTags = reader.unknownTags()
@@ -150,10 +150,11 @@ function readUpdateFeaturesResponse(reader: Reader, version: number): UpdateFeat
   const throttleTimeMs = reader.int32()
   const errorCode = reader.int16()
   const errorMessage = reader.compactNullableString()
-  const results: UpdateFeaturesResponseUpdatableFeatureResult[] = []
+  let results: UpdateFeaturesResponseUpdatableFeatureResult[] = []
   if (version <= 1) {
-    for (let count = reader.compactArrayLength(5); count > 0; count--) {
-      results.push(readUpdateFeaturesResponseUpdatableFeatureResult(reader, version))
+    results = new Array(reader.compactArrayLength(5))
+    for (let at = 0; at < results.length; at++) {
+      results[at] = readUpdateFeaturesResponseUpdatableFeatureResult(reader, version)
     }
   }
   const unknownTags = reader.unknownTags()

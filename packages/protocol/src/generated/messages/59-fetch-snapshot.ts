@@ -60,9 +60,9 @@ function readFetchSnapshotRequest(reader: Reader, version: number): FetchSnapsho
   checkVersion('FetchSnapshotRequest', version, 0, 1)
   const replicaId = reader.int32()
   const maxBytes = reader.int32()
-  const topics: FetchSnapshotRequestTopicSnapshot[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topics.push(readFetchSnapshotRequestTopicSnapshot(reader, version))
+  const topics: FetchSnapshotRequestTopicSnapshot[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readFetchSnapshotRequestTopicSnapshot(reader, version)
   }
   let clusterId: string | null = null
   let unknownTags: UnknownTag[] | undefined
@@ -80,9 +80,9 @@ function readFetchSnapshotRequest(reader: Reader, version: number): FetchSnapsho
 
 function readFetchSnapshotRequestTopicSnapshot(reader: Reader, version: number): FetchSnapshotRequestTopicSnapshot {
   const name = reader.compactString()
-  const partitions: FetchSnapshotRequestPartitionSnapshot[] = []
-  for (let count = reader.compactArrayLength(30); count > 0; count--) {
-    partitions.push(readFetchSnapshotRequestPartitionSnapshot(reader, version))
+  const partitions: FetchSnapshotRequestPartitionSnapshot[] = new Array(reader.compactArrayLength(30))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readFetchSnapshotRequestPartitionSnapshot(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: FetchSnapshotRequestTopicSnapshot = { name, partitions }
@@ -320,9 +320,9 @@ function readFetchSnapshotResponse(reader: Reader, version: number): FetchSnapsh
   checkVersion('FetchSnapshotResponse', version, 0, 1)
   const throttleTimeMs = reader.int32()
   const errorCode = reader.int16()
-  const topics: FetchSnapshotResponseTopicSnapshot[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topics.push(readFetchSnapshotResponseTopicSnapshot(reader, version))
+  const topics: FetchSnapshotResponseTopicSnapshot[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readFetchSnapshotResponseTopicSnapshot(reader, version)
   }
   let nodeEndpoints: FetchSnapshotResponseNodeEndpoint[] = []
   let unknownTags: UnknownTag[] | undefined
@@ -330,9 +330,9 @@ function readFetchSnapshotResponse(reader: Reader, version: number): FetchSnapsh
     const tag = reader.tag()
     const size = reader.tagSize()
     if (tag === 0 && version === 1) {
-      nodeEndpoints = []
-      for (let count = reader.compactArrayLength(8); count > 0; count--) {
-        nodeEndpoints.push(readFetchSnapshotResponseNodeEndpoint(reader, version))
+      nodeEndpoints = new Array(reader.compactArrayLength(8))
+      for (let at = 0; at < nodeEndpoints.length; at++) {
+        nodeEndpoints[at] = readFetchSnapshotResponseNodeEndpoint(reader, version)
       }
     } else (unknownTags ??= []).push({ tag, bytes: reader.view(size) })
   }
@@ -353,9 +353,9 @@ function readFetchSnapshotResponseNodeEndpoint(reader: Reader, _version: number)
 
 function readFetchSnapshotResponseTopicSnapshot(reader: Reader, version: number): FetchSnapshotResponseTopicSnapshot {
   const name = reader.compactString()
-  const partitions: FetchSnapshotResponsePartitionSnapshot[] = []
-  for (let count = reader.compactArrayLength(37); count > 0; count--) {
-    partitions.push(readFetchSnapshotResponsePartitionSnapshot(reader, version))
+  const partitions: FetchSnapshotResponsePartitionSnapshot[] = new Array(reader.compactArrayLength(37))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readFetchSnapshotResponsePartitionSnapshot(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: FetchSnapshotResponseTopicSnapshot = { name, partitions }

@@ -120,9 +120,9 @@ function readDescribeClusterResponse(reader: Reader, version: number): DescribeC
   const endpointType = version >= 1 ? reader.int8() : 1
   const clusterId = reader.compactString()
   const controllerId = reader.int32()
-  const brokers: DescribeClusterResponseDescribeClusterBroker[] = []
-  for (let count = reader.compactArrayLength(11); count > 0; count--) {
-    brokers.push(readDescribeClusterResponseDescribeClusterBroker(reader, version))
+  const brokers: DescribeClusterResponseDescribeClusterBroker[] = new Array(reader.compactArrayLength(11))
+  for (let at = 0; at < brokers.length; at++) {
+    brokers[at] = readDescribeClusterResponseDescribeClusterBroker(reader, version)
   }
   const clusterAuthorizedOperations = reader.int32()
   const unknownTags = reader.unknownTags()

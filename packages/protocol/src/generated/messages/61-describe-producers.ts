@@ -32,9 +32,9 @@ export const describeProducersRequest: MessageCodec<DescribeProducersRequest> = 
 
 function readDescribeProducersRequest(reader: Reader, version: number): DescribeProducersRequest {
   checkVersion('DescribeProducersRequest', version, 0, 0)
-  const topics: DescribeProducersRequestTopicRequest[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topics.push(readDescribeProducersRequestTopicRequest(reader, version))
+  const topics: DescribeProducersRequestTopicRequest[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDescribeProducersRequestTopicRequest(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeProducersRequest = { topics }
@@ -47,9 +47,9 @@ function readDescribeProducersRequestTopicRequest(
   _version: number,
 ): DescribeProducersRequestTopicRequest {
   const name = reader.compactString()
-  const partitionIndexes: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitionIndexes.push(reader.int32())
+  const partitionIndexes: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitionIndexes.length; at++) {
+    partitionIndexes[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeProducersRequestTopicRequest = { name, partitionIndexes }
@@ -150,9 +150,9 @@ export const describeProducersResponse: MessageCodec<DescribeProducersResponse> 
 function readDescribeProducersResponse(reader: Reader, version: number): DescribeProducersResponse {
   checkVersion('DescribeProducersResponse', version, 0, 0)
   const throttleTimeMs = reader.int32()
-  const topics: DescribeProducersResponseTopicResponse[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topics.push(readDescribeProducersResponseTopicResponse(reader, version))
+  const topics: DescribeProducersResponseTopicResponse[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDescribeProducersResponseTopicResponse(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeProducersResponse = { throttleTimeMs, topics }
@@ -165,9 +165,9 @@ function readDescribeProducersResponseTopicResponse(
   version: number,
 ): DescribeProducersResponseTopicResponse {
   const name = reader.compactString()
-  const partitions: DescribeProducersResponsePartitionResponse[] = []
-  for (let count = reader.compactArrayLength(9); count > 0; count--) {
-    partitions.push(readDescribeProducersResponsePartitionResponse(reader, version))
+  const partitions: DescribeProducersResponsePartitionResponse[] = new Array(reader.compactArrayLength(9))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readDescribeProducersResponsePartitionResponse(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeProducersResponseTopicResponse = { name, partitions }
@@ -182,9 +182,9 @@ function readDescribeProducersResponsePartitionResponse(
   const partitionIndex = reader.int32()
   const errorCode = reader.int16()
   const errorMessage = reader.compactNullableString()
-  const activeProducers: DescribeProducersResponseProducerState[] = []
-  for (let count = reader.compactArrayLength(37); count > 0; count--) {
-    activeProducers.push(readDescribeProducersResponseProducerState(reader, version))
+  const activeProducers: DescribeProducersResponseProducerState[] = new Array(reader.compactArrayLength(37))
+  for (let at = 0; at < activeProducers.length; at++) {
+    activeProducers[at] = readDescribeProducersResponseProducerState(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeProducersResponsePartitionResponse = { partitionIndex, errorCode, errorMessage, activeProducers }

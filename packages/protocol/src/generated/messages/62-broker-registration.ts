@@ -60,20 +60,21 @@ function readBrokerRegistrationRequest(reader: Reader, version: number): BrokerR
   const brokerId = reader.int32()
   const clusterId = reader.compactString()
   const incarnationId = reader.uuid()
-  const listeners: BrokerRegistrationRequestListener[] = []
-  for (let count = reader.compactArrayLength(7); count > 0; count--) {
-    listeners.push(readBrokerRegistrationRequestListener(reader, version))
+  const listeners: BrokerRegistrationRequestListener[] = new Array(reader.compactArrayLength(7))
+  for (let at = 0; at < listeners.length; at++) {
+    listeners[at] = readBrokerRegistrationRequestListener(reader, version)
   }
-  const features: BrokerRegistrationRequestFeature[] = []
-  for (let count = reader.compactArrayLength(6); count > 0; count--) {
-    features.push(readBrokerRegistrationRequestFeature(reader, version))
+  const features: BrokerRegistrationRequestFeature[] = new Array(reader.compactArrayLength(6))
+  for (let at = 0; at < features.length; at++) {
+    features[at] = readBrokerRegistrationRequestFeature(reader, version)
   }
   const rack = reader.compactNullableString()
   const isMigratingZkBroker = version >= 1 ? reader.bool() : false
-  const logDirs: Uuid[] = []
+  let logDirs: Uuid[] = []
   if (version >= 2) {
-    for (let count = reader.compactArrayLength(16); count > 0; count--) {
-      logDirs.push(reader.uuid())
+    logDirs = new Array(reader.compactArrayLength(16))
+    for (let at = 0; at < logDirs.length; at++) {
+      logDirs[at] = reader.uuid()
     }
   }
   const previousBrokerEpoch = version >= 3 ? reader.int64() : -1

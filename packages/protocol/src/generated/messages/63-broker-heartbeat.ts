@@ -49,9 +49,9 @@ function readBrokerHeartbeatRequest(reader: Reader, version: number): BrokerHear
     const tag = reader.tag()
     const size = reader.tagSize()
     if (tag === 0 && version >= 1) {
-      offlineLogDirs = []
-      for (let count = reader.compactArrayLength(16); count > 0; count--) {
-        offlineLogDirs.push(reader.uuid())
+      offlineLogDirs = new Array(reader.compactArrayLength(16))
+      for (let at = 0; at < offlineLogDirs.length; at++) {
+        offlineLogDirs[at] = reader.uuid()
       }
     } else if (tag === 1 && version === 2) {
       let cordonedLogDirsCount = reader.compactNullableArrayLength(16)

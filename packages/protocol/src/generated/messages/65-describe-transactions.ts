@@ -26,9 +26,9 @@ export const describeTransactionsRequest: MessageCodec<DescribeTransactionsReque
 
 function readDescribeTransactionsRequest(reader: Reader, version: number): DescribeTransactionsRequest {
   checkVersion('DescribeTransactionsRequest', version, 0, 0)
-  const transactionalIds: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    transactionalIds.push(reader.compactString())
+  const transactionalIds: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < transactionalIds.length; at++) {
+    transactionalIds[at] = reader.compactString()
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeTransactionsRequest = { transactionalIds }
@@ -100,9 +100,9 @@ export const describeTransactionsResponse: MessageCodec<DescribeTransactionsResp
 function readDescribeTransactionsResponse(reader: Reader, version: number): DescribeTransactionsResponse {
   checkVersion('DescribeTransactionsResponse', version, 0, 0)
   const throttleTimeMs = reader.int32()
-  const transactionStates: DescribeTransactionsResponseTransactionState[] = []
-  for (let count = reader.compactArrayLength(28); count > 0; count--) {
-    transactionStates.push(readDescribeTransactionsResponseTransactionState(reader, version))
+  const transactionStates: DescribeTransactionsResponseTransactionState[] = new Array(reader.compactArrayLength(28))
+  for (let at = 0; at < transactionStates.length; at++) {
+    transactionStates[at] = readDescribeTransactionsResponseTransactionState(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeTransactionsResponse = { throttleTimeMs, transactionStates }
@@ -121,9 +121,9 @@ function readDescribeTransactionsResponseTransactionState(
   const transactionStartTimeMs = reader.int64()
   const producerId = reader.int64()
   const producerEpoch = reader.int16()
-  const topics: DescribeTransactionsResponseTopicData[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topics.push(readDescribeTransactionsResponseTopicData(reader, version))
+  const topics: DescribeTransactionsResponseTopicData[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDescribeTransactionsResponseTopicData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeTransactionsResponseTransactionState = {
@@ -145,9 +145,9 @@ function readDescribeTransactionsResponseTopicData(
   _version: number,
 ): DescribeTransactionsResponseTopicData {
   const topic = reader.compactString()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeTransactionsResponseTopicData = { topic, partitions }

@@ -32,13 +32,13 @@ export const listTransactionsRequest: MessageCodec<ListTransactionsRequest> = {
 
 function readListTransactionsRequest(reader: Reader, version: number): ListTransactionsRequest {
   checkVersion('ListTransactionsRequest', version, 0, 2)
-  const stateFilters: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    stateFilters.push(reader.compactString())
+  const stateFilters: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < stateFilters.length; at++) {
+    stateFilters[at] = reader.compactString()
   }
-  const producerIdFilters: number[] = []
-  for (let count = reader.compactArrayLength(8); count > 0; count--) {
-    producerIdFilters.push(reader.int64())
+  const producerIdFilters: number[] = new Array(reader.compactArrayLength(8))
+  for (let at = 0; at < producerIdFilters.length; at++) {
+    producerIdFilters[at] = reader.int64()
   }
   const durationFilter = version >= 1 ? reader.int64() : -1
   const transactionalIdPattern: string | null = version === 2 ? reader.compactNullableString() : null
@@ -124,13 +124,13 @@ function readListTransactionsResponse(reader: Reader, version: number): ListTran
   checkVersion('ListTransactionsResponse', version, 0, 2)
   const throttleTimeMs = reader.int32()
   const errorCode = reader.int16()
-  const unknownStateFilters: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    unknownStateFilters.push(reader.compactString())
+  const unknownStateFilters: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < unknownStateFilters.length; at++) {
+    unknownStateFilters[at] = reader.compactString()
   }
-  const transactionStates: ListTransactionsResponseTransactionState[] = []
-  for (let count = reader.compactArrayLength(11); count > 0; count--) {
-    transactionStates.push(readListTransactionsResponseTransactionState(reader, version))
+  const transactionStates: ListTransactionsResponseTransactionState[] = new Array(reader.compactArrayLength(11))
+  for (let at = 0; at < transactionStates.length; at++) {
+    transactionStates[at] = readListTransactionsResponseTransactionState(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ListTransactionsResponse = { throttleTimeMs, errorCode, unknownStateFilters, transactionStates }

@@ -91,9 +91,9 @@ function readConsumerGroupHeartbeatRequestTopicPartitions(
   _version: number,
 ): ConsumerGroupHeartbeatRequestTopicPartitions {
   const topicId = reader.uuid()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: ConsumerGroupHeartbeatRequestTopicPartitions = { topicId, partitions }
@@ -255,9 +255,9 @@ function readConsumerGroupHeartbeatResponseAssignment(
   reader: Reader,
   version: number,
 ): ConsumerGroupHeartbeatResponseAssignment {
-  const topicPartitions: ConsumerGroupHeartbeatResponseTopicPartitions[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    topicPartitions.push(readConsumerGroupHeartbeatResponseTopicPartitions(reader, version))
+  const topicPartitions: ConsumerGroupHeartbeatResponseTopicPartitions[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < topicPartitions.length; at++) {
+    topicPartitions[at] = readConsumerGroupHeartbeatResponseTopicPartitions(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ConsumerGroupHeartbeatResponseAssignment = { topicPartitions }
@@ -270,9 +270,9 @@ function readConsumerGroupHeartbeatResponseTopicPartitions(
   _version: number,
 ): ConsumerGroupHeartbeatResponseTopicPartitions {
   const topicId = reader.uuid()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: ConsumerGroupHeartbeatResponseTopicPartitions = { topicId, partitions }

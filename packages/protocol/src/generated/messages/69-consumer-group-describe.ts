@@ -28,9 +28,9 @@ export const consumerGroupDescribeRequest: MessageCodec<ConsumerGroupDescribeReq
 
 function readConsumerGroupDescribeRequest(reader: Reader, version: number): ConsumerGroupDescribeRequest {
   checkVersion('ConsumerGroupDescribeRequest', version, 0, 1)
-  const groupIds: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    groupIds.push(reader.compactString())
+  const groupIds: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < groupIds.length; at++) {
+    groupIds[at] = reader.compactString()
   }
   const includeAuthorizedOperations = reader.bool()
   const unknownTags = reader.unknownTags()
@@ -129,9 +129,9 @@ export const consumerGroupDescribeResponse: MessageCodec<ConsumerGroupDescribeRe
 function readConsumerGroupDescribeResponse(reader: Reader, version: number): ConsumerGroupDescribeResponse {
   checkVersion('ConsumerGroupDescribeResponse', version, 0, 1)
   const throttleTimeMs = reader.int32()
-  const groups: ConsumerGroupDescribeResponseDescribedGroup[] = []
-  for (let count = reader.compactArrayLength(20); count > 0; count--) {
-    groups.push(readConsumerGroupDescribeResponseDescribedGroup(reader, version))
+  const groups: ConsumerGroupDescribeResponseDescribedGroup[] = new Array(reader.compactArrayLength(20))
+  for (let at = 0; at < groups.length; at++) {
+    groups[at] = readConsumerGroupDescribeResponseDescribedGroup(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ConsumerGroupDescribeResponse = { throttleTimeMs, groups }
@@ -150,9 +150,9 @@ function readConsumerGroupDescribeResponseDescribedGroup(
   const groupEpoch = reader.int32()
   const assignmentEpoch = reader.int32()
   const assignorName = reader.compactString()
-  const members: ConsumerGroupDescribeResponseMember[] = []
-  for (let count = reader.compactArrayLength(16); count > 0; count--) {
-    members.push(readConsumerGroupDescribeResponseMember(reader, version))
+  const members: ConsumerGroupDescribeResponseMember[] = new Array(reader.compactArrayLength(16))
+  for (let at = 0; at < members.length; at++) {
+    members[at] = readConsumerGroupDescribeResponseMember(reader, version)
   }
   const authorizedOperations = reader.int32()
   const unknownTags = reader.unknownTags()
@@ -178,9 +178,9 @@ function readConsumerGroupDescribeResponseMember(reader: Reader, version: number
   const memberEpoch = reader.int32()
   const clientId = reader.compactString()
   const clientHost = reader.compactString()
-  const subscribedTopicNames: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    subscribedTopicNames.push(reader.compactString())
+  const subscribedTopicNames: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < subscribedTopicNames.length; at++) {
+    subscribedTopicNames[at] = reader.compactString()
   }
   const subscribedTopicRegex = reader.compactNullableString()
   const assignment = readConsumerGroupDescribeResponseAssignment(reader, version)
@@ -208,9 +208,9 @@ function readConsumerGroupDescribeResponseAssignment(
   reader: Reader,
   version: number,
 ): ConsumerGroupDescribeResponseAssignment {
-  const topicPartitions: ConsumerGroupDescribeResponseTopicPartitions[] = []
-  for (let count = reader.compactArrayLength(19); count > 0; count--) {
-    topicPartitions.push(readConsumerGroupDescribeResponseTopicPartitions(reader, version))
+  const topicPartitions: ConsumerGroupDescribeResponseTopicPartitions[] = new Array(reader.compactArrayLength(19))
+  for (let at = 0; at < topicPartitions.length; at++) {
+    topicPartitions[at] = readConsumerGroupDescribeResponseTopicPartitions(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ConsumerGroupDescribeResponseAssignment = { topicPartitions }
@@ -224,9 +224,9 @@ function readConsumerGroupDescribeResponseTopicPartitions(
 ): ConsumerGroupDescribeResponseTopicPartitions {
   const topicId = reader.uuid()
   const topicName = reader.compactString()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: ConsumerGroupDescribeResponseTopicPartitions = { topicId, topicName, partitions }

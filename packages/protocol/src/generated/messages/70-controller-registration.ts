@@ -53,13 +53,13 @@ function readControllerRegistrationRequest(reader: Reader, version: number): Con
   const controllerId = reader.int32()
   const incarnationId = reader.uuid()
   const zkMigrationReady = reader.bool()
-  const listeners: ControllerRegistrationRequestListener[] = []
-  for (let count = reader.compactArrayLength(7); count > 0; count--) {
-    listeners.push(readControllerRegistrationRequestListener(reader, version))
+  const listeners: ControllerRegistrationRequestListener[] = new Array(reader.compactArrayLength(7))
+  for (let at = 0; at < listeners.length; at++) {
+    listeners[at] = readControllerRegistrationRequestListener(reader, version)
   }
-  const features: ControllerRegistrationRequestFeature[] = []
-  for (let count = reader.compactArrayLength(6); count > 0; count--) {
-    features.push(readControllerRegistrationRequestFeature(reader, version))
+  const features: ControllerRegistrationRequestFeature[] = new Array(reader.compactArrayLength(6))
+  for (let at = 0; at < features.length; at++) {
+    features[at] = readControllerRegistrationRequestFeature(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ControllerRegistrationRequest = { controllerId, incarnationId, zkMigrationReady, listeners, features }

@@ -87,16 +87,16 @@ function readGetTelemetrySubscriptionsResponse(reader: Reader, version: number):
   const errorCode = reader.int16()
   const clientInstanceId = reader.uuid()
   const subscriptionId = reader.int32()
-  const acceptedCompressionTypes: number[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    acceptedCompressionTypes.push(reader.int8())
+  const acceptedCompressionTypes: number[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < acceptedCompressionTypes.length; at++) {
+    acceptedCompressionTypes[at] = reader.int8()
   }
   const pushIntervalMs = reader.int32()
   const telemetryMaxBytes = reader.int32()
   const deltaTemporality = reader.bool()
-  const requestedMetrics: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    requestedMetrics.push(reader.compactString())
+  const requestedMetrics: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < requestedMetrics.length; at++) {
+    requestedMetrics[at] = reader.compactString()
   }
   const unknownTags = reader.unknownTags()
   const value: GetTelemetrySubscriptionsResponse = {

@@ -49,9 +49,9 @@ function readAssignReplicasToDirsRequest(reader: Reader, version: number): Assig
   checkVersion('AssignReplicasToDirsRequest', version, 0, 0)
   const brokerId = reader.int32()
   const brokerEpoch = reader.int64()
-  const directories: AssignReplicasToDirsRequestDirectoryData[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    directories.push(readAssignReplicasToDirsRequestDirectoryData(reader, version))
+  const directories: AssignReplicasToDirsRequestDirectoryData[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < directories.length; at++) {
+    directories[at] = readAssignReplicasToDirsRequestDirectoryData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AssignReplicasToDirsRequest = { brokerId, brokerEpoch, directories }
@@ -64,9 +64,9 @@ function readAssignReplicasToDirsRequestDirectoryData(
   version: number,
 ): AssignReplicasToDirsRequestDirectoryData {
   const id = reader.uuid()
-  const topics: AssignReplicasToDirsRequestTopicData[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    topics.push(readAssignReplicasToDirsRequestTopicData(reader, version))
+  const topics: AssignReplicasToDirsRequestTopicData[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readAssignReplicasToDirsRequestTopicData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AssignReplicasToDirsRequestDirectoryData = { id, topics }
@@ -79,9 +79,9 @@ function readAssignReplicasToDirsRequestTopicData(
   version: number,
 ): AssignReplicasToDirsRequestTopicData {
   const topicId = reader.uuid()
-  const partitions: AssignReplicasToDirsRequestPartitionData[] = []
-  for (let count = reader.compactArrayLength(5); count > 0; count--) {
-    partitions.push(readAssignReplicasToDirsRequestPartitionData(reader, version))
+  const partitions: AssignReplicasToDirsRequestPartitionData[] = new Array(reader.compactArrayLength(5))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readAssignReplicasToDirsRequestPartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AssignReplicasToDirsRequestTopicData = { topicId, partitions }
@@ -237,9 +237,9 @@ function readAssignReplicasToDirsResponse(reader: Reader, version: number): Assi
   checkVersion('AssignReplicasToDirsResponse', version, 0, 0)
   const throttleTimeMs = reader.int32()
   const errorCode = reader.int16()
-  const directories: AssignReplicasToDirsResponseDirectoryData[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    directories.push(readAssignReplicasToDirsResponseDirectoryData(reader, version))
+  const directories: AssignReplicasToDirsResponseDirectoryData[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < directories.length; at++) {
+    directories[at] = readAssignReplicasToDirsResponseDirectoryData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AssignReplicasToDirsResponse = { throttleTimeMs, errorCode, directories }
@@ -252,9 +252,9 @@ function readAssignReplicasToDirsResponseDirectoryData(
   version: number,
 ): AssignReplicasToDirsResponseDirectoryData {
   const id = reader.uuid()
-  const topics: AssignReplicasToDirsResponseTopicData[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    topics.push(readAssignReplicasToDirsResponseTopicData(reader, version))
+  const topics: AssignReplicasToDirsResponseTopicData[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readAssignReplicasToDirsResponseTopicData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AssignReplicasToDirsResponseDirectoryData = { id, topics }
@@ -267,9 +267,9 @@ function readAssignReplicasToDirsResponseTopicData(
   version: number,
 ): AssignReplicasToDirsResponseTopicData {
   const topicId = reader.uuid()
-  const partitions: AssignReplicasToDirsResponsePartitionData[] = []
-  for (let count = reader.compactArrayLength(7); count > 0; count--) {
-    partitions.push(readAssignReplicasToDirsResponsePartitionData(reader, version))
+  const partitions: AssignReplicasToDirsResponsePartitionData[] = new Array(reader.compactArrayLength(7))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readAssignReplicasToDirsResponsePartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AssignReplicasToDirsResponseTopicData = { topicId, partitions }

@@ -27,10 +27,11 @@ export const listConfigResourcesRequest: MessageCodec<ListConfigResourcesRequest
 
 function readListConfigResourcesRequest(reader: Reader, version: number): ListConfigResourcesRequest {
   checkVersion('ListConfigResourcesRequest', version, 0, 1)
-  const resourceTypes: number[] = []
+  let resourceTypes: number[] = []
   if (version === 1) {
-    for (let count = reader.compactArrayLength(1); count > 0; count--) {
-      resourceTypes.push(reader.int8())
+    resourceTypes = new Array(reader.compactArrayLength(1))
+    for (let at = 0; at < resourceTypes.length; at++) {
+      resourceTypes[at] = reader.int8()
     }
   }
   const unknownTags = reader.unknownTags()
@@ -94,9 +95,9 @@ function readListConfigResourcesResponse(reader: Reader, version: number): ListC
   checkVersion('ListConfigResourcesResponse', version, 0, 1)
   const throttleTimeMs = reader.int32()
   const errorCode = reader.int16()
-  const configResources: ListConfigResourcesResponseConfigResource[] = []
-  for (let count = reader.compactArrayLength(2); count > 0; count--) {
-    configResources.push(readListConfigResourcesResponseConfigResource(reader, version))
+  const configResources: ListConfigResourcesResponseConfigResource[] = new Array(reader.compactArrayLength(2))
+  for (let at = 0; at < configResources.length; at++) {
+    configResources[at] = readListConfigResourcesResponseConfigResource(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ListConfigResourcesResponse = { throttleTimeMs, errorCode, configResources }

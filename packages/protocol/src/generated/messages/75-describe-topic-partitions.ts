@@ -42,9 +42,9 @@ export const describeTopicPartitionsRequest: MessageCodec<DescribeTopicPartition
 
 function readDescribeTopicPartitionsRequest(reader: Reader, version: number): DescribeTopicPartitionsRequest {
   checkVersion('DescribeTopicPartitionsRequest', version, 0, 0)
-  const topics: DescribeTopicPartitionsRequestTopicRequest[] = []
-  for (let count = reader.compactArrayLength(2); count > 0; count--) {
-    topics.push(readDescribeTopicPartitionsRequestTopicRequest(reader, version))
+  const topics: DescribeTopicPartitionsRequestTopicRequest[] = new Array(reader.compactArrayLength(2))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDescribeTopicPartitionsRequestTopicRequest(reader, version)
   }
   const responsePartitionLimit = reader.int32()
   const cursor = reader.int8() < 0 ? null : readDescribeTopicPartitionsRequestCursor(reader, version)
@@ -202,9 +202,9 @@ export const describeTopicPartitionsResponse: MessageCodec<DescribeTopicPartitio
 function readDescribeTopicPartitionsResponse(reader: Reader, version: number): DescribeTopicPartitionsResponse {
   checkVersion('DescribeTopicPartitionsResponse', version, 0, 0)
   const throttleTimeMs = reader.int32()
-  const topics: DescribeTopicPartitionsResponseTopic[] = []
-  for (let count = reader.compactArrayLength(26); count > 0; count--) {
-    topics.push(readDescribeTopicPartitionsResponseTopic(reader, version))
+  const topics: DescribeTopicPartitionsResponseTopic[] = new Array(reader.compactArrayLength(26))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDescribeTopicPartitionsResponseTopic(reader, version)
   }
   const nextCursor = reader.int8() < 0 ? null : readDescribeTopicPartitionsResponseCursor(reader, version)
   const unknownTags = reader.unknownTags()
@@ -233,9 +233,9 @@ function readDescribeTopicPartitionsResponseTopic(
   const name = reader.compactNullableString()
   const topicId = reader.uuid()
   const isInternal = reader.bool()
-  const partitions: DescribeTopicPartitionsResponsePartition[] = []
-  for (let count = reader.compactArrayLength(20); count > 0; count--) {
-    partitions.push(readDescribeTopicPartitionsResponsePartition(reader, version))
+  const partitions: DescribeTopicPartitionsResponsePartition[] = new Array(reader.compactArrayLength(20))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readDescribeTopicPartitionsResponsePartition(reader, version)
   }
   const topicAuthorizedOperations = reader.int32()
   const unknownTags = reader.unknownTags()
@@ -253,13 +253,13 @@ function readDescribeTopicPartitionsResponsePartition(
   const partitionIndex = reader.int32()
   const leaderId = reader.int32()
   const leaderEpoch = reader.int32()
-  const replicaNodes: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    replicaNodes.push(reader.int32())
+  const replicaNodes: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < replicaNodes.length; at++) {
+    replicaNodes[at] = reader.int32()
   }
-  const isrNodes: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    isrNodes.push(reader.int32())
+  const isrNodes: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < isrNodes.length; at++) {
+    isrNodes[at] = reader.int32()
   }
   let eligibleLeaderReplicas: number[] | null = []
   let eligibleLeaderReplicasCount = reader.compactNullableArrayLength(4)
@@ -273,9 +273,9 @@ function readDescribeTopicPartitionsResponsePartition(
   for (; lastKnownElrCount > 0; lastKnownElrCount--) {
     lastKnownElr!.push(reader.int32())
   }
-  const offlineReplicas: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    offlineReplicas.push(reader.int32())
+  const offlineReplicas: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < offlineReplicas.length; at++) {
+    offlineReplicas[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeTopicPartitionsResponsePartition = {

@@ -159,9 +159,9 @@ function readShareGroupHeartbeatResponseAssignment(
   reader: Reader,
   version: number,
 ): ShareGroupHeartbeatResponseAssignment {
-  const topicPartitions: ShareGroupHeartbeatResponseTopicPartitions[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    topicPartitions.push(readShareGroupHeartbeatResponseTopicPartitions(reader, version))
+  const topicPartitions: ShareGroupHeartbeatResponseTopicPartitions[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < topicPartitions.length; at++) {
+    topicPartitions[at] = readShareGroupHeartbeatResponseTopicPartitions(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupHeartbeatResponseAssignment = { topicPartitions }
@@ -174,9 +174,9 @@ function readShareGroupHeartbeatResponseTopicPartitions(
   _version: number,
 ): ShareGroupHeartbeatResponseTopicPartitions {
   const topicId = reader.uuid()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupHeartbeatResponseTopicPartitions = { topicId, partitions }

@@ -28,9 +28,9 @@ export const shareGroupDescribeRequest: MessageCodec<ShareGroupDescribeRequest> 
 
 function readShareGroupDescribeRequest(reader: Reader, version: number): ShareGroupDescribeRequest {
   checkVersion('ShareGroupDescribeRequest', version, 0, 1)
-  const groupIds: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    groupIds.push(reader.compactString())
+  const groupIds: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < groupIds.length; at++) {
+    groupIds[at] = reader.compactString()
   }
   const includeAuthorizedOperations = reader.bool()
   const unknownTags = reader.unknownTags()
@@ -122,9 +122,9 @@ export const shareGroupDescribeResponse: MessageCodec<ShareGroupDescribeResponse
 function readShareGroupDescribeResponse(reader: Reader, version: number): ShareGroupDescribeResponse {
   checkVersion('ShareGroupDescribeResponse', version, 0, 1)
   const throttleTimeMs = reader.int32()
-  const groups: ShareGroupDescribeResponseDescribedGroup[] = []
-  for (let count = reader.compactArrayLength(20); count > 0; count--) {
-    groups.push(readShareGroupDescribeResponseDescribedGroup(reader, version))
+  const groups: ShareGroupDescribeResponseDescribedGroup[] = new Array(reader.compactArrayLength(20))
+  for (let at = 0; at < groups.length; at++) {
+    groups[at] = readShareGroupDescribeResponseDescribedGroup(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupDescribeResponse = { throttleTimeMs, groups }
@@ -143,9 +143,9 @@ function readShareGroupDescribeResponseDescribedGroup(
   const groupEpoch = reader.int32()
   const assignmentEpoch = reader.int32()
   const assignorName = reader.compactString()
-  const members: ShareGroupDescribeResponseMember[] = []
-  for (let count = reader.compactArrayLength(12); count > 0; count--) {
-    members.push(readShareGroupDescribeResponseMember(reader, version))
+  const members: ShareGroupDescribeResponseMember[] = new Array(reader.compactArrayLength(12))
+  for (let at = 0; at < members.length; at++) {
+    members[at] = readShareGroupDescribeResponseMember(reader, version)
   }
   const authorizedOperations = reader.int32()
   const unknownTags = reader.unknownTags()
@@ -170,9 +170,9 @@ function readShareGroupDescribeResponseMember(reader: Reader, version: number): 
   const memberEpoch = reader.int32()
   const clientId = reader.compactString()
   const clientHost = reader.compactString()
-  const subscribedTopicNames: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    subscribedTopicNames.push(reader.compactString())
+  const subscribedTopicNames: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < subscribedTopicNames.length; at++) {
+    subscribedTopicNames[at] = reader.compactString()
   }
   const assignment = readShareGroupDescribeResponseAssignment(reader, version)
   const unknownTags = reader.unknownTags()
@@ -193,9 +193,9 @@ function readShareGroupDescribeResponseAssignment(
   reader: Reader,
   version: number,
 ): ShareGroupDescribeResponseAssignment {
-  const topicPartitions: ShareGroupDescribeResponseTopicPartitions[] = []
-  for (let count = reader.compactArrayLength(19); count > 0; count--) {
-    topicPartitions.push(readShareGroupDescribeResponseTopicPartitions(reader, version))
+  const topicPartitions: ShareGroupDescribeResponseTopicPartitions[] = new Array(reader.compactArrayLength(19))
+  for (let at = 0; at < topicPartitions.length; at++) {
+    topicPartitions[at] = readShareGroupDescribeResponseTopicPartitions(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupDescribeResponseAssignment = { topicPartitions }
@@ -209,9 +209,9 @@ function readShareGroupDescribeResponseTopicPartitions(
 ): ShareGroupDescribeResponseTopicPartitions {
   const topicId = reader.uuid()
   const topicName = reader.compactString()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupDescribeResponseTopicPartitions = { topicId, topicName, partitions }

@@ -85,13 +85,13 @@ function readShareFetchRequest(reader: Reader, version: number): ShareFetchReque
   const batchSize = version >= 1 ? reader.int32() : 0
   const shareAcquireMode = version === 2 ? reader.int8() : 0
   const isRenewAck = version === 2 ? reader.bool() : false
-  const topics: ShareFetchRequestFetchTopic[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    topics.push(readShareFetchRequestFetchTopic(reader, version))
+  const topics: ShareFetchRequestFetchTopic[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readShareFetchRequestFetchTopic(reader, version)
   }
-  const forgottenTopicsData: ShareFetchRequestForgottenTopic[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    forgottenTopicsData.push(readShareFetchRequestForgottenTopic(reader, version))
+  const forgottenTopicsData: ShareFetchRequestForgottenTopic[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < forgottenTopicsData.length; at++) {
+    forgottenTopicsData[at] = readShareFetchRequestForgottenTopic(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareFetchRequest = {
@@ -114,9 +114,9 @@ function readShareFetchRequest(reader: Reader, version: number): ShareFetchReque
 
 function readShareFetchRequestForgottenTopic(reader: Reader, _version: number): ShareFetchRequestForgottenTopic {
   const topicId = reader.uuid()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: ShareFetchRequestForgottenTopic = { topicId, partitions }
@@ -126,9 +126,9 @@ function readShareFetchRequestForgottenTopic(reader: Reader, _version: number): 
 
 function readShareFetchRequestFetchTopic(reader: Reader, version: number): ShareFetchRequestFetchTopic {
   const topicId = reader.uuid()
-  const partitions: ShareFetchRequestFetchPartition[] = []
-  for (let count = reader.compactArrayLength(6); count > 0; count--) {
-    partitions.push(readShareFetchRequestFetchPartition(reader, version))
+  const partitions: ShareFetchRequestFetchPartition[] = new Array(reader.compactArrayLength(6))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readShareFetchRequestFetchPartition(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareFetchRequestFetchTopic = { topicId, partitions }
@@ -139,9 +139,9 @@ function readShareFetchRequestFetchTopic(reader: Reader, version: number): Share
 function readShareFetchRequestFetchPartition(reader: Reader, version: number): ShareFetchRequestFetchPartition {
   const partitionIndex = reader.int32()
   const partitionMaxBytes = version === 0 ? reader.int32() : 0
-  const acknowledgementBatches: ShareFetchRequestAcknowledgementBatch[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    acknowledgementBatches.push(readShareFetchRequestAcknowledgementBatch(reader, version))
+  const acknowledgementBatches: ShareFetchRequestAcknowledgementBatch[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < acknowledgementBatches.length; at++) {
+    acknowledgementBatches[at] = readShareFetchRequestAcknowledgementBatch(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareFetchRequestFetchPartition = { partitionIndex, partitionMaxBytes, acknowledgementBatches }
@@ -155,9 +155,9 @@ function readShareFetchRequestAcknowledgementBatch(
 ): ShareFetchRequestAcknowledgementBatch {
   const firstOffset = reader.int64()
   const lastOffset = reader.int64()
-  const acknowledgeTypes: number[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    acknowledgeTypes.push(reader.int8())
+  const acknowledgeTypes: number[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < acknowledgeTypes.length; at++) {
+    acknowledgeTypes[at] = reader.int8()
   }
   const unknownTags = reader.unknownTags()
   const value: ShareFetchRequestAcknowledgementBatch = { firstOffset, lastOffset, acknowledgeTypes }
@@ -411,13 +411,13 @@ function readShareFetchResponse(reader: Reader, version: number): ShareFetchResp
   const errorCode = reader.int16()
   const errorMessage = reader.compactNullableString()
   const acquisitionLockTimeoutMs = version >= 1 ? reader.int32() : 0
-  const responses: ShareFetchResponseShareFetchableTopicResponse[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    responses.push(readShareFetchResponseShareFetchableTopicResponse(reader, version))
+  const responses: ShareFetchResponseShareFetchableTopicResponse[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < responses.length; at++) {
+    responses[at] = readShareFetchResponseShareFetchableTopicResponse(reader, version)
   }
-  const nodeEndpoints: ShareFetchResponseNodeEndpoint[] = []
-  for (let count = reader.compactArrayLength(11); count > 0; count--) {
-    nodeEndpoints.push(readShareFetchResponseNodeEndpoint(reader, version))
+  const nodeEndpoints: ShareFetchResponseNodeEndpoint[] = new Array(reader.compactArrayLength(11))
+  for (let at = 0; at < nodeEndpoints.length; at++) {
+    nodeEndpoints[at] = readShareFetchResponseNodeEndpoint(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareFetchResponse = {
@@ -448,9 +448,9 @@ function readShareFetchResponseShareFetchableTopicResponse(
   version: number,
 ): ShareFetchResponseShareFetchableTopicResponse {
   const topicId = reader.uuid()
-  const partitions: ShareFetchResponsePartitionData[] = []
-  for (let count = reader.compactArrayLength(22); count > 0; count--) {
-    partitions.push(readShareFetchResponsePartitionData(reader, version))
+  const partitions: ShareFetchResponsePartitionData[] = new Array(reader.compactArrayLength(22))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readShareFetchResponsePartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareFetchResponseShareFetchableTopicResponse = { topicId, partitions }
@@ -466,9 +466,9 @@ function readShareFetchResponsePartitionData(reader: Reader, version: number): S
   const acknowledgeErrorMessage = reader.compactNullableString()
   const currentLeader = readShareFetchResponseLeaderIdAndEpoch(reader, version)
   const records = (version === 0 ? reader.compactNullableBytes() : reader.compactBytes())
-  const acquiredRecords: ShareFetchResponseAcquiredRecords[] = []
-  for (let count = reader.compactArrayLength(19); count > 0; count--) {
-    acquiredRecords.push(readShareFetchResponseAcquiredRecords(reader, version))
+  const acquiredRecords: ShareFetchResponseAcquiredRecords[] = new Array(reader.compactArrayLength(19))
+  for (let at = 0; at < acquiredRecords.length; at++) {
+    acquiredRecords[at] = readShareFetchResponseAcquiredRecords(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareFetchResponsePartitionData = {

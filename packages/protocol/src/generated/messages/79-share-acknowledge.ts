@@ -59,9 +59,9 @@ function readShareAcknowledgeRequest(reader: Reader, version: number): ShareAckn
   const memberId = reader.compactNullableString()
   const shareSessionEpoch = reader.int32()
   const isRenewAck = version === 2 ? reader.bool() : false
-  const topics: ShareAcknowledgeRequestAcknowledgeTopic[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    topics.push(readShareAcknowledgeRequestAcknowledgeTopic(reader, version))
+  const topics: ShareAcknowledgeRequestAcknowledgeTopic[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readShareAcknowledgeRequestAcknowledgeTopic(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareAcknowledgeRequest = { groupId, memberId, shareSessionEpoch, isRenewAck, topics }
@@ -74,9 +74,9 @@ function readShareAcknowledgeRequestAcknowledgeTopic(
   version: number,
 ): ShareAcknowledgeRequestAcknowledgeTopic {
   const topicId = reader.uuid()
-  const partitions: ShareAcknowledgeRequestAcknowledgePartition[] = []
-  for (let count = reader.compactArrayLength(6); count > 0; count--) {
-    partitions.push(readShareAcknowledgeRequestAcknowledgePartition(reader, version))
+  const partitions: ShareAcknowledgeRequestAcknowledgePartition[] = new Array(reader.compactArrayLength(6))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readShareAcknowledgeRequestAcknowledgePartition(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareAcknowledgeRequestAcknowledgeTopic = { topicId, partitions }
@@ -89,9 +89,9 @@ function readShareAcknowledgeRequestAcknowledgePartition(
   version: number,
 ): ShareAcknowledgeRequestAcknowledgePartition {
   const partitionIndex = reader.int32()
-  const acknowledgementBatches: ShareAcknowledgeRequestAcknowledgementBatch[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    acknowledgementBatches.push(readShareAcknowledgeRequestAcknowledgementBatch(reader, version))
+  const acknowledgementBatches: ShareAcknowledgeRequestAcknowledgementBatch[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < acknowledgementBatches.length; at++) {
+    acknowledgementBatches[at] = readShareAcknowledgeRequestAcknowledgementBatch(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareAcknowledgeRequestAcknowledgePartition = { partitionIndex, acknowledgementBatches }
@@ -105,9 +105,9 @@ function readShareAcknowledgeRequestAcknowledgementBatch(
 ): ShareAcknowledgeRequestAcknowledgementBatch {
   const firstOffset = reader.int64()
   const lastOffset = reader.int64()
-  const acknowledgeTypes: number[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    acknowledgeTypes.push(reader.int8())
+  const acknowledgeTypes: number[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < acknowledgeTypes.length; at++) {
+    acknowledgeTypes[at] = reader.int8()
   }
   const unknownTags = reader.unknownTags()
   const value: ShareAcknowledgeRequestAcknowledgementBatch = { firstOffset, lastOffset, acknowledgeTypes }
@@ -293,13 +293,13 @@ function readShareAcknowledgeResponse(reader: Reader, version: number): ShareAck
   const errorCode = reader.int16()
   const errorMessage = reader.compactNullableString()
   const acquisitionLockTimeoutMs = version === 2 ? reader.int32() : 0
-  const responses: ShareAcknowledgeResponseShareAcknowledgeTopicResponse[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    responses.push(readShareAcknowledgeResponseShareAcknowledgeTopicResponse(reader, version))
+  const responses: ShareAcknowledgeResponseShareAcknowledgeTopicResponse[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < responses.length; at++) {
+    responses[at] = readShareAcknowledgeResponseShareAcknowledgeTopicResponse(reader, version)
   }
-  const nodeEndpoints: ShareAcknowledgeResponseNodeEndpoint[] = []
-  for (let count = reader.compactArrayLength(11); count > 0; count--) {
-    nodeEndpoints.push(readShareAcknowledgeResponseNodeEndpoint(reader, version))
+  const nodeEndpoints: ShareAcknowledgeResponseNodeEndpoint[] = new Array(reader.compactArrayLength(11))
+  for (let at = 0; at < nodeEndpoints.length; at++) {
+    nodeEndpoints[at] = readShareAcknowledgeResponseNodeEndpoint(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareAcknowledgeResponse = {
@@ -333,9 +333,9 @@ function readShareAcknowledgeResponseShareAcknowledgeTopicResponse(
   version: number,
 ): ShareAcknowledgeResponseShareAcknowledgeTopicResponse {
   const topicId = reader.uuid()
-  const partitions: ShareAcknowledgeResponsePartitionData[] = []
-  for (let count = reader.compactArrayLength(17); count > 0; count--) {
-    partitions.push(readShareAcknowledgeResponsePartitionData(reader, version))
+  const partitions: ShareAcknowledgeResponsePartitionData[] = new Array(reader.compactArrayLength(17))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readShareAcknowledgeResponsePartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareAcknowledgeResponseShareAcknowledgeTopicResponse = { topicId, partitions }

@@ -45,9 +45,9 @@ function readAddRaftVoterRequest(reader: Reader, version: number): AddRaftVoterR
   const timeoutMs = reader.int32()
   const voterId = reader.int32()
   const voterDirectoryId = reader.uuid()
-  const listeners: AddRaftVoterRequestListener[] = []
-  for (let count = reader.compactArrayLength(5); count > 0; count--) {
-    listeners.push(readAddRaftVoterRequestListener(reader, version))
+  const listeners: AddRaftVoterRequestListener[] = new Array(reader.compactArrayLength(5))
+  for (let at = 0; at < listeners.length; at++) {
+    listeners[at] = readAddRaftVoterRequestListener(reader, version)
   }
   const ackWhenCommitted = version === 1 ? reader.bool() : true
   const unknownTags = reader.unknownTags()

@@ -52,9 +52,9 @@ function readUpdateRaftVoterRequest(reader: Reader, version: number): UpdateRaft
   const currentLeaderEpoch = reader.int32()
   const voterId = reader.int32()
   const voterDirectoryId = reader.uuid()
-  const listeners: UpdateRaftVoterRequestListener[] = []
-  for (let count = reader.compactArrayLength(5); count > 0; count--) {
-    listeners.push(readUpdateRaftVoterRequestListener(reader, version))
+  const listeners: UpdateRaftVoterRequestListener[] = new Array(reader.compactArrayLength(5))
+  for (let at = 0; at < listeners.length; at++) {
+    listeners[at] = readUpdateRaftVoterRequestListener(reader, version)
   }
   const kRaftVersionFeature = readUpdateRaftVoterRequestKRaftVersionFeature(reader, version)
   const unknownTags = reader.unknownTags()

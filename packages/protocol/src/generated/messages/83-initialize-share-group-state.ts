@@ -43,9 +43,9 @@ export const initializeShareGroupStateRequest: MessageCodec<InitializeShareGroup
 function readInitializeShareGroupStateRequest(reader: Reader, version: number): InitializeShareGroupStateRequest {
   checkVersion('InitializeShareGroupStateRequest', version, 0, 0)
   const groupId = reader.compactString()
-  const topics: InitializeShareGroupStateRequestInitializeStateData[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    topics.push(readInitializeShareGroupStateRequestInitializeStateData(reader, version))
+  const topics: InitializeShareGroupStateRequestInitializeStateData[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readInitializeShareGroupStateRequestInitializeStateData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: InitializeShareGroupStateRequest = { groupId, topics }
@@ -58,9 +58,9 @@ function readInitializeShareGroupStateRequestInitializeStateData(
   version: number,
 ): InitializeShareGroupStateRequestInitializeStateData {
   const topicId = reader.uuid()
-  const partitions: InitializeShareGroupStateRequestPartitionData[] = []
-  for (let count = reader.compactArrayLength(17); count > 0; count--) {
-    partitions.push(readInitializeShareGroupStateRequestPartitionData(reader, version))
+  const partitions: InitializeShareGroupStateRequestPartitionData[] = new Array(reader.compactArrayLength(17))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readInitializeShareGroupStateRequestPartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: InitializeShareGroupStateRequestInitializeStateData = { topicId, partitions }
@@ -185,9 +185,9 @@ export const initializeShareGroupStateResponse: MessageCodec<InitializeShareGrou
 
 function readInitializeShareGroupStateResponse(reader: Reader, version: number): InitializeShareGroupStateResponse {
   checkVersion('InitializeShareGroupStateResponse', version, 0, 0)
-  const results: InitializeShareGroupStateResponseInitializeStateResult[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    results.push(readInitializeShareGroupStateResponseInitializeStateResult(reader, version))
+  const results: InitializeShareGroupStateResponseInitializeStateResult[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readInitializeShareGroupStateResponseInitializeStateResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: InitializeShareGroupStateResponse = { results }
@@ -200,9 +200,9 @@ function readInitializeShareGroupStateResponseInitializeStateResult(
   version: number,
 ): InitializeShareGroupStateResponseInitializeStateResult {
   const topicId = reader.uuid()
-  const partitions: InitializeShareGroupStateResponsePartitionResult[] = []
-  for (let count = reader.compactArrayLength(8); count > 0; count--) {
-    partitions.push(readInitializeShareGroupStateResponsePartitionResult(reader, version))
+  const partitions: InitializeShareGroupStateResponsePartitionResult[] = new Array(reader.compactArrayLength(8))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readInitializeShareGroupStateResponsePartitionResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: InitializeShareGroupStateResponseInitializeStateResult = { topicId, partitions }

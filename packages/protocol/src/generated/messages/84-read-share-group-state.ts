@@ -41,9 +41,9 @@ export const readShareGroupStateRequest: MessageCodec<ReadShareGroupStateRequest
 function readReadShareGroupStateRequest(reader: Reader, version: number): ReadShareGroupStateRequest {
   checkVersion('ReadShareGroupStateRequest', version, 0, 0)
   const groupId = reader.compactString()
-  const topics: ReadShareGroupStateRequestReadStateData[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    topics.push(readReadShareGroupStateRequestReadStateData(reader, version))
+  const topics: ReadShareGroupStateRequestReadStateData[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readReadShareGroupStateRequestReadStateData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ReadShareGroupStateRequest = { groupId, topics }
@@ -56,9 +56,9 @@ function readReadShareGroupStateRequestReadStateData(
   version: number,
 ): ReadShareGroupStateRequestReadStateData {
   const topicId = reader.uuid()
-  const partitions: ReadShareGroupStateRequestPartitionData[] = []
-  for (let count = reader.compactArrayLength(9); count > 0; count--) {
-    partitions.push(readReadShareGroupStateRequestPartitionData(reader, version))
+  const partitions: ReadShareGroupStateRequestPartitionData[] = new Array(reader.compactArrayLength(9))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readReadShareGroupStateRequestPartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ReadShareGroupStateRequestReadStateData = { topicId, partitions }
@@ -197,9 +197,9 @@ export const readShareGroupStateResponse: MessageCodec<ReadShareGroupStateRespon
 
 function readReadShareGroupStateResponse(reader: Reader, version: number): ReadShareGroupStateResponse {
   checkVersion('ReadShareGroupStateResponse', version, 0, 0)
-  const results: ReadShareGroupStateResponseReadStateResult[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    results.push(readReadShareGroupStateResponseReadStateResult(reader, version))
+  const results: ReadShareGroupStateResponseReadStateResult[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readReadShareGroupStateResponseReadStateResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ReadShareGroupStateResponse = { results }
@@ -212,9 +212,9 @@ function readReadShareGroupStateResponseReadStateResult(
   version: number,
 ): ReadShareGroupStateResponseReadStateResult {
   const topicId = reader.uuid()
-  const partitions: ReadShareGroupStateResponsePartitionResult[] = []
-  for (let count = reader.compactArrayLength(21); count > 0; count--) {
-    partitions.push(readReadShareGroupStateResponsePartitionResult(reader, version))
+  const partitions: ReadShareGroupStateResponsePartitionResult[] = new Array(reader.compactArrayLength(21))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readReadShareGroupStateResponsePartitionResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ReadShareGroupStateResponseReadStateResult = { topicId, partitions }
@@ -231,9 +231,9 @@ function readReadShareGroupStateResponsePartitionResult(
   const errorMessage = reader.compactNullableString()
   const stateEpoch = reader.int32()
   const startOffset = reader.int64()
-  const stateBatches: ReadShareGroupStateResponseStateBatch[] = []
-  for (let count = reader.compactArrayLength(20); count > 0; count--) {
-    stateBatches.push(readReadShareGroupStateResponseStateBatch(reader, version))
+  const stateBatches: ReadShareGroupStateResponseStateBatch[] = new Array(reader.compactArrayLength(20))
+  for (let at = 0; at < stateBatches.length; at++) {
+    stateBatches[at] = readReadShareGroupStateResponseStateBatch(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ReadShareGroupStateResponsePartitionResult =

@@ -59,9 +59,9 @@ export const writeShareGroupStateRequest: MessageCodec<WriteShareGroupStateReque
 function readWriteShareGroupStateRequest(reader: Reader, version: number): WriteShareGroupStateRequest {
   checkVersion('WriteShareGroupStateRequest', version, 0, 1)
   const groupId = reader.compactString()
-  const topics: WriteShareGroupStateRequestWriteStateData[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    topics.push(readWriteShareGroupStateRequestWriteStateData(reader, version))
+  const topics: WriteShareGroupStateRequestWriteStateData[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readWriteShareGroupStateRequestWriteStateData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: WriteShareGroupStateRequest = { groupId, topics }
@@ -74,9 +74,9 @@ function readWriteShareGroupStateRequestWriteStateData(
   version: number,
 ): WriteShareGroupStateRequestWriteStateData {
   const topicId = reader.uuid()
-  const partitions: WriteShareGroupStateRequestPartitionData[] = []
-  for (let count = reader.compactArrayLength(22); count > 0; count--) {
-    partitions.push(readWriteShareGroupStateRequestPartitionData(reader, version))
+  const partitions: WriteShareGroupStateRequestPartitionData[] = new Array(reader.compactArrayLength(22))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readWriteShareGroupStateRequestPartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: WriteShareGroupStateRequestWriteStateData = { topicId, partitions }
@@ -93,9 +93,9 @@ function readWriteShareGroupStateRequestPartitionData(
   const leaderEpoch = reader.int32()
   const startOffset = reader.int64()
   const deliveryCompleteCount = version === 1 ? reader.int32() : -1
-  const stateBatches: WriteShareGroupStateRequestStateBatch[] = []
-  for (let count = reader.compactArrayLength(20); count > 0; count--) {
-    stateBatches.push(readWriteShareGroupStateRequestStateBatch(reader, version))
+  const stateBatches: WriteShareGroupStateRequestStateBatch[] = new Array(reader.compactArrayLength(20))
+  for (let at = 0; at < stateBatches.length; at++) {
+    stateBatches[at] = readWriteShareGroupStateRequestStateBatch(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: WriteShareGroupStateRequestPartitionData = {
@@ -277,9 +277,9 @@ export const writeShareGroupStateResponse: MessageCodec<WriteShareGroupStateResp
 
 function readWriteShareGroupStateResponse(reader: Reader, version: number): WriteShareGroupStateResponse {
   checkVersion('WriteShareGroupStateResponse', version, 0, 1)
-  const results: WriteShareGroupStateResponseWriteStateResult[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    results.push(readWriteShareGroupStateResponseWriteStateResult(reader, version))
+  const results: WriteShareGroupStateResponseWriteStateResult[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readWriteShareGroupStateResponseWriteStateResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: WriteShareGroupStateResponse = { results }
@@ -292,9 +292,9 @@ function readWriteShareGroupStateResponseWriteStateResult(
   version: number,
 ): WriteShareGroupStateResponseWriteStateResult {
   const topicId = reader.uuid()
-  const partitions: WriteShareGroupStateResponsePartitionResult[] = []
-  for (let count = reader.compactArrayLength(8); count > 0; count--) {
-    partitions.push(readWriteShareGroupStateResponsePartitionResult(reader, version))
+  const partitions: WriteShareGroupStateResponsePartitionResult[] = new Array(reader.compactArrayLength(8))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readWriteShareGroupStateResponsePartitionResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: WriteShareGroupStateResponseWriteStateResult = { topicId, partitions }

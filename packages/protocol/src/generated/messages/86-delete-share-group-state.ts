@@ -40,9 +40,9 @@ export const deleteShareGroupStateRequest: MessageCodec<DeleteShareGroupStateReq
 function readDeleteShareGroupStateRequest(reader: Reader, version: number): DeleteShareGroupStateRequest {
   checkVersion('DeleteShareGroupStateRequest', version, 0, 0)
   const groupId = reader.compactString()
-  const topics: DeleteShareGroupStateRequestDeleteStateData[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    topics.push(readDeleteShareGroupStateRequestDeleteStateData(reader, version))
+  const topics: DeleteShareGroupStateRequestDeleteStateData[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDeleteShareGroupStateRequestDeleteStateData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DeleteShareGroupStateRequest = { groupId, topics }
@@ -55,9 +55,9 @@ function readDeleteShareGroupStateRequestDeleteStateData(
   version: number,
 ): DeleteShareGroupStateRequestDeleteStateData {
   const topicId = reader.uuid()
-  const partitions: DeleteShareGroupStateRequestPartitionData[] = []
-  for (let count = reader.compactArrayLength(5); count > 0; count--) {
-    partitions.push(readDeleteShareGroupStateRequestPartitionData(reader, version))
+  const partitions: DeleteShareGroupStateRequestPartitionData[] = new Array(reader.compactArrayLength(5))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readDeleteShareGroupStateRequestPartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DeleteShareGroupStateRequestDeleteStateData = { topicId, partitions }
@@ -178,9 +178,9 @@ export const deleteShareGroupStateResponse: MessageCodec<DeleteShareGroupStateRe
 
 function readDeleteShareGroupStateResponse(reader: Reader, version: number): DeleteShareGroupStateResponse {
   checkVersion('DeleteShareGroupStateResponse', version, 0, 0)
-  const results: DeleteShareGroupStateResponseDeleteStateResult[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    results.push(readDeleteShareGroupStateResponseDeleteStateResult(reader, version))
+  const results: DeleteShareGroupStateResponseDeleteStateResult[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readDeleteShareGroupStateResponseDeleteStateResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DeleteShareGroupStateResponse = { results }
@@ -193,9 +193,9 @@ function readDeleteShareGroupStateResponseDeleteStateResult(
   version: number,
 ): DeleteShareGroupStateResponseDeleteStateResult {
   const topicId = reader.uuid()
-  const partitions: DeleteShareGroupStateResponsePartitionResult[] = []
-  for (let count = reader.compactArrayLength(8); count > 0; count--) {
-    partitions.push(readDeleteShareGroupStateResponsePartitionResult(reader, version))
+  const partitions: DeleteShareGroupStateResponsePartitionResult[] = new Array(reader.compactArrayLength(8))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readDeleteShareGroupStateResponsePartitionResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DeleteShareGroupStateResponseDeleteStateResult = { topicId, partitions }

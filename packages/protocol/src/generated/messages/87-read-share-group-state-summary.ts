@@ -41,9 +41,9 @@ export const readShareGroupStateSummaryRequest: MessageCodec<ReadShareGroupState
 function readReadShareGroupStateSummaryRequest(reader: Reader, version: number): ReadShareGroupStateSummaryRequest {
   checkVersion('ReadShareGroupStateSummaryRequest', version, 0, 1)
   const groupId = reader.compactString()
-  const topics: ReadShareGroupStateSummaryRequestReadStateSummaryData[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    topics.push(readReadShareGroupStateSummaryRequestReadStateSummaryData(reader, version))
+  const topics: ReadShareGroupStateSummaryRequestReadStateSummaryData[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readReadShareGroupStateSummaryRequestReadStateSummaryData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ReadShareGroupStateSummaryRequest = { groupId, topics }
@@ -56,9 +56,9 @@ function readReadShareGroupStateSummaryRequestReadStateSummaryData(
   version: number,
 ): ReadShareGroupStateSummaryRequestReadStateSummaryData {
   const topicId = reader.uuid()
-  const partitions: ReadShareGroupStateSummaryRequestPartitionData[] = []
-  for (let count = reader.compactArrayLength(9); count > 0; count--) {
-    partitions.push(readReadShareGroupStateSummaryRequestPartitionData(reader, version))
+  const partitions: ReadShareGroupStateSummaryRequestPartitionData[] = new Array(reader.compactArrayLength(9))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readReadShareGroupStateSummaryRequestPartitionData(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ReadShareGroupStateSummaryRequestReadStateSummaryData = { topicId, partitions }
@@ -187,9 +187,9 @@ export const readShareGroupStateSummaryResponse: MessageCodec<ReadShareGroupStat
 
 function readReadShareGroupStateSummaryResponse(reader: Reader, version: number): ReadShareGroupStateSummaryResponse {
   checkVersion('ReadShareGroupStateSummaryResponse', version, 0, 1)
-  const results: ReadShareGroupStateSummaryResponseReadStateSummaryResult[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    results.push(readReadShareGroupStateSummaryResponseReadStateSummaryResult(reader, version))
+  const results: ReadShareGroupStateSummaryResponseReadStateSummaryResult[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readReadShareGroupStateSummaryResponseReadStateSummaryResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ReadShareGroupStateSummaryResponse = { results }
@@ -202,9 +202,9 @@ function readReadShareGroupStateSummaryResponseReadStateSummaryResult(
   version: number,
 ): ReadShareGroupStateSummaryResponseReadStateSummaryResult {
   const topicId = reader.uuid()
-  const partitions: ReadShareGroupStateSummaryResponsePartitionResult[] = []
-  for (let count = reader.compactArrayLength(24); count > 0; count--) {
-    partitions.push(readReadShareGroupStateSummaryResponsePartitionResult(reader, version))
+  const partitions: ReadShareGroupStateSummaryResponsePartitionResult[] = new Array(reader.compactArrayLength(24))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readReadShareGroupStateSummaryResponsePartitionResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ReadShareGroupStateSummaryResponseReadStateSummaryResult = { topicId, partitions }
@@ -374,9 +374,10 @@ function readReadShareGroupStateSummaryResponse391(
   version: number,
 ): ReadShareGroupStateSummaryResponse391 {
   checkVersion('ReadShareGroupStateSummaryResponse391', version, 0, 0)
-  const results: ReadShareGroupStateSummaryResponse391ReadStateSummaryResult[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    results.push(readReadShareGroupStateSummaryResponse391ReadStateSummaryResult(reader, version))
+  const results: ReadShareGroupStateSummaryResponse391ReadStateSummaryResult[] =
+    new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < results.length; at++) {
+    results[at] = readReadShareGroupStateSummaryResponse391ReadStateSummaryResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ReadShareGroupStateSummaryResponse391 = { results }
@@ -389,9 +390,9 @@ function readReadShareGroupStateSummaryResponse391ReadStateSummaryResult(
   version: number,
 ): ReadShareGroupStateSummaryResponse391ReadStateSummaryResult {
   const topicId = reader.uuid()
-  const partitions: ReadShareGroupStateSummaryResponse391PartitionResult[] = []
-  for (let count = reader.compactArrayLength(20); count > 0; count--) {
-    partitions.push(readReadShareGroupStateSummaryResponse391PartitionResult(reader, version))
+  const partitions: ReadShareGroupStateSummaryResponse391PartitionResult[] = new Array(reader.compactArrayLength(20))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readReadShareGroupStateSummaryResponse391PartitionResult(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ReadShareGroupStateSummaryResponse391ReadStateSummaryResult = { topicId, partitions }

@@ -218,9 +218,9 @@ function readStreamsGroupHeartbeatRequestTaskIds(
   _version: number,
 ): StreamsGroupHeartbeatRequestTaskIds {
   const subtopologyId = reader.compactString()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupHeartbeatRequestTaskIds = { subtopologyId, partitions }
@@ -233,9 +233,9 @@ function readStreamsGroupHeartbeatRequestTopology(
   version: number,
 ): StreamsGroupHeartbeatRequestTopology {
   const epoch = reader.int32()
-  const subtopologies: StreamsGroupHeartbeatRequestSubtopology[] = []
-  for (let count = reader.compactArrayLength(8); count > 0; count--) {
-    subtopologies.push(readStreamsGroupHeartbeatRequestSubtopology(reader, version))
+  const subtopologies: StreamsGroupHeartbeatRequestSubtopology[] = new Array(reader.compactArrayLength(8))
+  for (let at = 0; at < subtopologies.length; at++) {
+    subtopologies[at] = readStreamsGroupHeartbeatRequestSubtopology(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupHeartbeatRequestTopology = { epoch, subtopologies }
@@ -248,29 +248,29 @@ function readStreamsGroupHeartbeatRequestSubtopology(
   version: number,
 ): StreamsGroupHeartbeatRequestSubtopology {
   const subtopologyId = reader.compactString()
-  const sourceTopics: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    sourceTopics.push(reader.compactString())
+  const sourceTopics: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < sourceTopics.length; at++) {
+    sourceTopics[at] = reader.compactString()
   }
-  const sourceTopicRegex: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    sourceTopicRegex.push(reader.compactString())
+  const sourceTopicRegex: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < sourceTopicRegex.length; at++) {
+    sourceTopicRegex[at] = reader.compactString()
   }
-  const stateChangelogTopics: StreamsGroupHeartbeatRequestTopicInfo[] = []
-  for (let count = reader.compactArrayLength(9); count > 0; count--) {
-    stateChangelogTopics.push(readStreamsGroupHeartbeatRequestTopicInfo(reader, version))
+  const stateChangelogTopics: StreamsGroupHeartbeatRequestTopicInfo[] = new Array(reader.compactArrayLength(9))
+  for (let at = 0; at < stateChangelogTopics.length; at++) {
+    stateChangelogTopics[at] = readStreamsGroupHeartbeatRequestTopicInfo(reader, version)
   }
-  const repartitionSinkTopics: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    repartitionSinkTopics.push(reader.compactString())
+  const repartitionSinkTopics: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < repartitionSinkTopics.length; at++) {
+    repartitionSinkTopics[at] = reader.compactString()
   }
-  const repartitionSourceTopics: StreamsGroupHeartbeatRequestTopicInfo[] = []
-  for (let count = reader.compactArrayLength(9); count > 0; count--) {
-    repartitionSourceTopics.push(readStreamsGroupHeartbeatRequestTopicInfo(reader, version))
+  const repartitionSourceTopics: StreamsGroupHeartbeatRequestTopicInfo[] = new Array(reader.compactArrayLength(9))
+  for (let at = 0; at < repartitionSourceTopics.length; at++) {
+    repartitionSourceTopics[at] = readStreamsGroupHeartbeatRequestTopicInfo(reader, version)
   }
-  const copartitionGroups: StreamsGroupHeartbeatRequestCopartitionGroup[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    copartitionGroups.push(readStreamsGroupHeartbeatRequestCopartitionGroup(reader, version))
+  const copartitionGroups: StreamsGroupHeartbeatRequestCopartitionGroup[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < copartitionGroups.length; at++) {
+    copartitionGroups[at] = readStreamsGroupHeartbeatRequestCopartitionGroup(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupHeartbeatRequestSubtopology = {
@@ -290,17 +290,17 @@ function readStreamsGroupHeartbeatRequestCopartitionGroup(
   reader: Reader,
   _version: number,
 ): StreamsGroupHeartbeatRequestCopartitionGroup {
-  const sourceTopics: number[] = []
-  for (let count = reader.compactArrayLength(2); count > 0; count--) {
-    sourceTopics.push(reader.int16())
+  const sourceTopics: number[] = new Array(reader.compactArrayLength(2))
+  for (let at = 0; at < sourceTopics.length; at++) {
+    sourceTopics[at] = reader.int16()
   }
-  const sourceTopicRegex: number[] = []
-  for (let count = reader.compactArrayLength(2); count > 0; count--) {
-    sourceTopicRegex.push(reader.int16())
+  const sourceTopicRegex: number[] = new Array(reader.compactArrayLength(2))
+  for (let at = 0; at < sourceTopicRegex.length; at++) {
+    sourceTopicRegex[at] = reader.int16()
   }
-  const repartitionSourceTopics: number[] = []
-  for (let count = reader.compactArrayLength(2); count > 0; count--) {
-    repartitionSourceTopics.push(reader.int16())
+  const repartitionSourceTopics: number[] = new Array(reader.compactArrayLength(2))
+  for (let at = 0; at < repartitionSourceTopics.length; at++) {
+    repartitionSourceTopics[at] = reader.int16()
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupHeartbeatRequestCopartitionGroup =
@@ -316,9 +316,9 @@ function readStreamsGroupHeartbeatRequestTopicInfo(
   const name = reader.compactString()
   const partitions = reader.int32()
   const replicationFactor = reader.int16()
-  const topicConfigs: StreamsGroupHeartbeatRequestKeyValue[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topicConfigs.push(readStreamsGroupHeartbeatRequestKeyValue(reader, version))
+  const topicConfigs: StreamsGroupHeartbeatRequestKeyValue[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topicConfigs.length; at++) {
+    topicConfigs[at] = readStreamsGroupHeartbeatRequestKeyValue(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupHeartbeatRequestTopicInfo = { name, partitions, replicationFactor, topicConfigs }
@@ -793,13 +793,13 @@ function readStreamsGroupHeartbeatResponseEndpointToPartitions(
   version: number,
 ): StreamsGroupHeartbeatResponseEndpointToPartitions {
   const userEndpoint = readStreamsGroupHeartbeatResponseEndpoint(reader, version)
-  const activePartitions: StreamsGroupHeartbeatResponseTopicPartition[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    activePartitions.push(readStreamsGroupHeartbeatResponseTopicPartition(reader, version))
+  const activePartitions: StreamsGroupHeartbeatResponseTopicPartition[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < activePartitions.length; at++) {
+    activePartitions[at] = readStreamsGroupHeartbeatResponseTopicPartition(reader, version)
   }
-  const standbyPartitions: StreamsGroupHeartbeatResponseTopicPartition[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    standbyPartitions.push(readStreamsGroupHeartbeatResponseTopicPartition(reader, version))
+  const standbyPartitions: StreamsGroupHeartbeatResponseTopicPartition[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < standbyPartitions.length; at++) {
+    standbyPartitions[at] = readStreamsGroupHeartbeatResponseTopicPartition(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupHeartbeatResponseEndpointToPartitions = { userEndpoint, activePartitions, standbyPartitions }
@@ -812,9 +812,9 @@ function readStreamsGroupHeartbeatResponseTopicPartition(
   _version: number,
 ): StreamsGroupHeartbeatResponseTopicPartition {
   const topic = reader.compactString()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupHeartbeatResponseTopicPartition = { topic, partitions }
@@ -839,9 +839,9 @@ function readStreamsGroupHeartbeatResponseTaskIds(
   _version: number,
 ): StreamsGroupHeartbeatResponseTaskIds {
   const subtopologyId = reader.compactString()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupHeartbeatResponseTaskIds = { subtopologyId, partitions }

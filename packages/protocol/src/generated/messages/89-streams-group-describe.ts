@@ -27,9 +27,9 @@ export const streamsGroupDescribeRequest: MessageCodec<StreamsGroupDescribeReque
 
 function readStreamsGroupDescribeRequest(reader: Reader, version: number): StreamsGroupDescribeRequest {
   checkVersion('StreamsGroupDescribeRequest', version, 0, 0)
-  const groupIds: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    groupIds.push(reader.compactString())
+  const groupIds: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < groupIds.length; at++) {
+    groupIds[at] = reader.compactString()
   }
   const includeAuthorizedOperations = reader.bool()
   const unknownTags = reader.unknownTags()
@@ -179,9 +179,9 @@ export const streamsGroupDescribeResponse: MessageCodec<StreamsGroupDescribeResp
 function readStreamsGroupDescribeResponse(reader: Reader, version: number): StreamsGroupDescribeResponse {
   checkVersion('StreamsGroupDescribeResponse', version, 0, 0)
   const throttleTimeMs = reader.int32()
-  const groups: StreamsGroupDescribeResponseDescribedGroup[] = []
-  for (let count = reader.compactArrayLength(20); count > 0; count--) {
-    groups.push(readStreamsGroupDescribeResponseDescribedGroup(reader, version))
+  const groups: StreamsGroupDescribeResponseDescribedGroup[] = new Array(reader.compactArrayLength(20))
+  for (let at = 0; at < groups.length; at++) {
+    groups[at] = readStreamsGroupDescribeResponseDescribedGroup(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupDescribeResponse = { throttleTimeMs, groups }
@@ -200,9 +200,9 @@ function readStreamsGroupDescribeResponseDescribedGroup(
   const groupEpoch = reader.int32()
   const assignmentEpoch = reader.int32()
   const topology = reader.int8() < 0 ? null : readStreamsGroupDescribeResponseTopology(reader, version)
-  const members: StreamsGroupDescribeResponseMember[] = []
-  for (let count = reader.compactArrayLength(28); count > 0; count--) {
-    members.push(readStreamsGroupDescribeResponseMember(reader, version))
+  const members: StreamsGroupDescribeResponseMember[] = new Array(reader.compactArrayLength(28))
+  for (let at = 0; at < members.length; at++) {
+    members[at] = readStreamsGroupDescribeResponseMember(reader, version)
   }
   const authorizedOperations = reader.int32()
   const unknownTags = reader.unknownTags()
@@ -231,17 +231,17 @@ function readStreamsGroupDescribeResponseMember(reader: Reader, version: number)
   const topologyEpoch = reader.int32()
   const processId = reader.compactString()
   const userEndpoint = reader.int8() < 0 ? null : readStreamsGroupDescribeResponseEndpoint(reader, version)
-  const clientTags: StreamsGroupDescribeResponseKeyValue[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    clientTags.push(readStreamsGroupDescribeResponseKeyValue(reader, version))
+  const clientTags: StreamsGroupDescribeResponseKeyValue[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < clientTags.length; at++) {
+    clientTags[at] = readStreamsGroupDescribeResponseKeyValue(reader, version)
   }
-  const taskOffsets: StreamsGroupDescribeResponseTaskOffset[] = []
-  for (let count = reader.compactArrayLength(14); count > 0; count--) {
-    taskOffsets.push(readStreamsGroupDescribeResponseTaskOffset(reader, version))
+  const taskOffsets: StreamsGroupDescribeResponseTaskOffset[] = new Array(reader.compactArrayLength(14))
+  for (let at = 0; at < taskOffsets.length; at++) {
+    taskOffsets[at] = readStreamsGroupDescribeResponseTaskOffset(reader, version)
   }
-  const taskEndOffsets: StreamsGroupDescribeResponseTaskOffset[] = []
-  for (let count = reader.compactArrayLength(14); count > 0; count--) {
-    taskEndOffsets.push(readStreamsGroupDescribeResponseTaskOffset(reader, version))
+  const taskEndOffsets: StreamsGroupDescribeResponseTaskOffset[] = new Array(reader.compactArrayLength(14))
+  for (let at = 0; at < taskEndOffsets.length; at++) {
+    taskEndOffsets[at] = readStreamsGroupDescribeResponseTaskOffset(reader, version)
   }
   const assignment = readStreamsGroupDescribeResponseAssignment(reader, version)
   const targetAssignment = readStreamsGroupDescribeResponseAssignment(reader, version)
@@ -272,17 +272,17 @@ function readStreamsGroupDescribeResponseAssignment(
   reader: Reader,
   version: number,
 ): StreamsGroupDescribeResponseAssignment {
-  const activeTasks: StreamsGroupDescribeResponseTaskIds[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    activeTasks.push(readStreamsGroupDescribeResponseTaskIds(reader, version))
+  const activeTasks: StreamsGroupDescribeResponseTaskIds[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < activeTasks.length; at++) {
+    activeTasks[at] = readStreamsGroupDescribeResponseTaskIds(reader, version)
   }
-  const standbyTasks: StreamsGroupDescribeResponseTaskIds[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    standbyTasks.push(readStreamsGroupDescribeResponseTaskIds(reader, version))
+  const standbyTasks: StreamsGroupDescribeResponseTaskIds[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < standbyTasks.length; at++) {
+    standbyTasks[at] = readStreamsGroupDescribeResponseTaskIds(reader, version)
   }
-  const warmupTasks: StreamsGroupDescribeResponseTaskIds[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    warmupTasks.push(readStreamsGroupDescribeResponseTaskIds(reader, version))
+  const warmupTasks: StreamsGroupDescribeResponseTaskIds[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < warmupTasks.length; at++) {
+    warmupTasks[at] = readStreamsGroupDescribeResponseTaskIds(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupDescribeResponseAssignment = { activeTasks, standbyTasks, warmupTasks }
@@ -295,9 +295,9 @@ function readStreamsGroupDescribeResponseTaskIds(
   _version: number,
 ): StreamsGroupDescribeResponseTaskIds {
   const subtopologyId = reader.compactString()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupDescribeResponseTaskIds = { subtopologyId, partitions }
@@ -352,21 +352,21 @@ function readStreamsGroupDescribeResponseSubtopology(
   version: number,
 ): StreamsGroupDescribeResponseSubtopology {
   const subtopologyId = reader.compactString()
-  const sourceTopics: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    sourceTopics.push(reader.compactString())
+  const sourceTopics: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < sourceTopics.length; at++) {
+    sourceTopics[at] = reader.compactString()
   }
-  const repartitionSinkTopics: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    repartitionSinkTopics.push(reader.compactString())
+  const repartitionSinkTopics: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < repartitionSinkTopics.length; at++) {
+    repartitionSinkTopics[at] = reader.compactString()
   }
-  const stateChangelogTopics: StreamsGroupDescribeResponseTopicInfo[] = []
-  for (let count = reader.compactArrayLength(9); count > 0; count--) {
-    stateChangelogTopics.push(readStreamsGroupDescribeResponseTopicInfo(reader, version))
+  const stateChangelogTopics: StreamsGroupDescribeResponseTopicInfo[] = new Array(reader.compactArrayLength(9))
+  for (let at = 0; at < stateChangelogTopics.length; at++) {
+    stateChangelogTopics[at] = readStreamsGroupDescribeResponseTopicInfo(reader, version)
   }
-  const repartitionSourceTopics: StreamsGroupDescribeResponseTopicInfo[] = []
-  for (let count = reader.compactArrayLength(9); count > 0; count--) {
-    repartitionSourceTopics.push(readStreamsGroupDescribeResponseTopicInfo(reader, version))
+  const repartitionSourceTopics: StreamsGroupDescribeResponseTopicInfo[] = new Array(reader.compactArrayLength(9))
+  for (let at = 0; at < repartitionSourceTopics.length; at++) {
+    repartitionSourceTopics[at] = readStreamsGroupDescribeResponseTopicInfo(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupDescribeResponseSubtopology = {
@@ -387,9 +387,9 @@ function readStreamsGroupDescribeResponseTopicInfo(
   const name = reader.compactString()
   const partitions = reader.int32()
   const replicationFactor = reader.int16()
-  const topicConfigs: StreamsGroupDescribeResponseKeyValue[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topicConfigs.push(readStreamsGroupDescribeResponseKeyValue(reader, version))
+  const topicConfigs: StreamsGroupDescribeResponseKeyValue[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topicConfigs.length; at++) {
+    topicConfigs[at] = readStreamsGroupDescribeResponseKeyValue(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupDescribeResponseTopicInfo = { name, partitions, replicationFactor, topicConfigs }

@@ -39,9 +39,9 @@ export const describeShareGroupOffsetsRequest: MessageCodec<DescribeShareGroupOf
 
 function readDescribeShareGroupOffsetsRequest(reader: Reader, version: number): DescribeShareGroupOffsetsRequest {
   checkVersion('DescribeShareGroupOffsetsRequest', version, 0, 1)
-  const groups: DescribeShareGroupOffsetsRequestGroup[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    groups.push(readDescribeShareGroupOffsetsRequestGroup(reader, version))
+  const groups: DescribeShareGroupOffsetsRequestGroup[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < groups.length; at++) {
+    groups[at] = readDescribeShareGroupOffsetsRequestGroup(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeShareGroupOffsetsRequest = { groups }
@@ -71,9 +71,9 @@ function readDescribeShareGroupOffsetsRequestTopic(
   _version: number,
 ): DescribeShareGroupOffsetsRequestTopic {
   const topicName = reader.compactString()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeShareGroupOffsetsRequestTopic = { topicName, partitions }
@@ -201,9 +201,9 @@ export const describeShareGroupOffsetsResponse: MessageCodec<DescribeShareGroupO
 function readDescribeShareGroupOffsetsResponse(reader: Reader, version: number): DescribeShareGroupOffsetsResponse {
   checkVersion('DescribeShareGroupOffsetsResponse', version, 0, 1)
   const throttleTimeMs = reader.int32()
-  const groups: DescribeShareGroupOffsetsResponseGroup[] = []
-  for (let count = reader.compactArrayLength(6); count > 0; count--) {
-    groups.push(readDescribeShareGroupOffsetsResponseGroup(reader, version))
+  const groups: DescribeShareGroupOffsetsResponseGroup[] = new Array(reader.compactArrayLength(6))
+  for (let at = 0; at < groups.length; at++) {
+    groups[at] = readDescribeShareGroupOffsetsResponseGroup(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeShareGroupOffsetsResponse = { throttleTimeMs, groups }
@@ -216,9 +216,9 @@ function readDescribeShareGroupOffsetsResponseGroup(
   version: number,
 ): DescribeShareGroupOffsetsResponseGroup {
   const groupId = reader.compactString()
-  const topics: DescribeShareGroupOffsetsResponseTopic[] = []
-  for (let count = reader.compactArrayLength(19); count > 0; count--) {
-    topics.push(readDescribeShareGroupOffsetsResponseTopic(reader, version))
+  const topics: DescribeShareGroupOffsetsResponseTopic[] = new Array(reader.compactArrayLength(19))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDescribeShareGroupOffsetsResponseTopic(reader, version)
   }
   const errorCode = reader.int16()
   const errorMessage = reader.compactNullableString()
@@ -234,9 +234,9 @@ function readDescribeShareGroupOffsetsResponseTopic(
 ): DescribeShareGroupOffsetsResponseTopic {
   const topicName = reader.compactString()
   const topicId = reader.uuid()
-  const partitions: DescribeShareGroupOffsetsResponsePartition[] = []
-  for (let count = reader.compactArrayLength(20); count > 0; count--) {
-    partitions.push(readDescribeShareGroupOffsetsResponsePartition(reader, version))
+  const partitions: DescribeShareGroupOffsetsResponsePartition[] = new Array(reader.compactArrayLength(20))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readDescribeShareGroupOffsetsResponsePartition(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DescribeShareGroupOffsetsResponseTopic = { topicName, topicId, partitions }

@@ -42,9 +42,9 @@ export const alterShareGroupOffsetsRequest: MessageCodec<AlterShareGroupOffsetsR
 function readAlterShareGroupOffsetsRequest(reader: Reader, version: number): AlterShareGroupOffsetsRequest {
   checkVersion('AlterShareGroupOffsetsRequest', version, 0, 0)
   const groupId = reader.compactString()
-  const topics: AlterShareGroupOffsetsRequestTopic[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topics.push(readAlterShareGroupOffsetsRequestTopic(reader, version))
+  const topics: AlterShareGroupOffsetsRequestTopic[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readAlterShareGroupOffsetsRequestTopic(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterShareGroupOffsetsRequest = { groupId, topics }
@@ -54,9 +54,9 @@ function readAlterShareGroupOffsetsRequest(reader: Reader, version: number): Alt
 
 function readAlterShareGroupOffsetsRequestTopic(reader: Reader, version: number): AlterShareGroupOffsetsRequestTopic {
   const topicName = reader.compactString()
-  const partitions: AlterShareGroupOffsetsRequestPartition[] = []
-  for (let count = reader.compactArrayLength(13); count > 0; count--) {
-    partitions.push(readAlterShareGroupOffsetsRequestPartition(reader, version))
+  const partitions: AlterShareGroupOffsetsRequestPartition[] = new Array(reader.compactArrayLength(13))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readAlterShareGroupOffsetsRequestPartition(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterShareGroupOffsetsRequestTopic = { topicName, partitions }
@@ -188,9 +188,9 @@ function readAlterShareGroupOffsetsResponse(reader: Reader, version: number): Al
   const throttleTimeMs = reader.int32()
   const errorCode = reader.int16()
   const errorMessage = reader.compactNullableString()
-  const responses: AlterShareGroupOffsetsResponseTopic[] = []
-  for (let count = reader.compactArrayLength(19); count > 0; count--) {
-    responses.push(readAlterShareGroupOffsetsResponseTopic(reader, version))
+  const responses: AlterShareGroupOffsetsResponseTopic[] = new Array(reader.compactArrayLength(19))
+  for (let at = 0; at < responses.length; at++) {
+    responses[at] = readAlterShareGroupOffsetsResponseTopic(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterShareGroupOffsetsResponse = { throttleTimeMs, errorCode, errorMessage, responses }
@@ -201,9 +201,9 @@ function readAlterShareGroupOffsetsResponse(reader: Reader, version: number): Al
 function readAlterShareGroupOffsetsResponseTopic(reader: Reader, version: number): AlterShareGroupOffsetsResponseTopic {
   const topicName = reader.compactString()
   const topicId = reader.uuid()
-  const partitions: AlterShareGroupOffsetsResponsePartition[] = []
-  for (let count = reader.compactArrayLength(8); count > 0; count--) {
-    partitions.push(readAlterShareGroupOffsetsResponsePartition(reader, version))
+  const partitions: AlterShareGroupOffsetsResponsePartition[] = new Array(reader.compactArrayLength(8))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = readAlterShareGroupOffsetsResponsePartition(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: AlterShareGroupOffsetsResponseTopic = { topicName, topicId, partitions }

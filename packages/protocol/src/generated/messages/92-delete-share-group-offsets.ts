@@ -34,9 +34,9 @@ export const deleteShareGroupOffsetsRequest: MessageCodec<DeleteShareGroupOffset
 function readDeleteShareGroupOffsetsRequest(reader: Reader, version: number): DeleteShareGroupOffsetsRequest {
   checkVersion('DeleteShareGroupOffsetsRequest', version, 0, 0)
   const groupId = reader.compactString()
-  const topics: DeleteShareGroupOffsetsRequestTopic[] = []
-  for (let count = reader.compactArrayLength(2); count > 0; count--) {
-    topics.push(readDeleteShareGroupOffsetsRequestTopic(reader, version))
+  const topics: DeleteShareGroupOffsetsRequestTopic[] = new Array(reader.compactArrayLength(2))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDeleteShareGroupOffsetsRequestTopic(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DeleteShareGroupOffsetsRequest = { groupId, topics }
@@ -136,9 +136,9 @@ function readDeleteShareGroupOffsetsResponse(reader: Reader, version: number): D
   const throttleTimeMs = reader.int32()
   const errorCode = reader.int16()
   const errorMessage = reader.compactNullableString()
-  const responses: DeleteShareGroupOffsetsResponseTopic[] = []
-  for (let count = reader.compactArrayLength(21); count > 0; count--) {
-    responses.push(readDeleteShareGroupOffsetsResponseTopic(reader, version))
+  const responses: DeleteShareGroupOffsetsResponseTopic[] = new Array(reader.compactArrayLength(21))
+  for (let at = 0; at < responses.length; at++) {
+    responses[at] = readDeleteShareGroupOffsetsResponseTopic(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DeleteShareGroupOffsetsResponse = { throttleTimeMs, errorCode, errorMessage, responses }

@@ -182,9 +182,9 @@ export const consumerGroupPartitionMetadataValue: MessageCodec<ConsumerGroupPart
 
 function readConsumerGroupPartitionMetadataValue(reader: Reader, version: number): ConsumerGroupPartitionMetadataValue {
   checkVersion('ConsumerGroupPartitionMetadataValue', version, 0, 0)
-  const topics: ConsumerGroupPartitionMetadataValueTopicMetadata[] = []
-  for (let count = reader.compactArrayLength(23); count > 0; count--) {
-    topics.push(readConsumerGroupPartitionMetadataValueTopicMetadata(reader, version))
+  const topics: ConsumerGroupPartitionMetadataValueTopicMetadata[] = new Array(reader.compactArrayLength(23))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readConsumerGroupPartitionMetadataValueTopicMetadata(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ConsumerGroupPartitionMetadataValue = { topics }
@@ -199,9 +199,10 @@ function readConsumerGroupPartitionMetadataValueTopicMetadata(
   const topicId = reader.uuid()
   const topicName = reader.compactString()
   const numPartitions = reader.int32()
-  const partitionMetadata: ConsumerGroupPartitionMetadataValuePartitionMetadata[] = []
-  for (let count = reader.compactArrayLength(6); count > 0; count--) {
-    partitionMetadata.push(readConsumerGroupPartitionMetadataValuePartitionMetadata(reader, version))
+  const partitionMetadata: ConsumerGroupPartitionMetadataValuePartitionMetadata[] =
+    new Array(reader.compactArrayLength(6))
+  for (let at = 0; at < partitionMetadata.length; at++) {
+    partitionMetadata[at] = readConsumerGroupPartitionMetadataValuePartitionMetadata(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ConsumerGroupPartitionMetadataValueTopicMetadata =
@@ -215,9 +216,9 @@ function readConsumerGroupPartitionMetadataValuePartitionMetadata(
   _version: number,
 ): ConsumerGroupPartitionMetadataValuePartitionMetadata {
   const partition = reader.int32()
-  const racks: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    racks.push(reader.compactString())
+  const racks: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < racks.length; at++) {
+    racks[at] = reader.compactString()
   }
   const unknownTags = reader.unknownTags()
   const value: ConsumerGroupPartitionMetadataValuePartitionMetadata = { partition, racks }
@@ -397,9 +398,9 @@ function readConsumerGroupMemberMetadataValue(reader: Reader, version: number): 
   const rackId = reader.compactNullableString()
   const clientId = reader.compactString()
   const clientHost = reader.compactString()
-  const subscribedTopicNames: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    subscribedTopicNames.push(reader.compactString())
+  const subscribedTopicNames: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < subscribedTopicNames.length; at++) {
+    subscribedTopicNames[at] = reader.compactString()
   }
   const subscribedTopicRegex = reader.compactNullableString()
   const rebalanceTimeoutMs = reader.int32()
@@ -435,9 +436,9 @@ function readConsumerGroupMemberMetadataValueClassicMemberMetadata(
   version: number,
 ): ConsumerGroupMemberMetadataValueClassicMemberMetadata {
   const sessionTimeoutMs = reader.int32()
-  const supportedProtocols: ConsumerGroupMemberMetadataValueClassicProtocol[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    supportedProtocols.push(readConsumerGroupMemberMetadataValueClassicProtocol(reader, version))
+  const supportedProtocols: ConsumerGroupMemberMetadataValueClassicProtocol[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < supportedProtocols.length; at++) {
+    supportedProtocols[at] = readConsumerGroupMemberMetadataValueClassicProtocol(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ConsumerGroupMemberMetadataValueClassicMemberMetadata = { sessionTimeoutMs, supportedProtocols }
@@ -768,9 +769,10 @@ function readConsumerGroupTargetAssignmentMemberValue(
   version: number,
 ): ConsumerGroupTargetAssignmentMemberValue {
   checkVersion('ConsumerGroupTargetAssignmentMemberValue', version, 0, 0)
-  const topicPartitions: ConsumerGroupTargetAssignmentMemberValueTopicPartition[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    topicPartitions.push(readConsumerGroupTargetAssignmentMemberValueTopicPartition(reader, version))
+  const topicPartitions: ConsumerGroupTargetAssignmentMemberValueTopicPartition[] =
+    new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < topicPartitions.length; at++) {
+    topicPartitions[at] = readConsumerGroupTargetAssignmentMemberValueTopicPartition(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ConsumerGroupTargetAssignmentMemberValue = { topicPartitions }
@@ -783,9 +785,9 @@ function readConsumerGroupTargetAssignmentMemberValueTopicPartition(
   _version: number,
 ): ConsumerGroupTargetAssignmentMemberValueTopicPartition {
   const topicId = reader.uuid()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: ConsumerGroupTargetAssignmentMemberValueTopicPartition = { topicId, partitions }
@@ -920,13 +922,15 @@ function readConsumerGroupCurrentMemberAssignmentValue(
   const memberEpoch = reader.int32()
   const previousMemberEpoch = reader.int32()
   const state = reader.int8()
-  const assignedPartitions: ConsumerGroupCurrentMemberAssignmentValueTopicPartitions[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    assignedPartitions.push(readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader, version))
+  const assignedPartitions: ConsumerGroupCurrentMemberAssignmentValueTopicPartitions[] =
+    new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < assignedPartitions.length; at++) {
+    assignedPartitions[at] = readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader, version)
   }
-  const partitionsPendingRevocation: ConsumerGroupCurrentMemberAssignmentValueTopicPartitions[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    partitionsPendingRevocation.push(readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader, version))
+  const partitionsPendingRevocation: ConsumerGroupCurrentMemberAssignmentValueTopicPartitions[] =
+    new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < partitionsPendingRevocation.length; at++) {
+    partitionsPendingRevocation[at] = readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ConsumerGroupCurrentMemberAssignmentValue = {
@@ -945,9 +949,9 @@ function readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(
   _version: number,
 ): ConsumerGroupCurrentMemberAssignmentValueTopicPartitions {
   const topicId = reader.uuid()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   let assignmentEpochs: number[] | null = []
   let unknownTags: UnknownTag[] | undefined
@@ -1118,9 +1122,9 @@ export const consumerGroupRegularExpressionValue: MessageCodec<ConsumerGroupRegu
 
 function readConsumerGroupRegularExpressionValue(reader: Reader, version: number): ConsumerGroupRegularExpressionValue {
   checkVersion('ConsumerGroupRegularExpressionValue', version, 0, 0)
-  const topics: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    topics.push(reader.compactString())
+  const topics: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = reader.compactString()
   }
   const versionField = reader.int64()
   const timestamp = reader.int64()

@@ -29,9 +29,9 @@ export const consumerProtocolAssignment: MessageCodec<ConsumerProtocolAssignment
 
 function readConsumerProtocolAssignment(reader: Reader, version: number): ConsumerProtocolAssignment {
   checkVersion('ConsumerProtocolAssignment', version, 0, 3)
-  const assignedPartitions: ConsumerProtocolAssignmentTopicPartition[] = []
-  for (let count = reader.arrayLength(6); count > 0; count--) {
-    assignedPartitions.push(readConsumerProtocolAssignmentTopicPartition(reader, version))
+  const assignedPartitions: ConsumerProtocolAssignmentTopicPartition[] = new Array(reader.arrayLength(6))
+  for (let at = 0; at < assignedPartitions.length; at++) {
+    assignedPartitions[at] = readConsumerProtocolAssignmentTopicPartition(reader, version)
   }
   const userData = reader.nullableBytes()
   return { assignedPartitions, userData }
@@ -42,9 +42,9 @@ function readConsumerProtocolAssignmentTopicPartition(
   _version: number,
 ): ConsumerProtocolAssignmentTopicPartition {
   const topic = reader.string()
-  const partitions: number[] = []
-  for (let count = reader.arrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.arrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   return { topic, partitions }
 }
@@ -119,15 +119,16 @@ export const consumerProtocolSubscription: MessageCodec<ConsumerProtocolSubscrip
 
 function readConsumerProtocolSubscription(reader: Reader, version: number): ConsumerProtocolSubscription {
   checkVersion('ConsumerProtocolSubscription', version, 0, 3)
-  const topics: string[] = []
-  for (let count = reader.arrayLength(2); count > 0; count--) {
-    topics.push(reader.string())
+  const topics: string[] = new Array(reader.arrayLength(2))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = reader.string()
   }
   const userData = reader.nullableBytes()
-  const ownedPartitions: ConsumerProtocolSubscriptionTopicPartition[] = []
+  let ownedPartitions: ConsumerProtocolSubscriptionTopicPartition[] = []
   if (version >= 1) {
-    for (let count = reader.arrayLength(6); count > 0; count--) {
-      ownedPartitions.push(readConsumerProtocolSubscriptionTopicPartition(reader, version))
+    ownedPartitions = new Array(reader.arrayLength(6))
+    for (let at = 0; at < ownedPartitions.length; at++) {
+      ownedPartitions[at] = readConsumerProtocolSubscriptionTopicPartition(reader, version)
     }
   }
   const generationId = version >= 2 ? reader.int32() : -1
@@ -140,9 +141,9 @@ function readConsumerProtocolSubscriptionTopicPartition(
   _version: number,
 ): ConsumerProtocolSubscriptionTopicPartition {
   const topic = reader.string()
-  const partitions: number[] = []
-  for (let count = reader.arrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.arrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   return { topic, partitions }
 }

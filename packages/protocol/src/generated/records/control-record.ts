@@ -150,13 +150,13 @@ function readLeaderChangeMessage(reader: Reader, version: number): LeaderChangeM
   checkVersion('LeaderChangeMessage', version, 0, 1)
   const versionField = reader.int16()
   const leaderId = reader.int32()
-  const voters: LeaderChangeMessageVoter[] = []
-  for (let count = reader.compactArrayLength(5); count > 0; count--) {
-    voters.push(readLeaderChangeMessageVoter(reader, version))
+  const voters: LeaderChangeMessageVoter[] = new Array(reader.compactArrayLength(5))
+  for (let at = 0; at < voters.length; at++) {
+    voters[at] = readLeaderChangeMessageVoter(reader, version)
   }
-  const grantingVoters: LeaderChangeMessageVoter[] = []
-  for (let count = reader.compactArrayLength(5); count > 0; count--) {
-    grantingVoters.push(readLeaderChangeMessageVoter(reader, version))
+  const grantingVoters: LeaderChangeMessageVoter[] = new Array(reader.compactArrayLength(5))
+  for (let at = 0; at < grantingVoters.length; at++) {
+    grantingVoters[at] = readLeaderChangeMessageVoter(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: LeaderChangeMessage = { version: versionField, leaderId, voters, grantingVoters }
@@ -346,9 +346,9 @@ export const votersRecord: MessageCodec<VotersRecord> = {
 function readVotersRecord(reader: Reader, version: number): VotersRecord {
   checkVersion('VotersRecord', version, 0, 0)
   const versionField = reader.int16()
-  const voters: VotersRecordVoter[] = []
-  for (let count = reader.compactArrayLength(27); count > 0; count--) {
-    voters.push(readVotersRecordVoter(reader, version))
+  const voters: VotersRecordVoter[] = new Array(reader.compactArrayLength(27))
+  for (let at = 0; at < voters.length; at++) {
+    voters[at] = readVotersRecordVoter(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: VotersRecord = { version: versionField, voters }
@@ -359,9 +359,9 @@ function readVotersRecord(reader: Reader, version: number): VotersRecord {
 function readVotersRecordVoter(reader: Reader, version: number): VotersRecordVoter {
   const voterId = reader.int32()
   const voterDirectoryId = reader.uuid()
-  const endpoints: VotersRecordEndpoint[] = []
-  for (let count = reader.compactArrayLength(5); count > 0; count--) {
-    endpoints.push(readVotersRecordEndpoint(reader, version))
+  const endpoints: VotersRecordEndpoint[] = new Array(reader.compactArrayLength(5))
+  for (let at = 0; at < endpoints.length; at++) {
+    endpoints[at] = readVotersRecordEndpoint(reader, version)
   }
   const kRaftVersionFeature = readVotersRecordKRaftVersionFeature(reader, version)
   const unknownTags = reader.unknownTags()

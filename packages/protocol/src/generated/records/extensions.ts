@@ -88,23 +88,23 @@ function readBalancerReport(reader: Reader, version: number): BalancerReport {
   checkVersion('BalancerReport', version, 0, 0)
   const state = reader.compactString()
   const isEnabled = reader.bool()
-  const obstacles: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    obstacles.push(reader.compactString())
+  const obstacles: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < obstacles.length; at++) {
+    obstacles[at] = reader.compactString()
   }
   const plannedCount = reader.int32()
   const blockedCount = reader.int32()
-  const drains: BalancerReportReportedDrain[] = []
-  for (let count = reader.compactArrayLength(17); count > 0; count--) {
-    drains.push(readBalancerReportReportedDrain(reader, version))
+  const drains: BalancerReportReportedDrain[] = new Array(reader.compactArrayLength(17))
+  for (let at = 0; at < drains.length; at++) {
+    drains[at] = readBalancerReportReportedDrain(reader, version)
   }
-  const deadBrokers: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    deadBrokers.push(reader.int32())
+  const deadBrokers: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < deadBrokers.length; at++) {
+    deadBrokers[at] = reader.int32()
   }
-  const moves: BalancerReportReportedMove[] = []
-  for (let count = reader.compactArrayLength(17); count > 0; count--) {
-    moves.push(readBalancerReportReportedMove(reader, version))
+  const moves: BalancerReportReportedMove[] = new Array(reader.compactArrayLength(17))
+  for (let at = 0; at < moves.length; at++) {
+    moves[at] = readBalancerReportReportedMove(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: BalancerReport = {
@@ -124,13 +124,13 @@ function readBalancerReport(reader: Reader, version: number): BalancerReport {
 function readBalancerReportReportedMove(reader: Reader, _version: number): BalancerReportReportedMove {
   const topic = reader.compactString()
   const partition = reader.int32()
-  const replicas: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    replicas.push(reader.int32())
+  const replicas: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < replicas.length; at++) {
+    replicas[at] = reader.int32()
   }
-  const newReplicas: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    newReplicas.push(reader.int32())
+  const newReplicas: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < newReplicas.length; at++) {
+    newReplicas[at] = reader.int32()
   }
   const goal = reader.compactString()
   const startedMs = reader.int64()
@@ -456,9 +456,9 @@ function readDiskUseReport(reader: Reader, version: number): DiskUseReport {
   checkVersion('DiskUseReport', version, 0, 0)
   const totalBytes = reader.int64()
   const usableBytes = reader.int64()
-  const topics: DiskUseReportSizedTopic[] = []
-  for (let count = reader.compactArrayLength(19); count > 0; count--) {
-    topics.push(readDiskUseReportSizedTopic(reader, version))
+  const topics: DiskUseReportSizedTopic[] = new Array(reader.compactArrayLength(19))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readDiskUseReportSizedTopic(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: DiskUseReport = { totalBytes, usableBytes, topics }
@@ -468,13 +468,13 @@ function readDiskUseReport(reader: Reader, version: number): DiskUseReport {
 
 function readDiskUseReportSizedTopic(reader: Reader, _version: number): DiskUseReportSizedTopic {
   const topicId = reader.uuid()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
-  const sizesBytes: number[] = []
-  for (let count = reader.compactArrayLength(8); count > 0; count--) {
-    sizesBytes.push(reader.int64())
+  const sizesBytes: number[] = new Array(reader.compactArrayLength(8))
+  for (let at = 0; at < sizesBytes.length; at++) {
+    sizesBytes[at] = reader.int64()
   }
   const unknownTags = reader.unknownTags()
   const value: DiskUseReportSizedTopic = { topicId, partitions, sizesBytes }
@@ -550,9 +550,9 @@ export const lagHistoryAnswer: MessageCodec<LagHistoryAnswer> = {
 function readLagHistoryAnswer(reader: Reader, version: number): LagHistoryAnswer {
   checkVersion('LagHistoryAnswer', version, 0, 0)
   const errorCode = reader.int16()
-  const lines: LagHistoryAnswerLagLine[] = []
-  for (let count = reader.compactArrayLength(2); count > 0; count--) {
-    lines.push(readLagHistoryAnswerLagLine(reader, version))
+  const lines: LagHistoryAnswerLagLine[] = new Array(reader.compactArrayLength(2))
+  for (let at = 0; at < lines.length; at++) {
+    lines[at] = readLagHistoryAnswerLagLine(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: LagHistoryAnswer = { errorCode, lines }
@@ -561,9 +561,9 @@ function readLagHistoryAnswer(reader: Reader, version: number): LagHistoryAnswer
 }
 
 function readLagHistoryAnswerLagLine(reader: Reader, _version: number): LagHistoryAnswerLagLine {
-  const points: number[] = []
-  for (let count = reader.compactArrayLength(8); count > 0; count--) {
-    points.push(reader.float64())
+  const points: number[] = new Array(reader.compactArrayLength(8))
+  for (let at = 0; at < points.length; at++) {
+    points[at] = reader.float64()
   }
   const unknownTags = reader.unknownTags()
   const value: LagHistoryAnswerLagLine = { points }
@@ -812,9 +812,9 @@ export const tieringReport: MessageCodec<TieringReport> = {
 
 function readTieringReport(reader: Reader, version: number): TieringReport {
   checkVersion('TieringReport', version, 0, 0)
-  const topics: TieringReportTieredTopic[] = []
-  for (let count = reader.compactArrayLength(67); count > 0; count--) {
-    topics.push(readTieringReportTieredTopic(reader, version))
+  const topics: TieringReportTieredTopic[] = new Array(reader.compactArrayLength(67))
+  for (let at = 0; at < topics.length; at++) {
+    topics[at] = readTieringReportTieredTopic(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: TieringReport = { topics }

@@ -64,13 +64,13 @@ function readRegisterBrokerRecord(reader: Reader, version: number): RegisterBrok
   const isMigratingZkBroker = version >= 2 ? reader.bool() : false
   const incarnationId = reader.uuid()
   const brokerEpoch = reader.int64()
-  const endPoints: RegisterBrokerRecordBrokerEndpoint[] = []
-  for (let count = reader.compactArrayLength(7); count > 0; count--) {
-    endPoints.push(readRegisterBrokerRecordBrokerEndpoint(reader, version))
+  const endPoints: RegisterBrokerRecordBrokerEndpoint[] = new Array(reader.compactArrayLength(7))
+  for (let at = 0; at < endPoints.length; at++) {
+    endPoints[at] = readRegisterBrokerRecordBrokerEndpoint(reader, version)
   }
-  const features: RegisterBrokerRecordBrokerFeature[] = []
-  for (let count = reader.compactArrayLength(6); count > 0; count--) {
-    features.push(readRegisterBrokerRecordBrokerFeature(reader, version))
+  const features: RegisterBrokerRecordBrokerFeature[] = new Array(reader.compactArrayLength(6))
+  for (let at = 0; at < features.length; at++) {
+    features[at] = readRegisterBrokerRecordBrokerFeature(reader, version)
   }
   const rack = reader.compactNullableString()
   const fenced = reader.bool()
@@ -82,9 +82,9 @@ function readRegisterBrokerRecord(reader: Reader, version: number): RegisterBrok
     const tag = reader.tag()
     const size = reader.tagSize()
     if (tag === 0 && version >= 3) {
-      logDirs = []
-      for (let count = reader.compactArrayLength(16); count > 0; count--) {
-        logDirs.push(reader.uuid())
+      logDirs = new Array(reader.compactArrayLength(16))
+      for (let at = 0; at < logDirs.length; at++) {
+        logDirs[at] = reader.uuid()
       }
     } else if (tag === 1 && version === 4) {
       let cordonedLogDirsCount = reader.compactNullableArrayLength(16)
@@ -447,9 +447,9 @@ function readBrokerRegistrationChangeRecord(reader: Reader, version: number): Br
     } else if (tag === 1 && version >= 1) {
       inControlledShutdown = reader.int8()
     } else if (tag === 2 && version >= 2) {
-      logDirs = []
-      for (let count = reader.compactArrayLength(16); count > 0; count--) {
-        logDirs.push(reader.uuid())
+      logDirs = new Array(reader.compactArrayLength(16))
+      for (let at = 0; at < logDirs.length; at++) {
+        logDirs[at] = reader.uuid()
       }
     } else if (tag === 3 && version === 3) {
       let cordonedLogDirsCount = reader.compactNullableArrayLength(16)
@@ -606,13 +606,13 @@ function readRegisterControllerRecord(reader: Reader, version: number): Register
   const controllerId = reader.int32()
   const incarnationId = reader.uuid()
   const zkMigrationReady = reader.bool()
-  const endPoints: RegisterControllerRecordControllerEndpoint[] = []
-  for (let count = reader.compactArrayLength(7); count > 0; count--) {
-    endPoints.push(readRegisterControllerRecordControllerEndpoint(reader, version))
+  const endPoints: RegisterControllerRecordControllerEndpoint[] = new Array(reader.compactArrayLength(7))
+  for (let at = 0; at < endPoints.length; at++) {
+    endPoints[at] = readRegisterControllerRecordControllerEndpoint(reader, version)
   }
-  const features: RegisterControllerRecordControllerFeature[] = []
-  for (let count = reader.compactArrayLength(6); count > 0; count--) {
-    features.push(readRegisterControllerRecordControllerFeature(reader, version))
+  const features: RegisterControllerRecordControllerFeature[] = new Array(reader.compactArrayLength(6))
+  for (let at = 0; at < features.length; at++) {
+    features[at] = readRegisterControllerRecordControllerFeature(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: RegisterControllerRecord = { controllerId, incarnationId, zkMigrationReady, endPoints, features }

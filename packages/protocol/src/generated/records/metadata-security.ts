@@ -37,9 +37,9 @@ function readDelegationTokenRecord(reader: Reader, version: number): DelegationT
   checkVersion('DelegationTokenRecord', version, 0, 0)
   const owner = reader.compactString()
   const requester = reader.compactString()
-  const renewers: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    renewers.push(reader.compactString())
+  const renewers: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < renewers.length; at++) {
+    renewers[at] = reader.compactString()
   }
   const issueTimestamp = reader.int64()
   const maxTimestamp = reader.int64()

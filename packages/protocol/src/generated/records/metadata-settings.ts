@@ -127,9 +127,9 @@ export const clientQuotaRecord: MessageCodec<ClientQuotaRecord> = {
 
 function readClientQuotaRecord(reader: Reader, version: number): ClientQuotaRecord {
   checkVersion('ClientQuotaRecord', version, 0, 0)
-  const entity: ClientQuotaRecordEntityData[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    entity.push(readClientQuotaRecordEntityData(reader, version))
+  const entity: ClientQuotaRecordEntityData[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < entity.length; at++) {
+    entity[at] = readClientQuotaRecordEntityData(reader, version)
   }
   const key = reader.compactString()
   const valueField = reader.float64()

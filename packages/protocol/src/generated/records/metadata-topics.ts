@@ -90,29 +90,30 @@ function readPartitionRecord(reader: Reader, version: number): PartitionRecord {
   checkVersion('PartitionRecord', version, 0, 2)
   const partitionId = reader.int32()
   const topicId = reader.uuid()
-  const replicas: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    replicas.push(reader.int32())
+  const replicas: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < replicas.length; at++) {
+    replicas[at] = reader.int32()
   }
-  const isr: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    isr.push(reader.int32())
+  const isr: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < isr.length; at++) {
+    isr[at] = reader.int32()
   }
-  const removingReplicas: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    removingReplicas.push(reader.int32())
+  const removingReplicas: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < removingReplicas.length; at++) {
+    removingReplicas[at] = reader.int32()
   }
-  const addingReplicas: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    addingReplicas.push(reader.int32())
+  const addingReplicas: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < addingReplicas.length; at++) {
+    addingReplicas[at] = reader.int32()
   }
   const leader = reader.int32()
   const leaderEpoch = reader.int32()
   const partitionEpoch = reader.int32()
-  const directories: Uuid[] = []
+  let directories: Uuid[] = []
   if (version >= 1) {
-    for (let count = reader.compactArrayLength(16); count > 0; count--) {
-      directories.push(reader.uuid())
+    directories = new Array(reader.compactArrayLength(16))
+    for (let at = 0; at < directories.length; at++) {
+      directories[at] = reader.uuid()
     }
   }
   let leaderRecoveryState: number = 0

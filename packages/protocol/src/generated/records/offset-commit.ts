@@ -308,9 +308,10 @@ function readGroupMetadataValue(reader: Reader, version: number): GroupMetadataV
   const protocol = (flexible ? reader.compactNullableString() : reader.nullableString())
   const leader = (flexible ? reader.compactNullableString() : reader.nullableString())
   const currentStateTimestamp = version >= 2 ? reader.int64() : -1
-  const members: GroupMetadataValueMemberMetadata[] = []
-  for (let count = flexible ? reader.compactArrayLength(15) : reader.arrayLength(18); count > 0; count--) {
-    members.push(readGroupMetadataValueMemberMetadata(reader, version))
+  const members: GroupMetadataValueMemberMetadata[] =
+    new Array(flexible ? reader.compactArrayLength(15) : reader.arrayLength(18))
+  for (let at = 0; at < members.length; at++) {
+    members[at] = readGroupMetadataValueMemberMetadata(reader, version)
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: GroupMetadataValue = { protocolType, generation, protocol, leader, currentStateTimestamp, members }

@@ -40,9 +40,9 @@ export const producerSnapshot: MessageCodec<ProducerSnapshot> = {
 function readProducerSnapshot(reader: Reader, version: number): ProducerSnapshot {
   checkVersion('ProducerSnapshot', version, 1, 1)
   const crc = reader.uint32()
-  const producerEntries: ProducerSnapshotProducerEntry[] = []
-  for (let count = reader.arrayLength(46); count > 0; count--) {
-    producerEntries.push(readProducerSnapshotProducerEntry(reader, version))
+  const producerEntries: ProducerSnapshotProducerEntry[] = new Array(reader.arrayLength(46))
+  for (let at = 0; at < producerEntries.length; at++) {
+    producerEntries[at] = readProducerSnapshotProducerEntry(reader, version)
   }
   return { crc, producerEntries }
 }

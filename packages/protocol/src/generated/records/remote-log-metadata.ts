@@ -69,9 +69,10 @@ function readRemoteLogSegmentMetadataRecord(reader: Reader, version: number): Re
   const brokerId = reader.int32()
   const maxTimestampMs = reader.int64()
   const eventTimestampMs = reader.int64()
-  const segmentLeaderEpochs: RemoteLogSegmentMetadataRecordSegmentLeaderEpochEntry[] = []
-  for (let count = reader.compactArrayLength(13); count > 0; count--) {
-    segmentLeaderEpochs.push(readRemoteLogSegmentMetadataRecordSegmentLeaderEpochEntry(reader, version))
+  const segmentLeaderEpochs: RemoteLogSegmentMetadataRecordSegmentLeaderEpochEntry[] =
+    new Array(reader.compactArrayLength(13))
+  for (let at = 0; at < segmentLeaderEpochs.length; at++) {
+    segmentLeaderEpochs[at] = readRemoteLogSegmentMetadataRecordSegmentLeaderEpochEntry(reader, version)
   }
   const segmentSizeInBytes = reader.int32()
   const customMetadata = reader.compactNullableBytes()
@@ -623,9 +624,10 @@ function readRemoteLogSegmentMetadataSnapshotRecord(
   const brokerId = reader.int32()
   const maxTimestampMs = reader.int64()
   const eventTimestampMs = reader.int64()
-  const segmentLeaderEpochs: RemoteLogSegmentMetadataSnapshotRecordSegmentLeaderEpochEntry[] = []
-  for (let count = reader.compactArrayLength(13); count > 0; count--) {
-    segmentLeaderEpochs.push(readRemoteLogSegmentMetadataSnapshotRecordSegmentLeaderEpochEntry(reader, version))
+  const segmentLeaderEpochs: RemoteLogSegmentMetadataSnapshotRecordSegmentLeaderEpochEntry[] =
+    new Array(reader.compactArrayLength(13))
+  for (let at = 0; at < segmentLeaderEpochs.length; at++) {
+    segmentLeaderEpochs[at] = readRemoteLogSegmentMetadataSnapshotRecordSegmentLeaderEpochEntry(reader, version)
   }
   const segmentSizeInBytes = reader.int32()
   const customMetadata = reader.compactNullableBytes()

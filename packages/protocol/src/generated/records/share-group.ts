@@ -123,13 +123,14 @@ export const shareGroupPartitionMetadataValue: MessageCodec<ShareGroupPartitionM
 
 function readShareGroupPartitionMetadataValue(reader: Reader, version: number): ShareGroupPartitionMetadataValue {
   checkVersion('ShareGroupPartitionMetadataValue', version, 0, 0)
-  const initializedTopics: ShareGroupPartitionMetadataValueTopicPartitionsInfo[] = []
-  for (let count = reader.compactArrayLength(19); count > 0; count--) {
-    initializedTopics.push(readShareGroupPartitionMetadataValueTopicPartitionsInfo(reader, version))
+  const initializedTopics: ShareGroupPartitionMetadataValueTopicPartitionsInfo[] =
+    new Array(reader.compactArrayLength(19))
+  for (let at = 0; at < initializedTopics.length; at++) {
+    initializedTopics[at] = readShareGroupPartitionMetadataValueTopicPartitionsInfo(reader, version)
   }
-  const deletingTopics: ShareGroupPartitionMetadataValueTopicInfo[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    deletingTopics.push(readShareGroupPartitionMetadataValueTopicInfo(reader, version))
+  const deletingTopics: ShareGroupPartitionMetadataValueTopicInfo[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < deletingTopics.length; at++) {
+    deletingTopics[at] = readShareGroupPartitionMetadataValueTopicInfo(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupPartitionMetadataValue = { initializedTopics, deletingTopics }
@@ -155,9 +156,9 @@ function readShareGroupPartitionMetadataValueTopicPartitionsInfo(
 ): ShareGroupPartitionMetadataValueTopicPartitionsInfo {
   const topicId = reader.uuid()
   const topicName = reader.compactString()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupPartitionMetadataValueTopicPartitionsInfo = { topicId, topicName, partitions }
@@ -301,9 +302,9 @@ function readShareGroupMemberMetadataValue(reader: Reader, version: number): Sha
   const rackId = reader.compactNullableString()
   const clientId = reader.compactString()
   const clientHost = reader.compactString()
-  const subscribedTopicNames: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    subscribedTopicNames.push(reader.compactString())
+  const subscribedTopicNames: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < subscribedTopicNames.length; at++) {
+    subscribedTopicNames[at] = reader.compactString()
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupMemberMetadataValue = { rackId, clientId, clientHost, subscribedTopicNames }
@@ -602,9 +603,10 @@ function readShareGroupTargetAssignmentMemberValue(
   version: number,
 ): ShareGroupTargetAssignmentMemberValue {
   checkVersion('ShareGroupTargetAssignmentMemberValue', version, 0, 0)
-  const topicPartitions: ShareGroupTargetAssignmentMemberValueTopicPartition[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    topicPartitions.push(readShareGroupTargetAssignmentMemberValueTopicPartition(reader, version))
+  const topicPartitions: ShareGroupTargetAssignmentMemberValueTopicPartition[] =
+    new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < topicPartitions.length; at++) {
+    topicPartitions[at] = readShareGroupTargetAssignmentMemberValueTopicPartition(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupTargetAssignmentMemberValue = { topicPartitions }
@@ -617,9 +619,9 @@ function readShareGroupTargetAssignmentMemberValueTopicPartition(
   _version: number,
 ): ShareGroupTargetAssignmentMemberValueTopicPartition {
   const topicId = reader.uuid()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupTargetAssignmentMemberValueTopicPartition = { topicId, partitions }
@@ -751,9 +753,10 @@ function readShareGroupCurrentMemberAssignmentValue(
   const memberEpoch = reader.int32()
   const previousMemberEpoch = reader.int32()
   const state = reader.int8()
-  const assignedPartitions: ShareGroupCurrentMemberAssignmentValueTopicPartitions[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    assignedPartitions.push(readShareGroupCurrentMemberAssignmentValueTopicPartitions(reader, version))
+  const assignedPartitions: ShareGroupCurrentMemberAssignmentValueTopicPartitions[] =
+    new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < assignedPartitions.length; at++) {
+    assignedPartitions[at] = readShareGroupCurrentMemberAssignmentValueTopicPartitions(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupCurrentMemberAssignmentValue = { memberEpoch, previousMemberEpoch, state, assignedPartitions }
@@ -766,9 +769,9 @@ function readShareGroupCurrentMemberAssignmentValueTopicPartitions(
   _version: number,
 ): ShareGroupCurrentMemberAssignmentValueTopicPartitions {
   const topicId = reader.uuid()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupCurrentMemberAssignmentValueTopicPartitions = { topicId, partitions }
@@ -904,17 +907,19 @@ function readShareGroupStatePartitionMetadataValue(
   version: number,
 ): ShareGroupStatePartitionMetadataValue {
   checkVersion('ShareGroupStatePartitionMetadataValue', version, 0, 0)
-  const initializingTopics: ShareGroupStatePartitionMetadataValueTopicPartitionsInfo[] = []
-  for (let count = reader.compactArrayLength(19); count > 0; count--) {
-    initializingTopics.push(readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader, version))
+  const initializingTopics: ShareGroupStatePartitionMetadataValueTopicPartitionsInfo[] =
+    new Array(reader.compactArrayLength(19))
+  for (let at = 0; at < initializingTopics.length; at++) {
+    initializingTopics[at] = readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader, version)
   }
-  const initializedTopics: ShareGroupStatePartitionMetadataValueTopicPartitionsInfo[] = []
-  for (let count = reader.compactArrayLength(19); count > 0; count--) {
-    initializedTopics.push(readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader, version))
+  const initializedTopics: ShareGroupStatePartitionMetadataValueTopicPartitionsInfo[] =
+    new Array(reader.compactArrayLength(19))
+  for (let at = 0; at < initializedTopics.length; at++) {
+    initializedTopics[at] = readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader, version)
   }
-  const deletingTopics: ShareGroupStatePartitionMetadataValueTopicInfo[] = []
-  for (let count = reader.compactArrayLength(18); count > 0; count--) {
-    deletingTopics.push(readShareGroupStatePartitionMetadataValueTopicInfo(reader, version))
+  const deletingTopics: ShareGroupStatePartitionMetadataValueTopicInfo[] = new Array(reader.compactArrayLength(18))
+  for (let at = 0; at < deletingTopics.length; at++) {
+    deletingTopics[at] = readShareGroupStatePartitionMetadataValueTopicInfo(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupStatePartitionMetadataValue = { initializingTopics, initializedTopics, deletingTopics }
@@ -940,9 +945,9 @@ function readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(
 ): ShareGroupStatePartitionMetadataValueTopicPartitionsInfo {
   const topicId = reader.uuid()
   const topicName = reader.compactString()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: ShareGroupStatePartitionMetadataValueTopicPartitionsInfo = { topicId, topicName, partitions }

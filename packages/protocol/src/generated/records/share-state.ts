@@ -93,9 +93,9 @@ function readShareSnapshotValue(reader: Reader, version: number): ShareSnapshotV
   const startOffset = reader.int64()
   const createTimestamp = reader.int64()
   const writeTimestamp = reader.int64()
-  const stateBatches: ShareSnapshotValueStateBatch[] = []
-  for (let count = reader.compactArrayLength(20); count > 0; count--) {
-    stateBatches.push(readShareSnapshotValueStateBatch(reader, version))
+  const stateBatches: ShareSnapshotValueStateBatch[] = new Array(reader.compactArrayLength(20))
+  for (let at = 0; at < stateBatches.length; at++) {
+    stateBatches[at] = readShareSnapshotValueStateBatch(reader, version)
   }
   let deliveryCompleteCount: number = -1
   let unknownTags: UnknownTag[] | undefined
@@ -292,9 +292,9 @@ function readShareUpdateValue(reader: Reader, version: number): ShareUpdateValue
   const snapshotEpoch = reader.int32()
   const leaderEpoch = reader.int32()
   const startOffset = reader.int64()
-  const stateBatches: ShareUpdateValueStateBatch[] = []
-  for (let count = reader.compactArrayLength(20); count > 0; count--) {
-    stateBatches.push(readShareUpdateValueStateBatch(reader, version))
+  const stateBatches: ShareUpdateValueStateBatch[] = new Array(reader.compactArrayLength(20))
+  for (let at = 0; at < stateBatches.length; at++) {
+    stateBatches[at] = readShareUpdateValueStateBatch(reader, version)
   }
   let deliveryCompleteCount: number = -1
   let unknownTags: UnknownTag[] | undefined

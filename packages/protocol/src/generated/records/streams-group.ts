@@ -281,9 +281,9 @@ function readStreamsGroupMemberMetadataValue(reader: Reader, version: number): S
   const topologyEpoch = reader.int32()
   const processId = reader.compactString()
   const userEndpoint = reader.int8() < 0 ? null : readStreamsGroupMemberMetadataValueEndpoint(reader, version)
-  const clientTags: StreamsGroupMemberMetadataValueKeyValue[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    clientTags.push(readStreamsGroupMemberMetadataValueKeyValue(reader, version))
+  const clientTags: StreamsGroupMemberMetadataValueKeyValue[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < clientTags.length; at++) {
+    clientTags[at] = readStreamsGroupMemberMetadataValueKeyValue(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupMemberMetadataValue = {
@@ -613,17 +613,17 @@ function readStreamsGroupTargetAssignmentMemberValue(
   version: number,
 ): StreamsGroupTargetAssignmentMemberValue {
   checkVersion('StreamsGroupTargetAssignmentMemberValue', version, 0, 0)
-  const activeTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    activeTasks.push(readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version))
+  const activeTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < activeTasks.length; at++) {
+    activeTasks[at] = readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version)
   }
-  const standbyTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    standbyTasks.push(readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version))
+  const standbyTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < standbyTasks.length; at++) {
+    standbyTasks[at] = readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version)
   }
-  const warmupTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    warmupTasks.push(readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version))
+  const warmupTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < warmupTasks.length; at++) {
+    warmupTasks[at] = readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupTargetAssignmentMemberValue = { activeTasks, standbyTasks, warmupTasks }
@@ -636,9 +636,9 @@ function readStreamsGroupTargetAssignmentMemberValueTaskIds(
   _version: number,
 ): StreamsGroupTargetAssignmentMemberValueTaskIds {
   const subtopologyId = reader.compactString()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupTargetAssignmentMemberValueTaskIds = { subtopologyId, partitions }
@@ -783,29 +783,32 @@ function readStreamsGroupCurrentMemberAssignmentValue(
   const memberEpoch = reader.int32()
   const previousMemberEpoch = reader.int32()
   const state = reader.int8()
-  const activeTasks: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    activeTasks.push(readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version))
+  const activeTasks: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < activeTasks.length; at++) {
+    activeTasks[at] = readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version)
   }
-  const standbyTasks: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    standbyTasks.push(readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version))
+  const standbyTasks: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < standbyTasks.length; at++) {
+    standbyTasks[at] = readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version)
   }
-  const warmupTasks: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    warmupTasks.push(readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version))
+  const warmupTasks: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < warmupTasks.length; at++) {
+    warmupTasks[at] = readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version)
   }
-  const activeTasksPendingRevocation: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    activeTasksPendingRevocation.push(readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version))
+  const activeTasksPendingRevocation: StreamsGroupCurrentMemberAssignmentValueTaskIds[] =
+    new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < activeTasksPendingRevocation.length; at++) {
+    activeTasksPendingRevocation[at] = readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version)
   }
-  const standbyTasksPendingRevocation: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    standbyTasksPendingRevocation.push(readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version))
+  const standbyTasksPendingRevocation: StreamsGroupCurrentMemberAssignmentValueTaskIds[] =
+    new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < standbyTasksPendingRevocation.length; at++) {
+    standbyTasksPendingRevocation[at] = readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version)
   }
-  const warmupTasksPendingRevocation: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    warmupTasksPendingRevocation.push(readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version))
+  const warmupTasksPendingRevocation: StreamsGroupCurrentMemberAssignmentValueTaskIds[] =
+    new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < warmupTasksPendingRevocation.length; at++) {
+    warmupTasksPendingRevocation[at] = readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupCurrentMemberAssignmentValue = {
@@ -828,9 +831,9 @@ function readStreamsGroupCurrentMemberAssignmentValueTaskIds(
   _version: number,
 ): StreamsGroupCurrentMemberAssignmentValueTaskIds {
   const subtopologyId = reader.compactString()
-  const partitions: number[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    partitions.push(reader.int32())
+  const partitions: number[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < partitions.length; at++) {
+    partitions[at] = reader.int32()
   }
   let assignmentEpochs: number[] | null = []
   let unknownTags: UnknownTag[] | undefined
@@ -1052,9 +1055,9 @@ export const streamsGroupTopologyValue: MessageCodec<StreamsGroupTopologyValue> 
 function readStreamsGroupTopologyValue(reader: Reader, version: number): StreamsGroupTopologyValue {
   checkVersion('StreamsGroupTopologyValue', version, 0, 0)
   const epoch = reader.int32()
-  const subtopologies: StreamsGroupTopologyValueSubtopology[] = []
-  for (let count = reader.compactArrayLength(8); count > 0; count--) {
-    subtopologies.push(readStreamsGroupTopologyValueSubtopology(reader, version))
+  const subtopologies: StreamsGroupTopologyValueSubtopology[] = new Array(reader.compactArrayLength(8))
+  for (let at = 0; at < subtopologies.length; at++) {
+    subtopologies[at] = readStreamsGroupTopologyValueSubtopology(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupTopologyValue = { epoch, subtopologies }
@@ -1067,29 +1070,29 @@ function readStreamsGroupTopologyValueSubtopology(
   version: number,
 ): StreamsGroupTopologyValueSubtopology {
   const subtopologyId = reader.compactString()
-  const sourceTopics: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    sourceTopics.push(reader.compactString())
+  const sourceTopics: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < sourceTopics.length; at++) {
+    sourceTopics[at] = reader.compactString()
   }
-  const sourceTopicRegex: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    sourceTopicRegex.push(reader.compactString())
+  const sourceTopicRegex: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < sourceTopicRegex.length; at++) {
+    sourceTopicRegex[at] = reader.compactString()
   }
-  const stateChangelogTopics: StreamsGroupTopologyValueTopicInfo[] = []
-  for (let count = reader.compactArrayLength(9); count > 0; count--) {
-    stateChangelogTopics.push(readStreamsGroupTopologyValueTopicInfo(reader, version))
+  const stateChangelogTopics: StreamsGroupTopologyValueTopicInfo[] = new Array(reader.compactArrayLength(9))
+  for (let at = 0; at < stateChangelogTopics.length; at++) {
+    stateChangelogTopics[at] = readStreamsGroupTopologyValueTopicInfo(reader, version)
   }
-  const repartitionSinkTopics: string[] = []
-  for (let count = reader.compactArrayLength(1); count > 0; count--) {
-    repartitionSinkTopics.push(reader.compactString())
+  const repartitionSinkTopics: string[] = new Array(reader.compactArrayLength(1))
+  for (let at = 0; at < repartitionSinkTopics.length; at++) {
+    repartitionSinkTopics[at] = reader.compactString()
   }
-  const repartitionSourceTopics: StreamsGroupTopologyValueTopicInfo[] = []
-  for (let count = reader.compactArrayLength(9); count > 0; count--) {
-    repartitionSourceTopics.push(readStreamsGroupTopologyValueTopicInfo(reader, version))
+  const repartitionSourceTopics: StreamsGroupTopologyValueTopicInfo[] = new Array(reader.compactArrayLength(9))
+  for (let at = 0; at < repartitionSourceTopics.length; at++) {
+    repartitionSourceTopics[at] = readStreamsGroupTopologyValueTopicInfo(reader, version)
   }
-  const copartitionGroups: StreamsGroupTopologyValueCopartitionGroup[] = []
-  for (let count = reader.compactArrayLength(4); count > 0; count--) {
-    copartitionGroups.push(readStreamsGroupTopologyValueCopartitionGroup(reader, version))
+  const copartitionGroups: StreamsGroupTopologyValueCopartitionGroup[] = new Array(reader.compactArrayLength(4))
+  for (let at = 0; at < copartitionGroups.length; at++) {
+    copartitionGroups[at] = readStreamsGroupTopologyValueCopartitionGroup(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupTopologyValueSubtopology = {
@@ -1109,17 +1112,17 @@ function readStreamsGroupTopologyValueCopartitionGroup(
   reader: Reader,
   _version: number,
 ): StreamsGroupTopologyValueCopartitionGroup {
-  const sourceTopics: number[] = []
-  for (let count = reader.compactArrayLength(2); count > 0; count--) {
-    sourceTopics.push(reader.int16())
+  const sourceTopics: number[] = new Array(reader.compactArrayLength(2))
+  for (let at = 0; at < sourceTopics.length; at++) {
+    sourceTopics[at] = reader.int16()
   }
-  const sourceTopicRegex: number[] = []
-  for (let count = reader.compactArrayLength(2); count > 0; count--) {
-    sourceTopicRegex.push(reader.int16())
+  const sourceTopicRegex: number[] = new Array(reader.compactArrayLength(2))
+  for (let at = 0; at < sourceTopicRegex.length; at++) {
+    sourceTopicRegex[at] = reader.int16()
   }
-  const repartitionSourceTopics: number[] = []
-  for (let count = reader.compactArrayLength(2); count > 0; count--) {
-    repartitionSourceTopics.push(reader.int16())
+  const repartitionSourceTopics: number[] = new Array(reader.compactArrayLength(2))
+  for (let at = 0; at < repartitionSourceTopics.length; at++) {
+    repartitionSourceTopics[at] = reader.int16()
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupTopologyValueCopartitionGroup = { sourceTopics, sourceTopicRegex, repartitionSourceTopics }
@@ -1131,9 +1134,9 @@ function readStreamsGroupTopologyValueTopicInfo(reader: Reader, version: number)
   const name = reader.compactString()
   const partitions = reader.int32()
   const replicationFactor = reader.int16()
-  const topicConfigs: StreamsGroupTopologyValueTopicConfig[] = []
-  for (let count = reader.compactArrayLength(3); count > 0; count--) {
-    topicConfigs.push(readStreamsGroupTopologyValueTopicConfig(reader, version))
+  const topicConfigs: StreamsGroupTopologyValueTopicConfig[] = new Array(reader.compactArrayLength(3))
+  for (let at = 0; at < topicConfigs.length; at++) {
+    topicConfigs[at] = readStreamsGroupTopologyValueTopicConfig(reader, version)
   }
   const unknownTags = reader.unknownTags()
   const value: StreamsGroupTopologyValueTopicInfo = { name, partitions, replicationFactor, topicConfigs }

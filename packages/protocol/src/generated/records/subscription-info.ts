@@ -71,31 +71,35 @@ function readSubscriptionInfoData(reader: Reader, version: number): Subscription
   const versionField = reader.int32()
   const latestSupportedVersion = version >= 3 ? reader.int32() : -1
   const processId = reader.uuid()
-  const prevTasks: SubscriptionInfoDataTaskId[] = []
+  let prevTasks: SubscriptionInfoDataTaskId[] = []
   if (version <= 6) {
-    for (let count = reader.arrayLength(8); count > 0; count--) {
-      prevTasks.push(readSubscriptionInfoDataTaskId(reader, version))
+    prevTasks = new Array(reader.arrayLength(8))
+    for (let at = 0; at < prevTasks.length; at++) {
+      prevTasks[at] = readSubscriptionInfoDataTaskId(reader, version)
     }
   }
-  const standbyTasks: SubscriptionInfoDataTaskId[] = []
+  let standbyTasks: SubscriptionInfoDataTaskId[] = []
   if (version <= 6) {
-    for (let count = reader.arrayLength(8); count > 0; count--) {
-      standbyTasks.push(readSubscriptionInfoDataTaskId(reader, version))
+    standbyTasks = new Array(reader.arrayLength(8))
+    for (let at = 0; at < standbyTasks.length; at++) {
+      standbyTasks[at] = readSubscriptionInfoDataTaskId(reader, version)
     }
   }
   const userEndPoint = version >= 2 ? reader.bytes() : NO_BYTES
-  const taskOffsetSums: SubscriptionInfoDataTaskOffsetSum[] = []
+  let taskOffsetSums: SubscriptionInfoDataTaskOffsetSum[] = []
   if (version >= 7) {
-    for (let count = reader.arrayLength(4); count > 0; count--) {
-      taskOffsetSums.push(readSubscriptionInfoDataTaskOffsetSum(reader, version))
+    taskOffsetSums = new Array(reader.arrayLength(4))
+    for (let at = 0; at < taskOffsetSums.length; at++) {
+      taskOffsetSums[at] = readSubscriptionInfoDataTaskOffsetSum(reader, version)
     }
   }
   const uniqueField = version >= 8 ? reader.int8() : 0
   const errorCode = version >= 9 ? reader.int32() : 0
-  const clientTags: SubscriptionInfoDataClientTag[] = []
+  let clientTags: SubscriptionInfoDataClientTag[] = []
   if (version === 11) {
-    for (let count = reader.arrayLength(8); count > 0; count--) {
-      clientTags.push(readSubscriptionInfoDataClientTag(reader, version))
+    clientTags = new Array(reader.arrayLength(8))
+    for (let at = 0; at < clientTags.length; at++) {
+      clientTags[at] = readSubscriptionInfoDataClientTag(reader, version)
     }
   }
   return {
@@ -123,10 +127,11 @@ function readSubscriptionInfoDataTaskOffsetSum(reader: Reader, version: number):
   const partition = version >= 10 ? reader.int32() : 0
   const offsetSum = version >= 10 ? reader.int64() : 0
   const namedTopology: string | null = version >= 10 ? reader.nullableString() : ''
-  const partitionToOffsetSum: SubscriptionInfoDataPartitionToOffsetSum[] = []
+  let partitionToOffsetSum: SubscriptionInfoDataPartitionToOffsetSum[] = []
   if (version <= 9) {
-    for (let count = reader.arrayLength(12); count > 0; count--) {
-      partitionToOffsetSum.push(readSubscriptionInfoDataPartitionToOffsetSum(reader, version))
+    partitionToOffsetSum = new Array(reader.arrayLength(12))
+    for (let at = 0; at < partitionToOffsetSum.length; at++) {
+      partitionToOffsetSum[at] = readSubscriptionInfoDataPartitionToOffsetSum(reader, version)
     }
   }
   return { topicGroupId, partition, offsetSum, namedTopology, partitionToOffsetSum }

@@ -142,9 +142,9 @@ function readTransactionLogValue(reader: Reader, version: number): TransactionLo
 function readTransactionLogValuePartitionsSchema(reader: Reader, version: number): TransactionLogValuePartitionsSchema {
   const flexible = version >= 1
   const topic = (flexible ? reader.compactString() : reader.string())
-  const partitionIds: number[] = []
-  for (let count = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4); count > 0; count--) {
-    partitionIds.push(reader.int32())
+  const partitionIds: number[] = new Array(flexible ? reader.compactArrayLength(4) : reader.arrayLength(4))
+  for (let at = 0; at < partitionIds.length; at++) {
+    partitionIds[at] = reader.int32()
   }
   const unknownTags = flexible ? reader.unknownTags() : undefined
   const value: TransactionLogValuePartitionsSchema = { topic, partitionIds }
