@@ -255,7 +255,13 @@ export class PartitionRuntime<State extends Shard> {
     try {
       for (const record of records) {
         if (isDivisible === true) batch = this.#batchFor(write, transaction, sizeBoundOf([record]), roomBytes)
-        shard.replay({ key: record.key, value: record.value, offset: this.#nextOffset, timestampMs: nowMs, transaction })
+        shard.replay({
+          key: record.key,
+          value: record.value,
+          offset: this.#nextOffset,
+          timestampMs: nowMs,
+          transaction,
+        })
         batch.add(record, nowMs)
         this.#nextOffset += 1
       }

@@ -64,16 +64,22 @@ function validateBatchHeaders(asked: readonly RequestedPartition[], { acks }: Pr
 function partitionsOf(request: ProduceRequest, context: RequestContext): RequestedPartition[] {
   const { topics } = context.access
   const byId = context.apiVersion >= 13
-  const asked: RequestedPartition[] = []
+  // The arrays on this path get their exact length, because the first `push` would reserve 17 elements.
+  const asked = new Array<RequestedPartition>(request.topicData.reduce(addPartitionCount, 0))
+  let position = 0
   for (const { name, topicId, partitionData } of request.topicData) {
     const found = byId ? topics.withId('WRITE', topicId) : topics.named('WRITE', name)
     const topic = typeof found === 'string' ? undefined : found
     const absence = typeof found === 'string' ? found : undefined
     for (const { index, records } of partitionData) {
-      asked.push({ name: topic?.name ?? name, topicId, index, topic, absence, records, result: undefined })
+      asked[position++] = { name: topic?.name ?? name, topicId, index, topic, absence, records, result: undefined }
     }
   }
   return asked.length > 1 ? withoutRepeats(asked) : asked
+}
+
+function addPartitionCount(sum: number, { partitionData }: ProduceRequest['topicData'][number]): number {
+  return sum + partitionData.length
 }
 
 /** Merges duplicate partitions. Each is appended and reported once, with the last records given for it. */
@@ -125,14 +131,8 @@ function appendAdmitted(
   request: ProduceRequest,
   context: RequestContext,
 ): Promise<Outcome> {
-  const partitions: WithAuthorizedIds<ProducedRecords>[] = []
-  for (const partition of asked) {
-    const { topic, index, records, guard, result } = partition
-    if (result !== undefined) continue
-    partitions.push({ topicId: topic!.id, partition: index, records: records!, guard })
-    // From here on the log owns the buffer and may release it at any time.
-    partition.records = null
-  }
+  const admitted = asked.every(isAdmitted) ? asked : asked.filter(isAdmitted)
+  const partitions = admitted.map(takeRecords)
   const acks = request.acks as -1 | 0 | 1
   // The request is fully decoded, so the logs may take ownership of the frame's memory.
   const toReplicas = { acks, timeoutMs: request.timeoutMs, partitions, ownsMemory: true }
@@ -140,13 +140,23 @@ function appendAdmitted(
   context.accepted()
   return produced.then((results) => {
     let position = 0
-    for (const partition of asked) {
-      if (partition.result !== undefined) continue
+    for (const partition of admitted) {
       partition.result = results[position++]
       if (partition.guard !== undefined) reportEndedTransaction(partition, context.apiVersion)
     }
     return acks === 0 ? outcomeWithoutAcks(asked) : responseOf(asked, context)
   })
+}
+
+function isAdmitted({ result }: RequestedPartition): boolean {
+  return result === undefined
+}
+
+/** Takes a partition's records for its log. From then on the log owns the buffer, and may release it at any time. */
+function takeRecords(partition: RequestedPartition): WithAuthorizedIds<ProducedRecords> {
+  const { topic, index, records, guard } = partition
+  partition.records = null
+  return { topicId: topic!.id, partition: index, records: records!, guard }
 }
 
 function outcomeWithoutAcks(asked: readonly RequestedPartition[]): typeof NO_RESPONSE {
@@ -183,7 +193,7 @@ function refusalOf(
 
 function responseOf(asked: readonly RequestedPartition[], context: RequestContext): MessageInput<ProduceResponse> {
   const hints = new LeaderHints(context)
-  const responses: (MessageInput<ProduceResponse['responses'][number]> & { partitionResponses: unknown[] })[] = []
+  let responses: (MessageInput<ProduceResponse['responses'][number]> & { partitionResponses: unknown[] })[] = []
   let last: RequestedPartition | undefined
   for (const partition of asked) {
     const response = partitionResponseOf(partition, hints, context.apiVersion)
@@ -191,7 +201,9 @@ function responseOf(asked: readonly RequestedPartition[], context: RequestContex
       responses[responses.length - 1]!.partitionResponses.push(response)
     } else {
       const topicId = context.apiVersion >= 13 ? partition.topicId : ZERO_UUID
-      responses.push({ name: partition.name, topicId, partitionResponses: [response] })
+      const group = { name: partition.name, topicId, partitionResponses: [response] }
+      if (last === undefined) responses = [group]
+      else responses.push(group)
     }
     last = partition
   }

@@ -6,6 +6,9 @@ import { diskError } from './disk-error.ts'
 import { pageCache } from './page-cache.ts'
 import type { SyncThreads } from './sync-threads.ts'
 
+/** Looking a function up in the large `fs` object on every call is measurably slower. */
+const { writeSync, writevSync } = fs
+
 /** The largest number of buffers that `writev` accepts on all supported systems. */
 const BUFFERS_PER_WRITE_MAX = 1024
 
@@ -135,8 +138,8 @@ export class NodeFile implements DiskFile {
       const [first] = buffers
       const writtenBytes =
         first !== undefined && buffers.length === 1
-          ? fs.writeSync(this.#fd, first, 0, first.length, position)
-          : fs.writevSync(this.#fd, buffers, position)
+          ? writeSync(this.#fd, first, 0, first.length, position)
+          : writevSync(this.#fd, buffers, position)
       return writtenBytes === sizeOf(buffers)
     } catch (error) {
       this.#writeFailure = diskError('write', this.path, error)

@@ -12,6 +12,7 @@ import { socketCalls } from './socket-calls.ts'
  */
 const LINGER_MS = 5_000
 
+const { writeSync, writevSync } = fs
 const EMPTY = new Uint8Array(0)
 
 /** Starts the server's side of TLS on a stream, and returns the encrypted stream. */
@@ -68,7 +69,7 @@ export class NodeSocket implements Socket {
     if (descriptor === undefined || first === undefined) return false
     let sentBytes: number
     try {
-      sentBytes = chunks.length === 1 ? fs.writeSync(descriptor, first) : fs.writevSync(descriptor, chunks)
+      sentBytes = chunks.length === 1 ? writeSync(descriptor, first, 0, first.length) : writevSync(descriptor, chunks)
     } catch {
       // The socket's buffer is full, or the connection is broken. The caller's `write` waits or reports the error.
       return false

@@ -216,8 +216,8 @@ export class LogWriter {
       epochs.assign(view.partitionLeaderEpoch, view.baseOffset)
       const noted = noteProducer(producers, view)
       if (noted !== undefined) {
-        undo ??= []
-        undo.push(noted)
+        if (undo === undefined) undo = [noted]
+        else undo.push(noted)
         if (noted.aborted !== undefined) segment.planAborted(noted.aborted)
       }
     }
@@ -447,6 +447,8 @@ export class LogWriter {
 
   /** Selects the appends for one write: consecutive appends to one segment, within the size limits. */
   #group(): PendingAppend[] {
+    const head = this.#queue[0]
+    if (this.#queue.length === 1 && head?.kind === 'append') return [head]
     const group: PendingAppend[] = []
     let sizeBytes = 0
     for (const pending of this.#queue) {
