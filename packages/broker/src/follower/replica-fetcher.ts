@@ -1,6 +1,14 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 import { type Connection, ConnectionError } from '@ottla/client/connection'
-import { assert, backoffAfter, type Clock, type Logger, rateLimited } from '@ottla/platform'
+import {
+  assert,
+  backoffAfter,
+  type Clock,
+  type Logger,
+  type MemoryPool,
+  rateLimited,
+  SharedMemory,
+} from '@ottla/platform'
 import { type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
 import { type FetchResponse, fetchApi, listOffsetsApi } from '@ottla/protocol/messages'
 import { BatchView, CorruptBatchError } from '@ottla/protocol/record'
@@ -25,6 +33,8 @@ export interface ReplicaFetcherOptions {
   readonly brokerEpoch: () => number
   /** The follower replication quota, shared by all fetchers of this broker. */
   readonly quota: ReplicationQuota
+  /** The pool that the connection reads responses into. They return to it when the logs no longer need them. */
+  readonly pool?: MemoryPool | undefined
   readonly counters?: Pick<ReplicationCounters, 'bytesIn' | 'reassignmentBytesIn'>
   readonly remote?: (() => RemoteRecords | undefined) | undefined
 }
@@ -173,7 +183,9 @@ export class ReplicaFetcher {
   }
 
   async #applyResponse(response: FetchResponse): Promise<void> {
+    const { pool } = this.#options
     const works: Promise<void>[] = []
+    let memory: SharedMemory | undefined
     for (const { topicId, partitions } of response.responses) {
       for (const data of partitions) {
         const followed = this.#session.asked(topicId, data.partitionIndex)
@@ -181,15 +193,21 @@ export class ReplicaFetcher {
           this.#session.missed(topicId, data.partitionIndex)
           continue
         }
-        const work = this.#apply(followed, data)
+        if (pool !== undefined && data.records?.length) memory ??= new SharedMemory(pool, data.records, 1)
+        const work = this.#apply(followed, data, memory)
         if (work !== undefined) works.push(work)
       }
     }
     if (works.length > 0) await Promise.all(works)
+    memory?.release()
   }
 
   /** Applies one partition's fetch response. Returns a promise if the log has to be appended to or truncated. */
-  #apply(followed: FollowedPartition, data: PartitionData): Promise<void> | undefined {
+  #apply(
+    followed: FollowedPartition,
+    data: PartitionData,
+    memory: SharedMemory | undefined,
+  ): Promise<void> | undefined {
     const errorName = errorNameOf(data.errorCode)
     if (errorName === 'OFFSET_OUT_OF_RANGE') return this.#finishWork(followed, this.#handleOutOfRange(followed))
     if (errorName === 'OFFSET_MOVED_TO_TIERED_STORAGE') {
@@ -214,7 +232,7 @@ export class ReplicaFetcher {
       if (followed.log.servedStartOffset !== servedStartOffset) this.#session.moved(followed)
       return undefined
     }
-    return this.#finishWork(followed, this.#append(followed, data, data.records))
+    return this.#finishWork(followed, this.#append(followed, data, data.records, memory))
   }
 
   async #finishWork(followed: FollowedPartition, work: Promise<void>): Promise<void> {
@@ -246,7 +264,12 @@ export class ReplicaFetcher {
     return changing
   }
 
-  async #append(followed: FollowedPartition, data: PartitionData, records: Uint8Array): Promise<void> {
+  async #append(
+    followed: FollowedPartition,
+    data: PartitionData,
+    records: Uint8Array,
+    memory: SharedMemory | undefined,
+  ): Promise<void> {
     const { log, partition } = followed
     let batches: Uint8Array
     try {
@@ -256,14 +279,14 @@ export class ReplicaFetcher {
       this.#retryLater(followed, 'CORRUPT_MESSAGE', error.message)
       return
     }
-    let appended = await this.#change(followed, () => log.appendAsFollower(batches))
+    let appended = await this.#change(followed, () => log.appendAsFollower(batches, memory))
     if (appended.errorName === 'OFFSET_OUT_OF_RANGE' && !followed.isOver) {
       // The follower's log ends in the middle of the first fetched batch, so truncate it to the start of that batch.
       // This happens if the log was truncated or restarted at such an offset: after DeleteRecords, the leader's log
       // start offset can be in the middle of a batch.
       await this.#truncate(followed, new BatchView(batches).baseOffset)
       if (followed.isOver) return
-      appended = await this.#change(followed, () => log.appendAsFollower(batches))
+      appended = await this.#change(followed, () => log.appendAsFollower(batches, memory))
     }
     const { errorName, errorMessage } = appended
     if (followed.isOver) return

@@ -1,7 +1,7 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 import { Connection, ConnectionError, type ConnectionProtection } from '@ottla/client/connection'
 import { endpointOf, type MetadataImage } from '@ottla/metadata'
-import type { Clock, Logger, Network } from '@ottla/platform'
+import type { Clock, Logger, MemoryPool, Network } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import type { Followers } from '../replica/followers.ts'
 import type { Partition } from '../replica/partition.ts'
@@ -21,6 +21,7 @@ export interface ReplicaFetchersOptions {
   readonly image: () => MetadataImage
   readonly brokerEpoch: () => number
   readonly counters: Pick<ReplicationCounters, 'bytesIn' | 'reassignmentBytesIn'>
+  readonly pool?: MemoryPool
   readonly remote?: () => RemoteRecords | undefined
 }
 
@@ -120,14 +121,14 @@ export class ReplicaFetchers implements Followers {
   }
 
   #fetcherFor(leaderId: number, number: number): ReplicaFetcher {
-    const { clock, logger, config, brokerEpoch, counters, remote } = this.#options
+    const { clock, logger, config, brokerEpoch, counters, remote, pool } = this.#options
     const index = number % this.#fetchersPerLeader
     const key = `${leaderId}/${index}`
     const known = this.#fetchers.get(key)
     if (known !== undefined) return known
     const connect = () => this.#connect(leaderId, index)
     const quota = this.#quota
-    const shared = { clock, logger, config: config(), brokerEpoch, quota, counters, remote }
+    const shared = { clock, logger, config: config(), brokerEpoch, quota, counters, remote, pool }
     const fetcher = new ReplicaFetcher({ leaderId, connect, ...shared })
     this.#fetchers.set(key, fetcher)
     return fetcher
@@ -149,6 +150,7 @@ export class ReplicaFetchers implements Followers {
       logger,
       host: endpoint.host,
       port: endpoint.port,
+      responsePool: this.#options.pool,
       clientId: `broker-${nodeId}-fetcher-${index}`,
       connectTimeoutMs: timeoutMs,
       requestTimeoutMs: timeoutMs,

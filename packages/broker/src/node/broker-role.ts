@@ -95,6 +95,7 @@ export class BrokerRole {
       protection: parts.security.toBrokers,
       clock,
       logger: logger.child({ logger: 'kafka.server.ReplicaFetcher' }),
+      pool,
       config,
       image,
       brokerEpoch,

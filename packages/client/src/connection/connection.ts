@@ -1,4 +1,4 @@
-import type { Clock, Logger, Network, Socket, Timer, TlsClientOptions } from '@ottla/platform'
+import type { Clock, Logger, MemoryPool, Network, Socket, Timer, TlsClientOptions } from '@ottla/platform'
 import {
   type ApiInfo,
   type ApiSpec,
@@ -30,6 +30,8 @@ export interface ConnectionOptions {
   readonly requestTimeoutMs?: number
   /** The maximum response size. A larger response closes the connection. */
   readonly responseBytesMax?: number
+  /** The pool that large responses are read into. The caller may return a response's buffer to it after use. */
+  readonly responsePool?: MemoryPool | undefined
   readonly softwareName?: string
   readonly softwareVersion?: string
   /** Supplies the TLS options. Called for each new connection, so that certificates can be rotated. */
@@ -144,7 +146,7 @@ export class Connection {
     this.#frames = new FrameReceiver({
       frameBytesMax: options.responseBytesMax ?? 256 * 1024 * 1024,
       scratch: scratchMemory(),
-      pool: responseMemory,
+      pool: options.responsePool ?? responseMemory,
       trustedBytes: responseMemory.bytesMax,
     })
     const logIn = () => options.authenticate?.(this) ?? Promise.resolve()

@@ -1,4 +1,4 @@
-import { assert, DiskError } from '@ottla/platform'
+import { assert, DiskError, type SharedMemory } from '@ottla/platform'
 import { BatchView } from '@ottla/protocol/record'
 import {
   type AppendOptions,
@@ -153,7 +153,7 @@ export class LogWriter {
   }
 
   /** Appends replicated batches, keeping the offsets and leader epochs that the leader assigned. */
-  appendAsFollower(bytes: Uint8Array, resolve: Resolve): void {
+  appendAsFollower(bytes: Uint8Array, resolve: Resolve, memory?: SharedMemory): void {
     const state = this.#state
     if (state.failure !== undefined) {
       resolve(failedByDisk(state.failure))
@@ -180,7 +180,7 @@ export class LogWriter {
       return
     }
     state.nextOffset = endOffset
-    this.#place(bytes, maxTimestamp, { memory: undefined, result, resolve })
+    this.#place(bytes, maxTimestamp, { memory: memory?.share(), result, resolve })
   }
 
   /** Assigns offsets and the leader epoch in place, and returns the batches' maximum timestamp. */

@@ -1,4 +1,4 @@
-import { Lane } from '@ottla/platform'
+import { Lane, type SharedMemory } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import { BatchCursor, CorruptBatchError } from '@ottla/protocol/record'
 import { type AppendOptions, type AppendResult, failedAppend, failedByDisk } from '../batches/append.ts'
@@ -268,13 +268,14 @@ export class PartitionLog {
 
   /**
    * Appends batches from another log unchanged, including offsets and leader epochs. An offset gap is accepted, but an
-   * offset below the log end is rejected.
+   * offset below the log end is rejected. If the batches are in pooled `memory`, the log takes its own reference, and
+   * the caller must keep its reference until the append has completed.
    */
-  appendAsFollower(records: Uint8Array): Promise<AppendResult> {
-    if (this.#appendQueue.isHeld) return this.#appendQueue.afterHold(() => this.appendAsFollower(records))
+  appendAsFollower(records: Uint8Array, memory?: SharedMemory): Promise<AppendResult> {
+    if (this.#appendQueue.isHeld) return this.#appendQueue.afterHold(() => this.appendAsFollower(records, memory))
     const damage = damageOf(records)
     if (damage !== undefined) return Promise.resolve(failedAppend('CORRUPT_MESSAGE', damage))
-    return new Promise((resolve) => this.#writer.appendAsFollower(records, resolve))
+    return new Promise((resolve) => this.#writer.appendAsFollower(records, resolve, memory))
   }
 
   /** Resolves when all earlier appends have been written or have failed. */
