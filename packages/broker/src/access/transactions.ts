@@ -1,4 +1,5 @@
 import type {
+  AddRequest,
   BeginRequest,
   EndRequest,
   Operation,
@@ -61,6 +62,10 @@ export class AuthorizedTransactions {
   begin(request: OfThisId<BeginRequest>): Promise<ProducerAnswer> {
     const { transactions, producerIds } = this.#broker
     return transactions.begin({ ...request, transactionalId: this.#transactionalId }, producerIds)
+  }
+
+  add(request: OfThisId<AddRequest>): Promise<ErrorName> {
+    return this.#broker.transactions.add({ ...request, transactionalId: this.#transactionalId })
   }
 
   end(request: OfThisId<EndRequest>): Promise<ProducerAnswer> {

@@ -5,6 +5,7 @@ import { endTxnApi, initProducerIdApi, produceApi, txnOffsetCommitApi } from '@o
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { expect, it } from 'vitest'
 import { SimulatedCluster } from '../testing/simulated-cluster.ts'
+import { RequestBatcher } from './request-batcher.ts'
 
 const settings = {
   'offsets.topic.replication.factor': '2',
@@ -14,11 +15,25 @@ const settings = {
   'add.partitions.to.txn.retry.backoff.max.ms': '5000',
 }
 
-it.each(['records', 'offsets'] as const)(
-  'accepts %s of back-to-back transactions at the first attempt when the coordinator is on another broker',
-  async (kind) => {
+/** With these settings a broker never asks the coordinator again, so the coordinator must wait for the markers. */
+const withoutRetries = {
+  'add.partitions.to.txn.retry.backoff.max.ms': '0',
+  'add.partitions.to.txn.retry.backoff.ms': '5000',
+}
+
+it.each([
+  ['records', {}],
+  ['offsets', {}],
+  ['records', withoutRetries],
+] as const)(
+  'accepts %s of back-to-back transactions at the first attempt when the coordinator is on another broker, with %j',
+  async (kind, more) => {
     const world = new World('back to back')
-    const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1], brokerIds: [1, 2], settings })
+    const cluster = await SimulatedCluster.prepare(world, {
+      controllerIds: [1],
+      brokerIds: [1, 2],
+      settings: { ...settings, ...more },
+    })
     await world.run(async () => {
       await cluster.start()
       const client = new Client({ bootstrapServers: 'node-1:9092', platform: world.node('client').platform })
@@ -56,3 +71,19 @@ it.each(['records', 'offsets'] as const)(
     })
   },
 )
+
+it('sends the entries of one turn in one request for each broker, but never two with the same key', async () => {
+  const world = new World('batches')
+  const { clock } = world.node('broker').platform
+  const batcher = new RequestBatcher<string, string>(clock, async (id, entries) => `${id}: ${entries.join(' ')}`)
+  const responses = await world.run(async () => {
+    const together = [
+      batcher.add(1, 'a', 'a1'),
+      batcher.add(2, 'a', 'a2'),
+      batcher.add(1, 'b', 'b1'),
+      batcher.add(1, 'a', 'a3'),
+    ]
+    return [...(await Promise.all(together)), await batcher.add(1, 'c', 'c1')]
+  })
+  expect(responses).toEqual(['1: a1 b1', '2: a2', '1: a1 b1', '1: a3', '1: c1'])
+})

@@ -1,10 +1,15 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 import { type MetadataImage, TRANSACTION_STATE } from '@ottla/metadata'
 import type { Clock } from '@ottla/platform'
-import { coordinatorPartition, type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
-import { addPartitionsToTxnApi } from '@ottla/protocol/messages'
+import { coordinatorPartition, type ErrorName, errorNameOf, KafkaError, type MessageInput } from '@ottla/protocol'
+import {
+  type AddPartitionsToTxnRequestAddPartitionsToTxnTransaction,
+  type AddPartitionsToTxnResponse,
+  addPartitionsToTxnApi,
+} from '@ottla/protocol/messages'
 import type { VerificationMeter } from './coordinator-metrics.ts'
 import type { OtherBrokers } from './other-brokers.ts'
+import { RequestBatcher } from './request-batcher.ts'
 import { type AdmissionRequest, retryWhileConcurrent, type TransactionAdmission } from './transaction-coordinator.ts'
 
 export interface AdmissionRoutesOptions {
@@ -20,9 +25,16 @@ export interface AdmissionRoutesOptions {
 /** Verifies or adds the partitions of a transaction at its coordinator, which may be on this broker or another. */
 export class AdmissionRoutes implements TransactionAdmission {
   readonly #options: AdmissionRoutesOptions
+  readonly #requests: RequestBatcher<
+    MessageInput<AddPartitionsToTxnRequestAddPartitionsToTxnTransaction>,
+    AddPartitionsToTxnResponse
+  >
 
   constructor(options: AdmissionRoutesOptions) {
     this.#options = options
+    this.#requests = new RequestBatcher(options.clock, (coordinator, transactions) =>
+      options.others.ask(coordinator, addPartitionsToTxnApi, { transactions }),
+    )
   }
 
   admit(request: AdmissionRequest): Promise<ErrorName[][]> | undefined {
@@ -55,10 +67,11 @@ export class AdmissionRoutes implements TransactionAdmission {
     const verifyOnly = admittance === 'verify'
     const transaction = { transactionalId, producerId, producerEpoch, verifyOnly, topics: asked }
     try {
-      const answer = await this.#options.others.ask(coordinator, addPartitionsToTxnApi, { transactions: [transaction] })
+      const answer = await this.#requests.add(coordinator, transactionalId, transaction)
       if (answer.errorCode !== 0) return failed(errorNameOf(answer.errorCode))
       const answers = new Map<string, ErrorName>()
-      for (const { name, resultsByPartition } of answer.resultsByTransaction[0]?.topicResults ?? []) {
+      const result = answer.resultsByTransaction.find((one) => one.transactionalId === transactionalId)
+      for (const { name, resultsByPartition } of result?.topicResults ?? []) {
         for (const { partitionIndex, partitionErrorCode } of resultsByPartition) {
           answers.set(`${name}-${partitionIndex}`, errorNameOf(partitionErrorCode))
         }

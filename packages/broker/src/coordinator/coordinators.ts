@@ -100,7 +100,7 @@ export class Coordinators {
         topic === CONSUMER_OFFSETS ? this.groups.runtimeAt(partition) : this.#transactionHost.runtimeAt(partition),
     })
     this.others = new OtherBrokers({ ...options, image })
-    const routes = new MarkerRoutes({ brokerId, image, here: markers, others: this.others })
+    const routes = new MarkerRoutes({ brokerId, image, here: markers, others: this.others, clock })
     this.#transactionHost = new CoordinatorHost<TransactionShard>({
       topic: TRANSACTION_STATE,
       brokerId,
@@ -124,7 +124,7 @@ export class Coordinators {
             markers: routes,
             image,
             coordinatorEpoch: leaderEpoch,
-            complete: (end) => this.#transactionHost.runtimeAt(partition).run((shard) => shard.complete(end)),
+            complete: (end) => this.transactions.complete(partition, end),
           }),
         }),
     })

@@ -1,8 +1,14 @@
 import type { TopicPartitions } from '@ottla/coordinator'
 import type { MetadataImage } from '@ottla/metadata'
-import { type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
-import { writeTxnMarkersApi } from '@ottla/protocol/messages'
+import type { Clock } from '@ottla/platform'
+import { type ErrorName, errorNameOf, KafkaError, type MessageInput } from '@ottla/protocol'
+import {
+  type WriteTxnMarkersRequestWritableTxnMarker,
+  type WriteTxnMarkersResponse,
+  writeTxnMarkersApi,
+} from '@ottla/protocol/messages'
 import type { OtherBrokers } from './other-brokers.ts'
+import { RequestBatcher } from './request-batcher.ts'
 import type { TransactionMarker, TransactionMarkers } from './transaction-markers.ts'
 
 export interface MarkerRoutesOptions {
@@ -10,6 +16,7 @@ export interface MarkerRoutesOptions {
   readonly image: () => MetadataImage
   readonly here: TransactionMarkers
   readonly others: OtherBrokers
+  readonly clock: Clock
 }
 
 /** The transaction version whose markers bump the producer epoch (KIP-890). */
@@ -18,9 +25,13 @@ const RAISING_VERSION = 2
 /** Routes transaction markers to the leaders of the transaction's partitions. */
 export class MarkerRoutes implements Pick<TransactionMarkers, 'write'> {
   readonly #options: MarkerRoutesOptions
+  readonly #requests: RequestBatcher<MessageInput<WriteTxnMarkersRequestWritableTxnMarker>, WriteTxnMarkersResponse>
 
   constructor(options: MarkerRoutesOptions) {
     this.#options = options
+    this.#requests = new RequestBatcher(options.clock, (leader, markers) =>
+      options.others.ask(leader, writeTxnMarkersApi, { markers }),
+    )
   }
 
   async write(marker: TransactionMarker, topics: readonly TopicPartitions[]): Promise<ErrorName[][]> {
@@ -76,9 +87,9 @@ export class MarkerRoutes implements Pick<TransactionMarkers, 'write'> {
       topics: topics.map(({ topic, partitions }) => ({ name: topic, partitionIndexes: [...partitions] })),
     }
     try {
-      const { markers } = await this.#options.others.ask(leader, writeTxnMarkersApi, { markers: [marker] })
+      const { markers } = await this.#requests.add(leader, producerId, marker)
       const answers = new Map<string, ErrorName>()
-      for (const { name, partitions } of markers[0]?.topics ?? []) {
+      for (const { name, partitions } of markers.find((one) => one.producerId === producerId)?.topics ?? []) {
         for (const { partitionIndex, errorCode } of partitions) {
           answers.set(`${name}-${partitionIndex}`, errorNameOf(errorCode))
         }

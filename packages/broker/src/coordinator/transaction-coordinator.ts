@@ -2,6 +2,7 @@ import type { BrokerConfig } from '@ottla/broker-config'
 import type {
   AddRequest,
   BeginRequest,
+  DecidedEnd,
   EndRequest,
   Operation,
   ProducerAnswer,
@@ -47,6 +48,8 @@ export class TransactionCoordinator implements TransactionAdmission {
   readonly host: CoordinatorHost<TransactionShard>
   readonly #clock: Clock
   readonly #config: () => BrokerConfig
+  /** The requests that wait for the markers of a transactional id's previous transaction. */
+  readonly #completionWaits = new Map<string, { readonly ended: Promise<void>; end(): void }>()
 
   constructor(options: {
     host: CoordinatorHost<TransactionShard>
@@ -68,6 +71,26 @@ export class TransactionCoordinator implements TransactionAdmission {
     return this.#withProducerId(request.transactionalId, producerIds, (shard, id) => shard.end(request, id))
   }
 
+  /**
+   * Adds partitions to a transaction. A producer begins its next transaction as soon as EndTxn responds, while the markers
+   * of the previous one are still in flight. The request then waits for them, instead of failing with
+   * CONCURRENT_TRANSACTIONS and being retried after a backoff. It waits no longer than that backoff.
+   */
+  async add(request: AddRequest): Promise<ErrorName> {
+    const { transactionalId } = request
+    const runtime = this.host.runtimeOf(transactionalId)
+    if (runtime.peek((shard) => shard.isCompleting(transactionalId))) await this.#untilCompleted(transactionalId)
+    return runtime.run((shard) => shard.addPartitions(request))
+  }
+
+  /** Completes a transaction of a `__transaction_state` partition, after all its markers are written. */
+  complete(partition: number, end: DecidedEnd): Promise<void> {
+    const written = this.host.runtimeAt(partition).run((shard) => shard.complete(end))
+    // The waiting requests continue before the completion is committed, so that their records share its append.
+    this.#completionWaits.get(end.transactionalId)?.end()
+    return written
+  }
+
   admit(request: AdmissionRequest): Promise<ErrorName[][]> | undefined {
     const runtime = this.host.runtimeIfLed(request.transactionalId)
     const isOpen = runtime?.peek((shard) => shard.isOpenFor(request)) === true
@@ -81,7 +104,7 @@ export class TransactionCoordinator implements TransactionAdmission {
         return await this.host.run(transactionalId, (shard) => shard.verifyPartitions(request))
       const adding = { ...request, clientVersion: ADDING_VERSION }
       const add = async () => {
-        const errorName = await this.host.run(transactionalId, (shard) => shard.addPartitions(adding))
+        const errorName = await this.add(adding)
         return partitions.map(({ partitions: asked }) => asked.map(() => errorName))
       }
       return await retryWhileConcurrent(add, this.#clock, this.#config())
@@ -89,6 +112,22 @@ export class TransactionCoordinator implements TransactionAdmission {
       if (!(error instanceof KafkaError)) throw error
       return partitions.map(({ partitions: asked }) => asked.map(() => error.errorName))
     }
+  }
+
+  #untilCompleted(transactionalId: string): Promise<void> {
+    const known = this.#completionWaits.get(transactionalId)
+    if (known !== undefined) return known.ended
+    let end!: () => void
+    const ended = new Promise<void>((resolve) => {
+      const timer = this.#clock.setTimer(this.#config().addPartitionsToTxnRetryBackoffMs, () => end())
+      end = () => {
+        timer.cancel()
+        this.#completionWaits.delete(transactionalId)
+        resolve()
+      }
+    })
+    this.#completionWaits.set(transactionalId, { ended, end })
+    return ended
   }
 
   async #withProducerId(

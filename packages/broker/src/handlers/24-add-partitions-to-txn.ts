@@ -35,13 +35,15 @@ export const handler = defineHandler<AddPartitionsToTxnRequest, AddPartitionsToT
     else {
       return { resultsByTopicV3AndBelow: await resultsOf(onlyTransaction(request), context) }
     }
-    const resultsByTransaction = await Promise.all(
+    const results = Promise.all(
       request.transactions.map(async (transaction) => ({
         transactionalId: transaction.transactionalId,
         topicResults: await resultsOf(transaction, context),
       })),
     )
-    return { resultsByTransaction }
+    // A broker sends the requests of all its producers over one connection, so the next must not wait for replication.
+    context.accepted()
+    return { resultsByTransaction: await results }
   },
 
   failed(request, errorCode, { apiVersion }) {
@@ -81,7 +83,7 @@ async function resultsOf(transaction: Transaction, { access, apiVersion }: Reque
       return answerTopics(topics, (topic, place) => errorCodes[found[topic]![place]!]).filter(hasPartitions)
     }
     const clientVersion = apiVersion >= MANY_FROM ? BATCHED_CLIENT_VERSION : 0
-    const errorName = await transactions.run((shard) => shard.addPartitions({ ...request, clientVersion }))
+    const errorName = await transactions.add({ ...request, clientVersion })
     return answerTopics(topics, () => errorCodes[mapFencedError(errorName, apiVersion, FENCED_FROM)])
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error

@@ -17,9 +17,7 @@ export const handler = defineHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResp
     const transactions = access.transactions.withId('WRITE', transactionalId)
     const { partition } = await access.groups.withId('READ', groupId).findCoordinator()
     const partitions = [{ topic: CONSUMER_OFFSETS, partitions: [partition] }]
-    const errorName = await transactions.run((shard) =>
-      shard.addPartitions({ transactionalId, producerId, producerEpoch, partitions, clientVersion: 0 }),
-    )
+    const errorName = await transactions.add({ producerId, producerEpoch, partitions, clientVersion: 0 })
     return { errorCode: errorCodes[mapFencedError(errorName, apiVersion, FENCED_FROM)] }
   },
 

@@ -7,7 +7,7 @@ import {
 } from '@ottla/protocol/messages'
 import type { TransactionMarker, TransactionMarkers } from '../coordinator/transaction-markers.ts'
 import { defineHandler } from '../server/handler.ts'
-import { mapInChunks } from './admin/map-in-chunks.ts'
+import { CHUNK_LENGTH, mapInChunks } from './admin/map-in-chunks.ts'
 
 /** From this transaction version, every transaction bumps the producer epoch. */
 const RAISING_VERSION = 2
@@ -23,16 +23,20 @@ type Outcomes = Map<string, Map<number, number>>
 export const handler = defineHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse>({
   api: writeTxnMarkersApi,
 
-  async handle({ markers }, { access, apiVersion }) {
+  async handle({ markers }, context) {
+    const { access, apiVersion } = context
     const { transactions } = access.cluster('ALTER', 'CLUSTER_ACTION')
-    const written = await mapInChunks(
+    const writing = mapInChunks(
       markers,
       async (marker): Promise<[number, Outcomes]> => [
         marker.producerId,
         await write(marker, transactions.markers, apiVersion),
       ],
     )
-    return { markers: answerByProducer(written) }
+    // A coordinator sends all its markers over one connection, so the next request must not wait for replication. It may
+    // start if the appends of this one have all started.
+    if (markers.length <= CHUNK_LENGTH) context.accepted()
+    return { markers: answerByProducer(await writing) }
   },
 
   failed: ({ markers }, errorCode) => ({

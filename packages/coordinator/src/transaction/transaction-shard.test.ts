@@ -188,6 +188,26 @@ describe('a transaction', () => {
       expect(await verify(0, [0])).toEqual([['TRANSACTION_ABORTABLE']])
     }))
 
+  it('accepts partitions while others are uncommitted, and responds only when all are committed', () =>
+    scene(async (on) => {
+      const producer = await on.producer()
+      const more = [{ topic: 'payments', partitions: [3] }]
+      const responses: string[] = []
+      on.log.isHeld = true
+      const adding = [ORDERS, more, more].map(async (partitions) => responses.push(await on.add(producer, partitions)))
+      const ending = on.end(producer)
+      await Promise.resolve()
+      expect(on.shard!.isOpenFor({ transactionalId: 't', ...producer, partitions: more })).toBe(false)
+      expect(responses).toEqual([])
+      on.log.release()
+      await Promise.all(adding)
+      expect(responses).toEqual(['NONE', 'NONE', 'NONE'])
+      expect(await ending).toEqual(failed('CONCURRENT_TRANSACTIONS'))
+      await on.reload()
+      await on.end(producer)
+      expect(on.wanted).toMatchObject([{ partitions: [...ORDERS, ...more] }])
+    }))
+
   it('is open for writes from its commit to the log until EndTxn', () =>
     scene(async (on) => {
       const producer = await on.producer()

@@ -73,8 +73,8 @@ export interface TransactionFilter {
 interface Entry {
   readonly transaction: Transaction
   /**
-   * The number of uncommitted state transitions. As in Kafka, requests get CONCURRENT_TRANSACTIONS until they are
-   * committed.
+   * The number of uncommitted state transitions. As in Kafka, InitProducerId and EndTxn get CONCURRENT_TRANSACTIONS
+   * until they are committed.
    */
   readonly pendingTransitions: number
 }
@@ -84,7 +84,7 @@ const EXPIRY_TIMER = 'forget expired'
 
 /**
  * The state machine for the transactions of one `__transaction_state` partition. Each method is an operation that
- * `PartitionRuntime` runs, except `isOpenFor`, which only reads.
+ * `PartitionRuntime` runs, except `isOpenFor` and `isCompleting`, which only read.
  */
 export class TransactionShard implements Shard {
   readonly #entries = new Map<string, Entry>()
@@ -148,8 +148,10 @@ export class TransactionShard implements Shard {
     if (transactionalId === '') return answered('INVALID_REQUEST')
     const known = this.#entries.get(transactionalId)
     if (known === undefined) return answered('INVALID_PRODUCER_ID_MAPPING')
-    if (isBusy(known)) return answered('CONCURRENT_TRANSACTIONS')
     const { transaction } = known
+    // An uncommitted transition is no obstacle: this one follows it in the log, and the response waits for both. The
+    // leaders of a transaction's partitions all add them at the same time.
+    if (isPrepared(transaction.state)) return answered('CONCURRENT_TRANSACTIONS')
     const refusal = validateProducer(transaction, producerId, producerEpoch)
     if (refusal !== undefined) return answered(refusal)
     if (transaction.state === 'Ongoing' && hasAll(transaction.partitions, partitions)) return answered('NONE')
@@ -200,6 +202,12 @@ export class TransactionShard implements Shard {
   }
 
   // ---- completion ----
+
+  /** Whether the outcome of a transaction is decided, but its markers are not all written. */
+  isCompleting(transactionalId: string): boolean {
+    const known = this.#entries.get(transactionalId)
+    return known !== undefined && isPrepared(known.transaction.state)
+  }
 
   /** Completes a transaction after all its markers are written. */
   complete({ transactionalId, producerId, producerEpoch, result }: DecidedEnd): Outcome<void> {

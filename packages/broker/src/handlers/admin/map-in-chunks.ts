@@ -1,4 +1,4 @@
-const CHUNK_LENGTH = 1_000
+export const CHUNK_LENGTH = 1_000
 
 /**
  * Like `Promise.all` over `items.map(work)`, but runs only a thousand items at a time, because each pending operation
