@@ -3,7 +3,7 @@ import { delimiter, join } from 'node:path'
 import type { BrokerPlace, BrokerProgram } from './broker-program.ts'
 import { runProgram } from './child-program.ts'
 import { findJava, kafkaJars } from './java.ts'
-import { writeLogSettings } from './kafka-program.ts'
+import { START_SCRIPT_FLAGS, writeLogSettings } from './kafka-program.ts'
 import { ottla, ottlaFile } from './ottla-program.ts'
 
 export interface ClusterNodeOptions {
@@ -21,6 +21,11 @@ export interface ClusterNodeOptions {
   readonly initialControllers?: string
   /** A directory with more jars for an Apache Kafka node. */
   readonly extraJars?: string | undefined
+  /**
+   * Whether an Apache Kafka node gets the JVM flags of Kafka's start script. Otherwise it has a small heap and no
+   * optimizing compiler, so it starts sooner but runs much slower.
+   */
+  readonly isForBenchmark?: boolean
 }
 
 /**
@@ -41,7 +46,7 @@ export function ottlaNode(options: ClusterNodeOptions, fileOf: () => string = ot
   }
 }
 
-/** Describes an Apache Kafka cluster node, with a heap small enough to run several on one machine. */
+/** Describes an Apache Kafka cluster node. */
 export async function kafkaNode(version: string, options: ClusterNodeOptions): Promise<BrokerProgram> {
   const { java } = await findJava()
   const folders = [await kafkaJars(version), ...(options.extraJars === undefined ? [] : [options.extraJars])]
@@ -62,7 +67,7 @@ export async function kafkaNode(version: string, options: ClusterNodeOptions): P
     command: (place) => ({
       file: java,
       args: [
-        ...['-Xmx256M', '-Xms64M', ...quickStart],
+        ...(options.isForBenchmark ? START_SCRIPT_FLAGS : ['-Xmx256M', '-Xms64M', ...quickStart]),
         `-Dlog4j.configuration=file:${join(place.folder, 'log4j.properties')}`,
         `-Dlog4j2.configurationFile=${join(place.folder, 'log4j2.properties')}`,
         ...['-cp', classPath, 'kafka.Kafka', propertiesFile(place)],

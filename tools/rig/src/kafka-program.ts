@@ -4,6 +4,15 @@ import type { BrokerPlace, BrokerProgram } from './broker-program.ts'
 import { lastLines, runProgram } from './child-program.ts'
 import { findJava, kafkaJars } from './java.ts'
 
+/** The heap and GC flags of Kafka's start script. */
+export const START_SCRIPT_FLAGS = [
+  '-Xmx1G',
+  '-Xms1G',
+  '-XX:+UseG1GC',
+  '-XX:MaxGCPauseMillis=20',
+  '-XX:InitiatingHeapOccupancyPercent=35',
+]
+
 /** Describes a single Apache Kafka node in combined mode (broker and controller). */
 export async function apacheKafka(version: string): Promise<BrokerProgram> {
   const { java } = await findJava()
@@ -33,8 +42,7 @@ export async function apacheKafka(version: string): Promise<BrokerProgram> {
     command: (place) => ({
       file: java,
       args: [
-        // The heap and GC flags of Kafka's start script.
-        ...['-Xmx1G', '-Xms1G', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20', '-XX:InitiatingHeapOccupancyPercent=35'],
+        ...START_SCRIPT_FLAGS,
         `-Dlog4j.configuration=file:${join(place.folder, 'log4j.properties')}`,
         `-Dlog4j2.configurationFile=${join(place.folder, 'log4j2.properties')}`,
         ...['-cp', classPath, 'kafka.Kafka', propertiesFile(place)],

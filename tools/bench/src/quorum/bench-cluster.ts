@@ -29,7 +29,7 @@ export class BenchCluster {
     const ports = await freePorts(controllerCount)
     const controllerPorts = new Map(ports.map((port, index) => [index + 1, port]))
     const launch = async (id: number, role: ClusterNodeOptions['role']) => {
-      const node = { id, role, clusterId: CLUSTER_ID, controllerPorts }
+      const node = { id, role, clusterId: CLUSTER_ID, controllerPorts, isForBenchmark: true }
       const program = kafkaVersion === undefined ? ottlaNode(node) : await kafkaNode(kafkaVersion, node)
       const port = controllerPorts.get(id)
       return BrokerProcess.launch(program, {
