@@ -1,9 +1,12 @@
 import { randomUUID } from 'node:crypto'
-import { type Client, connect, type ShareBatch, succeeded } from '@ottla/client'
+import { type Client, connect, type ShareBatch, type ShareRecord, succeeded } from '@ottla/client'
 import { ToolError } from '@ottla/rig'
 import { type Contestant, makeTopic, measured, withContestants } from './contest.ts'
 import { type CommonOptions, inTurn, settingsOf } from './options.ts'
+import { orderEvent, orderId } from './order-events.ts'
+import { untilIdle } from './production/cluster-use.ts'
 import type { Column, Measures, Round } from './report.ts'
+import { KERNEL_TUNED_BUFFERS } from './same-network.ts'
 
 export interface ShareOptions extends CommonOptions {
   readonly records: number
@@ -41,24 +44,35 @@ const rows: readonly Row[] = [
 const DELAYED_ROW = 'delayed messages'
 const HOUR_MS = 3_600_000
 const PROBE_COUNT = 100
-const VALUE = Buffer.alloc(100, 'x')
+const DELAYED_VALUE = Buffer.alloc(100, 'x')
+/** The number of different values in a backlog. It is prime, so that no two neighbouring batches are equal. */
+const VALUE_COUNT = 4_093
 /** Records per batch, which gives about the default batch size of 16 KB. */
-const BATCH_RECORDS = 125
+const BATCH_RECORDS = 50
 const STALL_MS = 60_000
-const SETTINGS = { 'offsets.topic.num.partitions': '4', 'share.coordinator.state.topic.num.partitions': '4' }
+/** A JVM needs several rounds to compile the code of share groups. The later rows run mostly the same code. */
+const FIRST_ROW_WARM_UPS = 4
+const SETTINGS = {
+  ...KERNEL_TUNED_BUFFERS,
+  'offsets.topic.num.partitions': '4',
+  'share.coordinator.state.topic.num.partitions': '4',
+}
 
-/** Measures share group workers that drain a backlog of 100-byte records, with the same client for each broker. */
+/** Measures share group workers that drain a backlog of JSON events, with the same client for each broker. */
 export async function benchShare(options: ShareOptions, onRound: (round: Round) => void): Promise<void> {
   const isWanted = (name: string) => options.only?.some((part) => name.includes(part)) ?? true
   const contest = async (contestants: readonly Contestant[]) => {
-    for (const row of rows.filter(({ name }) => isWanted(name))) {
+    const values = makeValues()
+    const processes = contestants.flatMap(({ pid }) => (pid === undefined ? [] : [{ pid }]))
+    for (const [index, row] of rows.filter(({ name }) => isWanted(name)).entries()) {
       const count = Math.ceil(options.records * row.part)
       const topics = new Map<Contestant, string>()
-      for (const one of contestants) topics.set(one, await backlog(one, row.partitions, count))
-      // The first round is not counted: it warms up the JVM and V8.
-      for (let round = -1; round < options.rounds; round += 1) {
+      for (const one of contestants) topics.set(one, await backlog(one, row.partitions, count, values))
+      // Rounds with a negative number are not counted: they warm up the JVM and V8.
+      for (let round = index === 0 ? -FIRST_ROW_WARM_UPS : -1; round < options.rounds; round += 1) {
         for (const one of inTurn(contestants, round)) {
-          const measures = await workOff(one, topics.get(one)!, { ...row, count, workers: options.workers })
+          await untilIdle(processes)
+          const measures = await workOff(one, topics.get(one)!, { ...row, count, values, workers: options.workers })
           if (round >= 0) onRound({ row: row.name, broker: one.name, measures })
         }
       }
@@ -77,14 +91,26 @@ export async function benchShare(options: ShareOptions, onRound: (round: Round) 
   }
 }
 
-async function backlog(contestant: Contestant, partitions: number, count: number): Promise<string> {
+/** Returns orders with random IDs, of about 300 bytes. */
+function makeValues(): Buffer[] {
+  return Array.from({ length: VALUE_COUNT }, (_, index) =>
+    Buffer.from(orderEvent(index).replace(orderId(index), randomUUID())),
+  )
+}
+
+async function backlog(
+  contestant: Contestant,
+  partitions: number,
+  count: number,
+  values: readonly Buffer[],
+): Promise<string> {
   const topic = await makeTopic(contestant, partitions)
   await using producer = contestant.client.producer({ lingerMs: 0 })
   // Send one batch per partition at a time. A larger send would form one large batch, which a single worker would
   // acquire.
   for (let sent = 0; sent < count; sent += partitions * BATCH_RECORDS) {
     const records = Array.from({ length: Math.min(partitions * BATCH_RECORDS, count - sent) }, (_, index) => ({
-      value: VALUE,
+      value: values[(sent / partitions + (index % BATCH_RECORDS)) % VALUE_COUNT]!,
       partition: Math.floor(index / BATCH_RECORDS),
     }))
     await producer.send(topic, records)
@@ -106,11 +132,19 @@ async function newGroup({ admin }: Client, settings: Readonly<Record<string, str
   return name
 }
 
+interface Load extends Row {
+  readonly count: number
+  readonly workers: number
+  /** The value at each offset, in every partition. The list repeats. */
+  readonly values: readonly Buffer[]
+}
+
 /** Measures the time from when all workers are assigned until the broker confirms the last acknowledgement. */
-async function workOff(contestant: Contestant, topic: string, load: Row & { count: number; workers: number }) {
+async function workOff(contestant: Contestant, topic: string, load: Load) {
   const groupId = await newGroup(contestant.client)
   await using client = await connect({ bootstrapServers: contestant.target.bootstrap })
   let confirmed = 0
+  const isAccepted = Array.from({ length: load.partitions }, () => new Uint8Array(load.count))
   let settle: (error?: unknown) => void = () => undefined
   const done = new Promise<unknown>((resolve) => {
     settle = resolve
@@ -124,9 +158,13 @@ async function workOff(contestant: Contestant, topic: string, load: Row & { coun
       fetchMaxWaitMs: 100,
       maxPollRecords: load.perFetch,
       shareAcquireMode: load.perFetch < BATCH_RECORDS ? 'record_limit' : 'batch_optimized',
-      onAcknowledged({ ranges, error }) {
+      onAcknowledged({ partition, ranges, error }) {
         stall.refresh()
-        for (const one of ranges) if (one.type === 'accept') confirmed += one.lastOffset - one.firstOffset + 1
+        for (const { firstOffset, lastOffset } of ranges.filter(({ type }) => type === 'accept')) {
+          const range = isAccepted[partition]!.subarray(firstOffset, lastOffset + 1)
+          if (range.includes(1)) settle(new ToolError(`a record of partition ${partition} was accepted twice`))
+          confirmed += range.fill(1).length
+        }
         if (error !== undefined || confirmed >= load.count) settle(error)
       },
     }),
@@ -136,12 +174,16 @@ async function workOff(contestant: Contestant, topic: string, load: Row & { coun
     // measured time.
     while (workers.some(({ assigned }) => assigned.length === 0)) {
       await Promise.all(
-        workers.filter(({ assigned }) => assigned.length === 0).map((one) => one.poll({ timeoutMs: 50 })),
+        workers
+          .filter(({ assigned }) => assigned.length === 0)
+          .map(async (one) => {
+            for (const record of await one.poll({ timeoutMs: 50 })) checkValue(record, load)
+          }),
       )
     }
     const [left, sinceCpu, sinceMs] = [load.count - confirmed, process.cpuUsage(), performance.now()]
     const { use } = await measured(contestant, async () => {
-      for (const worker of workers) worker.run({ eachBatch: load.isReleasing ? releaseTenth : read }).catch(settle)
+      for (const worker of workers) worker.run({ eachBatch: (batch) => work(batch, load) }).catch(settle)
       const error = await done
       if (error !== undefined) throw error
     })
@@ -177,11 +219,11 @@ async function holdDelayed(contestant: Contestant, count: number): Promise<Measu
     const length = Math.min(5_000, count - sent)
     await producer.send(
       topic,
-      Array.from({ length }, (_, index) => ({ value: VALUE, headers: { 'ottla.delay.ms': delayOf(index) } })),
+      Array.from({ length }, (_, index) => ({ value: DELAYED_VALUE, headers: { 'ottla.delay.ms': delayOf(index) } })),
     )
   }
   // When this final record is delivered, the leader has scanned all the delayed ones.
-  await producer.send(topic, { value: VALUE })
+  await producer.send(topic, { value: DELAYED_VALUE })
   if ((await next())[0]!.offset !== count) throw new ToolError('a delayed record came an hour early')
   const { result: lateMs, use } = await measured(contestant, async () => {
     const times = Array.from({ length: PROBE_COUNT }, (_, index) => String(Date.now() + 1_000 + index * 37))
@@ -199,11 +241,14 @@ async function holdDelayed(contestant: Contestant, count: number): Promise<Measu
   return { residentMb: use.residentMb, lateMs }
 }
 
-function read(batch: ShareBatch): void {
-  for (const { value } of batch) if (value?.length !== VALUE.length) throw new ToolError('a record has the wrong size')
+function work(batch: ShareBatch, load: Load): void {
+  for (const record of batch) {
+    checkValue(record, load)
+    if (load.isReleasing && record.offset % 10 === 0 && record.deliveryCount === 1) record.release()
+  }
 }
 
-function releaseTenth(batch: ShareBatch): void {
-  read(batch)
-  for (const record of batch) if (record.offset % 10 === 0 && record.deliveryCount === 1) record.release()
+function checkValue({ value, offset }: ShareRecord, { values }: Load): void {
+  if (value === null || !values[offset % VALUE_COUNT]!.equals(value))
+    throw new ToolError(`wrong value at offset ${offset}`)
 }
