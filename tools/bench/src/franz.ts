@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cacheFolder, lastLines, runProgram, ToolError, workspaceFolder } from '@ottla/rig'
 
-export type FranzCommand = 'produce' | 'request' | 'consume' | 'latency'
+export type FranzCommand = 'produce' | 'request' | 'consume' | 'latency' | 'tail'
 
 /** The flags of the driver in `drivers/franz`, in camel case. Its `options.go` describes them. */
 export type FranzFlags = Readonly<Record<string, string | number | readonly number[] | undefined>>
@@ -13,6 +13,8 @@ export interface FranzResult {
   readonly seconds: number
   /** The CPU time of the processes in `brokerPid` during the measured work. Only Linux reports it. */
   readonly brokerCpuSeconds?: number
+  /** The time in which a consumer of `tail` read the backlog. */
+  readonly backlogSeconds?: number
   readonly p50Ms?: number
   readonly p99Ms?: number
   readonly p999Ms?: number

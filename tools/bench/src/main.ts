@@ -27,7 +27,9 @@ import { benchLatency, type LatencyOptions, latencyColumns } from './latency.ts'
 import { benchMemory, memoryColumns } from './memory.ts'
 import { benchMirror, type MirrorOptions, mirrorColumns } from './mirror-maker.ts'
 import { benchNative, nativeColumns } from './native.ts'
-import { type CommonOptions, parseBytes, type ThroughputOptions } from './options.ts'
+import { brokersOf, type CommonOptions, parseBytes, type ThroughputOptions } from './options.ts'
+import { benchProduction, prepareProduction, productionParts } from './production/index.ts'
+import { type ProductionOptions, productionColumns } from './production/stage.ts'
 import { benchQuorum, type QuorumOptions, quorumColumns } from './quorum/index.ts'
 import { benchRegistry, type RegistryOptions, registryColumns } from './registry.ts'
 import { type Column, compareFirstWithEach, type Round, renderSummaries, summarize } from './report.ts'
@@ -129,11 +131,17 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: GroupsOptions) => report(options, groupsColumns, (onRound) => benchGroups(options, onRound)))
   command(program, 'share', 'throughput of share group workers that drain a backlog', 3, '4.3.1')
-    .option('--records <count>', 'records of 100 bytes in the backlog', Number, 2_000_000)
+    .option('--records <count>', 'JSON events of about 300 bytes in the backlog', Number, 1_000_000)
     .option('--workers <count>', 'members of the share group', Number, 10)
     .option('--delayed <count>', 'number of delayed records', Number, 1_000_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
-    .action((options: ShareOptions) => report(options, shareColumns, (onRound) => benchShare(options, onRound)))
+    .action(async (options: ShareOptions) => {
+      // This downloads Kafka if necessary, which is not possible in the network namespace.
+      await brokersOf(options)
+      const rerunCode = options.bootstrap === undefined ? await rerunWithReno() : undefined
+      if (rerunCode !== undefined) exitCode = rerunCode
+      else await report(options, shareColumns, (onRound) => benchShare(options, onRound))
+    })
   command(
     program,
     'tiered',
@@ -186,6 +194,18 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--followed <count>', 'partitions that the restarted or idle broker follows', Number, 2_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: ClusterOptions) => report(options, clusterColumns, (onRound) => benchCluster(options, onRound)))
+  command(program, 'production', 'three brokers with TLS and ACLs: replication, transactions, many groups', 3, '4.3.1')
+    .option('--seconds <seconds>', 'duration of a round', Number, 3)
+    .option('--warm-up-seconds <seconds>', 'the longest warm-up of a cluster for each part', Number, 60)
+    .option('--record-bytes <size>', 'average size of the JSON events', parseBytes, 1_000)
+    .option('--backlog-bytes <size>', 'data that a consumer reads from the disk', parseBytes, 500e6)
+    .addOption(new Option('--only <part...>', 'run only these parts').choices(productionParts))
+    .action(async (options: ProductionOptions) => {
+      await prepareProduction(options)
+      const rerunCode = await rerunWithReno()
+      if (rerunCode !== undefined) exitCode = rerunCode
+      else await report(options, productionColumns, (onRound) => benchProduction(options, onRound))
+    })
   command(program, 'connect', 'Connect workers: file connector throughput, startup time and rebalance time')
     .option('--lines <count>', 'orders in JSON, of about 300 bytes, to copy in each direction', Number, 2_000_000)
     .addOption(new Option('--only <part...>', 'run only these parts').choices(['files', 'start', 'cluster']))

@@ -13,11 +13,12 @@ var commands = map[string]func(options) result{
 	"request": request,
 	"consume": consume,
 	"latency": latency,
+	"tail":    tail,
 }
 
 func main() {
 	if len(os.Args) < 2 || commands[os.Args[1]] == nil {
-		fail("usage: franz produce|request|consume|latency [-help] [OPTION...]")
+		fail("usage: franz produce|request|consume|latency|tail [-help] [OPTION...]")
 	}
 	measured := commands[os.Args[1]](parseOptions(os.Args[1], os.Args[2:]))
 	check(json.NewEncoder(os.Stdout).Encode(measured))

@@ -9,6 +9,7 @@ type result struct {
 	Records          int     `json:"records"`
 	Seconds          float64 `json:"seconds"`
 	BrokerCPUSeconds float64 `json:"brokerCpuSeconds,omitempty"`
+	BacklogSeconds   float64 `json:"backlogSeconds,omitempty"`
 	P50Ms            float64 `json:"p50Ms,omitempty"`
 	P99Ms            float64 `json:"p99Ms,omitempty"`
 	P999Ms           float64 `json:"p999Ms,omitempty"`

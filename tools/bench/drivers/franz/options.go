@@ -16,6 +16,9 @@ type options struct {
 	batchBytes  int
 	clients     int
 	rate        int
+	groups      int
+	seconds     float64
+	backlog     string
 	brokerPids  []int
 }
 
@@ -31,7 +34,10 @@ func parseOptions(command string, args []string) options {
 	flags.IntVar(&o.recordBytes, "record-bytes", 1000, "the size of a record's value")
 	flags.IntVar(&o.batchBytes, "batch-bytes", 1<<20, "the largest batch, before compression")
 	flags.IntVar(&o.clients, "clients", 1, "request: the number of clients, each with its own connection")
-	flags.IntVar(&o.rate, "rate", 1000, "latency: records per second")
+	flags.IntVar(&o.rate, "rate", 1000, "latency, tail: records per second; for tail, 0 means as many as possible")
+	flags.IntVar(&o.groups, "groups", 0, "tail: the number of consumer groups")
+	flags.Float64Var(&o.seconds, "seconds", 0, "tail: how long the producer sends")
+	flags.StringVar(&o.backlog, "backlog", "", "tail: a topic that tail has filled, which one more group reads")
 	flags.Func("broker-pid", "a process whose CPU time is measured; can be repeated", func(text string) error {
 		pid, err := strconv.Atoi(text)
 		o.brokerPids = append(o.brokerPids, pid)

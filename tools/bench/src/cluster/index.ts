@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Client, connect, succeeded } from '@ottla/client'
-import { metadataApi } from '@ottla/protocol/messages'
 import { type BrokerProcess, cpuSecondsOf } from '@ottla/rig'
 import { settleDisk } from '../contest.ts'
 import { Lane } from '../lane.ts'
@@ -12,6 +11,7 @@ import { makesOf } from '../quorum/index.ts'
 import type { Column, Measures, Round } from '../report.ts'
 import { Latencies } from '../statistics.ts'
 import { type BuiltBatch, buildBatches } from '../workload.ts'
+import { untilAll, untilKnown } from './topic-metadata.ts'
 
 export interface ClusterOptions extends CommonOptions {
   readonly bytes: number
@@ -133,7 +133,7 @@ async function fill({ cluster, client, batches }: Stage, parts: readonly Part[],
   }))
   succeeded(await client.admin.topics.create(topics))
   for (const { name, assignment } of topics) {
-    await untilKnown(cluster, name, assignment.length)
+    await untilKnown(cluster.brokers, name, assignment.length)
     // Wait for the partitions' leaders, because the load generator does not retry.
     await Promise.all(assignment.map((_, partition) => client.admin.partitions.bounds({ topic: name, partition })))
   }
@@ -229,31 +229,6 @@ async function removeTopics({ client, topics }: Stage): Promise<void> {
   const names = [...topics.values()]
   topics.clear()
   if (names.length > 0) succeeded(await client.admin.topics.delete(names))
-}
-
-const METADATA_VERSION = 9
-
-type Partition = { readonly leaderId: number; readonly isrNodes: readonly number[] }
-
-/** Polls one broker's metadata until all partitions satisfy `holds`. */
-async function untilAll(lane: Lane, topic: string, holds: (partition: Partition) => boolean, count = 1): Promise<void> {
-  for (;;) {
-    const request = { topics: [{ name: topic }], allowAutoTopicCreation: false }
-    const { topics } = await lane.ask(metadataApi, METADATA_VERSION, request)
-    const partitions = topics[0]?.partitions ?? []
-    if (partitions.length >= count && partitions.every(holds)) return
-    await delay(1)
-  }
-}
-
-/** Waits until every broker knows the topic. */
-async function untilKnown({ brokers }: BenchCluster, topic: string, count: number): Promise<void> {
-  const ask = async (broker: BrokerProcess) => {
-    const lane = await Lane.open(broker)
-    await untilAll(lane, topic, ({ leaderId }) => leaderId >= 0, count)
-    lane.close()
-  }
-  await Promise.all(brokers.map(ask))
 }
 
 function brokerOf({ brokers }: BenchCluster, id: number): BrokerProcess {

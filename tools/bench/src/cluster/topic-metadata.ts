@@ -1,0 +1,34 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { metadataApi } from '@ottla/protocol/messages'
+import type { BrokerProcess } from '@ottla/rig'
+import { Lane } from '../lane.ts'
+
+const METADATA_VERSION = 9
+
+type Partition = { readonly leaderId: number; readonly isrNodes: readonly number[] }
+
+/** Polls one broker's metadata until all partitions satisfy `holds`. */
+export async function untilAll(
+  lane: Lane,
+  topic: string,
+  holds: (partition: Partition) => boolean,
+  count = 1,
+): Promise<void> {
+  for (;;) {
+    const request = { topics: [{ name: topic }], allowAutoTopicCreation: false }
+    const { topics } = await lane.ask(metadataApi, METADATA_VERSION, request)
+    const partitions = topics[0]?.partitions ?? []
+    if (partitions.length >= count && partitions.every(holds)) return
+    await delay(1)
+  }
+}
+
+/** Waits until every broker knows the topic. */
+export async function untilKnown(brokers: readonly BrokerProcess[], topic: string, count: number): Promise<void> {
+  const ask = async (broker: BrokerProcess) => {
+    const lane = await Lane.open(broker)
+    await untilAll(lane, topic, ({ leaderId }) => leaderId >= 0, count)
+    lane.close()
+  }
+  await Promise.all(brokers.map(ask))
+}
