@@ -121,16 +121,17 @@ export class LeaderState {
     else if (known !== undefined && fetchOffset >= known.leaderEndOffset) {
       caughtUpMs = Math.max(caughtUpMs, known.fetchedMs)
     }
-    const next = {
-      endOffset: fetchOffset,
-      startOffset: logStartOffset,
-      brokerEpoch,
-      caughtUpMs,
-      fetchedMs: nowMs,
-      leaderEndOffset: logEndOffset,
-    }
-    if (known === undefined) this.#followers.set(brokerId, next)
-    else Object.assign(known, next)
+    const follower = known ?? this.#addFollower(brokerId)
+    follower.endOffset = fetchOffset
+    follower.startOffset = logStartOffset
+    follower.brokerEpoch = brokerEpoch
+    follower.caughtUpMs = caughtUpMs
+    follower.fetchedMs = nowMs
+    follower.leaderEndOffset = logEndOffset
+  }
+
+  isInSync(brokerId: number): boolean {
+    return this.#isr.includes(brokerId)
   }
 
   /**
@@ -228,6 +229,20 @@ export class LeaderState {
   /** Clears the pending ISR change after the controller did not apply it. */
   dropProposal(proposal: IsrProposal): void {
     if (this.#proposal === proposal) this.#proposal = undefined
+  }
+
+  #addFollower(brokerId: number): Follower {
+    const never = Number.NEGATIVE_INFINITY
+    const follower = {
+      endOffset: -1,
+      startOffset: -1,
+      brokerEpoch: -1,
+      caughtUpMs: never,
+      fetchedMs: never,
+      leaderEndOffset: -1,
+    }
+    this.#followers.set(brokerId, follower)
+    return follower
   }
 
   #propose(isr: readonly number[]): IsrProposal {

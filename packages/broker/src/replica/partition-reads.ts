@@ -77,14 +77,15 @@ export class PartitionReads {
       if (readings.length > 0 && leftBytes < asked.maxBytes) break
       const partition = this.#options.find(asked.topicId, asked.partition)
       const early = typeof partition === 'string' ? failedFetch(partition) : beforeRead(partition, asked, reader)
-      if (early === undefined && this.#isHeldBack(partition as Partition, reader)) {
-        const { logEndOffset: endOffset } = (partition as Partition).log
-        round.results[index] = { ...withoutRecordsOf(partition as Partition, reader), endOffset }
-        continue
-      }
       if (early !== undefined || typeof partition === 'string') {
         round.hasEarlyResult = true
         round.results[index] = early!
+        continue
+      }
+      // Most partitions of a follower's fetch session are idle, so this case must be cheap.
+      const { logEndOffset } = partition.log
+      if (reader.kind === 'follower' && (asked.fetchOffset === logEndOffset || this.#isHeldBack(partition, reader))) {
+        round.results[index] = withoutRecordsOf(partition, reader, logEndOffset)
         continue
       }
       const options = {
@@ -253,6 +254,7 @@ function beforeRead(partition: Partition, asked: AskedPartition, reader: Reader)
 /** Returns a diverging epoch if the reader has records that this log does not have (KIP-595). */
 function divergenceOf(partition: Partition, asked: AskedPartition, reader: Reader): FetchResult | undefined {
   const { log } = partition
+  if (asked.lastFetchedEpoch === log.leaderEpoch && asked.fetchOffset <= log.logEndOffset) return undefined
   const end = log.endOffsetForEpoch(asked.lastFetchedEpoch)
   if (end === undefined) return failedFetch('OFFSET_OUT_OF_RANGE')
   if (end.epoch >= asked.lastFetchedEpoch && end.endOffset >= asked.fetchOffset) return undefined
@@ -267,7 +269,7 @@ function movedToRemote(partition: Partition, reader: Reader): FetchResult {
   return { ...withoutRecordsOf(partition, reader), errorName: 'OFFSET_MOVED_TO_TIERED_STORAGE' }
 }
 
-export function withoutRecordsOf(partition: Partition, reader: Reader): FetchResult {
+export function withoutRecordsOf(partition: Partition, reader: Reader, endOffset = -1): FetchResult {
   const { log, leaderEpoch } = partition
   const { highWatermark, lastStableOffset } = log
   const logStartOffset = startOffsetFor(partition, reader)
@@ -276,7 +278,7 @@ export function withoutRecordsOf(partition: Partition, reader: Reader): FetchRes
     highWatermark,
     lastStableOffset,
     logStartOffset,
-    endOffset: -1,
+    endOffset,
     leaderEpoch,
     abortedTransactions: null,
     records: NO_RECORDS,

@@ -290,8 +290,10 @@ export class Partition {
     // A follower that is ahead of the leader has diverged, so its offset says nothing about this log.
     if (leading === undefined || fetchOffset > logEndOffset) return
     leading.noteFetch(brokerId, { fetchOffset, brokerEpoch, logEndOffset, logStartOffset })
-    this.#advanceHighWatermark(leading)
+    // Every fetch comes here for all partitions of its session, and most of them are idle.
+    if (this.log.highWatermark < logEndOffset) this.#advanceHighWatermark(leading)
     this.#settleDeletions(leading)
+    if (leading.isInSync(brokerId)) return
     const { highWatermark } = this.log
     this.#propose(leading.proposeToAdd(brokerId, { highWatermark, epochStartOffset: this.#epochStartOffset }))
   }
