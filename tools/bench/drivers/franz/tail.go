@@ -20,6 +20,9 @@ const (
 	// At full load the producer stays within this many records of the slowest group, so that all groups are at the tail.
 	lagRecordsMax = 10_000
 	stallTimeout  = time.Minute
+	// At a steady rate, latencies count only after this time. Before it, partitions get their first records and the
+	// groups send their first fetches.
+	leadIn = time.Second
 )
 
 // tail sends records to an empty topic, and each of several consumer groups reads all of them as they arrive. The
@@ -47,6 +50,7 @@ func tail(o options) result {
 	var isBacklogRead atomic.Bool
 	if o.backlog != "" {
 		go func() {
+			time.Sleep(leadIn)
 			reader := newGroupReader(o, o.backlog, values)
 			<-reader.assigned
 			assigned := time.Now()
@@ -56,12 +60,16 @@ func tail(o options) result {
 			isBacklogRead.Store(true)
 		}()
 	}
+	duration := time.Duration(o.seconds * float64(time.Second))
+	if o.rate > 0 {
+		duration += leadIn
+	}
 	isOver := func(sent int) bool {
 		if o.backlog != "" {
 			return isBacklogRead.Load()
 		}
 		if o.seconds > 0 {
-			return time.Since(start).Seconds() > o.seconds
+			return time.Since(start) > duration
 		}
 		return sent == o.records
 	}
@@ -138,8 +146,8 @@ func (r *groupReader) read(start time.Time, measuresLatency bool) {
 				if record.Offset != offset || sequence < lowest || !bytes.Equal(record.Value[stampBytes:], expected[stampBytes:]) {
 					fail("partition %d returned a wrong record at offset %d", record.Partition, offset)
 				}
-				if measuresLatency {
-					r.latencies = append(r.latencies, now-time.Duration(binary.BigEndian.Uint64(record.Value[8:])))
+				if due := time.Duration(binary.BigEndian.Uint64(record.Value[8:])); measuresLatency && due >= leadIn {
+					r.latencies = append(r.latencies, now-due)
 				}
 				offset, lowest = offset+1, sequence+1
 			}
