@@ -1,21 +1,13 @@
 import { isUtf8 } from 'node:buffer'
 import type { ConsumedRecord } from '@ottla/client'
-import {
-  controlTypeOf,
-  exportLine,
-  isoTime,
-  type JsonTexts,
-  jsonLine,
-  type ShownRecord,
-  shownBytes,
-} from '@ottla/record-io'
+import { controlTypeOf, exportLine, isoTime, jsonLine, type ShownRecord, shownBytes } from '@ottla/record-io'
 import { counted } from '../output/amounts.ts'
 import { render } from '../output/format.ts'
 import { yaml } from '../output/lazy-yaml.ts'
 import { printable } from '../output/printable.ts'
 import { bufferOf, forTerminal } from '../output/terminal-text.ts'
 
-export type { JsonTexts, ShownRecord }
+export type { ShownRecord }
 
 export const recordFormats = ['value', 'table', 'json', 'ndjson', 'yaml', 'hex'] as const
 export type RecordFormat = (typeof recordFormats)[number]

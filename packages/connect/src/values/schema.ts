@@ -168,8 +168,3 @@ export function structOf(fields: readonly Field[], options: SchemaOptions = {}):
 export function fieldOf(schema: ConnectSchema, name: string): Field | undefined {
   return schema.fields?.find((field) => field.name === name)
 }
-
-/** Returns a copy of a schema with the given options applied. */
-export function withOptions(schema: ConnectSchema, options: SchemaOptions): ConnectSchema {
-  return { ...schema, ...options }
-}

@@ -74,7 +74,6 @@ export function testConfig(settings: Readonly<Record<string, string>> = {}): Bro
 }
 
 export const CLUSTER_ID = 'Lmud5b49QeChXCJKb7r0-g'
-export const DIRECTORY: Uuid = 'waBsBQCv59r5Ju7vkIKykw'
 
 /** Returns the feature records of Kafka 4.3, with ELR, or of Kafka 3.9, without it. */
 export function featureRecords(release: '3.9' | '4.3' = '4.3'): MetadataRecord[] {

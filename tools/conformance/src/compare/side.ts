@@ -1,5 +1,5 @@
 import { type ApiSpec, decodeResponse, encodeRequest, type MessageInput, type Uuid } from '@ottla/protocol'
-import { type ApiVersionsResponse, apiVersionsApi } from '@ottla/protocol/messages'
+import { apiVersionsApi } from '@ottla/protocol/messages'
 import { BrokerProcess, type BrokerTarget, type RawConnection } from '@ottla/rig'
 import { Caller } from '../security/secured-broker.ts'
 
@@ -94,5 +94,3 @@ export async function exchange(connection: RawConnection, bytes: Uint8Array, tim
   clearTimeout(timer)
   return first
 }
-
-export type OfferedVersions = ApiVersionsResponse['apiKeys']

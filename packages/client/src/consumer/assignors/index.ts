@@ -8,7 +8,6 @@ export type {
   AssignableTopic,
   Assignments,
   Assignor,
-  AssignorProtocol,
   MemberSubscription,
   TopicPartitions,
 } from './assignor.ts'

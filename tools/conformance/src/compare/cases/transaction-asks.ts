@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { type ApiSpec, errorCodes, type MessageInput } from '@ottla/protocol'
+import { errorCodes, type MessageInput } from '@ottla/protocol'
 import {
   addOffsetsToTxnApi,
   addPartitionsToTxnApi,
@@ -184,16 +184,4 @@ export interface WriteOptions {
 
 export async function describe(probe: Probe, step: string, ...transactionalIds: string[]) {
   return probe.ask(step, describeTransactionsApi, 0, { transactionalIds }, { withInternalTopics: true })
-}
-
-/** Sends each request at each version. */
-export async function askAll<Request, Response>(
-  probe: Probe,
-  api: ApiSpec<Request, Response>,
-  versions: readonly number[],
-  requests: Readonly<Record<string, MessageInput<Request>>>,
-): Promise<void> {
-  for (const [step, request] of Object.entries(requests)) {
-    for (const version of versions) await probe.ask(`${step} v${version}`, api, version, request)
-  }
 }
