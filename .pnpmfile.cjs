@@ -1,21 +1,31 @@
+const { existsSync, readFileSync, renameSync, writeFileSync } = require('node:fs')
+const { join } = require('node:path')
+
+const LEGAL_FILES = ['LICENSE', 'NOTICE']
+
 /**
  * Rewrites package.json for publishing. In the workspace, exports point to the sources; in the tarball, they point to
  * the files that tools/workspace/library.mjs builds.
  */
-function beforePacking(manifest) {
+function beforePacking(manifest, folder) {
   const { devDependencies: _development, scripts: _scripts, ...published } = manifest
   published.dependencies = withRanges(manifest.dependencies)
+  copyLegalFiles(folder)
+  published.files = manifest.files && [...manifest.files, ...LEGAL_FILES]
+  // The publish command compares this field with the commit that is checked out.
+  if (process.env.OTTLA_GIT_HEAD) published.gitHead = process.env.OTTLA_GIT_HEAD
   const entries = Object.entries(manifest.exports ?? {}).filter(([, { source }]) => source !== undefined)
   if (entries.length === 0) return published
   const filesOf = (format, { types, default: module }) => ({
     types: types.replace('./dist/', `./dist/${format}/`),
     default: module.replace('./dist/', `./dist/${format}/`),
   })
-  const main = filesOf('cjs', manifest.exports['.'])
+  // A library may have only subpath exports.
+  const main = manifest.exports['.'] && filesOf('cjs', manifest.exports['.'])
   return {
     ...published,
-    main: main.default,
-    types: main.types,
+    main: main?.default,
+    types: main?.types,
     exports: Object.fromEntries([
       // Some libraries read the KafkaJS version from package.json.
       ...Object.entries(manifest.exports).filter(([name]) => name === './package.json'),
@@ -41,13 +51,28 @@ function beforePacking(manifest) {
   }
 }
 
+/**
+ * Copies LICENSE and NOTICE into a package, where git ignores them. pnpm never adds NOTICE by itself, and it omits
+ * LICENSE if the name of another file contains that word, as the apps' third-party-licenses.txt does.
+ */
+function copyLegalFiles(folder) {
+  for (const name of LEGAL_FILES) {
+    const text = readFileSync(join(__dirname, name))
+    const copy = join(folder, name)
+    if (existsSync(copy) && readFileSync(copy).equals(text)) continue
+    // The rename keeps a half-written file out of a tarball that another process is packing.
+    writeFileSync(`${copy}.${process.pid}`, text)
+    renameSync(`${copy}.${process.pid}`, copy)
+  }
+}
+
 /** Turns third-party versions into caret ranges so that installers can deduplicate them. Ottla packages stay pinned. */
 function withRanges(dependencies = {}) {
   return Object.fromEntries(
-    Object.entries(dependencies).map(([name, version]) => [
-      name,
-      /^\d/.test(version) && !name.startsWith('@ottla/') ? `^${version}` : version,
-    ]),
+    // pnpm resolves the versions in a varying order. Sorting makes the same sources give the same tarball.
+    Object.entries(dependencies)
+      .sort(([one], [other]) => (one < other ? -1 : 1))
+      .map(([name, version]) => [name, /^\d/.test(version) && !name.startsWith('@ottla/') ? `^${version}` : version]),
   )
 }
 

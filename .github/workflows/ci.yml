@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
@@ -13,6 +14,17 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  slow-tests:
+    if: github.event_name != 'pull_request'
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: sudo env "PATH=$PATH" CI=true OTTLA_TEST_ALL=1 bash .ci/run
+
   test:
     strategy:
       fail-fast: false

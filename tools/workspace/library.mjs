@@ -8,7 +8,7 @@
  * Node uses the ES modules for both `import` and `require` (the `module-sync` condition), so each class is loaded only
  * once. .pnpmfile.cjs writes the matching `exports`.
  */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix } from 'node:path'
 import { build, transform } from 'esbuild'
 import { root, run } from './workspace.mjs'
@@ -28,7 +28,7 @@ const javaCompatFolder = join(root, 'packages', 'java-compat')
 
 const typesCode = await run(join(root, 'node_modules', '.bin', 'tsc'), ['-b', folder])
 if (typesCode !== 0) process.exit(typesCode)
-for (const format of ['esm', 'cjs']) rmSync(join(dist, format), { recursive: true, force: true })
+const written = new Set()
 
 /**
  * Reduces the number of modules. Node takes about a millisecond to load each, and test runners reload them for every
@@ -72,6 +72,12 @@ for (const { path, text } of outputFiles) {
 for (const { types } of entries) copyTypes(inDist(types, '.d.ts'))
 // Override the package's `"type": "module"` for this folder.
 write(join(dist, 'cjs', 'package.json'), '{ "type": "commonjs" }\n')
+for (const format of ['esm', 'cjs']) {
+  for (const entry of readdirSync(join(dist, format), { recursive: true, withFileTypes: true })) {
+    const path = join(entry.parentPath, entry.name)
+    if (entry.isFile() && !written.has(path)) rmSync(path, { force: true })
+  }
+}
 
 function readManifest(packageFolder) {
   return JSON.parse(readFileSync(join(packageFolder, 'package.json'), 'utf8'))
@@ -110,7 +116,7 @@ async function toCommonJs(text) {
 /** Copies the declarations of a module and its imports into both output formats. */
 function copyTypes(name) {
   const target = join(dist, 'esm', `${name}.d.ts`)
-  if (existsSync(target)) return
+  if (written.has(target)) return
   const [, inlined] = /^java-compat[/\\](.*)/.exec(name) ?? []
   const source = inlined === undefined ? join(dist, name) : join(javaCompatFolder, 'dist', inlined)
   const text = readFileSync(`${source}.d.ts`, 'utf8')
@@ -132,7 +138,12 @@ function copyTypes(name) {
   for (const one of imported) copyTypes(one)
 }
 
+/** Replaces a file atomically, and only if it differs, because another process may be packing the same library. */
 function write(path, text) {
+  written.add(path)
+  if (existsSync(path) && readFileSync(path, 'utf8') === text) return
   mkdirSync(dirname(path), { recursive: true })
-  writeFileSync(path, text)
+  const temporary = join(dist, `library-${process.pid}.tmp`)
+  writeFileSync(temporary, text)
+  renameSync(temporary, path)
 }

@@ -11,7 +11,7 @@ export default async function generatePackage(tree, { name, layer, purpose }) {
   if (tree.exists(`${folder}/package.json`)) throw new Error(`${folder} exists already`)
   const manifest = {
     name: `@ottla/${name}`,
-    version: '0.1.0',
+    version: JSON.parse(tree.read('package.json', 'utf-8') ?? '{}').version ?? '0.0.0',
     description: purpose,
     license: 'Apache-2.0',
     type: 'module',

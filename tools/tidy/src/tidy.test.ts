@@ -148,7 +148,7 @@ describe('tidy', () => {
     }
     const dependencies = { snappy: '7.0.0' }
     const devDependencies = { esbuild: '0.1.0', yaml: '1.0.0' }
-    const root = { version: '2.0.0', files: ['apps/cli/bin'], dependencies, devDependencies }
+    const root = { version: '2.0.0', files: ['NOTICE', 'apps/cli/bin'], dependencies, devDependencies }
     const files = (manifest: object) => ({
       'apps/cli/package.json': JSON.stringify(program),
       'apps/cli/README.md': '## File map\n',

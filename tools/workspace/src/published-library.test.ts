@@ -49,12 +49,13 @@ async function run(program: string, args: readonly string[]) {
 const everyCodec = { code: 0, stdout: 'none gzip snappy lz4 zstd\n', stderr: '' }
 
 test('the packages contain only code and type declarations', () => {
-  const expected = /^(package\.json|README\.md|LICENSE|dist\/cjs\/package\.json|dist\/(esm|cjs)\/.*\.(js|d\.ts))$/
+  const expected =
+    /^(package\.json|README\.md|LICENSE|NOTICE|dist\/cjs\/package\.json|dist\/(esm|cjs)\/.*\.(js|d\.ts))$/
   for (const name of published()) {
     const files = readdirSync(join(project, 'node_modules', name), { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map((entry) => relative(join(project, 'node_modules', name), join(entry.parentPath, entry.name)))
-    expect(files).toContain('LICENSE')
+    expect(files).toEqual(expect.arrayContaining(['LICENSE', 'NOTICE']))
     expect(files.filter((file) => !expected.test(file) || file.includes('.test.'))).toEqual([])
   }
 })

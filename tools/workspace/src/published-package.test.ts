@@ -35,6 +35,7 @@ test('the CLI installs from one tarball with npm, and runs a broker and commands
   const { dependencies } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'))
   expect(Object.keys(dependencies).filter((name) => name.startsWith('@ottla/'))).toEqual([])
   const files = readdirSync(installed, { recursive: true, encoding: 'utf8' })
+  expect(files).toEqual(expect.arrayContaining(['LICENSE', 'NOTICE']))
   expect(files.filter((name) => /\.(map|ts)$|\.test\.|^(src|codegen|testdata|\.turbo)/.test(name))).toEqual([])
 
   vi.stubEnv('OTTLA_PROGRAM', join(installed, 'bin/ottla.js'))

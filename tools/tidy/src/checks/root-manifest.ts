@@ -23,7 +23,7 @@ export const rootManifest: Check = {
     const versions = versionsOf(tree, 'catalog')
     const expected = {
       version: program.version,
-      files: program.files.map((file) => `apps/cli/${file}`),
+      files: ['NOTICE', ...program.files.map((file) => `apps/cli/${file}`)],
       dependencies: withVersions(Object.keys(program.dependencies ?? {}), versions),
       optionalDependencies: withVersions(Object.keys(program.optionalDependencies ?? {}), versions),
       devDependencies: withVersions([...bundledBy(tree, program), 'esbuild'].sort(), versions),

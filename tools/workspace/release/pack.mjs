@@ -1,0 +1,19 @@
+/** `pnpm release:pack`: packs all published packages, or the named ones with their dependencies. */
+import { join, resolve } from 'node:path'
+import { root } from '../workspace.mjs'
+import { parseArguments, runCommand } from './command.mjs'
+import { allPackages, withDependencies } from './packages.mjs'
+import { cleanCommit, pack, tarballName } from './tarballs.mjs'
+
+const USAGE = `usage: pnpm release:pack [--out DIRECTORY] [PACKAGE...]
+
+Packs all libraries and apps, or the named packages and their dependencies. The default directory is dist/tarballs.`
+
+await runCommand(async (args) => {
+  const options = { out: { type: 'string', default: join(root, 'dist', 'tarballs') } }
+  const { values, positionals } = parseArguments(USAGE, { args, options, allowPositionals: true })
+  const packages = positionals.length === 0 ? allPackages() : withDependencies(positionals)
+  const destination = resolve(values.out)
+  await pack(packages, destination, cleanCommit())
+  for (const member of packages) console.log(join(destination, tarballName(member)))
+})

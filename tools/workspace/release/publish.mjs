@@ -1,0 +1,81 @@
+/**
+ * `pnpm release:publish`: checks the release, and publishes each package after its dependencies. It stops at the first
+ * failure, so the registry never has a package whose dependencies are missing. A second run continues there.
+ */
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { root, run } from '../workspace.mjs'
+import { CommandError, git, runCommand } from './command.mjs'
+import { allPackages } from './packages.mjs'
+import { readPublishOptions } from './publish-options.mjs'
+import { checkTarballs, pack, tarballName } from './tarballs.mjs'
+import { findVersionProblems, pendingChangesets, releaseVersion } from './versions.mjs'
+
+await runCommand(async (args) => {
+  const options = readPublishOptions(args)
+  const problems = [
+    ...findVersionProblems(),
+    ...findChangelogProblems(),
+    ...(options.isRehearsal ? [] : findUnreleased()),
+  ]
+  if (problems.length > 0) throw new CommandError(`Nothing was published:\n- ${problems.join('\n- ')}`)
+
+  const packages = allPackages()
+  const commit = options.isRehearsal ? undefined : git('rev-parse', 'HEAD')
+  const temporary = mkdtempSync(join(tmpdir(), 'ottla-publish-'))
+  try {
+    if (options.tarballs === undefined) await pack(packages, temporary, commit)
+    else checkTarballs(packages, options.tarballs, commit)
+    for (const member of packages) {
+      const outcome = await publish(member, join(options.tarballs ?? temporary, tarballName(member)), options)
+      console.log(`${outcome} ${member.name}@${member.version}`)
+    }
+  } finally {
+    rmSync(temporary, { recursive: true, force: true })
+  }
+})
+
+function findChangelogProblems() {
+  const [, newest, body = ''] = readFileSync(join(root, 'CHANGELOG.md'), 'utf8').split(/^## (.*)$/m)
+  const version = releaseVersion()
+  return newest === version && body.trim() !== '' ? [] : [`CHANGELOG.md does not start with a section for ${version}`]
+}
+
+/** Describes changes that would be published although the commit or the changelog does not have them. */
+function findUnreleased() {
+  const changed = git('status', '--porcelain')
+  const changesets = pendingChangesets()
+  return [
+    ...(changed === '' ? [] : [`the working tree has uncommitted changes:\n${changed}`]),
+    ...(changesets.length === 0 ? [] : [`changesets are pending (${changesets.join(', ')}); run pnpm release:version`]),
+  ]
+}
+
+async function publish({ name, version }, tarball, { registry, tag, isDryRun }) {
+  if (listVersions(name, registry).includes(version)) return 'already published'
+  if (isDryRun) return 'would publish'
+  const flags = [`--tag=${tag}`, '--access=public', '--dry-run=false', '--loglevel=warn']
+  // npm keeps the terminal, so that it can ask for a one-time password.
+  if ((await run('npm', ['publish', tarball, ...registryFlags(registry), ...flags])) !== 0)
+    throw new CommandError(`${name}@${version} was not published. Fix the cause, and run the same command to continue.`)
+  return 'published'
+}
+
+function listVersions(name, registry) {
+  const args = ['view', name, 'versions', '--json', '--prefer-online', ...registryFlags(registry)]
+  const { status, stdout, stderr, error } = spawnSync('npm', args, { cwd: root, encoding: 'utf8' })
+  // npm prints a single version as a string, and nothing for a package without the tag `latest`.
+  if (status === 0) return [JSON.parse(stdout.trim() || '[]')].flat(2)
+  if (/"code": "E404"/.test(stdout)) return []
+  throw new CommandError(`${registry} did not list the versions of ${name}:\n${error?.message ?? stderr}`)
+}
+
+/**
+ * Returns the flags that make npm use only this registry. `--registry` alone is not enough: npm prefers the registry of
+ * the package's scope, and then that of the default scope, and a user's settings may name either.
+ */
+function registryFlags(registry) {
+  return [`--registry=${registry}`, '--scope=@ottla', `--@ottla:registry=${registry}`]
+}

@@ -1,0 +1,76 @@
+/** Packs workspace packages, and checks what their tarballs contain. */
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync } from 'node:fs'
+import { join, posix } from 'node:path'
+import { install, pnpmCommand, root, runQuietly } from '../workspace.mjs'
+import { CommandError, git } from './command.mjs'
+
+const REQUIRED_FILES = ['package.json', 'README.md', 'LICENSE', 'NOTICE']
+const BUILT_FILE = /^(bin|dist)\/(.*\.(c?js|d\.ts)|(cjs\/)?package\.json|third-party-licenses\.txt)$/
+const TEST_FILE = /\.test[.-]|(^|\/)testdata\//
+
+/** Returns the file name that pnpm and npm give to the tarball of a package. */
+export function tarballName({ name, version }) {
+  return `${name.replace('@', '').replace('/', '-')}-${version}.tgz`
+}
+
+/** Returns the commit that is checked out, or undefined if files have changed since then or this is not a git clone. */
+export function cleanCommit() {
+  return existsSync(join(root, '.git')) && git('status', '--porcelain') === '' ? git('rev-parse', 'HEAD') : undefined
+}
+
+/** Builds the packages and packs them into `destination`. With a `commit`, each manifest records it as `gitHead`. */
+export async function pack(packages, destination, commit) {
+  await install()
+  console.error(`Packing ${packages.length === 1 ? packages[0].name : `${packages.length} packages`} ...`)
+  // pnpm packs several libraries at once. Without this build, each of them would compile the same dependencies.
+  const libraries = packages.filter(({ bin }) => bin === undefined).map(({ folder }) => folder)
+  if (libraries.length > 0 && (await runQuietly(join(root, 'node_modules/.bin/tsc'), ['-b', ...libraries])) !== 0)
+    throw new CommandError('the packages could not be compiled; see the errors above')
+
+  mkdirSync(destination, { recursive: true })
+  const [pnpm, ...pnpmArguments] = pnpmCommand()
+  const filters = packages.map(({ name }) => `--filter=${name}`)
+  const env = { ...process.env, OTTLA_GIT_HEAD: commit ?? '' }
+  if (
+    (await runQuietly(pnpm, [...pnpmArguments, ...filters, 'pack', '--pack-destination', destination], { env })) !== 0
+  )
+    throw new CommandError('the packages could not be packed; see the errors above')
+  checkTarballs(packages, destination, commit)
+}
+
+/** Throws unless `folder` has a correct tarball of each package. With a `commit`, all must be packed from it. */
+export function checkTarballs(packages, folder, commit) {
+  const problems = packages.flatMap((member) => {
+    const tarball = join(folder, tarballName(member))
+    return findProblems(member, tarball, commit).map((problem) => `${tarball} ${problem}`)
+  })
+  if (problems.length > 0) throw new CommandError(problems.join('\n'))
+}
+
+function findProblems({ name, version }, tarball, commit) {
+  if (!existsSync(tarball)) return ['does not exist']
+  const tar = (...args) => execFileSync('tar', args, { encoding: 'utf8' })
+  const files = tar('-tzf', tarball)
+    .split('\n')
+    .filter((path) => path !== '' && !path.endsWith('/'))
+    .map((path) => path.slice('package/'.length))
+  const manifest = JSON.parse(tar('-xzOf', tarball, 'package/package.json'))
+  const needed = new Set([...REQUIRED_FILES, ...pathsIn([manifest.bin, manifest.exports])])
+  const isStray = (file) => TEST_FILE.test(file) || !(REQUIRED_FILES.includes(file) || BUILT_FILE.test(file))
+  const problems = [
+    ...[...needed].filter((file) => !files.includes(file)).map((file) => `lacks ${file}`),
+    ...files.filter(isStray).map((file) => `must not contain ${file}`),
+  ]
+  if (manifest.name !== name || manifest.version !== version)
+    problems.push(`contains ${manifest.name} ${manifest.version}`)
+  // npm applies every entry of publishConfig as a setting, so an entry could send the package to another registry.
+  if (manifest.publishConfig !== undefined) problems.push('must not have a publishConfig in its package.json')
+  if (commit !== undefined && manifest.gitHead !== commit) problems.push(`was not packed from commit ${commit}`)
+  return problems
+}
+
+/** Collects the file paths in a manifest field, such as `exports`, at any depth. */
+function pathsIn(value = {}) {
+  return typeof value === 'string' ? [posix.normalize(value)] : Object.values(value).flatMap((item) => pathsIn(item))
+}
