@@ -12,7 +12,7 @@ catalog:
   "@bufbuild/cel": 0.6.2
   "@bufbuild/protobuf": 2.17.0
   "@changesets/cli": 2.31.1
-  "@fastify/cookie": 11.0.2
+  "@fastify/cookie": 11.1.0
   "@fastify/helmet": 13.2.0
   "@jitl/quickjs-singlefile-mjs-release-sync": 0.32.0
   "@modelcontextprotocol/sdk": 1.32.3
@@ -24,7 +24,6 @@ catalog:
   "@node-rs/crc32": 1.10.8
   "@opentelemetry/api": 1.10.0
   "@opentelemetry/sdk-trace-node": 2.12.2
-  "@platformatic/kafka": 2.12.1
   "@seriousme/openapi-schema-validator": 2.11.0
   "@types/node": ^20.19.0
   "@types/node-forge": 1.3.14
@@ -38,9 +37,9 @@ catalog:
   cli-table3: 0.6.5
   commander: 14.0.3
   csv-parse: 7.0.3
-  diff: 9.0.0
+  diff: 10.0.1
   esbuild: 0.28.2
-  fast-check: 4.10.2
+  fast-check: 4.11.1
   fastify: 5.12.10
   fzstd: 0.1.1
   github-slugger: 2.0.0
@@ -50,33 +49,33 @@ catalog:
   iconv-lite: 0.7.3
   ioredis: 6.2.0
   jose: 6.3.1
-  jsonata: 2.3.0
+  jsonata: 2.3.3
   kafkajs: 2.2.4
   kafkajs-snappy: ^1.1.0
   libsql: 0.5.29
-  koffi: 3.3.4
+  koffi: 3.3.6
   lz4-napi: 2.10.0
   lz4-wasm-nodejs: 0.9.2
   markdown-it: 15.0.3
   minisearch: 7.2.0
   mysql2: 3.27.0
   node-forge: 1.4.5
-  nx: 22.7.9
+  nx: 24.1.1
   pg: 8.23.1
   playwright-core: 1.66.1
   preact: 11.3.0
   prom-client: 15.1.3
   quickjs-emscripten-core: 0.32.0
-  randexp: 0.5.3
+  randexp: 0.7.0
   reflect-metadata: 0.2.2
   re2js: 2.10.0
   rxjs: 7.8.2
   s3rver: 3.7.1
   sirv: 3.0.2
-  snappy: 7.4.3
+  snappy: 7.4.4
   snappy-wasm: 0.3.0
   sucrase: 3.35.1
-  turbo: 2.11.11
+  turbo: 2.11.14
   typescript: 7.0.2
   uplot: 1.6.32
   vitest: 4.1.12
@@ -89,7 +88,7 @@ catalog:
 overrides:
   light-my-request: 6.6.0
   file-type: 21.3.4
-  "@hono/node-server": 1.19.20
+  "@hono/node-server": 2.1.13
 
 # Hoist the development tools of tools/workspace so that every package can use them. They are not root dependencies,
 # because npm would then download them whenever it installs the CLI from the repository.

@@ -280,7 +280,7 @@ export class Connection {
   async #negotiate(options: ConnectionOptions): Promise<void> {
     const request = {
       clientSoftwareName: options.softwareName ?? 'ottla',
-      clientSoftwareVersion: options.softwareVersion ?? '0.1.0',
+      clientSoftwareVersion: options.softwareVersion ?? '0.2.0',
     }
     let version = apiVersionsApi.latestStable
     for (;;) {

@@ -21,6 +21,7 @@ interface Checks<Shape extends SettingsShape> {
   ): SettingProblems | undefined | Promise<SettingProblems | undefined>
 }
 
+/** This does not follow Ottla's version, because a stored `connector.plugin.version` must still match after an upgrade. */
 const version = '0.1.0'
 
 /** Defines a source whose tasks validate their settings. */
