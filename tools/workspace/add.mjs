@@ -7,10 +7,10 @@
 import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, posix } from 'node:path'
+import { basename, join, posix } from 'node:path'
 import { CommandError, parseArguments, runCommand } from './release/command.mjs'
 import { publishedPackages, withDependencies } from './release/packages.mjs'
-import { pack, tarballName } from './release/tarballs.mjs'
+import { pack, tarballPath } from './release/tarballs.mjs'
 import { memberFiles, root, run } from './workspace.mjs'
 
 const USAGE = `usage: node CLONE/tools/workspace/add.mjs [--save-dev] [PACKAGE...]
@@ -122,9 +122,9 @@ async function vendor(packages) {
     mkdirSync(join(project, VENDOR), { recursive: true })
     const files = new Map()
     for (const member of packages) {
-      const tarball = join(packed, tarballName(member))
+      const tarball = join(packed, tarballPath(member))
       const hash = createHash('sha256').update(readFileSync(tarball)).digest('hex').slice(0, 8)
-      const file = posix.join(VENDOR, tarballName(member).replace(/\.tgz$/, `-${hash}.tgz`))
+      const file = posix.join(VENDOR, basename(tarball).replace(/\.tgz$/, `-${hash}.tgz`))
       copyFileSync(tarball, join(project, file))
       files.set(member.name, file)
     }

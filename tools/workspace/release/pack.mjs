@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path'
 import { root } from '../workspace.mjs'
 import { parseArguments, runCommand } from './command.mjs'
 import { allPackages, withDependencies } from './packages.mjs'
-import { cleanCommit, pack, tarballName } from './tarballs.mjs'
+import { cleanCommit, pack, tarballPath } from './tarballs.mjs'
 
 const USAGE = `usage: pnpm release:pack [--out DIRECTORY] [PACKAGE...]
 
@@ -15,5 +15,5 @@ await runCommand(async (args) => {
   const packages = positionals.length === 0 ? allPackages() : withDependencies(positionals)
   const destination = resolve(values.out)
   await pack(packages, destination, cleanCommit())
-  for (const member of packages) console.log(join(destination, tarballName(member)))
+  for (const member of packages) console.log(join(destination, tarballPath(member)))
 })

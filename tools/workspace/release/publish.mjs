@@ -10,7 +10,7 @@ import { root, run } from '../workspace.mjs'
 import { CommandError, git, runCommand } from './command.mjs'
 import { allPackages } from './packages.mjs'
 import { readPublishOptions } from './publish-options.mjs'
-import { checkTarballs, pack, tarballName } from './tarballs.mjs'
+import { checkTarballs, pack, tarballPath } from './tarballs.mjs'
 import { findVersionProblems, pendingChangesets, releaseVersion } from './versions.mjs'
 
 await runCommand(async (args) => {
@@ -29,7 +29,7 @@ await runCommand(async (args) => {
     if (options.tarballs === undefined) await pack(packages, temporary, commit)
     else checkTarballs(packages, options.tarballs, commit)
     for (const member of packages) {
-      const outcome = await publish(member, join(options.tarballs ?? temporary, tarballName(member)), options)
+      const outcome = await publish(member, join(options.tarballs ?? temporary, tarballPath(member)), options)
       console.log(`${outcome} ${member.name}@${member.version}`)
     }
   } finally {

@@ -1,6 +1,6 @@
 /** Packs workspace packages, and checks what their tarballs contain. */
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { install, pnpmCommand, root, runQuietly } from '../workspace.mjs'
 import { CommandError, git } from './command.mjs'
@@ -9,9 +9,14 @@ const REQUIRED_FILES = ['package.json', 'README.md', 'LICENSE', 'NOTICE']
 const BUILT_FILE = /^(bin|dist)\/(.*\.(c?js|d\.ts)|(cjs\/)?package\.json|third-party-licenses\.txt)$/
 const TEST_FILE = /\.test[.-]|(^|\/)testdata\//
 
-/** Returns the file name that pnpm and npm give to the tarball of a package. */
-export function tarballName({ name, version }) {
-  return `${name.replace('@', '').replace('/', '-')}-${version}.tgz`
+/** Returns the path of a package's tarball, relative to the output directory. */
+export function tarballPath({ name, version }) {
+  return join(subdirectoryOf(name), `${name.replace('@', '').replace('/', '-')}-${version}.tgz`)
+}
+
+/** The servers have a subdirectory, because pnpm gives the tarballs of ottla-broker and @ottla/broker the same name. */
+function subdirectoryOf(name) {
+  return name.startsWith('@') ? '' : 'servers'
 }
 
 /** Returns the commit that is checked out, or undefined if files have changed since then or this is not a git clone. */
@@ -28,21 +33,22 @@ export async function pack(packages, destination, commit) {
   if (libraries.length > 0 && (await runQuietly(join(root, 'node_modules/.bin/tsc'), ['-b', ...libraries])) !== 0)
     throw new CommandError('the packages could not be compiled; see the errors above')
 
-  mkdirSync(destination, { recursive: true })
   const [pnpm, ...pnpmArguments] = pnpmCommand()
-  const filters = packages.map(({ name }) => `--filter=${name}`)
   const env = { ...process.env, OTTLA_GIT_HEAD: commit ?? '' }
-  if (
-    (await runQuietly(pnpm, [...pnpmArguments, ...filters, 'pack', '--pack-destination', destination], { env })) !== 0
-  )
-    throw new CommandError('the packages could not be packed; see the errors above')
+  const names = packages.map(({ name }) => name)
+  for (const subdirectory of new Set(names.map(subdirectoryOf))) {
+    const filters = names.filter((name) => subdirectoryOf(name) === subdirectory).map((name) => `--filter=${name}`)
+    const args = [...pnpmArguments, ...filters, 'pack', '--pack-destination', join(destination, subdirectory)]
+    if ((await runQuietly(pnpm, args, { env })) !== 0)
+      throw new CommandError('the packages could not be packed; see the errors above')
+  }
   checkTarballs(packages, destination, commit)
 }
 
 /** Throws unless `folder` has a correct tarball of each package. With a `commit`, all must be packed from it. */
 export function checkTarballs(packages, folder, commit) {
   const problems = packages.flatMap((member) => {
-    const tarball = join(folder, tarballName(member))
+    const tarball = join(folder, tarballPath(member))
     return findProblems(member, tarball, commit).map((problem) => `${tarball} ${problem}`)
   })
   if (problems.length > 0) throw new CommandError(problems.join('\n'))
