@@ -11,7 +11,7 @@ import { DecompressionError } from './decompression-error.ts'
  *             copy length bytes*       added while they are 255
  * ```
  *
- * This TypeScript decoder handles linked blocks, which `lz4-wasm.ts` does not support, and short blocks, for which
+ * This TypeScript decoder handles linked blocks, which `block-decoders.ts` does not support, and short blocks, for which
  * WebAssembly is no faster.
  */
 

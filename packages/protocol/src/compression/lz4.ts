@@ -3,7 +3,7 @@ import type { Codec, CompressOptions, DecompressOptions } from './codec.ts'
 import { DecompressionError } from './decompression-error.ts'
 import { decompressBlock, decompressedBlockSize, type Lz4BlockInput } from './lz4-block.ts'
 import { compressLz4Block } from './lz4-compressor.ts'
-import { type QuickBlockReader, quickBlockReader } from './lz4-wasm.ts'
+import { type QuickBlockReader, quickBlockReader } from './block-decoders.ts'
 import { PART_BYTES } from './parts.ts'
 import { xxhash32 } from './xxhash32.ts'
 

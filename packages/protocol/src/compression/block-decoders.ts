@@ -1,4 +1,4 @@
-import { LZ4_BLOCK_WASM } from './lz4-wasm-code.ts'
+import { BLOCK_DECODERS_WASM } from './block-decoders-code.ts'
 
 /**
  * Decompresses an independent block. The result is valid until the next call, or is `undefined` if the block is
@@ -33,7 +33,7 @@ export function quickBlockReader(): QuickBlockReader | undefined {
 function load(): QuickBlockReader | undefined {
   let exports: Exports
   try {
-    exports = new WebAssembly.Instance(new WebAssembly.Module(Buffer.from(LZ4_BLOCK_WASM.join(''), 'base64'))).exports
+    exports = new WebAssembly.Instance(new WebAssembly.Module(Buffer.from(BLOCK_DECODERS_WASM.join(''), 'base64'))).exports
   } catch {
     return undefined
   }

@@ -1,5 +1,5 @@
-// Generated from codegen/lz4-block.wat by `pnpm generate`. Do not edit.
-export const LZ4_BLOCK_WASM: readonly string[] = [
+// Generated from codegen/block-decoders.wat by `pnpm generate`. Do not edit.
+export const BLOCK_DECODERS_WASM: readonly string[] = [
   'AGFzbQEAAAABCQFgBH9/f38BfwMCAQAFBgEBgQGBAQcXAgZtZW1vcnkCAApkZWNvbXByZXNzAAAKhQMBggMBBn8gAiEEAkADQCAA',
   'IAFPDQEgAC0AACEFIABBAWohACAFQQR2IQYgBkEPRgRAA0AgACABTw0DIAAtAAAhByAAQQFqIQAgBiAHaiEGIAdB/wFGDQALCyAA',
   'IAZqIAFLDQEgBCAGaiADSw0BIAQgAP0ABAD9CwQAIAZBEEsEQCAEIAD9AAQQ/QsEECAGQSBLBEAgBCAAIAb8CgAACwsgACAGaiEA',

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { DecompressionError } from './decompression-error.ts'
 import { decompressBlock } from './lz4-block.ts'
-import { quickBlockReader } from './lz4-wasm.ts'
+import { quickBlockReader } from './block-decoders.ts'
 
 const { compressSync } = createRequire(import.meta.url)('lz4-napi')
 
