@@ -72,6 +72,23 @@ test('a range ends at the high watermark even for a follower, because later reco
     expect([range?.length, hasMore]).toEqual([committedBytes, true])
   }))
 
+test.each([true, false])('skips a batch that exceeds the limit without a disk read; takesRange is %s', (takesRange) =>
+  withLog({}, async ({ log }) => {
+    await fill(log, 5)
+    const batchBytes = log.sizeBytes / 5
+    const tooSmall = { ...all, takesRange, offset: 15, maxBytes: batchBytes - 1, minOneBatch: false }
+    // The second read uses the size that the first one found.
+    for (let count = 0; count < 2; count += 1)
+      expect(log.readFromMemory(tooSmall)).toMatchObject({ errorName: 'NONE', sizeBytes: 0, hasMore: true })
+    expect((await log.read({ ...tooSmall, maxBytes: batchBytes })).sizeBytes).toBe(batchBytes)
+    expect((await log.read({ ...tooSmall, minOneBatch: true })).sizeBytes).toBe(batchBytes)
+    await log.truncateTo(10)
+    await log.append(testBatch(10, { valueBytes: 20 }), fromClient)
+    log.advanceHighWatermark(log.logEndOffset)
+    expect((await log.read(tooSmall)).sizeBytes).toBe(log.sizeBytes - batchBytes)
+  }),
+)
+
 test('a read_committed range includes its aborted transactions', () =>
   withLog({}, async ({ log }) => {
     const producer = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true }

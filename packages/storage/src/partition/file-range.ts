@@ -55,9 +55,8 @@ export function findRange(
   if (from < segment.sendableFrom || segment.sizeBytes - from < RANGE_BYTES_MIN) return undefined
 
   const headers = new Headers(file, segment.sizeBytes)
-  let start = from
-  while (headers.moveTo(start) && headers.view.lastOffset < offset) start += headers.sizeBytes
-  if (!headers.moveTo(start)) return undefined
+  const start = headers.seek(from, offset)
+  if (start === undefined || (headers.sizeBytes > maxBytes && !minOneBatch)) return undefined
   const endMax = Math.min(start + Math.max(maxBytes, minOneBatch ? headers.sizeBytes : 0), segment.sizeBytes)
   if (!headers.areCached(start, Math.min(endMax + WINDOW_BYTES, segment.sizeBytes))) return undefined
   let end = Math.max(start, Math.min(segment.batchBoundaryUpTo(endMax), segment.positionFor(limit - 1)))
@@ -69,6 +68,18 @@ export function findRange(
   }
   if (end - start < RANGE_BYTES_MIN) return undefined
   return { range: new SegmentRange(state, segment, start, end - start), nextOffset }
+}
+
+/** Returns the size of the batch that contains `offset`, or undefined if finding it could block on the disk. */
+export function findBatchBytes({ segments }: LogState, offset: number): number | undefined {
+  const segment = segments.at(segments.indexFor(offset))
+  const file = segment?.openLog
+  if (segment === undefined || file?.isCached === undefined || !segment.areIndexesLoaded) return undefined
+  const from = segment.positionFor(offset)
+  // The index of an earlier run may be corrupt, and only a read from the disk detects and repairs that.
+  if (from < segment.sendableFrom) return undefined
+  const headers = new Headers(file, segment.sizeBytes)
+  return headers.seek(from, offset) === undefined ? undefined : headers.sizeBytes
 }
 
 /** One buffer serves all logs, because each search is synchronous. */
@@ -101,6 +112,14 @@ class Headers {
     this.#cachedFrom = from
     this.#cachedTo = to
     return true
+  }
+
+  /** Moves to the first batch from position `from` on that ends at or after `offset`, and returns its position. */
+  seek(from: number, offset: number): number | undefined {
+    for (let position = from; this.moveTo(position); position += this.sizeBytes) {
+      if (this.view.lastOffset >= offset) return position
+    }
+    return undefined
   }
 
   moveTo(position: number): boolean {

@@ -7,7 +7,7 @@ import { StorageError, storageErrorNames, storageErrorOf } from '../errors.ts'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import type { Segment } from '../segment/segment.ts'
 import { AbortedSearch, NONE_ABORTED } from './aborted-transactions.ts'
-import { findRange, HEADER_START_BYTES } from './file-range.ts'
+import { findBatchBytes, findRange, HEADER_START_BYTES } from './file-range.ts'
 import type { LogState } from './log-state.ts'
 import { type ReadLimit, type ReadOptions, ReadResult } from './read.ts'
 
@@ -42,6 +42,8 @@ export class LogReader {
   #nextResumePoint = 0
   /** The version of the segment list for which the readers' cached file positions are valid. */
   #resumeVersion = 0
+  /** The last batch whose size was looked up, and the version of the segment list at that time. */
+  #measured: { readonly offset: number; readonly sizeBytes: number; readonly version: number } | undefined
 
   constructor(state: LogState) {
     this.#state = state
@@ -75,23 +77,49 @@ export class LogReader {
     const endOffset = this.endOffsetFor(options.upTo)
     if (offset >= endOffset) return this.#result(nothingAt(offset), endOffset)
     const found = state.recent.read(offset, endOffset, options.maxBytes, options.minOneBatch)
-    if (found === undefined) return options.takesRange ? this.#rangeFor(options, endOffset) : undefined
+    if (found === undefined) return this.#readFromPageCache(options, endOffset)
     const aborted = this.#abortedNow(options, found.nextOffset)
     if (aborted !== undefined) return this.#result(found, endOffset, aborted)
     releaseAll(found)
     return undefined
   }
 
-  #rangeFor(options: ReadOptions, endOffset: number): ReadResult | undefined {
-    let found: ReturnType<typeof findRange>
+  /**
+   * Returns a file range, or an empty result if the first batch exceeds the limit. That is common: once a response is
+   * nearly full, each remaining partition would otherwise read bytes from its file only to discard them.
+   */
+  #readFromPageCache(options: ReadOptions, endOffset: number): ReadResult | undefined {
+    const { offset } = options
     try {
-      const maxBytes = Math.min(options.maxBytes, READ_BYTES_MAX)
-      found = findRange(this.#state, { offset: options.offset, endOffset, maxBytes, minOneBatch: options.minOneBatch })
+      if (!this.#isKnownNotToFit(options)) {
+        const result = options.takesRange ? this.#rangeFor(options, endOffset) : undefined
+        if (result !== undefined || options.minOneBatch) return result
+        const sizeBytes = findBatchBytes(this.#state, offset)
+        if (sizeBytes === undefined || sizeBytes <= options.maxBytes) return undefined
+        this.#measured = { offset, sizeBytes, version: this.#state.segments.version }
+      }
+      return this.#result(nothingAt(offset), endOffset)
     } catch (error) {
       // The fallback disk read hits the same error and reports it.
       if (error instanceof CorruptBatchError || error instanceof DiskError) return undefined
       throw error
     }
+  }
+
+  #isKnownNotToFit({ offset, maxBytes, minOneBatch }: ReadOptions): boolean {
+    const measured = this.#measured
+    if (minOneBatch || measured?.offset !== offset) return false
+    return measured.version === this.#state.segments.version && measured.sizeBytes > maxBytes
+  }
+
+  #rangeFor(options: ReadOptions, endOffset: number): ReadResult | undefined {
+    const maxBytes = Math.min(options.maxBytes, READ_BYTES_MAX)
+    const found = findRange(this.#state, {
+      offset: options.offset,
+      endOffset,
+      maxBytes,
+      minOneBatch: options.minOneBatch,
+    })
     const abortedTransactions = found && this.#abortedNow(options, found.nextOffset)
     if (found === undefined || abortedTransactions === undefined) return undefined
     const { range, nextOffset } = found
