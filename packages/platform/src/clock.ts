@@ -17,6 +17,11 @@ export interface Clock {
    */
   afterTurn(callback: () => void): void
   /**
+   * Whether the event loop has recently been idle for much of the time. Short work is then cheaper on the event loop
+   * than on another thread.
+   */
+  hasSpareTime?(): boolean
+  /**
    * Resolves after `delayMs`, or rejects with the signal's reason if it is aborted first. Keeps the process alive,
    * because an exit would silently drop the caller's remaining work.
    */

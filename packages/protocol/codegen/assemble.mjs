@@ -1,22 +1,30 @@
-// Turns `block-decoders.wat` into a constant of TypeScript, so that the package needs no file beside its bundle.
+// Turns each `.wat` file into a constant of TypeScript, so that the package needs no file beside its bundle.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import loadWabt from 'wabt'
 
-const source = new URL('block-decoders.wat', import.meta.url)
-const target = new URL('../src/compression/block-decoders-code.ts', import.meta.url)
+const modules = [
+  { source: 'block-decoders.wat', target: 'src/compression/block-decoders-code.ts', constant: 'BLOCK_DECODERS_WASM' },
+  { source: 'crc32c-fold.wat', target: 'src/crc32c-fold-code.ts', constant: 'CRC32C_FOLD_WASM' },
+]
 
-/** Writes the file, or only compares it. Returns whether it is current. */
+/** Writes the files, or only compares them. Returns whether they are current. */
 export async function assemble({ isCheck }) {
-  const { buffer } = (await loadWabt()).parseWat('block-decoders.wat', readFileSync(source, 'utf8')).toBinary({})
+  const wabt = await loadWabt()
+  return modules.map((module) => assembleOne(wabt, module, isCheck)).every(Boolean)
+}
+
+function assembleOne(wabt, { source, target, constant }, isCheck) {
+  const { buffer } = wabt.parseWat(source, readFileSync(new URL(source, import.meta.url), 'utf8')).toBinary({})
   const lines = Buffer.from(buffer)
     .toString('base64')
     .match(/.{1,100}/g)
-  const text = `// Generated from codegen/block-decoders.wat by \`pnpm generate\`. Do not edit.
-export const BLOCK_DECODERS_WASM: readonly string[] = [
+  const text = `// Generated from codegen/${source} by \`pnpm generate\`. Do not edit.
+export const ${constant}: readonly string[] = [
 ${lines.map((line) => `  '${line}',\n`).join('')}]
 `
-  if (existsSync(target) && readFileSync(target, 'utf8') === text) return true
-  if (isCheck) console.error('src/compression/block-decoders-code.ts is not current: run `pnpm generate`')
-  else writeFileSync(target, text)
+  const file = new URL(`../${target}`, import.meta.url)
+  if (existsSync(file) && readFileSync(file, 'utf8') === text) return true
+  if (isCheck) console.error(`${target} is not current: run \`pnpm generate\``)
+  else writeFileSync(file, text)
   return !isCheck
 }

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { crc32c, crc32cPortable } from './crc32c.ts'
+import { FOLDED_BYTES_MIN, loadFoldingCrc } from './crc32c-fold.ts'
 
 // The check value of CRC-32C, and the vectors of RFC 3720 appendix B.4.
 test.each([
@@ -24,4 +25,22 @@ test('the portable form agrees with the native one, in one piece and in two', ()
     }),
     { seed: 1, numRuns: 200 },
   )
+})
+
+test('folds long input to the checksum that short pieces give, for any length, alignment and initial value', () => {
+  const source = Uint8Array.from({ length: 120_000 }, (_, index) => Math.imul(index ^ (index << 7), 0x9e3779b1) >>> 13)
+  // Folding keeps 3,344 bytes and works in chunks of 16 KiB, so these lengths are around the end of a chunk.
+  const nearChunkEnd = fc.integer({ min: -70, max: 70 }).map((extra) => 3_344 + 2 * 16_384 + extra)
+  const length = fc.oneof(fc.integer({ min: FOLDED_BYTES_MIN, max: 100_000 }), nearChunkEnd)
+  const folding = loadFoldingCrc(crc32c)!
+  fc.assert(
+    fc.property(fc.nat(100), length, fc.nat(0xffffffff), (start, size, initial) => {
+      const bytes = source.subarray(start, start + size)
+      let expected = initial
+      for (let at = 0; at < size; at += 10_000) expected = crc32c(bytes.subarray(at, at + 10_000), expected)
+      expect([folding(bytes, initial), crc32c(bytes, initial)]).toEqual([expected, expected])
+    }),
+    { seed: 2, numRuns: 200 },
+  )
+  expect(crc32c(source)).toBe(crc32cPortable(source))
 })

@@ -1,8 +1,8 @@
+import { type CrcFunction, FOLDED_BYTES_MIN, loadFoldingCrc } from './crc32c-fold.ts'
 import { isMissingLibrary, requireLibrary } from './native-library.ts'
 
-type CrcFunction = (bytes: Uint8Array, initial?: number) => number
-
 let implementation: CrcFunction | undefined
+let forLongInput: CrcFunction | undefined
 
 /**
  * Returns the CRC-32C (Castagnoli) of `bytes` as an unsigned number. To checksum data in several pieces, pass the CRC
@@ -10,7 +10,10 @@ let implementation: CrcFunction | undefined
  */
 export function crc32c(bytes: Uint8Array, initial?: number): number {
   implementation ??= loadNative() ?? crc32cPortable
-  return implementation(bytes, initial)
+  if (bytes.length < FOLDED_BYTES_MIN) return implementation(bytes, initial)
+  // Folding is known to be faster than the native library only on x64.
+  forLongInput ??= (process.arch === 'x64' ? loadFoldingCrc(implementation) : undefined) ?? implementation
+  return forLongInput(bytes, initial)
 }
 
 /** Computes CRC-32C in plain JavaScript, for platforms on which the native library has no build. */

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { NodeClock } from './clock.ts'
 
 describe('node clock', () => {
@@ -59,4 +59,18 @@ describe('node clock', () => {
     await expect(sleep).rejects.toThrow('enough')
     await expect(clock.sleep(1, abort.signal)).rejects.toThrow('enough')
   })
+})
+
+it('reports spare time from the load of the event loop, which it samples every 50 ms', () => {
+  const sampled = new NodeClock()
+  const now = vi.spyOn(performance, 'now')
+  const load = vi.spyOn(performance, 'eventLoopUtilization')
+  onTestFinished(() => void vi.restoreAllMocks())
+  const hasSpareTimeAt = (nowMs: number, utilization: number) => {
+    now.mockReturnValue(nowMs)
+    load.mockReturnValue({ idle: 1 - utilization, active: utilization, utilization })
+    return sampled.hasSpareTime()
+  }
+  const reports = [hasSpareTimeAt(0, 0.1), hasSpareTimeAt(49, 0.9), hasSpareTimeAt(50, 0.9), hasSpareTimeAt(100, 0.5)]
+  expect(reports).toEqual([true, true, false, true])
 })

@@ -3,9 +3,16 @@ import { sleepOn } from '../sleep.ts'
 
 /** Node treats a delay that exceeds 32 bits as 1 ms, so longer delays are split. */
 const LONGEST_DELAY_MS = 2 ** 31 - 1
+/** The event loop has spare time if it was busy for at most this share of the last sampling period. */
+const UTILIZATION_MAX = 0.6
+const SAMPLING_PERIOD_MS = 50
 
 /** The system clock. */
 export class NodeClock implements Clock {
+  #sample: ReturnType<typeof performance.eventLoopUtilization> | undefined
+  #sampledAtMs = Number.NEGATIVE_INFINITY
+  #isBusy = false
+
   now(): number {
     return Date.now()
   }
@@ -21,6 +28,18 @@ export class NodeClock implements Clock {
   afterTurn(callback: () => void): void {
     // Immediates run after the ready socket and file callbacks, in the same event loop iteration.
     setImmediate(callback)
+  }
+
+  hasSpareTime(): boolean {
+    const nowMs = performance.now()
+    // A test environment may replace `performance` with an object that cannot measure the event loop.
+    if (nowMs - this.#sampledAtMs >= SAMPLING_PERIOD_MS && typeof performance.eventLoopUtilization === 'function') {
+      const previous = this.#sample
+      this.#sample = performance.eventLoopUtilization()
+      this.#sampledAtMs = nowMs
+      this.#isBusy = performance.eventLoopUtilization(this.#sample, previous).utilization > UTILIZATION_MAX
+    }
+    return !this.#isBusy
   }
 
   sleep(delayMs: number, signal?: AbortSignal): Promise<void> {

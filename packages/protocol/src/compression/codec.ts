@@ -26,7 +26,15 @@ export interface DecompressOptions {
    * the result is a new buffer.
    */
   readonly room?: Room
+  /**
+   * Whether the calling thread has time to decompress content of moderate size itself. That saves CPU time, because the
+   * round trip to another thread costs as much as decompressing 100 KB. It applies only together with `room`.
+   */
+  readonly hasSpareTime?: boolean
 }
+
+/** Larger content goes to another thread even if the caller has spare time, so that no other work waits for long. */
+export const SPARE_TIME_BYTES_MAX = 256 * 1024
 
 export type Room = (sizeBytes: number) => Uint8Array
 

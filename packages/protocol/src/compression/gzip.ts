@@ -1,7 +1,8 @@
 import { constants, createInflateRaw, gunzip, gunzipSync, gzip as gzipAsync, gzipSync, inflateRawSync } from 'node:zlib'
 import { crc32 } from '../crc32.ts'
-import type { Codec, CompressOptions, DecompressOptions } from './codec.ts'
+import { type Codec, type CompressOptions, type DecompressOptions, SPARE_TIME_BYTES_MAX } from './codec.ts'
 import { DecompressionError } from './decompression-error.ts'
+import { reusedGunzip } from './gzip-context.ts'
 import { PART_BYTES } from './parts.ts'
 
 /** Smaller input is processed synchronously, which is faster than a round trip to another thread. */
@@ -26,7 +27,10 @@ export const gzip: Codec = {
     })
   },
 
-  decompressSync(bytes, { limitBytes }) {
+  decompressSync(bytes, options) {
+    const content = decompressIntoRoom(bytes, options)
+    if (content !== undefined) return content
+    const { limitBytes } = options
     try {
       return gunzipSync(bytes, outputOptions(bytes, limitBytes))
     } catch (error) {
@@ -36,7 +40,12 @@ export const gzip: Codec = {
 
   decompress(bytes, options) {
     if (bytes.length <= SYNC_BYTES_MAX) return gzip.decompressSync(bytes, options)
-    const { limitBytes } = options
+    const { hasSpareTime, limitBytes } = options
+    // The trailer may understate the content's size, so the compressed size counts too.
+    if (hasSpareTime && Math.max(bytes.length, gzipContentBytes(bytes)) <= SPARE_TIME_BYTES_MAX) {
+      const content = decompressIntoRoom(bytes, options)
+      if (content !== undefined) return content
+    }
     return new Promise((resolve, reject) => {
       gunzip(bytes, outputOptions(bytes, limitBytes), (error, result) =>
         error === null
@@ -45,6 +54,20 @@ export const gzip: Codec = {
       )
     })
   },
+}
+
+/**
+ * Decompresses into the caller's buffer, which is sized by the length in the trailer. Returns `undefined` if there is no
+ * such buffer or on any failure; the general path then decompresses the input or reports the error.
+ */
+function decompressIntoRoom(bytes: Uint8Array, { room, limitBytes }: DecompressOptions): Uint8Array | undefined {
+  const gunzipInto = room && reusedGunzip()
+  const expectedBytes = gzipContentBytes(bytes)
+  if (room === undefined || gunzipInto === undefined || expectedBytes === 0 || expectedBytes > limitBytes)
+    return undefined
+  const target = room(expectedBytes + 1).subarray(0, expectedBytes + 1)
+  const sizeBytes = gunzipInto(bytes, target)
+  return sizeBytes < 0 ? undefined : target.subarray(0, sizeBytes)
 }
 
 /**

@@ -1,9 +1,9 @@
 import { requireLibrary, requireNative, withFallback } from '../native-library.ts'
+import { type BlockDecoders, blockDecoders } from './block-decoders.ts'
 import type { Codec, CompressOptions, DecompressOptions } from './codec.ts'
 import { DecompressionError } from './decompression-error.ts'
 import { decompressBlock, decompressedBlockSize, type Lz4BlockInput } from './lz4-block.ts'
 import { compressLz4Block } from './lz4-compressor.ts'
-import { type QuickBlockReader, quickBlockReader } from './block-decoders.ts'
 import { PART_BYTES } from './parts.ts'
 import { xxhash32 } from './xxhash32.ts'
 
@@ -95,12 +95,52 @@ interface Frame {
 
 function decompressFrame(bytes: Uint8Array, options: DecompressOptions): Uint8Array {
   const frame = readDescriptor(bytes, options.magic ?? 2)
+  const content = decompressOrdinaryFrame(bytes, frame, options.limitBytes)
+  if (content !== undefined) {
+    const copy = options.room?.(content.length).subarray(0, content.length) ?? new Uint8Array(content.length)
+    copy.set(content)
+    return copy
+  }
   const sizeMax = outputSizeMax(bytes, frame, options.limitBytes)
   const target = options.room?.(sizeMax) ?? new Uint8Array(sizeMax)
   const reader = new BlockReader(bytes, frame, target)
   let to = 0
   for (let end = reader.next(to, sizeMax); end !== undefined; end = reader.next(to, sizeMax)) to = end
   return to === target.length ? target : target.subarray(0, to)
+}
+
+/**
+ * Decompresses a frame of up to 4 MiB into the shared buffer of the WebAssembly decoder. Its size need not be measured
+ * first, which would take as long as decompressing it. Returns `undefined` for a frame that is larger, unusual or
+ * corrupt; the general path then decompresses it or reports the error.
+ */
+function decompressOrdinaryFrame(bytes: Uint8Array, frame: Frame, limitBytes: number): Uint8Array | undefined {
+  const decoders = frame.hasBlockChecksum ? undefined : decodersFor(bytes, frame)
+  if (decoders === undefined || bytes.length > decoders.content.length) return undefined
+  const { content } = decoders
+  const blocksEnd = bytes.length - (frame.hasContentChecksum ? 4 : 0)
+  let to = 0
+  for (let from = frame.blocksStart + 4; from <= blocksEnd && to >= 0; from += 4) {
+    const header = readUint32(bytes, from - 4)
+    const length = header & ~STORED_BIT
+    if (length === 0) return content.subarray(0, to)
+    const limit = Math.min(to + frame.blockBytesMax, limitBytes, content.length)
+    if (length > frame.blockBytesMax || length > blocksEnd - from) return undefined
+    const block = bytes.subarray(from, from + length)
+    from += length
+    if (header < STORED_BIT) {
+      to = decoders.lz4(block, to, limit)
+    } else {
+      if (length > limit - to) return undefined
+      content.set(block, to)
+      to += length
+    }
+  }
+  return undefined
+}
+
+function decodersFor(bytes: Uint8Array, frame: Frame): BlockDecoders | undefined {
+  return frame.isIndependent && bytes.length >= QUICK_BYTES_MIN ? blockDecoders() : undefined
 }
 
 /** Decompresses in parts of about a megabyte. All parts share one buffer, so each is valid only until the next. */
@@ -128,7 +168,7 @@ class BlockReader {
   readonly #bytes: Uint8Array
   readonly #frame: Frame
   readonly #input: Lz4BlockInput
-  readonly #quick: QuickBlockReader | undefined
+  readonly #decoders: BlockDecoders | undefined
   #from: number
 
   constructor(bytes: Uint8Array, frame: Frame, target: Uint8Array) {
@@ -140,7 +180,7 @@ class BlockReader {
       target,
       targetView: new DataView(target.buffer, target.byteOffset, target.length),
     }
-    this.#quick = frame.isIndependent && bytes.length >= QUICK_BYTES_MIN ? quickBlockReader() : undefined
+    this.#decoders = decodersFor(bytes, frame)
     this.#from = frame.blocksStart
   }
 
@@ -163,13 +203,14 @@ class BlockReader {
       target.set(bytes.subarray(from, from + length), to)
       end = to + length
     } else {
-      const content = this.#quick?.(bytes.subarray(from, from + length), limit - to)
-      if (content !== undefined) target.set(content, to)
+      const decoders = this.#decoders
+      const size = decoders?.lz4(bytes.subarray(from, from + length), 0, limit - to) ?? -1
+      if (size >= 0) target.set(decoders!.content.subarray(0, size), to)
       // Fall back to the TypeScript decoder, which also explains why a block is corrupt.
       end =
-        content === undefined
+        size < 0
           ? decompressBlock(this.#input, from, from + length, to, limit, frame.isIndependent ? to : 0)
-          : to + content.length
+          : to + size
     }
     this.#from = from + length
     if (frame.hasBlockChecksum) {

@@ -1,4 +1,5 @@
 import { requireLibrary, requireNative, withFallback } from '../native-library.ts'
+import { blockDecoders } from './block-decoders.ts'
 import type { Codec, DecompressOptions } from './codec.ts'
 import { DecompressionError } from './decompression-error.ts'
 import { compressSnappyBlock, decompressSnappyBlock } from './snappy-block.ts'
@@ -82,6 +83,8 @@ export function snappyByWasm(): SnappyLibrary {
 
 interface Block {
   readonly start: number
+  /** The position after the block's length. */
+  readonly elementsStart: number
   readonly end: number
   readonly sizeBytes: number
 }
@@ -105,11 +108,15 @@ function sizeWithin(blocks: readonly Block[], { limitBytes }: DecompressOptions)
 function decompressSync(bytes: Uint8Array, options: DecompressOptions): Uint8Array {
   const blocks = blocksOf(bytes)
   const total = sizeWithin(blocks, options)
-  if (blocks.length === 1) return decompressBlock(bytes, blocks[0]!)
+  const decoders = blockDecoders()
+  if (blocks.length === 1 && total > (decoders?.content.length ?? 0)) return decompressBlock(bytes, blocks[0]!)
   const result = options.room?.(total) ?? new Uint8Array(total)
   let position = 0
   for (const block of blocks) {
-    result.set(decompressBlock(bytes, block), position)
+    // WebAssembly is faster, because the library allocates a buffer for every block. The library remains for blocks of
+    // more than 4 MiB, and explains why a block is corrupt.
+    const end = decoders?.snappy(bytes.subarray(block.elementsStart, block.end), 0, block.sizeBytes) ?? -1
+    result.set(end < 0 ? decompressBlock(bytes, block) : decoders!.content.subarray(0, end), position)
     position += block.sizeBytes
   }
   return result.length === total ? result : result.subarray(0, total)
@@ -159,14 +166,15 @@ function startsWithHeader(bytes: Uint8Array, position: number): boolean {
 
 function blockAt(bytes: Uint8Array, start: number, end: number): Block {
   let sizeBytes = 0
-  for (let position = start, scale = 1; ; position += 1, scale *= 128) {
+  let position = start
+  for (let scale = 1; ; position += 1, scale *= 128) {
     if (position >= end || position - start >= 5) throw corrupt('block without a length')
     const byte = bytes[position]!
     sizeBytes += (byte & 0x7f) * scale
     if (byte < 0x80) break
   }
   if (sizeBytes > (end - start) * EXPANSION_MAX) throw corrupt(`block of ${end - start} bytes promises ${sizeBytes}`)
-  return { start, end, sizeBytes }
+  return { start, elementsStart: position + 1, end, sizeBytes }
 }
 
 function framed(blocks: readonly Uint8Array[]): Uint8Array {

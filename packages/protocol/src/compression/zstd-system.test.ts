@@ -32,3 +32,26 @@ it('rejects a corrupt frame with the same error as the other library, and keeps 
   }
   expect(textOf(7).equals(await decompress('zstd', sound, { limitBytes, room }))).toBe(true)
 })
+
+it.for(['zstd', 'gzip'] as const)(
+  'decompresses %s on the calling thread if that has spare time',
+  async (type, { skip }) => {
+    skip(type === 'zstd' && systemZstd() === undefined, MISSING)
+    const room = (sizeBytes: number) => new Uint8Array(sizeBytes)
+    for (const [sizeBytes, hasSpareTime, isSync] of [
+      [200_000, true, true],
+      [200_000, false, false],
+      [300_000, true, false],
+    ] as const) {
+      const text = textOf(7919).subarray(0, sizeBytes)
+      const bytes = await compress(type, text)
+      const content = decompress(type, bytes, { limitBytes, room, hasSpareTime })
+      expect(content instanceof Uint8Array).toBe(isSync)
+      expect(text.equals(await content)).toBe(true)
+      const corrupt = bytes.slice().fill(0xff, 20, 200)
+      await expect(decompress(type, corrupt, { limitBytes, room, hasSpareTime })).rejects.toMatchObject({
+        kind: 'corrupt',
+      })
+    }
+  },
+)

@@ -1,11 +1,16 @@
 import { requireLibrary } from '../native-library.ts'
-import type { Room } from './codec.ts'
+import { type MaybePromise, type Room, SPARE_TIME_BYTES_MAX } from './codec.ts'
 
 /**
- * Decompresses whole zstd frames on another thread, into the output buffer that `room` supplies. Resolves to
- * `undefined` on any failure.
+ * Decompresses whole zstd frames into the output buffer that `room` supplies, on this thread or on another. The result
+ * is `undefined` on any failure.
  */
-export type RoomDecompressor = (bytes: Uint8Array, sizeMax: number, room: Room) => Promise<Uint8Array | undefined>
+export type RoomDecompressor = (
+  bytes: Uint8Array,
+  sizeMax: number,
+  room: Room,
+  hasSpareTime?: boolean,
+) => MaybePromise<Uint8Array | undefined>
 
 type Callback = (error: Error | null, result: number | bigint) => void
 
@@ -15,7 +20,7 @@ interface Koffi {
 }
 
 interface CFunction {
-  (): number | bigint
+  (...values: unknown[]): number | bigint
   async(...values: [...unknown[], Callback]): void
 }
 
@@ -44,16 +49,25 @@ function load(): RoomDecompressor | undefined {
   try {
     const library = requireLibrary<Koffi>('koffi').load('libzstd.so.1')
     if (library.func('uint32_t ZSTD_versionNumber()')() < VERSION_MIN) return undefined
-    const contexts = Array.from({ length: CONTEXT_COUNT }, () => library.func('int64_t ZSTD_createDCtx()')())
+    const createContext = library.func('int64_t ZSTD_createDCtx()')
+    const ownContext = createContext()
+    const contexts = Array.from({ length: CONTEXT_COUNT }, () => createContext())
     const run = library.func('int64_t ZSTD_decompressDCtx(int64_t, uint8_t *, size_t, const uint8_t *, size_t)')
-    return contexts.includes(0) ? undefined : decompressorOf(run, contexts)
+    if (ownContext === 0 || contexts.includes(0)) return undefined
+    const onPool = poolDecompressor(run, contexts)
+    return (bytes, sizeMax, room, hasSpareTime) => {
+      if (!hasSpareTime || Math.max(bytes.length, sizeMax) > SPARE_TIME_BYTES_MAX) return onPool(bytes, sizeMax, room)
+      const target = room(sizeMax)
+      const sizeBytes = Number(run(ownContext, target, sizeMax, bytes, bytes.length))
+      return sizeBytes < 0 ? undefined : target.subarray(0, sizeBytes)
+    }
   } catch {
     // libzstd and koffi are optional. Callers fall back to a library that allocates its own output.
     return undefined
   }
 }
 
-function decompressorOf(run: CFunction, contexts: (number | bigint)[]): RoomDecompressor {
+function poolDecompressor(run: CFunction, contexts: (number | bigint)[]): RoomDecompressor {
   const waiting: ((context: number | bigint) => void)[] = []
   return async (bytes, sizeMax, room) => {
     // Allocate the output buffer only once a zstd decompression context is free. Otherwise every waiting call would

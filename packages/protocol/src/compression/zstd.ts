@@ -48,9 +48,11 @@ export const zstd: Codec = {
     if (bounds.most === 0) return new Uint8Array(0)
     const isSmall = bytes.length <= SYNC_BYTES_MAX && bounds.most <= SYNC_OUTPUT_BYTES_MAX
     if (isSmall && canWorkSync()) return zstd.decompressSync(bytes, options)
-    const { room, limitBytes } = options
-    const intoRoom = room && bounds.most <= limitBytes ? systemZstd()?.(bytes, bounds.most, room) : undefined
+    const { room, limitBytes, hasSpareTime } = options
+    const intoRoom =
+      room && bounds.most <= limitBytes ? systemZstd()?.(bytes, bounds.most, room, hasSpareTime) : undefined
     if (intoRoom === undefined) return decompressLarge(bytes, bounds, options)
+    if (intoRoom instanceof Uint8Array) return intoRoom
     // On failure, retry with the portable library, so that error messages are the same on every system.
     return intoRoom.then((content) => content ?? decompressLarge(bytes, bounds, options))
   },

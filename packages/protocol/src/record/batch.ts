@@ -244,9 +244,9 @@ export class BatchView {
 
   /**
    * Returns the records of a batch of any codec and magic, as a promise only if decompression is asynchronous. Throws a
-   * `DecompressionError` if they exceed `limitBytes`. `room` supplies the output buffer.
+   * `DecompressionError` if they exceed `limitBytes`. `DecompressOptions` describes `room` and `hasSpareTime`.
    */
-  decodedRecords(limitBytes: number, room?: Room): MaybePromise<RecordIterator> {
+  decodedRecords(limitBytes: number, room?: Room, hasSpareTime = false): MaybePromise<RecordIterator> {
     const compression = this.knownCompression()
     if (compression === 'none') return this.plainRecords()
     // Read the header fields now: the view may have moved by the time the promise resolves.
@@ -254,7 +254,7 @@ export class BatchView {
     const decompressed = decompress(
       compression,
       this.compressedBytes(),
-      decompressOptions(limitBytes, this.magic, room),
+      decompressOptions(limitBytes, this.magic, room, hasSpareTime),
     )
     return decompressed instanceof Uint8Array ? open(decompressed) : decompressed.then(open)
   }
@@ -333,8 +333,13 @@ export class BatchView {
   }
 }
 
-function decompressOptions(limitBytes: number, magic: number, room: Room | undefined): DecompressOptions {
-  return room === undefined ? { limitBytes, magic } : { limitBytes, magic, room }
+function decompressOptions(
+  limitBytes: number,
+  magic: number,
+  room: Room | undefined,
+  hasSpareTime = false,
+): DecompressOptions {
+  return room === undefined ? { limitBytes, magic } : { limitBytes, magic, room, hasSpareTime }
 }
 
 /**

@@ -49,7 +49,7 @@ export interface ValidationContext {
   readonly options: AppendOptions
   readonly config: LogConfig
   readonly nowMs: number
-  readonly clock: Pick<Clock, 'afterTurn'>
+  readonly clock: Pick<Clock, 'afterTurn' | 'hasSpareTime'>
   readonly codecs: Codecs
   /** Provides temporary buffers for decompressing records during validation. */
   readonly pool: MemoryPool
@@ -59,7 +59,7 @@ export interface ValidationContext {
  * The compression codecs. A broker uses threaded codecs, and the simulator uses synchronous ones to stay deterministic.
  */
 export interface Codecs {
-  decode(batch: BatchView, limitBytes: number, room?: Room): MaybePromise<RecordIterator>
+  decode(batch: BatchView, limitBytes: number, room?: Room, hasSpareTime?: boolean): MaybePromise<RecordIterator>
   /** Decompresses the records in chunks, as input for `PartedRecords`. */
   decodeParts(batch: BatchView, limitBytes: number): AsyncIterable<Uint8Array>
   compress(type: CompressionType, bytes: Uint8Array, options: CompressOptions): MaybePromise<Uint8Array>
@@ -68,7 +68,7 @@ export interface Codecs {
 }
 
 export const threadedCodecs: Codecs = {
-  decode: (batch, limitBytes, room) => batch.decodedRecords(limitBytes, room),
+  decode: (batch, limitBytes, room, hasSpareTime) => batch.decodedRecords(limitBytes, room, hasSpareTime),
   decodeParts: (batch, limitBytes) => batch.decodedParts(limitBytes),
   compress,
   convert: (messages, limitBytes) => convertToV2(messages, { limitBytes }),
@@ -191,9 +191,11 @@ function validateCompressed(view: BatchView, context: ValidationContext): MaybeP
     inflated = undefined
   }
   const check = (cursor: RecordIterator): MaybePromise<Validated> => {
-    // zlib cannot decompress into a pooled buffer. Free its output explicitly, or tens of megabytes would wait for
+    // On the thread pool, zlib allocates its own output. Free that explicitly, or tens of megabytes would wait for
     // garbage collection.
-    if (view.compression === 'gzip' && cursor.bytes.length >= FREED_BYTES_MIN) inflated = cursor.bytes
+    const { bytes } = cursor
+    if (view.compression === 'gzip' && bytes.length >= FREED_BYTES_MIN && bytes.buffer !== room?.buffer)
+      inflated = bytes
     const validated = checkRecords(view, cursor, context)
     if (validated instanceof Promise) return validated.finally(giveBack)
     giveBack()
@@ -207,10 +209,11 @@ function validateCompressed(view: BatchView, context: ValidationContext): MaybeP
     if (expectedBytes(codecOf(view), view.recordsBytes) > AT_ONCE_BYTES_MAX) {
       return validateLarge(view, context).catch(refusalOf)
     }
-    const cursor = codecs.decode(view, AT_ONCE_BYTES_MAX, (sizeBytes) => {
+    const takeRoom = (sizeBytes: number) => {
       room = pool.take(sizeBytes)
       return room
-    })
+    }
+    const cursor = codecs.decode(view, AT_ONCE_BYTES_MAX, takeRoom, context.clock.hasSpareTime?.())
     return cursor instanceof Promise ? cursor.then(check).catch(failed) : check(cursor)
   } catch (error) {
     return failed(error)
