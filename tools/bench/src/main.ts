@@ -28,6 +28,7 @@ import { benchMemory, memoryColumns } from './memory.ts'
 import { benchMirror, type MirrorOptions, mirrorColumns } from './mirror-maker.ts'
 import { benchNative, nativeColumns } from './native.ts'
 import { brokersOf, type CommonOptions, parseBytes, type ThroughputOptions } from './options.ts'
+import { benchPartitions, type PartitionsOptions, partitionsColumns, partitionsParts } from './partitions.ts'
 import { benchProduction, prepareProduction, productionParts } from './production/index.ts'
 import { type ProductionOptions, productionColumns } from './production/stage.ts'
 import { benchQuorum, type QuorumOptions, quorumColumns } from './quorum/index.ts'
@@ -123,6 +124,14 @@ export async function main(argv: readonly string[]): Promise<number> {
     .addOption(new Option('--only <row...>', 'run only these rows').choices(smallRequestsRows))
     .action((options: SmallRequestsOptions) =>
       report(options, smallRequestsColumns, (onRound) => benchSmallRequests(options, onRound)),
+    )
+  command(program, 'partitions', 'first writes to many partitions, their stop, new topics and log rolls', 3, '4.3.1')
+    .option('--partitions <count>', 'partitions to create, write and stop, rounded up to thousands', Number, 10_000)
+    .option('--topics <count>', 'topics to create one by one', Number, 200)
+    .option('--bytes <size>', 'data to produce per round of rolls', parseBytes, 200e6)
+    .addOption(new Option('--only <part...>', 'run only these parts').choices(partitionsParts).default(partitionsParts))
+    .action((options: PartitionsOptions) =>
+      report(options, partitionsColumns, (onRound) => benchPartitions(options, onRound)),
     )
   command(program, 'groups', 'rebalances, offset commits, and listing and loading groups')
     .option('--members <count>', 'members of the rebalancing group', Number, 100)

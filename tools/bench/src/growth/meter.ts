@@ -45,6 +45,14 @@ export class Meter {
     await this.#report(ending === 'stop' ? 'stop and start' : 'kill -9 and start', restart, 0)
   }
 
+  /** Measures a clean stop, from the signal until the process has exited. */
+  async stop(): Promise<void> {
+    const startedAt = performance.now()
+    await this.broker.stop()
+    const measures = { tookMs: performance.now() - startedAt }
+    this.#onRound({ row: `${this.#subject}: a clean stop`, broker: this.broker.name, measures })
+  }
+
   async #report(name: string, work: () => Promise<unknown>, cpuSecondsBefore: number): Promise<void> {
     const startedAt = performance.now()
     await work()

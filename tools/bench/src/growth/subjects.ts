@@ -9,7 +9,7 @@ import {
   offsetCommitApi,
   produceApi,
 } from '@ottla/protocol/messages'
-import type { BrokerProcess } from '@ottla/rig'
+import type { BrokerProcess, BrokerTarget } from '@ottla/rig'
 import { runConsumeLoad } from '../consume-load.ts'
 import { Lane, throwIfFailed, untilServed } from '../lane.ts'
 import { runProduceLoad } from '../produce-load.ts'
@@ -24,7 +24,17 @@ const RETRY_MS = 20
 
 export async function manyPartitions(meter: Meter, count: number): Promise<void> {
   const { broker } = meter
-  const topics = numbers(count / PARTITIONS_PER_TOPIC).map((number) => `topic-${number}`)
+  const topics = await writePartitions(meter, count)
+  await meter.idle()
+  for (const ending of ['stop', 'kill'] as const) {
+    await meter.restart(ending, () => untilLed(broker, topics, PARTITIONS_PER_TOPIC))
+  }
+}
+
+/** Measures the creation of `count` partitions and the first record in each, and returns the topics. */
+export async function writePartitions(meter: Meter, count: number): Promise<string[]> {
+  const { broker } = meter
+  const topics = numbers(Math.ceil(count / PARTITIONS_PER_TOPIC)).map((number) => `topic-${number}`)
   const [batch] = await buildBatches({ name: '', recordBytes: 100, compression: 'none' }, 0, 1)
   const partitionData = numbers(PARTITIONS_PER_TOPIC).map((index) => ({ index, records: batch!.bytes }))
   await meter.step('create', () => createTopics(broker, topics, PARTITIONS_PER_TOPIC))
@@ -37,10 +47,7 @@ export async function manyPartitions(meter: Meter, count: number): Promise<void>
       }
     }),
   )
-  await meter.idle()
-  for (const ending of ['stop', 'kill'] as const) {
-    await meter.restart(ending, () => untilLed(broker, topics, PARTITIONS_PER_TOPIC))
-  }
+  return topics
 }
 
 export async function manyConnections(meter: Meter, count: number): Promise<void> {
@@ -109,7 +116,7 @@ async function createTopics(broker: BrokerProcess, topics: readonly string[], pa
 }
 
 /** Waits until all partitions have leaders. Apache Kafka responds to CreateTopics before it has created the logs. */
-function untilLed(broker: BrokerProcess, topics: readonly string[], partitionCount: number): Promise<void> {
+export function untilLed(broker: BrokerTarget, topics: readonly string[], partitionCount: number): Promise<void> {
   const partitions = numbers(partitionCount).map((partitionIndex) => ({ partitionIndex, timestamp: LATEST }))
   const isLed = async (lane: Lane, name: string) => {
     const answer = await lane.ask(listOffsetsApi, 5, { replicaId: -1, topics: [{ name, partitions }] })
@@ -131,7 +138,7 @@ async function until(holds: () => Promise<boolean>, what: string): Promise<void>
   }
 }
 
-async function withLane(broker: BrokerProcess, work: (lane: Lane) => Promise<void>): Promise<void> {
+async function withLane(broker: BrokerTarget, work: (lane: Lane) => Promise<void>): Promise<void> {
   const lane = await Lane.open(broker)
   try {
     await work(lane)
