@@ -42,6 +42,11 @@ export interface Disk {
    * implements it only if that is cheaper than performing the steps as five separate calls.
    */
   readonly replace?: ((path: string, bytes: Uint8Array) => Promise<void>) | undefined
+  /**
+   * Writes a small file in place and syncs its content. A crash meanwhile may leave it partly written. Like `replace`,
+   * this method is optional.
+   */
+  readonly overwrite?: ((path: string, bytes: Uint8Array) => Promise<void>) | undefined
   /** Total and free bytes of the volume that holds `path`. */
   space(path: string): Promise<{ totalBytes: number; usableBytes: number }>
 }

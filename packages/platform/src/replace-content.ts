@@ -1,6 +1,6 @@
 import type { Disk } from './disk.ts'
 
-/** Larger files bypass `Disk.replace`, which copies the bytes to another thread. */
+/** Larger files bypass `Disk.replace` and `Disk.overwrite`, which copy the bytes to another thread. */
 const SMALL_BYTES_MAX = 64 * 1024
 
 /**
@@ -9,14 +9,27 @@ const SMALL_BYTES_MAX = 64 * 1024
  */
 export async function replaceContent(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
   if (disk.replace !== undefined && bytes.length <= SMALL_BYTES_MAX) return disk.replace(path, bytes)
-  const file = await disk.open(`${path}.tmp`, 'create')
+  await writeAndSync(disk, `${path}.tmp`, bytes)
+  await disk.rename(`${path}.tmp`, path)
+}
+
+/**
+ * Writes a file's content in place and syncs it. This is cheaper than `replaceContent`, but a crash before the promise
+ * resolves can leave a mix of the old and the new content.
+ */
+export function overwriteContent(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
+  if (disk.overwrite !== undefined && bytes.length <= SMALL_BYTES_MAX) return disk.overwrite(path, bytes)
+  return writeAndSync(disk, path, bytes)
+}
+
+async function writeAndSync(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
+  const file = await disk.open(path, 'create')
   try {
-    // An interrupted write may have left a longer temporary file.
+    // The file may already exist and be longer, for example after an interrupted replacement.
     await file.truncate(bytes.length)
     if (bytes.length > 0) await file.write([bytes], 0)
     await file.sync()
   } finally {
     await file.close()
   }
-  await disk.rename(`${path}.tmp`, path)
 }

@@ -132,6 +132,10 @@ export class NodeDisk implements Disk {
     return this.#syncThreads.replaceFile(path, bytes)
   }
 
+  overwrite(path: string, bytes: Uint8Array): Promise<void> {
+    return this.#syncThreads.overwriteFile(path, bytes)
+  }
+
   space(path: string): Promise<{ totalBytes: number; usableBytes: number }> {
     return new Promise((resolve, reject) => {
       fs.statfs(path, (error, status) => {

@@ -1,4 +1,4 @@
-import { optionalPackage } from './optional-package.ts'
+import { optionalPackage, optionalPackagePath } from './optional-package.ts'
 
 /** The C library, accessed through the `koffi` package. */
 export interface Libc {
@@ -9,6 +9,7 @@ export interface Libc {
 
 /** The supported architectures. The bindings declare offsets and addresses as 64-bit. */
 const ARCHITECTURES = ['x64', 'arm64']
+const IS_SUPPORTED = process.platform === 'linux' && ARCHITECTURES.includes(process.arch)
 
 /**
  * Returns a getter that binds Linux system calls on first use, which takes about 10 ms
@@ -18,8 +19,18 @@ const ARCHITECTURES = ['x64', 'arm64']
 export function fromLibc<T>(bind: (libc: Libc) => T): () => T | undefined {
   let loaded: { readonly calls: T | undefined } | undefined
   return () => {
-    loaded ??= { calls: process.platform === 'linux' && ARCHITECTURES.includes(process.arch) ? load(bind) : undefined }
+    loaded ??= { calls: IS_SUPPORTED ? load(bind) : undefined }
     return loaded.calls
+  }
+}
+
+/** Returns the file of `koffi` for a worker thread, or `undefined` in the same cases as the getter of `fromLibc`. */
+export function koffiPath(): string | undefined {
+  try {
+    return IS_SUPPORTED ? optionalPackagePath('koffi') : undefined
+  } catch {
+    // koffi is optional.
+    return undefined
   }
 }
 

@@ -7,3 +7,8 @@ import { createRequire } from 'node:module'
 export function optionalPackage(name: 'koffi'): object {
   return createRequire(import.meta.url ?? __filename)(name)
 }
+
+/** Returns the file of an optional dependency, which a worker thread can load. Throws if it is not installed. */
+export function optionalPackagePath(name: 'koffi'): string {
+  return createRequire(import.meta.url ?? __filename).resolve(name)
+}

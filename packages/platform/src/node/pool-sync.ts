@@ -1,14 +1,14 @@
-import { fdatasync } from 'node:fs'
+import { constants, fdatasync } from 'node:fs'
 import { type FileHandle, open, rename } from 'node:fs/promises'
 import { promisify } from 'node:util'
 
 export type SyncTarget =
-  | { kind: 'file'; fd: number }
+  | { kind: 'file'; fd: number; path: string }
   | { kind: 'directory'; path: string }
-  | { kind: 'replacement'; path: string; bytes: Uint8Array }
+  | { kind: 'replacement' | 'overwrite'; path: string; bytes: Uint8Array }
 
 export interface SyncResult {
-  /** The error of a failed job. For an atomic file replacement, `operation` names the step that failed. */
+  /** The error of a failed job. For a job that writes a file, `operation` names the step that failed. */
   error?: { code?: string | undefined; message: string; operation?: string | undefined }
 }
 
@@ -27,15 +27,21 @@ export async function syncOnPool(target: SyncTarget): Promise<SyncResult> {
     if (target.kind === 'file') await promisify(fdatasync)(target.fd)
     else if (target.kind === 'directory') await withFile(open(target.path, 'r'), (folder) => folder.sync())
     else {
+      const { kind, path, bytes } = target
       operation = 'open'
-      await withFile(open(`${target.path}.tmp`, 'w', 0o600), async (file) => {
+      const opening =
+        kind === 'overwrite'
+          ? open(path, constants.O_WRONLY | constants.O_CREAT, 0o600)
+          : open(`${path}.tmp`, 'w', 0o600)
+      await withFile(opening, async (file) => {
         operation = 'write'
-        await file.writeFile(target.bytes)
+        await file.writeFile(bytes)
+        if (kind === 'overwrite') await file.truncate(bytes.length)
         operation = 'sync'
         await file.datasync()
       })
       operation = 'rename'
-      await rename(`${target.path}.tmp`, target.path)
+      if (kind === 'replacement') await rename(`${path}.tmp`, path)
     }
     return {}
   } catch (error) {

@@ -8,13 +8,16 @@ import fs, {
   readdirSync,
   readFileSync,
   rmSync,
+  statfsSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import type { DiskError } from '../disk.ts'
 import { failureKindOf } from '../testing/index.ts'
 import { NodeDisk } from './disk.ts'
+import { GROUP_JOBS_MIN, SYNCFS_TYPES } from './sync-thread-source.ts'
 import { SyncThreads } from './sync-threads.ts'
 
 /** The size of libuv's thread pool. */
@@ -91,6 +94,14 @@ describe.each([
     expect(readdirSync(directory)).toEqual(['file'])
   })
 
+  it('overwrites a longer file in place', async () => {
+    const path = join(directory, 'file')
+    writeFileSync(path, 'much longer than the new one')
+    const { ino } = fs.statSync(path)
+    await new SyncThreads(1, poolJobs).overwriteFile(path, Buffer.from('new one'))
+    expect([readFileSync(path, 'utf8'), fs.statSync(path).ino]).toEqual(['new one', ino])
+  })
+
   it('reports which step of a replacement failed', async () => {
     const threads = new SyncThreads(1, poolJobs)
     const missing = join(directory, 'missing', 'file')
@@ -117,5 +128,70 @@ describe.each([
     const release = openSync(pipe, constants.O_RDWR)
     await blocked
     closeSync(release)
+  })
+})
+
+describe('a group of syncs', () => {
+  const names = Array.from({ length: GROUP_JOBS_MIN }, (_, index) => `${index}`)
+
+  /** Queues one job of each kind after many replacements, and returns the error kind of the open file's sync. */
+  async function syncMany(threads: SyncThreads, extraJob: () => Promise<unknown> = async () => undefined) {
+    const fd = openSync(join(directory, 'open'), 'w')
+    // This job occupies the only thread, so that the others form a group.
+    const first = threads.syncDirectory(directory)
+    const replaced = names.map((name) => threads.replaceFile(join(directory, name), Buffer.from(name)))
+    const [failureKind] = await Promise.all([
+      threads.syncFile(fd, join(directory, 'open')).catch((error: DiskError) => error.kind),
+      threads.overwriteFile(join(directory, 'in place'), Buffer.from('in place')),
+      threads.syncDirectory(directory),
+      extraJob(),
+      first,
+      ...replaced,
+    ])
+    closeSync(fd)
+    for (const name of [...names, 'in place']) expect(readFileSync(join(directory, name), 'utf8')).toBe(name)
+    expect(readdirSync(directory).filter((name) => name.endsWith('.tmp'))).toEqual([])
+    return failureKind
+  }
+
+  it('completes every job, and reports an error only to the job that caused it', async () => {
+    const threads = new SyncThreads(1, 0)
+    const missing = () =>
+      expect(threads.syncDirectory(join(directory, 'missing'))).rejects.toMatchObject({ kind: 'not-found' })
+    expect(await syncMany(threads, missing)).toBeUndefined()
+  })
+
+  it.skipIf(process.platform !== 'linux' || !SYNCFS_TYPES.includes(statfsSync(tmpdir()).type)).each([
+    { title: 'shares one syncfs, before any rename', syncfs: 0, hasOldError: false, calls: 'syncfs check ' },
+    { title: 'runs separately if syncfs fails', syncfs: -1, hasOldError: false, calls: 'syncfs ' },
+    { title: "reports a file's earlier write error", syncfs: 0, hasOldError: true, calls: 'syncfs check ' },
+    { title: 'runs separately if much other data is unwritten', syncfs: 0, hasOldError: false, calls: '' },
+  ])('$title', async ({ syncfs, hasOldError, calls }) => {
+    // A healthy disk cannot fail on request, so the thread gets this replacement for the C library.
+    const koffiPath = join(directory, 'koffi.cjs')
+    const callsPath = join(directory, 'calls')
+    writeFileSync(callsPath, '')
+    writeFileSync(
+      koffiPath,
+      `const fs = require('node:fs')
+      const { EBADF, EIO } = require('node:os').constants.errno
+      const note = (call) => fs.appendFileSync(${JSON.stringify(callsPath)}, call + ' ')
+      let errno
+      const syncfs = () => {
+        note(fs.readdirSync(__dirname).some((name) => /^[0-9]+$/.test(name)) ? 'too-late' : 'syncfs')
+        return ${syncfs}
+      }
+      const syncRange = (fd) => {
+        errno = fd === -1 ? EBADF : EIO
+        if (fd !== -1) note('check')
+        return fd === -1 || ${hasOldError} ? -1 : 0
+      }
+      exports.errno = () => errno
+      exports.load = () => ({ func: (declaration) => (declaration.includes('syncfs') ? syncfs : syncRange) })`,
+    )
+    const dirtyBytesPerJobMax = calls === '' ? -1 : Number.POSITIVE_INFINITY
+    const threads = new SyncThreads(1, 0, () => ({ koffiPath, dirtyBytesPerJobMax }))
+    expect(await syncMany(threads)).toBe(hasOldError ? 'io' : undefined)
+    expect(readFileSync(callsPath, 'utf8')).toBe(calls)
   })
 })
