@@ -7,6 +7,7 @@ const SHORTAGE_MS = 5_000
 export class DescriptorRetryDisk implements Disk {
   readonly openFilesMax: number | undefined
   readonly replace: Disk['replace']
+  readonly overwrite: Disk['overwrite']
   readonly #disk: Disk
   readonly #clock: Clock
   readonly #makeRoom: () => Promise<void>
@@ -19,6 +20,8 @@ export class DescriptorRetryDisk implements Disk {
     this.#makeRoom = makeRoom
     if (disk.replace !== undefined)
       this.replace = (path, bytes) => this.#retryOnShortage(() => disk.replace!(path, bytes))
+    if (disk.overwrite !== undefined)
+      this.overwrite = (path, bytes) => this.#retryOnShortage(() => disk.overwrite!(path, bytes))
   }
 
   open(path: string, mode: OpenMode): Promise<DiskFile> {

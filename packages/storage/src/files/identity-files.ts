@@ -1,4 +1,4 @@
-import { type Disk, formatProperties, parseProperties } from '@ottla/platform'
+import { type Disk, formatProperties, overwriteContent, parseProperties } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import { StorageError } from '../errors.ts'
 import { readTextFile, replaceFile, writeUnsynced } from './atomic-file.ts'
@@ -26,6 +26,7 @@ export class LostPropertiesError extends StorageError {
   }
 }
 
+const encoder = new TextEncoder()
 const UUID = /^[A-Za-z0-9_-]{22}$/
 
 export async function readMetaProperties(disk: Disk, directory: string): Promise<MetaProperties | undefined> {
@@ -101,11 +102,22 @@ export async function writePartitionMetadata(disk: Disk, folder: string, topicId
 }
 
 /**
- * Writes `partition.metadata` for a new partition without syncing. Call `writePartitionMetadata` before the log
+ * Writes `partition.metadata` for a new partition without syncing. Call `syncPartitionMetadata` before the log
  * receives records.
  */
 export async function draftPartitionMetadata(disk: Disk, folder: string, topicId: Uuid): Promise<void> {
   await writeUnsynced(disk, joinPath(folder, PARTITION_METADATA), partitionMetadataOf(topicId))
+}
+
+/**
+ * Makes the content of `partition.metadata` durable, for a log without records. The caller must then sync the partition
+ * directory. The content is written again, because after an earlier failed write a sync alone would falsely succeed. The
+ * write need not be atomic, because the next startup removes a partition directory that has neither records nor a topic
+ * ID.
+ */
+export function syncPartitionMetadata(disk: Disk, folder: string, topicId: Uuid): Promise<void> {
+  const bytes = encoder.encode(partitionMetadataOf(topicId))
+  return overwriteContent(disk, joinPath(folder, PARTITION_METADATA), bytes)
 }
 
 function partitionMetadataOf(topicId: Uuid): string {

@@ -7,6 +7,7 @@ import { draftPartitionMetadata } from '../files/identity-files.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
 import { partitionKey } from '../partition-key.ts'
 import type { BackgroundWork } from './background-work.ts'
+import { EarlySyncs } from './early-syncs.ts'
 import type { LogDirectoryState } from './log-directory.ts'
 import type { LogIdentity, LogOpener } from './log-opener.ts'
 import type { NodeLogs } from './node-logs.ts'
@@ -50,6 +51,7 @@ export class LogCreator {
   /** The preferred log directory of each partition whose log does not exist yet. */
   readonly #preferred = new Map<string, LogDirectoryState>()
   readonly #slots = new Slots(CREATE_PARALLELISM)
+  readonly #earlySyncs: EarlySyncs
 
   constructor(options: LogCreatorOptions) {
     this.#environment = options.environment
@@ -57,6 +59,7 @@ export class LogCreator {
     this.#background = options.background
     this.#opener = options.opener
     this.#whenDeleted = options.whenDeleted
+    this.#earlySyncs = new EarlySyncs(options.background)
   }
 
   /** Creates a log, or returns it if it already exists. Rejects with a `StorageError`. */
@@ -64,7 +67,11 @@ export class LogCreator {
     const existing = this.#logs.get(options.topicId, options.partition)
     if (existing !== undefined) return Promise.resolve(existing)
     const key = partitionKey(options.topicId, options.partition)
-    const create = () => this.#slots.run(() => this.#create(options)).finally(() => this.#creating.delete(key))
+    const end = () => {
+      this.#creating.delete(key)
+      if (this.#creating.size === 0) this.#earlySyncs.start()
+    }
+    const create = () => this.#slots.run(() => this.#create(options)).finally(end)
     const creating = this.#creating.get(key) ?? create()
     this.#creating.set(key, creating)
     return creating
@@ -150,6 +157,7 @@ export class LogCreator {
       throw storageErrorOf(error, `create ${path}`)
     }
     this.#logs.remember(directory, log)
+    this.#earlySyncs.add(log, directory)
     return log
   }
 

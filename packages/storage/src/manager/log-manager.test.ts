@@ -354,6 +354,30 @@ describe('logs', () => {
     })
   })
 
+  test('are synced in the background if many are created together, unless they are deleted first', async () => {
+    const world = new World(6)
+    const node = world.node('n')
+    const partitions = Array.from({ length: 64 }, (_, partition) => partition)
+    await world.run(async () => {
+      const manager = await started(node, { directories: ['/a'] })
+      const logs = await Promise.all(partitions.map((partition) => create(manager, partition)))
+      await manager.deleteLog(testTopicId, 0)
+      await (await create(manager, 0, otherTopicId)).syncFolder()
+      await world.sleep(1_000)
+      node.disk.faults.add({ operations: ['sync', 'sync directory'], kind: 'io' })
+      expect(await logs[1]!.append(testBatch(1), fromClient)).toMatchObject({ errorName: 'NONE' })
+      node.disk.faults.clear()
+    })
+    node.crash()
+    node.restart()
+    await world.run(async () => {
+      const manager = await started(node, { directories: ['/a'] })
+      const found = partitions.map((partition) => textOf(node, `/a/t-${partition}/partition.metadata`).slice(-22))
+      expect(found).toEqual(partitions.map((partition) => (partition === 0 ? otherTopicId : testTopicId)))
+      expect(manager.get(testTopicId, 0)).toBeUndefined()
+    })
+  })
+
   test('disappear immediately when deleted, and leave the disk later or at the next startup', () =>
     inWorld(async (node, world) => {
       const manager = await started(node, { directories: ['/a'] })
@@ -614,14 +638,20 @@ describe('when a disk fails', () => {
       expect(names).toEqual(['.index', '.log', '.timeindex', 'partition.metadata'])
     }))
 
-  test('the first write fails if the partition directory cannot be synced, and succeeds later', () =>
+  test.each([
+    ['write', /^\/b\/t-0\/partition.metadata/],
+    ['sync', /^\/b\/t-0\/partition.metadata/],
+    ['sync directory', /^\/b\/t-0$/],
+    ['sync directory', /^\/b$/],
+  ] as const)('the first write fails if "%s" fails for %s, and succeeds later', (operation, path) =>
     inWorld(async (node) => {
       const log = await create(await started(node), 0)
       const append = () => log.append(testBatch(2), { leaderEpoch: 1, origin: 'client' })
-      node.disk.faults.add({ operations: ['rename'], path: /^\/b\/t-0\//, kind: 'full', times: 1 })
+      node.disk.faults.add({ operations: [operation], path, kind: 'full', times: 1 })
       expect(await append()).toMatchObject({ errorName: 'KAFKA_STORAGE_ERROR' })
       expect(await append()).toMatchObject({ errorName: 'NONE', baseOffset: 0 })
-    }))
+    }),
+  )
 
   test('a slow startup logs its progress', () =>
     inWorld(async (node, world) => {

@@ -378,9 +378,11 @@ export class LogManager {
   }
 
   async #closeDirectory(directory: LogDirectoryState, brokerEpoch: number): Promise<void> {
-    const { logger, config } = this.#environment
+    const { logger, config, disk } = this.#environment
+    // Many logs close together, so that the disk can combine their syncs. Each of them keeps a segment file open.
+    const together = Math.floor(segmentFilesMax(disk, config) / 2 / this.#logs.directories.length)
     let isClean = directory.failure === undefined && !this.#opener.hasUnopened(directory)
-    await inParallel([...directory.logs], config.recoveryParallelism, async (log) => {
+    await inParallel([...directory.logs], Math.max(together, config.recoveryParallelism), async (log) => {
       try {
         await log.close()
       } catch (error) {

@@ -14,7 +14,7 @@ import {
   partitionFolderName,
   strayFolderName,
 } from '../files/disk-layout.ts'
-import { readPartitionMetadata, writePartitionMetadata } from '../files/identity-files.ts'
+import { readPartitionMetadata, syncPartitionMetadata, writePartitionMetadata } from '../files/identity-files.ts'
 import { PartitionLog } from '../partition/partition-log.ts'
 import type { BackgroundWork } from './background-work.ts'
 import { type CheckpointedLog, type LogDirectoryState, NEW_LOG } from './log-directory.ts'
@@ -140,8 +140,9 @@ export class LogOpener {
       topicId,
       path,
       syncFolder: async () => {
-        await writePartitionMetadata(this.#environment.disk, path, topicId)
-        await directory.syncNames()
+        const { disk } = this.#environment
+        await syncPartitionMetadata(disk, path, topicId)
+        await Promise.all([disk.syncDirectory(path), directory.syncNames()])
       },
       directory: directory.path,
       config,

@@ -25,6 +25,33 @@ test('a flush makes all written records survive a machine crash', async () => {
   })
 })
 
+test('a compacted log rolls while its indexes are being written, and a machine crash leaves no gap', async () => {
+  const config = { isCompacted: true, segmentSizeBytes: 200 }
+  for (let seed = 1; seed <= 12; seed += 1) {
+    const world = new World(seed)
+    const node = world.node('a')
+    await world.run(async () => {
+      const { disk } = node.platform
+      const rename = disk.rename.bind(disk)
+      // The background flush never gets past the first index, so only the rolls themselves can sync anything.
+      disk.rename = (from, to) => (to.endsWith('index') ? new Promise(() => undefined) : rename(from, to))
+      const log = await openTestLog(testEnvironment(node.platform), { config })
+      await disk.syncDirectory('/logs')
+      await disk.syncDirectory('/')
+      for (let count = 0; count < 5; count += 1) await log.append(testBatch(4), fromClient)
+      expect([log.segmentCount, log.recoveryPoint]).toEqual([5, 0])
+      disk.rename = rename
+    })
+    node.crash()
+    node.restart()
+    await world.run(async () => {
+      const log = await openTestLog(testEnvironment(node.platform), { config, wasCleanShutdown: false })
+      const { batches } = await readAll(log)
+      expect(batches.slice(0, 4).map(({ baseOffset }) => baseOffset)).toEqual([0, 4, 8, 12])
+    })
+  }
+})
+
 /** Counts the fsyncs of a log's segment file. */
 function countedSyncs({ disk }: Platform): { count: number } {
   const syncs = { count: 0 }

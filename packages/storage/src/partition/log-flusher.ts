@@ -3,6 +3,7 @@ import { StorageError, storageErrorOf } from '../errors.ts'
 import { formatEpochCheckpoint } from '../files/checkpoint.ts'
 import { joinPath, LEADER_EPOCH_CHECKPOINT } from '../files/disk-layout.ts'
 import { encodeProducerSnapshot, syncProducerSnapshot } from '../producers/producer-snapshot.ts'
+import type { Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
 
 /**
@@ -20,6 +21,8 @@ export class LogFlusher {
   #includesActive = false
   /** Whether the next flush is the final one, after which the log needs no recovery. */
   #isLast = false
+  /** The newest segment whose directory entry is known to be durable. */
+  #lastNamed: Segment | undefined
   /** The time of the last flush that included the active segment. */
   flushedMs: number
 
@@ -56,6 +59,27 @@ export class LogFlusher {
     return this.#next
   }
 
+  /**
+   * Makes all records durable, for a compacted log that is about to roll. Appends wait meanwhile, so this usually syncs
+   * only the last `.log` file, and does not wait for a running flush. The recovery point does not advance.
+   */
+  async syncRecords(): Promise<void> {
+    const state = this.#state
+    const { segments, recoveryPoint, failure, environment, path } = state
+    const last = segments.lastCreated
+    // Retention and compaction can remove the earlier segments, so only a flush, which excludes both, may sync those.
+    for (let index = segments.indexFor(recoveryPoint); index < segments.indexFor(last.baseOffset); index++) {
+      if (!segments.get(index).isSynced) return this.flush()
+    }
+    if (failure !== undefined) throw new StorageError('offline', `${path} is offline`, { cause: failure })
+    try {
+      await last.syncLog()
+      if (this.#lastNamed !== last) await environment.disk.syncDirectory(path)
+    } catch (error) {
+      throw this.#failureOf(error, 'flush')
+    }
+  }
+
   /** Resolves when no flush is running. */
   async idle(): Promise<void> {
     // Ignore failures here: the caller of that flush receives them.
@@ -75,7 +99,7 @@ export class LogFlusher {
     // A segment may have rolled during the last flush with no append since, so check its indexes separately.
     const isIndexed = baseOffset <= state.indexedOffset
     // Recovery may have found a truncated segment, and cannot know whether the truncation was synced.
-    const isSynced = !(includesActive && segments.lastCreated.isDirty)
+    const isSynced = !includesActive || segments.lastCreated.isSynced
     const isDone = target <= state.recoveryPoint && isIndexed && isSynced && !state.areNamesDirty && !epochs.isDirty
     const isMarkObsolete = state.unsyncedRolls.isSet && (isLast || state.config.isCompacted)
     if (((isDone && !isMarkObsolete) || state.isBlank) && !isLast) return
@@ -116,7 +140,7 @@ export class LogFlusher {
         this.#state.areNamesDirty = true
         segment.sealed()
       }
-      if (segment.isDirty && (isLeft || includesActive)) await segment.syncLog()
+      if (!segment.isSynced && (isLeft || includesActive)) await segment.syncLog()
     }
   }
 
@@ -177,7 +201,9 @@ export class LogFlusher {
     const state = this.#state
     if (!state.areNamesDirty) return
     state.areNamesDirty = false
+    const { lastCreated } = state.segments
     await state.environment.disk.syncDirectory(state.path)
+    this.#lastNamed = lastCreated
   }
 
   /**

@@ -68,6 +68,7 @@ export class LogState {
   failure: StorageError | undefined
   #syncFolder: LoadedLog['syncFolder']
   #folderSyncing: Promise<void> | undefined
+  #isFolderSyncedEarly = false
 
   constructor(
     environment: LogEnvironment,
@@ -110,11 +111,22 @@ export class LogState {
    */
   async syncFolder(): Promise<void> {
     if (this.#syncFolder === undefined) return
-    this.#folderSyncing ??= this.#syncFolder().finally(() => {
+    // A truncation after an early sync may have replaced the segment file.
+    if (!this.#isFolderSyncedEarly || this.areNamesDirty) await this.#syncFolderOnce()
+    this.#syncFolder = undefined
+  }
+
+  /** Does the work of `syncFolder` before it is needed. The log stays blank, so that closing it needs no sync. */
+  async syncFolderEarly(): Promise<void> {
+    await this.#syncFolderOnce()
+    this.#isFolderSyncedEarly = true
+  }
+
+  #syncFolderOnce(): Promise<void> | undefined {
+    this.#folderSyncing ??= this.#syncFolder?.().finally(() => {
       this.#folderSyncing = undefined
     })
-    await this.#folderSyncing
-    this.#syncFolder = undefined
+    return this.#folderSyncing
   }
 
   /** The offset below which all transactions are complete and committed to the ISR. */

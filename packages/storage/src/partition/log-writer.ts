@@ -41,6 +41,8 @@ export interface WriterActions {
   readonly flushAhead: () => void
   /** Syncs everything written so far. */
   readonly flush: () => Promise<void>
+  /** Syncs the records written so far, without the indexes and other files that recovery can rebuild. */
+  readonly syncRecords: () => Promise<void>
 }
 
 const NO_UNDO: readonly NotedBatch[] = Object.freeze([])
@@ -486,8 +488,9 @@ export class LogWriter {
     if (config.isCompacted) {
       // Gaps between segments are normal in a compacted log, so recovery could not detect lost records. Sync them
       // first.
+      if (!unsyncedRolls.isSet) return this.#actions.syncRecords()
       await this.#actions.flush()
-      if (unsyncedRolls.isSet) await fileWork.runExclusive(() => unsyncedRolls.clear())
+      await fileWork.runExclusive(() => unsyncedRolls.clear())
     } else if (!unsyncedRolls.isSet && recoveryPoint < logEndOffset) {
       await fileWork.runExclusive(() => unsyncedRolls.set())
     }

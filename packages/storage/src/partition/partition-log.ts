@@ -112,6 +112,7 @@ export class PartitionLog {
       onSegmentLeft: () => this.#flushInBackground(),
       flushAhead: () => this.#flushInBackground(this.#flusher.flush()),
       flush: () => this.#flusher.flush(),
+      syncRecords: () => this.#flusher.syncRecords(),
     })
     this.advanceHighWatermark(options.highWatermark)
     // Pass the effective high watermark, because the checkpointed one may have been beyond the recovered log end.
@@ -495,6 +496,16 @@ export class PartitionLog {
   /** Makes an empty log survive a power loss. The first write does this automatically. */
   async syncFolder(): Promise<void> {
     await this.#state.syncFolder()
+  }
+
+  /** Spares the first write the wait for `syncFolder`. Does nothing if the log has been closed, deleted or moved. */
+  syncFolderEarly(): Promise<void> {
+    const state = this.#state
+    // A deletion waits for this queue. Otherwise the topic ID could be written into the directory of a later topic
+    // with the same name.
+    return state.fileWork.runExclusive(async () => {
+      if (state.failure === undefined) await state.syncFolderEarly()
+    })
   }
 
   /**

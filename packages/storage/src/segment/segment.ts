@@ -87,6 +87,7 @@ export class Segment implements IndexHolder {
   #loading: Promise<void> | undefined
   #remaking: Promise<boolean> | undefined
   #writing: Promise<void> | undefined
+  #syncing: Promise<void> | undefined
   /** Whether the segment takes appends, so that its indexes must stay in memory even if the files are up to date. */
   #isActive = false
   #isDetached = false
@@ -494,7 +495,25 @@ export class Segment implements IndexHolder {
     this.#loadedIndexes.touch(this)
   }
 
+  /** Whether all changes to the `.log` file are durable. */
+  get isSynced(): boolean {
+    return !this.isDirty && this.#syncing === undefined
+  }
+
+  /**
+   * Makes the changes to the `.log` file durable. Two fsyncs never overlap, because only one of them would report a
+   * failed write.
+   */
   async syncLog(): Promise<void> {
+    while (this.#syncing !== undefined) await this.#syncing
+    if (!this.isDirty) return
+    this.#syncing = this.#syncLog().finally(() => {
+      this.#syncing = undefined
+    })
+    await this.#syncing
+  }
+
+  async #syncLog(): Promise<void> {
     // Clear `isDirty` before the fsync. A write during the fsync may not be covered by it, and sets `isDirty` again.
     this.isDirty = false
     try {
