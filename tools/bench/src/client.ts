@@ -1,15 +1,16 @@
-import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { succeeded } from '@ottla/client'
-import { cacheFolder, lastLines, runProgram, workspaceFolder } from '@ottla/rig'
-import { type Contestant, makeTopic, measured, withContestants } from './contest.ts'
-import { type CommonOptions, inTurn } from './options.ts'
+import { lastLines, runProgram, workspaceFolder } from '@ottla/rig'
+import { installPeers } from './client-peers.ts'
+import { type Contestant, makeTopic, measured, removeTopic, withContestants } from './contest.ts'
+import { type CommonOptions, inTurn, settingsOf } from './options.ts'
 import type { Column, Round } from './report.ts'
 
 export interface ClientOptions extends CommonOptions {
   readonly seconds: number
   readonly records: number
   readonly only?: readonly string[]
+  /** The third-party clients to run. All of them run by default. */
+  readonly clients?: readonly string[]
 }
 
 export const clientColumns: readonly Column[] = [
@@ -29,17 +30,13 @@ export const clientColumns: readonly Column[] = [
  */
 const SOCKET = 'socket'
 
-/** The npm package of each third-party client that Ottla's client is compared with, by client name. */
-const peers: Readonly<Record<string, string>> = {
-  kafkajs: 'kafkajs@2.2.4',
-  platformatic: '@platformatic/kafka',
-  // A package with a prebuilt librdkafka.
-  'kafka-crab-js': 'kafka-crab-js',
-}
+const PARTITION_COUNT = 3
+/** The size limit of a topic that is read, so that it stays in the page cache. */
+const READ_BYTES_MAX = 500_000_000
 
 interface Row {
   readonly name: string
-  readonly work: 'produce' | 'awaited' | 'consume' | 'both'
+  readonly work: 'produce' | 'awaited' | 'consume' | 'both' | 'fill'
   readonly recordBytes: number
   readonly perSend: number
 }
@@ -55,31 +52,45 @@ const rows: readonly Row[] = [
 
 /** Compares Node clients against each broker. Each client runs in its own process. */
 export async function benchClient(options: ClientOptions, onRound: (round: Round) => void): Promise<void> {
-  const { folder, names } = await bringPeers()
-  process.stderr.write(
-    'no rows with @confluentinc/kafka-javascript and node-rdkafka: their packages do not have librdkafka built\n',
-  )
-  await withContestants(options, async (contestants) => {
-    for (const contestant of contestants) {
-      for (const row of rows) {
-        if (options.only !== undefined && !options.only.some((part) => row.name.includes(part))) continue
-        const topic = await makeTopic(contestant, 3)
-        // Skip the plain socket in the memory test, because it has no state that could grow.
-        const clients = ['ottla', ...names, ...(row.work === 'both' ? [] : [SOCKET])]
-        if (row.work === 'consume') await fill(contestant, topic, row, options.records)
-        for (let round = 0; round < options.rounds; round += 1) {
-          const all = new Map<string, Round['measures']>()
-          for (const client of inTurn(clients, round)) {
-            all.set(client, await runOne(client, { folder, contestant, topic, row, options }))
+  const peers = await installPeers((name) => options.clients?.includes(name) ?? true)
+  // Each consumer is alone in a new group, so the broker need not wait for more members.
+  const settings = { 'group.initial.rebalance.delay.ms': '0', ...settingsOf(options) }
+  await withContestants(
+    options,
+    async (contestants) => {
+      for (const contestant of contestants) {
+        for (const row of rows) {
+          if (options.only !== undefined && !options.only.some((part) => row.name.includes(part))) continue
+          // Skip the plain socket in the memory test, because it has no state that could grow.
+          const clients = ['ottla', ...peers.keys(), ...(row.work === 'both' ? [] : [SOCKET])]
+          const filled = row.work === 'consume' ? await makeTopic(contestant, PARTITION_COUNT) : undefined
+          if (filled !== undefined) {
+            await runOne('ottla', {
+              folder: undefined,
+              contestant,
+              topic: filled,
+              row: { ...row, work: 'fill' },
+              options,
+            })
           }
-          for (const [client, measures] of compared(all)) {
-            onRound({ row: `${row.name}, ${contestant.name}`, broker: client, measures })
+          for (let round = 0; round < options.rounds; round += 1) {
+            const all = new Map<string, Round['measures']>()
+            for (const client of inTurn(clients, round)) {
+              // A client that writes gets an empty topic, so that it neither reads nor waits for the data of other clients.
+              const topic = filled ?? (await makeTopic(contestant, PARTITION_COUNT))
+              all.set(client, await runOne(client, { folder: peers.get(client), contestant, topic, row, options }))
+              if (filled === undefined) await removeTopic(contestant, topic)
+            }
+            for (const [client, measures] of compared(all)) {
+              onRound({ row: `${row.name}, ${contestant.name}`, broker: client, measures })
+            }
           }
+          if (filled !== undefined) await removeTopic(contestant, filled)
         }
-        succeeded(await contestant.client.admin.topics.delete([topic]))
       }
-    }
-  })
+    },
+    settings,
+  )
 }
 
 /**
@@ -101,50 +112,11 @@ export function compared(all: ReadonlyMap<string, Round['measures']>): [string, 
   })
 }
 
-/**
- * Installs the peer clients in the cache, once per Node version because some have native code. A client that fails to
- * install or load is reported and skipped.
- */
-async function bringPeers(): Promise<{ folder: string; names: readonly string[] }> {
-  const folder = cacheFolder('clients', process.version)
-  const names: string[] = []
-  const manifest = join(folder, 'package.json')
-  if (!existsSync(manifest)) writeFileSync(manifest, '{ "private": true }\n')
-  for (const [name, source] of Object.entries(peers)) {
-    const packageName = source.replace(/(?<=.)@.*$/, '')
-    const options = { cwd: folder, timeoutMs: 300_000 }
-    if (!existsSync(join(folder, 'node_modules', packageName))) {
-      await runProgram('npm', ['install', '--no-audit', '--no-fund', '--loglevel=error', source], options)
-    }
-    const loading = ['--input-type=module', '--eval', `await import('${packageName}')`]
-    const { code, stderr } = await runProgram(process.execPath, loading, options)
-    if (code === 0) names.push(name)
-    else
-      process.stderr.write(
-        `no rows with ${name}, which does not load on Node ${process.version}: ${reasonIn(stderr)}\n`,
-      )
-  }
-  return { folder, names }
-}
-
-/** Extracts the error message from stderr, without the source line and stack trace. */
-function reasonIn(stderr: string): string {
-  return /^\w*Error.*$/m.exec(stderr)?.[0] ?? lastLines(stderr, 1)
-}
-
-async function fill({ client }: Contestant, topic: string, row: Row, records: number): Promise<void> {
-  const producer = client.producer({ lingerMs: 0 })
-  const batch = Array.from({ length: row.perSend }, () => ({ value: Buffer.alloc(row.recordBytes, 'v') }))
-  for (let count = 0; count < records; count += 20 * row.perSend) {
-    await Promise.all(Array.from({ length: 20 }, () => producer.send(topic, batch)))
-  }
-  await producer.close()
-}
-
 async function runOne(
   client: string,
   place: {
-    readonly folder: string
+    /** The directory in which a third-party client is installed. */
+    readonly folder: string | undefined
     readonly contestant: Contestant
     readonly topic: string
     readonly row: Row
@@ -155,8 +127,9 @@ async function runOne(
   const { work, recordBytes, perSend } = row
   const load = { work, recordBytes, perSend, topic, bootstrap: contestant.target.bootstrap }
   const driver = join(workspaceFolder(), 'tools/bench/drivers/clients/load.mjs')
-  const args = [driver, client, JSON.stringify({ ...load, seconds: options.seconds, records: options.records })]
-  const run = () => runProgram(process.execPath, args, { cwd: folder, timeoutMs: 300_000 })
+  const records = Math.min(options.records, Math.floor(READ_BYTES_MAX / recordBytes))
+  const args = [driver, client, JSON.stringify({ ...load, seconds: options.seconds, records })]
+  const run = () => runProgram(process.execPath, args, { cwd: folder ?? workspaceFolder(), timeoutMs: 300_000 })
   const { result, use } = await measured(contestant, run)
   if (result.code !== 0) throw new Error(`${client}: ${lastLines(result.stderr, 5)}`)
   const { count, warmUpCount, seconds, cpuSeconds, residentMb, grownMb } = JSON.parse(

@@ -282,13 +282,10 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action((options: RegistryOptions) =>
       report(options, registryColumns, (onRound) => benchRegistry(options, onRound), { hasPeer: false }),
     )
-  command(
-    program,
-    'client',
-    "Ottla's client compared with KafkaJS, @platformatic/kafka and kafka-crab-js, which are installed on first use",
-  )
+  command(program, 'client', "Ottla's client compared with four other Node clients, which are installed on first use")
     .option('--seconds <seconds>', 'how long each client sends', Number, 4)
-    .option('--records <count>', 'records that each client reads', Number, 2_000_000)
+    .option('--records <count>', 'records that each client reads, up to 500 MB', Number, 2_000_000)
+    .option('--clients <name...>', 'only these of kafkajs, platformatic, kafka-crab-js and confluent')
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: ClientOptions) =>
       report(options, clientColumns, (onRound) => benchClient(options, onRound), { hasPeer: false }),
