@@ -1,5 +1,5 @@
-import { TransientError } from '@ottla/platform'
-import { type ErrorName, KafkaError } from '@ottla/protocol'
+import { TransientError } from '@ottla/platform/error-classes'
+import { type ErrorName, KafkaError } from '@ottla/protocol/error-classes'
 import { ConnectionError, type ConnectionErrorKind } from './connection/connection-error.ts'
 
 /**

@@ -3,11 +3,13 @@ import { type CompressionType, compress } from '@ottla/protocol/compression'
 import type { Cluster } from '../cluster.ts'
 import { abortReason, ClientError } from '../errors.ts'
 import type { Topic } from '../serde/topic.ts'
+import { BatchList } from './batch-list.ts'
 import { BatchWriter, batchBytesFor } from './batch-writer.ts'
 import { BufferMemory } from './buffer-memory.ts'
 import type { PartitionQueue, QueuedBatch } from './partition-queue.ts'
 import { ANY_PARTITION, type Partitioner } from './partitioner.ts'
-import { PendingSend, type ProducedBatch, type ProducedRecord } from './pending-send.ts'
+import { PendingSend } from './pending-send.ts'
+import type { ProducedBatch, ProducedRecord } from './produced-record.ts'
 import { ProducerBatch } from './producer-batch.ts'
 import type { ProducerConfig } from './producer-config.ts'
 import { QueuedSend, type RecordToSend, type SerializedRecord } from './queued-send.ts'
@@ -28,6 +30,15 @@ export interface AccumulatorOptions {
 interface QueueOptions {
   readonly signal?: AbortSignal | undefined
   readonly compression?: CompressionType | undefined
+  readonly backlogBatchBytes?: number | undefined
+}
+
+interface NewBatch {
+  /** The number of records that the current send is expected to add to the batch. */
+  readonly leftCount: number
+  readonly compression: CompressionType
+  /** The minimum size that results from the partition's backlog. */
+  readonly grownBytes: number
 }
 
 /** Keeps the process alive while a send is pending, even if no socket is open. */
@@ -53,9 +64,10 @@ export class Accumulator {
   readonly #topics = new Map<string, TopicQueues>()
   /** Topics whose first blocked send waits for memory. */
   readonly #starved = new Set<TopicQueues>()
-  readonly #open = new Set<QueuedBatch>()
+  /** The open batches that have a `linger.ms` timer. */
+  readonly #lingering = new Set<QueuedBatch>()
   /** The unsettled batches in creation order, which is also the order of their deadlines. */
-  readonly #unsettled = new Set<QueuedBatch>()
+  readonly #unsettled = new BatchList()
   #hasWarnedOfTimestamp = false
   #expiry: Timer | undefined
   #flushCount = 0
@@ -72,11 +84,6 @@ export class Accumulator {
     return this.#topics.keys()
   }
 
-  /** Batches that have not settled. */
-  get unsettled(): ReadonlySet<QueuedBatch> {
-    return this.#unsettled
-  }
-
   get hasBlockedSends(): boolean {
     for (const { blocked } of this.#topics.values()) if (blocked.length > 0) return true
     return false
@@ -88,7 +95,7 @@ export class Accumulator {
     options: { readonly isMany: boolean } & QueueOptions,
   ): Promise<ProducedRecord | ProducedRecord[]> {
     return new Promise((resolve, reject) => {
-      const onWritten = (written: PendingSend) => resolve(options.isMany ? written.records : written.records[0]!)
+      const onWritten = (written: PendingSend) => resolve(options.isMany ? written.records : written.firstRecord)
       this.#queue(topic, records, new PendingSend(onWritten, reject), options)
     })
   }
@@ -107,10 +114,10 @@ export class Accumulator {
   async flush(signal?: AbortSignal): Promise<void> {
     this.#flushCount += 1
     try {
-      for (const batch of this.#open) this.#makeDue(batch)
+      for (const batch of this.#lingering) this.#makeDue(batch)
       const blocked = [...this.#topics.values()].flatMap((topic) => topic.blocked)
       await this.#settling(blocked, ({ send }) => send.isWhole || send.isDone, signal)
-      await this.#settling([...this.#unsettled], (batch) => batch.isSettled, signal)
+      await this.#settling(this.#unsettled.toArray(), (batch) => batch.isSettled, signal)
     } finally {
       this.#flushCount -= 1
     }
@@ -207,7 +214,7 @@ export class Accumulator {
     for (const topic of this.#topics.values()) {
       for (const queued of topic.blocked.splice(0)) this.#fail(queued, error)
     }
-    for (const batch of [...this.#unsettled]) if (batch.parts === undefined) this.#giveUp(batch, error)
+    for (const batch of this.#unsettled.toArray()) if (batch.parts === undefined) this.#giveUp(batch, error)
   }
 
   /** Rejects all blocked sends and all batches that are not in flight. */
@@ -248,10 +255,10 @@ export class Accumulator {
     topic: Topic<unknown, unknown>,
     records: readonly RecordToSend<unknown, unknown>[],
     send: PendingSend,
-    { signal, compression = this.#options.config.compressionType }: QueueOptions,
+    { signal, compression = this.#options.config.compressionType, backlogBatchBytes = 0 }: QueueOptions,
   ): void {
     this.#warnOfTimestampField(topic.name, records[0])
-    const queued = new QueuedSend(topic, records, { send, compression })
+    const queued = new QueuedSend(topic, records, { send, compression, backlogBatchBytes })
     const queues = this.#queuesOf(topic.name)
     if (queues.blocked.length === 0 && this.#advance(queues, queued)) return
     this.#block(queues, queued, signal)
@@ -283,9 +290,9 @@ export class Accumulator {
         isStalled: (queue) => this.#isStalled(queue),
       })
       queues.learn(cluster.metadata)
+      queues.lastUsedMs = this.#clock.monotonicMs()
       this.#topics.set(name, queues)
     }
-    queues.lastUsedMs = this.#clock.monotonicMs()
     return queues
   }
 
@@ -323,7 +330,7 @@ export class Accumulator {
         if (batch === undefined) {
           queued.ready = serialized
           this.#starved.add(topic)
-          for (const batch of this.#open) this.#makeDue(batch)
+          for (const batch of this.#lingering) this.#makeDue(batch)
           return false
         }
         queued.ready = undefined
@@ -364,7 +371,8 @@ export class Accumulator {
       if (!isSticky || batch?.compression !== compression || !append(batch, record, timestampMs)) {
         // Size the new batch for the remaining records of this send, so that they share one batch if possible.
         const leftCount = (records.length - index) / (isSticky ? 1 : topic.queues.length)
-        batch = this.#begin(topic, queue, record, { leftCount, compression })
+        const grownBytes = Math.min(2 * (queue.waiting.at(-1)?.heldBytes ?? 0), queued.backlogBatchBytes)
+        batch = this.#begin(topic, queue, record, { leftCount, compression, grownBytes })
         if (batch === undefined) return undefined
         append(batch, record, timestampMs)
       }
@@ -379,7 +387,7 @@ export class Accumulator {
     topic: TopicQueues,
     queue: PartitionQueue,
     { key, value, headers }: SerializedRecord,
-    { leftCount, compression }: { readonly leftCount: number; readonly compression: CompressionType },
+    { leftCount, compression, grownBytes }: NewBatch,
   ): QueuedBatch | undefined {
     const { config, onDue } = this.#options
     const needed = batchBytesFor(key, value, headers)
@@ -395,13 +403,14 @@ export class Accumulator {
       compression === 'none'
         ? 1
         : Math.min(Math.max(1 / Math.max(topic.compressionRatio, 0.01), 1), COMPRESSED_FILL_MAX)
-    const wanted = Math.max(this.#pieceBytes * fill, config.batchSize === 0 ? 0 : needed * leftCount)
+    const wanted = Math.max(this.#pieceBytes * fill, config.batchSize === 0 ? 0 : needed * leftCount, grownBytes)
     const sizeBytes = Math.max(Math.min(Math.ceil(wanted), limit, Math.max(config.batchSize, FILLED_BYTES_MAX)), needed)
     const memory = this.#memory.take(sizeBytes) ?? this.#memory.take(needed)
     if (memory === undefined) return undefined
     const open = queue.openBatch
     if (open !== undefined) this.#close(open)
     const nowMs = this.#clock.monotonicMs()
+    topic.lastUsedMs = nowMs
     const batch: QueuedBatch = new ProducerBatch<PartitionQueue>(queue, {
       writer: new BatchWriter(memory),
       deadlineMs: nowMs + config.deliveryTimeoutMs,
@@ -410,13 +419,15 @@ export class Accumulator {
       onSettled: () => this.#onSettled(batch),
     })
     queue.waiting.push(batch)
-    this.#open.add(batch)
     this.#unsettled.add(batch)
     this.#expireLater()
     if (config.lingerMs === 0 || this.#flushCount > 0) {
       batch.isDue = true
       onDue(queue)
-    } else batch.linger = this.#clock.setTimer(config.lingerMs, () => this.#makeDue(batch))
+    } else {
+      this.#lingering.add(batch)
+      batch.linger = this.#clock.setTimer(config.lingerMs, () => this.#makeDue(batch))
+    }
     return batch
   }
 
@@ -437,7 +448,7 @@ export class Accumulator {
   }
 
   #close(batch: QueuedBatch): void {
-    this.#open.delete(batch)
+    if (this.#lingering.size > 0) this.#lingering.delete(batch)
     batch.close()
   }
 
@@ -457,6 +468,7 @@ export class Accumulator {
 
   #block(topic: TopicQueues, queued: QueuedSend, signal: AbortSignal | undefined): void {
     topic.blocked.push(queued)
+    topic.lastUsedMs = this.#clock.monotonicMs()
     const { maxBlockMs } = this.#options.config
     const giveUp = (error: unknown) => {
       const index = topic.blocked.indexOf(queued)
@@ -536,13 +548,13 @@ export class Accumulator {
 
   #onSettled(batch: QueuedBatch): void {
     this.#unsettled.delete(batch)
-    this.#open.delete(batch)
+    if (this.#lingering.size > 0) this.#lingering.delete(batch)
     this.#notifySettled()
   }
 
   #expireLater(): void {
     if (this.#expiry !== undefined) return
-    const [oldest] = this.#unsettled
+    const { oldest } = this.#unsettled
     if (oldest === undefined) return
     const delayMs = Math.max(oldest.deadlineMs - this.#clock.monotonicMs(), 0)
     this.#expiry = this.#clock.setTimer(
@@ -550,7 +562,7 @@ export class Accumulator {
       () => {
         this.#expiry = undefined
         this.#expire()
-        if (this.#unsettled.size === 0) this.#memory.trim()
+        if (this.#unsettled.oldest === undefined) this.#memory.trim()
         else this.#expireLater()
       },
       KEEPS_PROCESS,
@@ -559,7 +571,7 @@ export class Accumulator {
 
   #expire(): void {
     const nowMs = this.#clock.monotonicMs()
-    for (const batch of [...this.#unsettled]) {
+    for (const batch of this.#unsettled.toArray()) {
       if (batch.deadlineMs > nowMs) return
       if (batch.parts === undefined) this.#giveUp(batch, this.#expiredError(batch))
     }

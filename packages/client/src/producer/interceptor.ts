@@ -1,4 +1,4 @@
-import type { ProducedRecord } from './pending-send.ts'
+import type { ProducedRecord } from './produced-record.ts'
 import type { RecordToSend } from './queued-send.ts'
 
 /** Observes or changes records before they are sent and sees their outcomes, for example for tracing and counting. */

@@ -64,13 +64,16 @@ export class PartitionQueue {
   }
 
   get openBatch(): QueuedBatch | undefined {
-    const last = this.waiting[this.waiting.length - 1]
-    return last?.isOpen ? last : undefined
+    // Reading index -1 of an empty array would be a slow lookup of a named property.
+    const { waiting } = this
+    if (waiting.length === 0) return undefined
+    const last = waiting[waiting.length - 1]!
+    return last.isOpen ? last : undefined
   }
 
   /** Returns the batch that may be sent on `connection` now, if any. */
   next(connection: Connection, nowMs: number, isIdempotent: boolean): QueuedBatch | undefined {
-    const [head] = this.waiting
+    const head = this.waiting[0]
     if (head === undefined || !head.isDue || head.isCompressing || this.isHeld) return undefined
     if (this.failed.length > 0 || this.retryAtMs > nowMs) return undefined
     if (this.inFlight.length === 0) {
@@ -113,7 +116,7 @@ export class PartitionQueue {
    * Records an acknowledged batch. Returns the earlier batches of unknown outcome, which the broker must have written
    * too.
    */
-  taken(batch: QueuedBatch, nowMs: number): QueuedBatch[] {
+  taken(batch: QueuedBatch, nowMs: number): readonly QueuedBatch[] {
     this.#return(batch)
     this.#isProven = this.failed.length === 0
     this.#lastTakenMs = nowMs
@@ -201,7 +204,7 @@ export class PartitionQueue {
    */
   recover(): Identity | undefined {
     if (this.inFlight.length > 0 || this.isHeld) return undefined
-    this.waiting.unshift(...this.failed.splice(0))
+    if (this.failed.length > 0) this.waiting.unshift(...this.failed.splice(0))
     if (!this.#isBroken) return undefined
     this.#isBroken = false
     const left = this.identity
@@ -224,6 +227,7 @@ export class PartitionQueue {
 
   #return(batch: QueuedBatch): void {
     const index = this.inFlight.indexOf(batch)
-    if (index >= 0) this.inFlight.splice(index, 1)
+    if (index === 0) this.inFlight.shift()
+    else if (index > 0) this.inFlight.splice(index, 1)
   }
 }

@@ -1,44 +1,9 @@
-import { ClientError, recoveryOf } from '../errors.ts'
+import { PartialSendError } from './partial-send-error.ts'
+import type { ProducedBatch, ProducedRecord, RecordOutcome } from './produced-record.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 
-/** The partition and offset at which a record was written. */
-export interface ProducedRecord {
-  readonly partition: number
-  /**
-   * The record's offset. It is -1 with `acks=0`, and if an earlier attempt wrote the record and the broker does not
-   * report where.
-   */
-  readonly offset: number
-  /** The broker's timestamp, only for topics with `message.timestamp.type=LogAppendTime`. */
-  readonly appendTimeMs?: number
-}
-
-/** Consecutive records of one send in one partition. */
-export interface ProducedBatch extends ProducedRecord {
-  readonly recordCount: number
-  /** The broker's timestamp for topics with `LogAppendTime`, otherwise -1. */
-  readonly appendTimeMs: number
-  readonly logStartOffset: number
-}
-
-/** The result for one record of a send: its partition and offset, or its error. */
-export type RecordOutcome = ProducedRecord | { readonly partition: number; readonly error: unknown }
-
-/** Thrown if only some records of a `send` were written. `outcomes` has one entry per record, in order. */
-export class PartialSendError extends ClientError {
-  readonly outcomes: readonly RecordOutcome[]
-
-  constructor(outcomes: readonly RecordOutcome[], first: unknown) {
-    const failedCount = outcomes.filter((outcome) => 'error' in outcome).length
-    const reason = first instanceof Error ? first.message : String(first)
-    super('partly-sent', `${failedCount} of ${outcomes.length} records were not written: ${reason}`, {
-      cause: first,
-      recovery: recoveryOf(first),
-    })
-    this.name = 'PartialSendError'
-    this.outcomes = outcomes
-  }
-}
+/** An empty array that is shared and never changed. */
+const NONE: never[] = []
 
 /** Tracks the batches that hold the records of one `send`, and settles its promise when they have all settled. */
 export class PendingSend {
@@ -53,8 +18,8 @@ export class PendingSend {
    * holds the batch of each range, and `#spans` holds two numbers per range: its first offset delta and its record
    * count.
    */
-  readonly #batches: ProducerBatch[] = []
-  readonly #spans: number[] = []
+  #batches: ProducerBatch[] = NONE
+  #spans: number[] = NONE
   #failure: unknown
   #isDone = false
 
@@ -75,8 +40,14 @@ export class PendingSend {
       spans[last + 1]! += 1
       return
     }
-    this.#batches.push(batch)
-    spans.push(delta, 1)
+    if (last < 0) {
+      // Most calls have one range. A literal allocates only that much, but the first `push` reserves 17 elements.
+      this.#batches = [batch]
+      this.#spans = [delta, 1]
+    } else {
+      this.#batches.push(batch)
+      spans.push(delta, 1)
+    }
     batch.add(this)
   }
 
@@ -117,6 +88,13 @@ export class PendingSend {
       }
     }
     return records
+  }
+
+  /** The partition and offset of the first record, once it is written. */
+  get firstRecord(): ProducedRecord {
+    const { queue, parts, appendTimeMs, baseOffset } = this.#batches[0]!
+    if (parts !== undefined || appendTimeMs >= 0 || baseOffset < 0) return this.records[0]!
+    return { partition: queue.partition, offset: baseOffset + this.#spans[0]! }
   }
 
   /** One result for each group of consecutive records in a batch, which avoids an object per record. */

@@ -23,20 +23,9 @@ export class ProduceRequestBuilder {
   readonly versionMax: number
 
   constructor(batches: readonly QueuedBatch[], metadata: MetadataSnapshot, versionMax: number) {
-    const topics = new Map<string, TopicData>()
-    let hasIds = true
-    for (const { queue, bytes } of batches) {
-      let topic = topics.get(queue.topic)
-      if (topic === undefined) {
-        const id = metadata.topic(queue.topic)?.id
-        if (id === undefined) hasIds = false
-        topic = { name: queue.topic, topicId: id ?? ZERO_UUID, partitionData: [] }
-        topics.set(queue.topic, topic)
-      }
-      topic.partitionData.push({ index: queue.partition, records: bytes! })
-    }
     this.batches = batches
-    this.topicData = [...topics.values()]
+    this.topicData = batches.length === 1 ? [topicDataOf(batches[0]!, metadata)] : groupByTopic(batches, metadata)
+    const hasIds = this.topicData.every(hasId)
     this.versionMax = Math.min(versionMax, hasIds ? produceApi.latestStable : BY_ID_FROM - 1)
   }
 
@@ -55,15 +44,35 @@ export class ProduceRequestBuilder {
   }
 }
 
+function topicDataOf({ queue, bytes }: QueuedBatch, metadata: MetadataSnapshot): TopicData {
+  const topicId = metadata.topic(queue.topic)?.id ?? ZERO_UUID
+  return { name: queue.topic, topicId, partitionData: [{ index: queue.partition, records: bytes! }] }
+}
+
+function groupByTopic(batches: readonly QueuedBatch[], metadata: MetadataSnapshot): TopicData[] {
+  const topics = new Map<string, TopicData>()
+  for (const batch of batches) {
+    const { topic, partition } = batch.queue
+    const known = topics.get(topic)
+    if (known === undefined) topics.set(topic, topicDataOf(batch, metadata))
+    else known.partitionData.push({ index: partition, records: batch.bytes! })
+  }
+  return [...topics.values()]
+}
+
+function hasId({ topicId }: TopicData): boolean {
+  return topicId !== ZERO_UUID
+}
+
 /** Returns the error in a batch's result, including the broker's messages. */
 export function errorOfResult(
   result: ProduceResponsePartitionProduceResponse | undefined,
   batch: QueuedBatch,
 ): KafkaError | undefined {
+  if (result?.errorCode === 0) return undefined
   const { name } = batch.queue
   if (result === undefined)
     return new KafkaError('UNKNOWN_SERVER_ERROR', `the broker's response has no result for ${name}`)
-  if (result.errorCode === 0) return undefined
   const said = [result.errorMessage, ...result.recordErrors.map(({ batchIndexErrorMessage }) => batchIndexErrorMessage)]
   const texts = said.filter((text) => text !== null && text !== '')
   const plain = KafkaError.fromCode(result.errorCode)!

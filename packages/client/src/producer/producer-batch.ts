@@ -54,7 +54,10 @@ export class ProducerBatch<Queue extends Place = Place> {
   parts: readonly ProducerBatch<Queue>[] | undefined
   /** The `linger.ms` timer that makes the batch due. */
   linger: Timer | undefined
-  readonly #sends: BatchWaiter[] = []
+  /** The neighbours of this batch in a `BatchList`. */
+  older: ProducerBatch<Queue> | undefined
+  newer: ProducerBatch<Queue> | undefined
+  #sends: BatchWaiter[] | undefined
   readonly #onSettled: () => void
 
   constructor(
@@ -88,8 +91,9 @@ export class ProducerBatch<Queue extends Place = Place> {
     // The `send` calls for one topic append their records one call after another. So if this call is already registered
     // with the batch, it is the last entry.
     const sends = this.#sends
-    if (sends[sends.length - 1] === send) return
-    sends.push(send)
+    if (sends === undefined) this.#sends = [send]
+    else if (sends[sends.length - 1] === send) return
+    else sends.push(send)
     send.openCount += 1
   }
 
@@ -139,6 +143,8 @@ export class ProducerBatch<Queue extends Place = Place> {
     this.#onSettled()
     // Drop the references to sends. A send that spans two batches would link them into a chain, and one old-generation
     // object would keep the whole chain from being collected.
-    for (const send of this.#sends.splice(0)) send.onBatchSettled()
+    const sends = this.#sends
+    this.#sends = undefined
+    if (sends !== undefined) for (const send of sends) send.onBatchSettled()
   }
 }

@@ -3,7 +3,7 @@ import { expectTypeOf, it } from 'vitest'
 import type { Client } from '../client.ts'
 import type { RecordOf } from '../consumer/topics.ts'
 import { json, string, topic } from '../serde/index.ts'
-import type { ProducedRecord } from './pending-send.ts'
+import type { ProducedRecord } from './produced-record.ts'
 import type { Producer } from './producer.ts'
 
 interface Order {

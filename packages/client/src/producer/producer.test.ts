@@ -6,7 +6,7 @@ import type { Serializer } from '../serde/serde.ts'
 import { topic } from '../serde/topic.ts'
 import { type Fault, ModelBroker } from '../testing/model-broker.ts'
 import type { ProducerInterceptor } from './interceptor.ts'
-import type { PartialSendError } from './pending-send.ts'
+import type { PartialSendError } from './partial-send-error.ts'
 import type { Producer, ProducerOptions } from './producer.ts'
 
 interface Stage {
@@ -58,6 +58,41 @@ describe('Producer', () => {
       // All `send` calls in one iteration of the event loop share a batch.
       expect(broker.arrived.map(({ values }) => values.length)).toEqual([20, 1, 1])
     }))
+
+  it('sends awaited records without waiting for a turn, and still batches the calls that follow them', () =>
+    play({}, async ({ broker, client, producer }) => {
+      await producer.send('orders', { value: 'first' })
+      const afterTurn = vi.spyOn(client.cluster.clock, 'afterTurn')
+      for (const value of numbered(3)) await producer.send('orders', { value })
+      expect(afterTurn).not.toHaveBeenCalled()
+      await Promise.all(numbered(20).map((value) => producer.send('orders', { value })))
+      // The last request had several records, so the producer collects those of a whole turn again.
+      const early = producer.send('orders', { value: 'early' })
+      for (let hop = 0; hop < 5; hop += 1) await undefined
+      await Promise.all([early, producer.send('orders', { value: 'late' })])
+      expect(broker.arrived.map(({ values }) => values.length)).toEqual([1, 1, 1, 1, 20, 2])
+    }))
+
+  it('lingers after a request with one record', () =>
+    play({ lingerMs: 50 }, async ({ broker, client, producer }) => {
+      await producer.send('orders', { value: 'first' })
+      const early = producer.send('orders', { value: 'early' })
+      await client.cluster.clock.sleep(40)
+      await Promise.all([early, producer.send('orders', { value: 'late' })])
+      expect(broker.arrived.map(({ values }) => values)).toEqual([['first'], ['early', 'late']])
+    }))
+
+  it.each([
+    [undefined, [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 1]],
+    [4_096, [3, 7, 15, 15]],
+  ])('with backlogBatchBytes %s, fills the batches of a backlog with %j records', (backlogBatchBytes, counts) =>
+    play({ batchSize: 1_024 }, async ({ broker, producer }) => {
+      const send = () => producer.sendInBatches('orders', [{ value: 'v'.repeat(250) }], { backlogBatchBytes })
+      await Promise.all(Array.from({ length: 40 }, send))
+      await Promise.all(Array.from({ length: 4 }, send))
+      expect(broker.arrived.map(({ values }) => values.length)).toEqual([...counts, 3, 1])
+    }),
+  )
 
   it('keeps records without a key in one partition, even between other records', () =>
     play({ partitionCount: 5 }, async ({ broker, producer }) => {

@@ -8,8 +8,9 @@ import type { Topic } from '../serde/topic.ts'
 import { Accumulator } from './accumulator.ts'
 import { NO_IDENTITY, ProducerIdentity } from './identity.ts'
 import type { ProducerInterceptor } from './interceptor.ts'
+import { PartialSendError } from './partial-send-error.ts'
 import type { Partitioner } from './partitioner.ts'
-import { PartialSendError, type ProducedBatch, type ProducedRecord } from './pending-send.ts'
+import type { ProducedBatch, ProducedRecord } from './produced-record.ts'
 import { type ProducerConfig, type ProducerSettingOptions, parseProducerOptions } from './producer-config.ts'
 import type { RecordToSend } from './queued-send.ts'
 import { Sender } from './sender.ts'
@@ -181,11 +182,17 @@ export class Producer {
    *
    * Records with keys alternate between partitions, so their groups are short. With `isLastOnly`, the call returns only
    * the last result of each partition.
+   *
+   * With `backlogBatchBytes`, a new batch is twice as large as an unsent batch before it, up to that size. A partition
+   * that falls behind then needs fewer requests, and other partitions reserve only `batch.size`.
    */
   async sendInBatches(
     topic: string,
     records: readonly RecordToSend<Bytes, Bytes>[],
-    options: SendOptions & { readonly isLastOnly?: boolean | undefined } = {},
+    options: SendOptions & {
+      readonly isLastOnly?: boolean | undefined
+      readonly backlogBatchBytes?: number | undefined
+    } = {},
   ): Promise<ProducedBatch[]> {
     this.#assertOpen()
     const { tracing } = this.#cluster

@@ -46,6 +46,8 @@ export class QueuedSend {
   readonly records: readonly RecordToSend<unknown, unknown>[]
   readonly send: PendingSend
   readonly compression: CompressionType
+  /** The size up to which batches may grow while their partition has a backlog, or 0. */
+  readonly backlogBatchBytes: number
   /** The index of the next record to append. */
   index = 0
   /** The next record, if it is already serialized and waits for memory. */
@@ -64,12 +66,13 @@ export class QueuedSend {
   constructor(
     topic: Topic<unknown, unknown>,
     records: readonly RecordToSend<unknown, unknown>[],
-    { send, compression }: { readonly send: PendingSend; readonly compression: CompressionType },
+    { send, compression, backlogBatchBytes }: Pick<QueuedSend, 'send' | 'compression' | 'backlogBatchBytes'>,
   ) {
     this.#topic = topic
     this.records = records
     this.send = send
     this.compression = compression
+    this.backlogBatchBytes = backlogBatchBytes
     this.#keyContext = { topic: topic.name, part: 'key' }
     this.#valueContext = { topic: topic.name, part: 'value' }
   }
@@ -90,16 +93,7 @@ export class QueuedSend {
     const headers = given.length === 0 ? null : given
     if (keyBytes instanceof Promise || valueBytes instanceof Promise) {
       if (given === spare) spare = []
-      return Promise.all([keyBytes, valueBytes]).then(
-        ([resolvedKey, resolvedValue]) => ({
-          key: this.#checked(resolvedKey, 'key'),
-          value: this.#checked(resolvedValue, 'value'),
-          headers: given.length === 0 ? null : given,
-        }),
-        (error: unknown) => {
-          throw this.#failed(error)
-        },
-      )
+      return this.#finishLater(keyBytes, valueBytes, given)
     }
     if (given === spare && headers !== null) spare = []
     const serialized = this.#serialized
@@ -107,6 +101,20 @@ export class QueuedSend {
     serialized.value = this.#checked(valueBytes, 'value')
     serialized.headers = headers
     return serialized
+  }
+
+  /** This is a separate method because a closure in `serialize` would allocate its scope for every record. */
+  #finishLater(key: unknown, value: unknown, headers: RecordHeader[]): Promise<SerializedRecord> {
+    return Promise.all([key, value]).then(
+      ([resolvedKey, resolvedValue]) => ({
+        key: this.#checked(resolvedKey, 'key'),
+        value: this.#checked(resolvedValue, 'value'),
+        headers: headers.length === 0 ? null : headers,
+      }),
+      (error: unknown) => {
+        throw this.#failed(error)
+      },
+    )
   }
 
   get #name(): string {

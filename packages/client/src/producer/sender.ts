@@ -9,7 +9,7 @@ import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection/connection.ts'
 import { ConnectionError } from '../connection/connection-error.ts'
 import { ClientError, isRetriableError } from '../errors.ts'
-import type { LeaderHint } from '../metadata-snapshot.ts'
+import type { Broker, LeaderHint } from '../metadata-snapshot.ts'
 import type { Accumulator } from './accumulator.ts'
 import { stampBatch } from './batch-writer.ts'
 import type { ProducerIdentity } from './identity.ts'
@@ -48,8 +48,12 @@ interface Node {
   isConnecting: boolean
   /** The end of the throttle time that the broker has requested (KIP-219). */
   pausedUntilMs: number
+  /** The last connection that the pool returned, and the broker's metadata at that time. */
+  connection: Connection | undefined
+  broker: Broker | undefined
 }
 
+const RESOLVED = Promise.resolve()
 /** The backoff for CONCURRENT_TRANSACTIONS. The previous transaction's markers are written quickly. */
 const CONCURRENT_BACKOFF_MS = 20
 /**
@@ -73,6 +77,12 @@ export class Sender {
   readonly #nodes = new Map<number, Node>()
   readonly #acks: number
   readonly #isIdempotent: boolean
+  #inFlightCount = 0
+  /**
+   * Whether the application seems to await each record before it sends the next: `linger.ms` is 0, the last request had
+   * one record, and nothing else was pending when its response arrived.
+   */
+  #isSequential = false
   #isWoken = false
   #isLearning = false
   #isIdentifying = false
@@ -88,9 +98,15 @@ export class Sender {
 
   /**
    * Schedules a partition for sending. All batches that become ready in the same iteration of the event loop are sent
-   * together.
+   * together. If the application sends one record at a time, nothing would join the batch, so it leaves as soon as the
+   * caller yields.
    */
   due(queue: PartitionQueue): void {
+    if (this.#isSequential) {
+      this.#isSequential = false
+      void RESOLVED.then(() => this.#sendAlone(queue))
+      return
+    }
     this.#due.add(queue)
     this.wake()
   }
@@ -112,6 +128,21 @@ export class Sender {
 
   close(): void {
     this.#isClosed = true
+  }
+
+  /** Sends the next batch of one partition. If anything else is due or in its way, `#drain` handles it instead. */
+  #sendAlone(queue: PartitionQueue): void {
+    const identity = this.#options.identity.current
+    const node = this.#nodes.get(this.#cluster.metadata.partition(queue.topic, queue.partition)?.leader ?? -1)
+    const connection = node && this.#connectionOf(node)
+    if (this.#due.size === 0 && !this.#isClosed && identity && connection && this.#maySendTo(node)) {
+      const batch = this.#finishNext(queue, connection, this.#clock.monotonicMs())
+      if (batch !== undefined) {
+        queue.send(batch, connection, identity)
+        this.#send(node, connection, [batch])
+      }
+    }
+    if (queue.waiting.length > 0) this.due(queue)
   }
 
   #drain(): void {
@@ -142,20 +173,34 @@ export class Sender {
   #nodeOf(id: number): Node {
     let node = this.#nodes.get(id)
     if (node === undefined) {
-      node = { id, inFlightCount: 0, isConnecting: false, pausedUntilMs: 0 }
+      node = { id, inFlightCount: 0, isConnecting: false, pausedUntilMs: 0, connection: undefined, broker: undefined }
       this.#nodes.set(id, node)
     }
     return node
   }
 
+  /** Returns the open connection to a broker, if any. The pool is asked again after every change of the metadata. */
+  #connectionOf(node: Node): Connection | undefined {
+    const broker = this.#cluster.metadata.brokers.get(node.id)
+    if (broker !== node.broker || node.connection?.isOpen !== true) {
+      node.broker = broker
+      node.connection = this.#cluster.openedConnection(node.id, 'produce')
+    }
+    return node.connection
+  }
+
+  #maySendTo({ inFlightCount, pausedUntilMs }: Node): boolean {
+    if (inFlightCount >= this.#options.config.maxInFlightRequestsPerConnection) return false
+    return pausedUntilMs === 0 || pausedUntilMs <= this.#clock.monotonicMs()
+  }
+
   #serve(node: Node, queues: readonly PartitionQueue[]): void {
-    const connection = this.#cluster.openedConnection(node.id, 'produce')
+    const connection = this.#connectionOf(node)
     if (connection === undefined) {
       this.#connect(node, queues)
       return
     }
-    const { maxInFlightRequestsPerConnection } = this.#options.config
-    while (node.inFlightCount < maxInFlightRequestsPerConnection && node.pausedUntilMs <= this.#clock.monotonicMs()) {
+    while (this.#maySendTo(node)) {
       const batches = this.#collect(queues, connection)
       if (batches.length === 0) return
       this.#send(node, connection, batches)
@@ -164,24 +209,19 @@ export class Sender {
 
   /** Collects at most one batch per partition, up to `max.request.size`. */
   #collect(queues: readonly PartitionQueue[], connection: Connection): QueuedBatch[] {
-    const { accumulator, identity, gate, config } = this.#options
+    const { identity, config } = this.#options
     const nowMs = this.#clock.monotonicMs()
     const batches: QueuedBatch[] = []
     let sizeBytes = 0
     for (const queue of queues) {
       if (!this.#due.has(queue)) continue
-      const batch = queue.next(connection, nowMs, this.#isIdempotent)
-      const isReady = batch !== undefined && queue.canAdopt(identity.current!) && (gate?.admits(queue) ?? true)
+      const batch = this.#finishNext(queue, connection, nowMs)
       // The code that blocks this partition calls `due` again when the partition can send.
-      if (!isReady) {
+      if (batch === undefined) {
         this.#due.delete(queue)
         continue
       }
-      const bytes = accumulator.finish(batch)
-      if (bytes === undefined) {
-        this.#due.delete(queue)
-        continue
-      }
+      const bytes = batch.bytes!
       if (batches.length > 0 && sizeBytes + bytes.length > config.maxRequestSize) break
       sizeBytes += bytes.length
       queue.send(batch, connection, identity.current!)
@@ -191,6 +231,14 @@ export class Sender {
       if (queue.waiting[0]?.isDue) this.#due.add(queue)
     }
     return batches
+  }
+
+  /** Encodes and returns the batch of a partition that may be sent now, if there is one. */
+  #finishNext(queue: PartitionQueue, connection: Connection, nowMs: number): QueuedBatch | undefined {
+    const { accumulator, identity, gate } = this.#options
+    const batch = queue.next(connection, nowMs, this.#isIdempotent)
+    const isReady = batch !== undefined && queue.canAdopt(identity.current!) && (gate?.admits(queue) ?? true)
+    return isReady && accumulator.finish(batch) !== undefined ? batch : undefined
   }
 
   #send(node: Node, connection: Connection, batches: readonly QueuedBatch[]): void {
@@ -208,6 +256,7 @@ export class Sender {
       topicData: builder.topicData,
     }
     node.inFlightCount += 1
+    this.#inFlightCount += 1
     this.#cluster.metrics.onBatchesSent(batches, config.deliveryTimeoutMs)
     if (this.#acks === 0) {
       connection.sendWithoutResponse(produceApi, request, {
@@ -228,19 +277,23 @@ export class Sender {
   /** With `acks=0`, a batch succeeds as soon as its bytes are written to the socket. */
   #onWritten(node: Node, batches: readonly QueuedBatch[]): void {
     node.inFlightCount -= 1
+    this.#inFlightCount -= 1
     for (const batch of batches) this.#succeed(batch, -1, -1)
     this.#resume(batches)
   }
 
   #onResponse(node: Node, builder: ProduceRequestBuilder, response: ProduceResponse): void {
     node.inFlightCount -= 1
+    this.#inFlightCount -= 1
     if (response.throttleTimeMs > 0) {
       node.pausedUntilMs = this.#clock.monotonicMs() + response.throttleTimeMs
       this.#clock.setTimer(response.throttleTimeMs, () => this.wake())
     }
     const results = builder.resultsIn(response)
     this.#learnLeaders(builder, results, response)
-    for (const [index, batch] of builder.batches.entries()) {
+    const { batches } = builder
+    for (let index = 0; index < batches.length; index += 1) {
+      const batch = batches[index]!
       const result = results[index]
       const error = errorOfResult(result, batch)
       // DUPLICATE_SEQUENCE_NUMBER is a success too: an earlier attempt wrote the batch, at an unknown offset.
@@ -250,12 +303,16 @@ export class Sender {
       } else if (error.errorName === 'DUPLICATE_SEQUENCE_NUMBER') this.#succeed(batch, -1, -1)
       else this.#onError(node, batch, error)
     }
-    this.#resume(builder.batches)
+    this.#resume(batches)
+    const isIdle = this.#inFlightCount === 0 && this.#due.size === 0
+    this.#isSequential =
+      isIdle && this.#options.config.lingerMs === 0 && batches.length === 1 && batches[0]!.recordCount === 1
   }
 
   /** Handles a broken connection, after which the outcome of the batches is unknown. */
   #onLost(node: Node, batches: readonly QueuedBatch[], error: unknown): void {
     node.inFlightCount -= 1
+    this.#inFlightCount -= 1
     for (const batch of batches) {
       batch.hasUnknownOutcome = true
       batch.lastError = error
@@ -384,13 +441,13 @@ export class Sender {
 
   /** Resumes the partitions of batches whose requests have completed. */
   #resume(batches: readonly QueuedBatch[]): void {
-    const nowMs = this.#clock.monotonicMs()
     for (const { queue } of batches) {
       if (queue.isInDoubt && queue.inFlight.length === 0) this.#resolveUnknownOutcomes(queue)
       const left = queue.recover()
       // Only the coordinator bumps the epoch of a transactional producer, after the abort.
       if (left !== undefined && this.#options.gate === undefined) this.#options.identity.leave(left)
-      if (queue.retryAtMs > nowMs) this.#clock.setTimer(queue.retryAtMs - nowMs, () => this.due(queue))
+      const backoffMs = queue.retryAtMs === 0 ? 0 : queue.retryAtMs - this.#clock.monotonicMs()
+      if (backoffMs > 0) this.#clock.setTimer(backoffMs, () => this.due(queue))
       else if (queue.waiting.length > 0) this.#due.add(queue)
     }
     this.#drain()
@@ -437,7 +494,8 @@ export class Sender {
     { nodeEndpoints }: ProduceResponse,
   ): void {
     const hints: LeaderHint[] = []
-    for (const [index, result] of results.entries()) {
+    for (let index = 0; index < results.length; index += 1) {
+      const result = results[index]
       if (result === undefined || result.errorCode === 0 || result.currentLeader.leaderId < 0) continue
       const { topic, partition } = batches[index]!.queue
       hints.push({ topic, partition, ...result.currentLeader })

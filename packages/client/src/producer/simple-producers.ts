@@ -2,7 +2,7 @@ import { KafkaError } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
 import { ConnectionError } from '../connection/connection-error.ts'
 import { ClientError } from '../errors.ts'
-import type { ProducedRecord } from './pending-send.ts'
+import type { ProducedRecord } from './produced-record.ts'
 import { checkTypes, type ProduceOptions, type RecordToProduce } from './produce.ts'
 import { Producer } from './producer.ts'
 

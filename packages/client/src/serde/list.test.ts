@@ -34,3 +34,15 @@ test('encodes booleans as one byte and rejects other values', () => {
   expect(boolean().deserialize(Uint8Array.of(1), context, [])).toBe(true)
   expect(() => boolean().deserialize(Uint8Array.of(2), context, [])).toThrow('02 is not true (01) or false (00)')
 })
+
+test('decodes short strings as TextDecoder does, wherever a byte is not ASCII', () => {
+  for (let length = 0; length <= 14; length += 1) {
+    for (let at = 0; at <= length; at += 1) {
+      for (const inserted of [[], [0xc3, 0xa9], [0xff], [0xef, 0xbb, 0xbf]]) {
+        const letters = Array.from({ length }, (_, index) => 97 + index)
+        const bytes = Uint8Array.from(letters.toSpliced(at, 0, ...inserted))
+        expect(string().deserialize(bytes, context, [])).toBe(new TextDecoder().decode(bytes))
+      }
+    }
+  }
+})

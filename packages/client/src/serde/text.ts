@@ -1,12 +1,35 @@
 import type { Serde } from './serde.ts'
 
 const decoder = new TextDecoder()
+/** Up to this length, V8 copies concatenated strings into one, and that is faster than a call to the native decoder. */
+const SHORT_BYTES_MAX = 12
+
+function decode(bytes: Uint8Array): string {
+  return (bytes.length <= SHORT_BYTES_MAX ? decodeAscii(bytes) : undefined) ?? decoder.decode(bytes)
+}
+
+/** Returns `undefined` if a byte is not ASCII. */
+function decodeAscii(bytes: Uint8Array): string | undefined {
+  const { length } = bytes
+  let text = ''
+  let bits = 0
+  let at = 0
+  for (; at + 4 <= length; at += 4) {
+    bits |= bytes[at]! | bytes[at + 1]! | bytes[at + 2]! | bytes[at + 3]!
+    text += String.fromCharCode(bytes[at]!, bytes[at + 1]!, bytes[at + 2]!, bytes[at + 3]!)
+  }
+  for (; at < length; at += 1) {
+    bits |= bytes[at]!
+    text += String.fromCharCode(bytes[at]!)
+  }
+  return bits < 0x80 ? text : undefined
+}
 
 /** A serde for UTF-8 strings, compatible with Kafka's StringSerializer. */
 export function string(): Serde<string> {
   return {
     serialize: (value) => value,
-    deserialize: (bytes) => decoder.decode(bytes),
+    deserialize: decode,
     isImmediate: true,
   }
 }

@@ -1,6 +1,6 @@
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { ConsumedRecord } from '../consumer/consumed-record.ts'
-import type { ProducedRecord } from '../producer/pending-send.ts'
+import type { ProducedRecord } from '../producer/produced-record.ts'
 import type { HeadersToSend, RecordToSend } from '../producer/queued-send.ts'
 import { listHeaders } from '../producer/queued-send.ts'
 import type { OpenTelemetryApi, OpenTelemetrySpan, OpenTelemetryTracer, SpanAttributes } from './open-telemetry.ts'

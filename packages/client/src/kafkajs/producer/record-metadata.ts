@@ -1,4 +1,4 @@
-import type { ProducedBatch } from '../../producer/pending-send.ts'
+import type { ProducedBatch } from '../../producer/produced-record.ts'
 import type { RecordMetadata } from '../types/messages.ts'
 
 /** Builds one `RecordMetadata` per partition from that partition's first batch. */

@@ -1,0 +1,22 @@
+/** The partition and offset at which a record was written. */
+export interface ProducedRecord {
+  readonly partition: number
+  /**
+   * The record's offset. It is -1 with `acks=0`, and if an earlier attempt wrote the record and the broker does not
+   * report where.
+   */
+  readonly offset: number
+  /** The broker's timestamp, only for topics with `message.timestamp.type=LogAppendTime`. */
+  readonly appendTimeMs?: number
+}
+
+/** Consecutive records of one send in one partition. */
+export interface ProducedBatch extends ProducedRecord {
+  readonly recordCount: number
+  /** The broker's timestamp for topics with `LogAppendTime`, otherwise -1. */
+  readonly appendTimeMs: number
+  readonly logStartOffset: number
+}
+
+/** The result for one record of a send: its partition and offset, or its error. */
+export type RecordOutcome = ProducedRecord | { readonly partition: number; readonly error: unknown }
