@@ -43,7 +43,7 @@ export class Sink implements Processor<unknown, unknown> {
         ? this.#fixedTarget!
         : this.#targetOf(node.topic(record.key, record.value, this.#task.metadata))
     // The headers are copied because serializers may add to them, which other nodes must not see.
-    const headers = record.headers.slice()
+    const headers = record.headers.length === 0 ? [] : record.headers.slice()
     let key: MaybePromise<Serialized> = null
     let value: MaybePromise<Serialized> = null
     try {

@@ -1,5 +1,6 @@
 import { backoffAfter, type Clock, OUTAGE_BACKOFF } from '@ottla/platform'
 import { isPromise, type MaybePromise } from '../../maybe-promise.ts'
+import type { Task } from '../../runtime/task.ts'
 import type { InputPartition } from './input-partition.ts'
 import type { TaskInput } from './task-input.ts'
 
@@ -103,7 +104,7 @@ export class InputMerge {
       input.processedCount++
       if (next.hasEmptySibling) input.enforcedCount++
       const processing = next.partition.processHead(task)
-      if (isPromise(processing)) return processing.then(() => task.punctuateByStreamTime())
+      if (isPromise(processing)) return punctuateAfter(processing, task)
       const punctuating = task.punctuateByStreamTime()
       if (punctuating !== undefined) return punctuating
     }
@@ -165,7 +166,10 @@ export class InputMerge {
     if (this.#caughtUp.length === 0) return true
     if (partition.head!.timestamp > this.#timestampMax) return false
     const { arrival } = partition.cursor.feed
-    if (this.#confirmed.has(arrival)) return true
+    return this.#confirmed.has(arrival) || this.#confirmEnds(arrival)
+  }
+
+  #confirmEnds(arrival: number): boolean {
     // Every partition is checked, so that one request looks up all end offsets that are out of date.
     if (this.#caughtUp.filter(({ cursor }) => !cursor.feed.confirmEnd(arrival)).length > 0) return false
     this.#confirmed.add(arrival)
@@ -198,4 +202,9 @@ export class InputMerge {
     partition.emptySinceMs ??= this.#nowMs
     return this.#nowMs - partition.emptySinceMs < this.#options.maxTaskIdleMs
   }
+}
+
+/** This is a separate function because a closure in the loop over records would allocate its scope for every record. */
+function punctuateAfter(processing: Promise<void>, task: Task): Promise<void> {
+  return processing.then(() => task.punctuateByStreamTime())
 }

@@ -27,6 +27,11 @@ const ENCODING_FACTOR = 4
  * `#handleRejected` decides whether the transaction fails. Only the end offset of each partition is needed.
  */
 const SEND_OPTIONS = { isSkippable: true, isLastOnly: true }
+/**
+ * The size up to which the batches of a partition with a backlog grow. The thread reads responses only between time
+ * slices, so the requests that may be in flight together must hold the output of a whole slice.
+ */
+const BACKLOG_BATCH_BYTES = 256 * 1024
 /** Errors that are specific to one record. Any other error would affect later records too. */
 const recordErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'MESSAGE_TOO_LARGE',
@@ -47,6 +52,7 @@ export class Output {
   readonly #onProgress: () => void
   readonly #unacknowledgedBytesMax: number
   readonly #safeRecordBytes: number
+  readonly #sendOptions: Parameters<Producer['sendInBatches']>[2]
   readonly #chunks = new Map<string, Chunk>()
   readonly #sending = new Map<Promise<void>, { readonly topic: string; readonly oldestTimestamp: number }>()
   readonly #writtenEnds = new Map<string, number>()
@@ -63,6 +69,8 @@ export class Output {
     const transactionalId = `${applicationId}-${processId}-${threadIndex}`
     const { bufferMemory, maxRequestSize } = parseProducerOptions(settings.producer)
     this.producer = client.producer({ ...settings.producer, ...(isExactlyOnce && { transactionalId }) })
+    const hasBatchSize = (settings.producer.batchSize ?? settings.producer['batch.size']) !== undefined
+    this.#sendOptions = { ...SEND_OPTIONS, backlogBatchBytes: hasBatchSize ? 0 : BACKLOG_BATCH_BYTES }
     this.#isExactlyOnce = isExactlyOnce
     this.#handlesRejections =
       settings.task.productionExceptionHandler !== fail || settings.task.deadLetterTopic !== undefined
@@ -164,7 +172,7 @@ export class Output {
     this.#unacknowledgedBytes += sizeBytes
     // Holding in-flight records burdens the garbage collector, so they are kept only if error handling needs them.
     const kept = this.#handlesRejections || records.length === 1 ? records : undefined
-    const sending = this.#write(topic, this.producer.sendInBatches(topic, records, SEND_OPTIONS), kept)
+    const sending = this.#write(topic, this.producer.sendInBatches(topic, records, this.#sendOptions), kept)
       .catch((error: unknown) => {
         this.#failure ??= { error }
       })
