@@ -20,6 +20,12 @@ function beforePacking(manifest, folder) {
     types: types.replace('./dist/', `./dist/${format}/`),
     default: module.replace('./dist/', `./dist/${format}/`),
   })
+  // Bundlers (`module`) and Bun never get dist/cached, which reads its script from the disk and needs V8.
+  const hasCached = manifest.files?.includes('dist/cached')
+  const nodeFilesOf = (entry) => ({
+    ...filesOf('esm', entry),
+    ...(hasCached && { default: filesOf('cached', entry).default }),
+  })
   // A library may have only subpath exports.
   const main = manifest.exports['.'] && filesOf('cjs', manifest.exports['.'])
   return {
@@ -32,10 +38,11 @@ function beforePacking(manifest, folder) {
       ...entries.map(([name, entry]) => [
         name,
         {
+          ...(hasCached && { module: filesOf('esm', entry), bun: filesOf('esm', entry) }),
           // Node 20.19+ and Bun use the ES modules for both `import` and `require`, so each class is loaded only once.
-          'module-sync': filesOf('esm', entry),
+          'module-sync': nodeFilesOf(entry),
           bun: filesOf('esm', entry),
-          import: filesOf('esm', entry),
+          import: nodeFilesOf(entry),
           default: filesOf('cjs', entry),
         },
       ]),

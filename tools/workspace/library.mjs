@@ -4,6 +4,7 @@
  *
  * - dist/esm has ES modules: one file per entry point, plus shared and lazily loaded chunks.
  * - dist/cjs has the same files as CommonJS, for jest, bundlers and old TypeScript versions.
+ * - dist/cached, if the package's `files` list it, is described in cached-library.mjs.
  *
  * Node uses the ES modules for both `import` and `require` (the `module-sync` condition), so each class is loaded only
  * once. .pnpmfile.cjs writes the matching `exports`.
@@ -11,12 +12,13 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix } from 'node:path'
 import { build, transform } from 'esbuild'
+import { buildCachedLibrary } from './cached-library.mjs'
 import { root, run } from './workspace.mjs'
 
 const folder = process.cwd()
 const dist = join(folder, 'dist')
 const MODULE_URL = "const moduleUrl = require('node:url').pathToFileURL(__filename).href;"
-const { exports, devDependencies = {} } = readManifest(folder)
+const { exports, files, devDependencies = {} } = readManifest(folder)
 const entries = Object.values(exports).filter((entry) => entry.source !== undefined)
 
 /**
@@ -49,7 +51,7 @@ const fewerModules = {
   },
 }
 
-const { outputFiles } = await build({
+const { outputFiles, metafile } = await build({
   absWorkingDir: folder,
   entryPoints: Object.fromEntries(entries.map(({ source, default: output }) => [inDist(output, '.js'), source])),
   outdir: join(dist, 'esm'),
@@ -61,6 +63,7 @@ const { outputFiles } = await build({
   format: 'esm',
   packages: 'external',
   plugins: [fewerModules],
+  metafile: true,
   legalComments: 'none',
   logLevel: 'warning',
   write: false,
@@ -68,6 +71,10 @@ const { outputFiles } = await build({
 for (const { path, text } of outputFiles) {
   write(path, text)
   write(path.replace(join(dist, 'esm'), join(dist, 'cjs')), await toCommonJs(text))
+}
+if (files?.includes('dist/cached')) {
+  const names = metafile.outputs['dist/esm/index.js'].exports
+  for (const { path, text } of await buildCachedLibrary(folder, names)) write(path, text)
 }
 for (const { types } of entries) copyTypes(inDist(types, '.d.ts'))
 // Override the package's `"type": "module"` for this folder.

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { runScript } from './cached-script.ts'
+import { compileScript, runScript } from './cached-script.ts'
 
 let folder: string
 beforeEach(() => {
@@ -41,6 +41,16 @@ it('writes the code cache once, and reuses it in the next run', async () => {
 it('does not reuse the cache of another script of the same length, and keeps at most 12 files', async () => {
   for (let count = 10; count < 30; count += 1) expect(await run(`v${count}`)).toBe(`v${count}`)
   expect(cacheFiles()).toHaveLength(12)
+})
+
+it('lets the given number of runs add to the cache', () => {
+  const path = join(folder, 'script.js')
+  writeFileSync(path, '(function () {})')
+  const runCounts = Array.from({ length: 4 }, () => {
+    compileScript(pathToFileURL(path), 3).saveCode()
+    return readFileSync(cacheFiles()[0]!).at(-1)
+  })
+  expect(runCounts).toEqual([1, 2, 3, 3])
 })
 
 it('replaces a corrupt cache', async () => {

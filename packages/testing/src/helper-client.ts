@@ -1,4 +1,5 @@
 import { Client, type ClientPlatform } from '@ottla/client'
+import { HELPER_SETTINGS } from './helper-settings.ts'
 
 export { succeeded } from '@ottla/client'
 export { Connection } from '@ottla/client/connection'
@@ -14,14 +15,5 @@ export {
  * the broker do not load it.
  */
 export function helperClient(bootstrapServers: readonly string[], platform: ClientPlatform): Client {
-  return new Client({
-    bootstrapServers,
-    platform,
-    clientId: 'ottla-testing',
-    enableMetricsPush: false,
-    retryBackoffMs: 10,
-    retryBackoffMaxMs: 200,
-    reconnectBackoffMs: 10,
-    reconnectBackoffMaxMs: 200,
-  })
+  return new Client({ ...HELPER_SETTINGS, bootstrapServers, platform })
 }

@@ -1,4 +1,4 @@
-import { type KafkaMatchers, matchers } from './matchers.ts'
+import { type KafkaMatchers, matchers } from './index.ts'
 
 const { expect } = globalThis as { expect?: { extend(added: object): void } }
 if (expect === undefined) {
@@ -12,4 +12,4 @@ declare global {
   }
 }
 
-export { useKafka } from './start.ts'
+export { useKafka } from './index.ts'

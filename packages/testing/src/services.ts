@@ -1,6 +1,6 @@
-import type { Client } from '@ottla/client'
 import type { AnyPlugin, RunningWorker } from '@ottla/connect/worker'
 import type { Platform } from '@ottla/platform'
+import { HELPER_SETTINGS } from './helper-settings.ts'
 import { LOOPBACK } from './machine/node-settings.ts'
 import { type Settings, stringifySettings } from './options.ts'
 
@@ -31,10 +31,24 @@ interface Stoppable {
 }
 
 /** Starts a schema registry. Its module is imported lazily, because most tests need only a broker. */
-export async function startRegistry(client: Client, { clock, logger }: Platform): Promise<TestRegistry & Stoppable> {
-  const { SchemaRegistryServer } = await import('@ottla/schema-registry')
-  const server = await SchemaRegistryServer.start({ client, listeners: [{ host: LOOPBACK, port: 0 }], clock, logger })
-  return { url: `http://${LOOPBACK}:${server.listeners[0]!.port}`, stop: () => server.stop() }
+export async function startRegistry(
+  bootstrapServers: readonly string[],
+  platform: Platform,
+): Promise<TestRegistry & Stoppable> {
+  const [{ SchemaRegistryServer }, { Client }] = await Promise.all([
+    import('@ottla/schema-registry'),
+    import('@ottla/client'),
+  ])
+  const { clock, logger } = platform
+  const client = new Client({ ...HELPER_SETTINGS, bootstrapServers, platform })
+  const release = () => client.cluster.close()
+  try {
+    const server = await SchemaRegistryServer.start({ client, listeners: [{ host: LOOPBACK, port: 0 }], clock, logger })
+    return { url: `http://${LOOPBACK}:${server.listeners[0]!.port}`, stop: () => server.stop().finally(release) }
+  } catch (error) {
+    await release()
+    throw error
+  }
 }
 
 export async function startConnect(

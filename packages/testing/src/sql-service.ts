@@ -2,7 +2,6 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Platform } from '@ottla/platform'
-import { RegistryClient } from '@ottla/serdes'
 import type { UserFunction } from '@ottla/sql'
 import { LOOPBACK } from './machine/node-settings.ts'
 import { checkNames, type Settings, stringifySettings } from './options.ts'
@@ -41,9 +40,10 @@ export async function startSql(
   { bootstrap, platform, registryUrl, connectUrl }: Surroundings,
 ): Promise<TestSql & { stop(): Promise<void> }> {
   checkNames('sql', options, ['settings', 'functions'])
-  const [{ FunctionCatalog }, { SqlServer, SqlSettings }] = await Promise.all([
+  const [{ FunctionCatalog }, { SqlServer, SqlSettings }, { RegistryClient }] = await Promise.all([
     import('@ottla/sql'),
     import('@ottla/sql/server'),
+    import('@ottla/serdes'),
   ])
   const functions = new FunctionCatalog(options.functions)
   const stateDir = await mkdtemp(join(tmpdir(), 'ottla-sql-'))

@@ -1,7 +1,9 @@
 import type { Client, Topic } from '@ottla/client'
-import { MetricRegistry, type Platform } from '@ottla/platform'
+import { MetricRegistry } from '@ottla/platform'
 import { NodeDisk, NodeNetwork, NodeRandom, NodeWorkers } from '@ottla/platform/node'
 import { untilAllBrokersSee } from './broker-views.ts'
+import { closeListeners } from './close-listeners.ts'
+import { createPlatform, createServicePlatform, type TestParts } from './create-platform.ts'
 import { Faults } from './faults.ts'
 import { LogBook, type LogLine } from './machine/log-book.ts'
 import { NodeIncarnation } from './machine/node-incarnation.ts'
@@ -205,14 +207,15 @@ export class TestKafka implements AsyncDisposable {
     await this.#security.store(this.#context)
     await Promise.all(topicsOf(this.#options).map(([name, options]) => this.topic(name, options).create()))
     if (registry) {
-      const { stop, ...started } = await startRegistry(await this.#helperClient(), this.#platform('registry'))
+      const platform = await createServicePlatform(this.#clientPartsOf('registry'))
+      const { stop, ...started } = await startRegistry(this.#nodes.internalAddresses, platform)
       this.#stops.push(stop)
       this.#registry = started
     }
     if (connect) {
       const { stop, ...started } = await startConnect(connect === true ? {} : connect, {
         bootstrap: this.#nodes.internalAddresses.join(),
-        platform: this.#platform('connect'),
+        platform: await createServicePlatform(this.#partsOf('connect')),
         registryUrl: this.#registry?.url,
       })
       this.#stops.push(stop)
@@ -221,7 +224,7 @@ export class TestKafka implements AsyncDisposable {
     if (sql) {
       const { stop, ...started } = await startSql(sql === true ? {} : sql, {
         bootstrap: this.#nodes.internalAddresses.join(),
-        platform: this.#platform('sql'),
+        platform: await createServicePlatform(this.#partsOf('sql')),
         registryUrl: this.#registry?.url,
         connectUrl: this.#connect?.url,
       })
@@ -233,6 +236,7 @@ export class TestKafka implements AsyncDisposable {
   async #close(): Promise<void> {
     // `start` reports its own failure.
     await Promise.allSettled([this.#starting])
+    const hasStarted = this.#state === 'running'
     this.faults.clear()
     try {
       // Restart stopped brokers first, because stopping the registry or a worker would wait for them.
@@ -245,6 +249,7 @@ export class TestKafka implements AsyncDisposable {
       await this.#helperIncarnation.end()
       await this.#nodes.close()
     }
+    if (hasStarted) for (const listener of closeListeners) listener()
     if (this.#mistake !== undefined) {
       throw new Error(
         `a callback or a response function of a fault failed: ${String(this.#mistake.cause)}`,
@@ -269,24 +274,19 @@ export class TestKafka implements AsyncDisposable {
   async #helperClient(): Promise<Client> {
     const { brokers, internalAddresses } = this.#running()
     if (!brokers.some(({ isRunning }) => isRunning)) throw new Error('no broker runs: call broker().start() first')
+    const classes = { MetricRegistry, NodeDisk, NodeNetwork, NodeRandom, NodeWorkers }
     this.#client ??= import('./helper-client.ts').then(({ helperClient }) =>
-      helperClient(internalAddresses, {
-        ...this.#platform('helper'),
-        clock: this.#helperIncarnation.clock(this.#clock.steady),
-      }),
+      helperClient(internalAddresses, createPlatform(classes, this.#clientPartsOf('helper'))),
     )
     return this.#client
   }
 
-  #platform(part: string): Platform {
-    return {
-      clock: this.#clock.steady,
-      network: new NodeNetwork(),
-      disk: new NodeDisk(),
-      random: new NodeRandom(),
-      workers: new NodeWorkers(),
-      metrics: new MetricRegistry(),
-      logger: this.#logBook.logger({ part }),
-    }
+  #partsOf(part: string): TestParts {
+    return { clock: this.#clock.steady, logger: this.#logBook.logger({ part }) }
+  }
+
+  /** Like `#partsOf`, but with a clock whose timers are cancelled on close. */
+  #clientPartsOf(part: string): TestParts {
+    return { ...this.#partsOf(part), clock: this.#helperIncarnation.clock(this.#clock.steady) }
   }
 }

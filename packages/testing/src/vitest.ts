@@ -2,9 +2,13 @@
 // import there.
 import 'vitest'
 import { afterAll, beforeAll, expect } from 'vitest'
-import { type KafkaMatchers, matchers } from './matchers.ts'
-import { useKafka as useKafkaWith } from './start.ts'
-import type { PlatformOptions, TestKafka } from './test-kafka.ts'
+import {
+  type KafkaMatchers,
+  matchers,
+  type PlatformOptions,
+  type TestKafka,
+  useKafka as useKafkaWith,
+} from './index.ts'
 
 expect.extend(matchers)
 

@@ -18,6 +18,12 @@ export const testBrokerColumns: readonly Column[] = [
 
 /** A script that runs in a new process against the packed npm package and prints the measurements of each benchmark. */
 const PROBE = `
+// A V8 flag on the command line would invalidate the cached code, so gc is exposed only in a separate context.
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+setFlagsFromString('--expose-gc')
+const gc = runInNewContext('gc')
+setFlagsFromString('--no-expose-gc')
 const measure = async (count, work) => {
   gc()
   const [rss, cpu, start] = [process.memoryUsage.rss(), process.cpuUsage(), performance.now()]
@@ -57,6 +63,14 @@ test('orders', async () => {
 }, 120_000)
 `
 
+/** The arguments of vitest for each row. The `empty` test files start no broker, so they measure vitest's own overhead. */
+const suites: Readonly<Record<string, readonly string[]>> = {
+  'a broker each, first run': ['orders'],
+  'a broker each': ['orders'],
+  'a broker each, --no-isolate': ['orders', '--no-isolate'],
+  empty: ['empty'],
+}
+
 /** Benchmarks the in-process test broker. With `--peer`, compares it with starting a broker process. */
 export async function benchTestBroker(options: TestBrokerOptions, onRound: (round: Round) => void): Promise<void> {
   const peers = programsOf(await brokersOf(options)).slice(1)
@@ -64,14 +78,15 @@ export async function benchTestBroker(options: TestBrokerOptions, onRound: (roun
   const report = (row: string, measures: Measures) => onRound({ row, broker: '@ottla/testing', measures })
   try {
     for (let round = 0; round < options.rounds; round++) {
-      const rows = await run(project, process.execPath, ['--expose-gc', 'probe.mjs', String(options.brokers)])
-      for (const [row, measures] of Object.entries<Measures>(JSON.parse(rows))) report(row, measures)
-      // The `empty` test files start no broker, so they measure vitest's own overhead.
-      for (const flags of [['orders'], ['orders', '--no-isolate'], ['empty']]) {
+      // The compiled code is cached in the temporary directory, so the first suite of a round runs as on a new CI machine.
+      const env = { ...process.env, TMPDIR: mkdtempSync(join(project, 'tmp-')) }
+      for (const [name, flags] of Object.entries(suites)) {
         const startMs = performance.now()
-        await run(project, process.execPath, ['node_modules/vitest/vitest.mjs', 'run', '--maxWorkers=2', ...flags])
-        report(`${options.files} vitest files: ${flags.join(' ')}`, { ms: performance.now() - startMs })
+        await run(project, process.execPath, ['node_modules/vitest/vitest.mjs', 'run', '--maxWorkers=2', ...flags], env)
+        report(`${options.files} vitest files: ${name}`, { ms: performance.now() - startMs })
       }
+      const rows = await run(project, process.execPath, ['probe.mjs', String(options.brokers)], env)
+      for (const [row, measures] of Object.entries<Measures>(JSON.parse(rows))) report(row, measures)
       for (const program of peers) {
         const peer = await BrokerProcess.launch(program, {})
         const megabytes = (await memoryOf(peer.pid)).residentBytes / 1e6
@@ -100,8 +115,8 @@ async function installedProject(files: number): Promise<string> {
   return project
 }
 
-async function run(cwd: string, program: string, args: string[]): Promise<string> {
-  const { code, stdout, stderr } = await runProgram(program, args, { cwd, timeoutMs: 600_000 })
+async function run(cwd: string, program: string, args: string[], env = process.env): Promise<string> {
+  const { code, stdout, stderr } = await runProgram(program, args, { cwd, env, timeoutMs: 600_000 })
   if (code !== 0) throw new ToolError(`${program} ${args[0]} failed: ${lastLines(`${stdout}${stderr}`, 10)}`)
   return stdout.toString()
 }

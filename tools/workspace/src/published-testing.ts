@@ -13,6 +13,8 @@ const tsc = 'tsc --noEmit --strict --target es2022 --lib esnext,dom'
  */
 const runs: Readonly<Record<string, string>> = {
   vitest: 'vitest run in-vitest',
+  // Only the first test runs, because a VM context of Node 20 has no `Symbol.asyncDispose`.
+  'vitest in a VM context': 'vitest run in-vitest --pool=vmForks -t file',
   jest: 'jest --testMatch **/in-jest.cjs',
   mocha: 'mocha in-mocha.cjs',
   'node:test': 'node --test in-node.mjs',

@@ -337,8 +337,7 @@ export class Connection {
       exchange: this.#observe(api, version, correlationId, request),
     })
     if (this.#overdue === undefined || deadlineMs < this.#overdueAtMs) this.#watch(deadlineMs)
-    // A request has several chunks only if it refers to large byte fields, which a partial direct write would copy.
-    if (chunks.length > 1 || socket.writeNow?.(chunks) !== true) socket.write(chunks)
+    socket.write(chunks)
   }
 
   #observe(api: ApiInfo, version: number, correlationId: number, request: unknown): Exchange | undefined {

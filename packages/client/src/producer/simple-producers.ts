@@ -2,8 +2,8 @@ import { KafkaError } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
 import { ConnectionError } from '../connection/connection-error.ts'
 import { ClientError } from '../errors.ts'
-import type { ProducedRecord } from './produced-record.ts'
 import { checkTypes, type ProduceOptions, type RecordToProduce } from './produce.ts'
+import type { ProducedRecord } from './produced-record.ts'
 import { Producer } from './producer.ts'
 
 /** A size limit above any record that a broker can be configured to accept. */

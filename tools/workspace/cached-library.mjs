@@ -1,0 +1,174 @@
+/**
+ * Builds dist/cached of @ottla/testing, which Node uses instead of dist/esm. Test runners start a process for each file,
+ * and loading the broker's modules would take most of its time. Here they are one script, whose compiled code is cached.
+ *
+ * The script has its own copy of the workspace's packages. It uses the installed ones only for:
+ *
+ * - the files that a package lists in `src/error-classes.ts`, so that `instanceof` works with the application's classes;
+ * - the packages that the library itself imports lazily by name, such as the schema registry;
+ * - third-party packages, which are resolved from the installed package that depends on them.
+ */
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { isBuiltin } from 'node:module'
+import { dirname, join, relative, sep } from 'node:path'
+import { build } from 'esbuild'
+import { root } from './workspace.mjs'
+
+const NODE = { bundle: true, platform: 'node', target: 'node20.19', legalComments: 'none', write: false }
+/** How many processes add the functions that they have compiled to the cache. The first may use only a few features. */
+const LEARNING_RUNS = 2
+
+const members = new Map(
+  readdirSync(join(root, 'packages'))
+    .map((name) => join(root, 'packages', name))
+    .filter((folder) => existsSync(join(folder, 'package.json')))
+    .map((folder) => ({ folder, ...JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) }))
+    .map((member) => [member.name, member]),
+)
+
+/** Returns the files of dist/cached, as esbuild's output files. `names` are the exports of the main entry point. */
+export async function buildCachedLibrary(folder, names) {
+  const library = memberAt(join(folder, 'src'))
+  const outdir = join(folder, 'dist', 'cached')
+  const shared = findSharedFiles()
+  const script = await build({
+    ...NODE,
+    absWorkingDir: folder,
+    stdin: {
+      contents: "export * from './index.ts'; export * from './close-listeners.ts'",
+      resolveDir: join(folder, 'src'),
+    },
+    outfile: join(outdir, 'script.js'),
+    format: 'cjs',
+    banner: { js: '(function (module, require, hostOfBundle) {' },
+    footer: { js: '})' },
+    supported: { 'dynamic-import': false },
+    minifySyntax: true,
+    minifyWhitespace: true,
+    lineLimit: 200,
+    plugins: [bundledCopies(library, shared)],
+  })
+  const sharedEntries = [...new Set(shared.values())]
+  const index = await build({
+    ...NODE,
+    absWorkingDir: folder,
+    stdin: { contents: writeLoader(sharedEntries, names), resolveDir: join(root, 'packages/app-kit/src') },
+    outfile: join(outdir, 'index.js'),
+    format: 'esm',
+    conditions: ['source'],
+    external: sharedEntries,
+  })
+  const others = await build({
+    ...NODE,
+    absWorkingDir: folder,
+    entryPoints: Object.entries(library.exports).flatMap(([name, { source }]) => (name === '.' ? [] : [source])),
+    outdir,
+    format: 'esm',
+    packages: 'external',
+    plugins: [mainEntryOnly],
+  })
+  return [script, index, others].flatMap(({ outputFiles }) => outputFiles)
+}
+
+/** Returns the source of the ES module that runs the script and exports its values. */
+function writeLoader(sharedEntries, names) {
+  return `
+    import { createRequire } from 'node:module'
+    import { compileScript } from './cached-script.ts'
+    ${sharedEntries.map((entry, index) => `import * as shared${index} from '${entry}'`).join('\n')}
+    const shared = { ${sharedEntries.map((entry, index) => `'${entry}': shared${index}`).join(', ')} }
+    const require = createRequire(import.meta.url)
+    const host = {
+      import: (name) => import(name),
+      locate: (...chain) => chain.reduce((from, name) => createRequire(from).resolve(name), import.meta.url),
+    }
+    const script = compileScript(new URL('script.js', import.meta.url), ${LEARNING_RUNS})
+    const bundle = { exports: {} }
+    script.evaluate()(bundle, (name) => shared[name] ?? require(name), host)
+    bundle.exports.closeListeners.push(script.saveCode)
+    export const { ${names.join(', ')} } = bundle.exports
+  `
+}
+
+/** Makes the other entry points use the main one, because a second copy of its classes would break `instanceof`. */
+const mainEntryOnly = {
+  name: 'main entry only',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\./ }, ({ kind, path }) => {
+      if (kind === 'entry-point') return undefined
+      if (path === './index.ts') return { path: './index.js', external: true }
+      return { errors: [{ text: `import from ./index.ts instead of ${path}` }] }
+    }),
+}
+
+/** Maps each file that is listed in a package's `error-classes` entry point to the name of that entry point. */
+function findSharedFiles() {
+  const shared = new Map()
+  for (const { name, folder, exports } of members.values()) {
+    const source = exports?.['./error-classes']?.source
+    if (source === undefined) continue
+    const entry = join(folder, source)
+    for (const [, path] of readFileSync(entry, 'utf8').matchAll(/^export \* from '(.+)'$/gm)) {
+      shared.set(join(dirname(entry), path), `${name}/error-classes`)
+    }
+  }
+  return shared
+}
+
+function bundledCopies(library, shared) {
+  const chains = findDependencyChains(library)
+  const locate = (member) => {
+    const chain = chains.get(member.name)
+    if (chain === undefined) throw new Error(`${library.name} does not install ${member.name}`)
+    return `hostOfBundle.locate(${chain.map((name) => `'${name}'`).join(', ')})`
+  }
+  const setup = ({ onResolve, onLoad }) => {
+    onResolve({ filter: /^[^./]/ }, ({ path, importer }) => {
+      if (isBuiltin(path) || shared.has(importer)) return { path, external: true }
+      const [, name, entry] = /^(@ottla\/[^/]+)(.*)$/.exec(path) ?? []
+      if (name === undefined)
+        return { path, namespace: 'installed', pluginData: memberAt(importer), sideEffects: false }
+      const { folder, exports, sideEffects } = members.get(name)
+      return { path: join(folder, exports[`.${entry}`].source), sideEffects }
+    })
+    // A third-party package is loaded when one of its exports is first read. esbuild copies a module's own properties at
+    // once but keeps its prototype, so the proxy is the prototype.
+    onLoad({ filter: /./, namespace: 'installed' }, ({ path, pluginData: owner }) => ({
+      contents: `
+        let loaded
+        const load = () => (loaded ??= require('node:module').createRequire(${locate(owner)})('${path}'))
+        const get = (_, name) => (name === '__esModule' || name === 'then' ? undefined : load()[name])
+        module.exports = Object.create(new Proxy({}, { get }))
+      `,
+    }))
+    onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+      if (shared.has(path)) return { contents: `export { ${await listExports(path)} } from '${shared.get(path)}'` }
+      const owner = memberAt(path)
+      const text = readFileSync(path, 'utf8').replaceAll('import.meta.url', () => locate(owner))
+      const contents = owner === library ? text.replace(/(?<!typeof )\bimport\((?='@)/g, 'hostOfBundle.import(') : text
+      return { contents, loader: 'ts' }
+    })
+  }
+  return { name: 'bundled copies', setup }
+}
+
+async function listExports(path) {
+  const { metafile } = await build({ entryPoints: [path], format: 'esm', metafile: true, write: false })
+  return Object.values(metafile.outputs)[0].exports.join(', ')
+}
+
+/** Maps each package that a library installs to the dependencies that lead to it, because pnpm does not hoist them. */
+function findDependencyChains(library) {
+  const chains = new Map([[library.name, []]])
+  for (const [name, chain] of chains) {
+    for (const next of Object.keys(members.get(name).dependencies ?? {})) {
+      if (members.has(next) && !chains.has(next)) chains.set(next, [...chain, next])
+    }
+  }
+  return chains
+}
+
+function memberAt(path) {
+  const folder = join(root, 'packages', relative(join(root, 'packages'), path).split(sep)[0])
+  return [...members.values()].find((member) => member.folder === folder)
+}
