@@ -1,4 +1,4 @@
-import { SharedMemory } from '@ottla/platform'
+import { SharedMemory, SLICE_BYTES_MAX } from '@ottla/platform'
 import { SpoilingPool } from '@ottla/platform/testing'
 
 /** A buffer pool that counts outstanding buffers and overwrites released ones, to expose use after release. */
@@ -8,6 +8,11 @@ export class WatchedPool extends SpoilingPool {
   override take(sizeBytes: number): Uint8Array {
     this.outstanding += 1
     return super.take(sizeBytes)
+  }
+
+  /** Small slices are not counted, because they belong to the garbage collector and are never returned. */
+  override takeSlice(sizeBytes: number): Uint8Array {
+    return sizeBytes > SLICE_BYTES_MAX ? this.take(sizeBytes) : super.take(sizeBytes)
   }
 
   override give(memory: Uint8Array): void {
