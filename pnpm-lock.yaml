@@ -2373,6 +2373,12 @@ importers:
       '@changesets/cli':
         specifier: 'catalog:'
         version: 2.31.1(@types/node@20.19.43)
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -2382,6 +2388,9 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.11.1
+      kafkajs:
+        specifier: 'catalog:'
+        version: 2.2.4
       nx:
         specifier: 'catalog:'
         version: 24.1.1(typescript@7.0.2)

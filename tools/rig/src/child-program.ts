@@ -14,7 +14,8 @@ export function runProgram(
 ): Promise<ProgramResult> {
   return new Promise((resolve, reject) => {
     const child = spawn(file, args, { cwd: options.cwd, env: options.env ?? process.env })
-    const { timeoutMs = 60_000 } = options
+    // The default only catches hangs, before the test's own timeout. A compiler can take minutes on a busy machine.
+    const { timeoutMs = 240_000 } = options
     const stdout: Buffer[] = []
     let stderr = ''
     const timer = setTimeout(() => {

@@ -99,18 +99,14 @@ test('the KafkaJS-compatible package replaces KafkaJS', async () => {
 test.each([
   ['old module resolution', ['--module', 'commonjs', '--moduleResolution', 'node10'], ['use.ts']],
   ['ES modules and CommonJS', ['--module', 'nodenext'], ['use.mts', 'use.cts']],
-])(
-  'a strict program compiles with the types of every entry: %s',
-  { timeout: 120_000 },
-  async (_way, options, files) => {
-    const program = readFileSync(join(project, 'program.ts'), 'utf8')
-    const imports = entries().map((name, index) => `import * as entry${index} from '${name}'\n`)
-    for (const file of files) writeFileSync(join(project, file), imports.join('') + program)
-    const strict = ['--noEmit', '--strict', '--target', 'es2022', '--lib', 'es2022', '--types', 'node']
-    const result = await node('node_modules/typescript/bin/tsc', ...strict, ...options, ...files)
-    expect(result).toEqual({ code: 0, stdout: '', stderr: '' })
-  },
-)
+])('a strict program compiles with the types of every entry: %s', async (_way, options, files) => {
+  const program = readFileSync(join(project, 'program.ts'), 'utf8')
+  const imports = entries().map((name, index) => `import * as entry${index} from '${name}'\n`)
+  for (const file of files) writeFileSync(join(project, file), imports.join('') + program)
+  const strict = ['--noEmit', '--strict', '--target', 'es2022', '--lib', 'es2022', '--types', 'node']
+  const result = await node('node_modules/typescript/bin/tsc', ...strict, ...options, ...files)
+  expect(result).toEqual({ code: 0, stdout: '', stderr: '' })
+})
 
 test('the codecs fall back to WebAssembly without native libraries', async () => {
   const modules = join(project, 'node_modules')
