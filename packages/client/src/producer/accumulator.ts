@@ -7,7 +7,7 @@ import { BatchList } from './batch-list.ts'
 import { BatchWriter, batchBytesFor } from './batch-writer.ts'
 import { BufferMemory } from './buffer-memory.ts'
 import type { PartitionQueue, QueuedBatch } from './partition-queue.ts'
-import { ANY_PARTITION, type Partitioner } from './partitioner.ts'
+import { ANY_PARTITION, type Partitioner, type PartitionerOptions } from './partitioner.ts'
 import { PendingSend } from './pending-send.ts'
 import type { ProducedBatch, ProducedRecord } from './produced-record.ts'
 import { ProducerBatch } from './producer-batch.ts'
@@ -62,6 +62,11 @@ export class Accumulator {
   readonly #clock: Clock
   readonly #memory: BufferMemory
   readonly #topics = new Map<string, TopicQueues>()
+  /**
+   * The empty queues of forgotten topics, which hold the next sequence numbers. If a sequence restarted at 0 in the same
+   * epoch, the broker could mistake a new batch for a retry, and acknowledge it without writing it.
+   */
+  readonly #retiredQueues = new Map<string, readonly PartitionQueue[]>()
   /** Topics whose first blocked send waits for memory. */
   readonly #starved = new Set<TopicQueues>()
   /** The open batches that have a `linger.ms` timer. */
@@ -132,8 +137,10 @@ export class Accumulator {
   forgetIdle(beforeMs: number): void {
     for (const [name, topic] of this.#topics) {
       const isIdle = topic.lastUsedMs < beforeMs && topic.blocked.length === 0
-      if (isIdle && topic.queues.every((queue) => queue.queuedCount + queue.failed.length === 0))
-        this.#topics.delete(name)
+      if (!isIdle || topic.queues.some((queue) => queue.queuedCount + queue.failed.length > 0)) continue
+      this.#topics.delete(name)
+      const queues = topic.retire()
+      if (this.#options.config.enableIdempotence && queues.length > 0) this.#retiredQueues.set(name, queues)
     }
   }
 
@@ -281,14 +288,16 @@ export class Accumulator {
     let queues = this.#topics.get(name)
     if (queues === undefined) {
       const { config, cluster, partitioner } = this.#options
-      queues = new TopicQueues(name, {
+      const options: PartitionerOptions = {
         partitioner,
         ignoresKeys: config.partitionerIgnoreKeys,
         isAdaptive: config.partitionerAdaptivePartitioningEnable,
         batchSize: config.batchSize,
         random: cluster.random,
         isStalled: (queue) => this.#isStalled(queue),
-      })
+      }
+      queues = new TopicQueues(name, options, this.#retiredQueues.get(name))
+      this.#retiredQueues.delete(name)
       queues.learn(cluster.metadata)
       queues.lastUsedMs = this.#clock.monotonicMs()
       this.#topics.set(name, queues)
@@ -439,10 +448,12 @@ export class Accumulator {
       topic.compressionRatio += RATIO_WEIGHT * (ratio - topic.compressionRatio)
     }
     // The batch was given up during compression, and its memory is already released.
-    if (batch.heldBytes === 0) return
+    if (batch.isSettled) return
     batch.bytes = writer.finish(batch.compression, compressed)
     batch.writer = undefined
     const { heldBytes } = batch
+    // The parts of a split batch have their own buffers, outside of `buffer.memory`.
+    if (heldBytes === 0) return
     batch.heldBytes = Math.min(batch.bytes.length, heldBytes)
     this.#memory.release(heldBytes - batch.heldBytes, writer.memory)
   }

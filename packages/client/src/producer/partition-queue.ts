@@ -32,8 +32,10 @@ export class PartitionQueue {
   failureCount = 0
   /** The error that has prevented sending since the last request: no connection, no leader or no producer id. */
   obstacle: unknown
-  /** Whether sending is blocked while a batch is split or the broker's last sequence is looked up. */
+  /** Whether sending is blocked while the broker's last sequence is looked up. */
   isHeld = false
+  /** The number of rejected batches that are being split. Sending is blocked until all of them are replaced. */
+  splittingCount = 0
   /**
    * Whether the broker rejected a batch that it may have written. Its last sequence is looked up once nothing is in
    * flight.
@@ -74,7 +76,7 @@ export class PartitionQueue {
   /** Returns the batch that may be sent on `connection` now, if any. */
   next(connection: Connection, nowMs: number, isIdempotent: boolean): QueuedBatch | undefined {
     const head = this.waiting[0]
-    if (head === undefined || !head.isDue || head.isCompressing || this.isHeld) return undefined
+    if (head === undefined || !head.isDue || head.isCompressing || this.#isBlocked) return undefined
     if (this.failed.length > 0 || this.retryAtMs > nowMs) return undefined
     if (this.inFlight.length === 0) {
       if (this.connection !== connection || nowMs - this.#lastTakenMs > FORGOTTEN_AFTER_MS) this.#isProven = false
@@ -152,17 +154,18 @@ export class PartitionQueue {
     if (isRefused && batch.identity !== undefined && batch.identity !== NO_IDENTITY) this.#isBroken = true
   }
 
-  /** Replaces a rejected batch with smaller ones that take over its sequence numbers. */
+  /** Replaces a batch that awaits its retry with smaller ones that take over its position and sequence numbers. */
   split(batch: QueuedBatch, parts: readonly QueuedBatch[]): void {
-    this.#return(batch)
-    this.#isProven = false
     let sequence = batch.baseSequence
     for (const part of parts) {
       part.identity = batch.identity
       part.baseSequence = sequence
       if (sequence >= 0) sequence = sequenceAfter(sequence, part.recordCount)
     }
-    this.failed.push(...parts)
+    for (const queue of [this.failed, this.waiting]) {
+      const index = queue.indexOf(batch)
+      if (index >= 0) queue.splice(index, 1, ...parts)
+    }
   }
 
   /** Removes an expired batch. Returns false if it is in flight, in which case its response removes it. */
@@ -203,7 +206,7 @@ export class PartitionQueue {
    * sequence numbers and returns the old producer id and epoch, so that the caller bumps that epoch.
    */
   recover(): Identity | undefined {
-    if (this.inFlight.length > 0 || this.isHeld) return undefined
+    if (this.inFlight.length > 0 || this.#isBlocked) return undefined
     if (this.failed.length > 0) this.waiting.unshift(...this.failed.splice(0))
     if (!this.#isBroken) return undefined
     this.#isBroken = false
@@ -223,6 +226,10 @@ export class PartitionQueue {
    */
   clear(): QueuedBatch[] {
     return [...this.failed.splice(0), ...this.waiting.splice(0)]
+  }
+
+  get #isBlocked(): boolean {
+    return this.isHeld || this.splittingCount > 0
   }
 
   #return(batch: QueuedBatch): void {

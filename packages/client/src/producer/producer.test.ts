@@ -295,6 +295,47 @@ describe('Producer', () => {
       expect(broker.logs[0]!.at(-1)).toBe('after')
     }))
 
+  it.each(['gzip', 'snappy', 'lz4'] as const)('splits a %s batch that the broker finds too large', (compressionType) =>
+    play({ compressionType }, async ({ broker, producer }) => {
+      broker.fault = ({ values }) => (values.length > 10 ? 'MESSAGE_TOO_LARGE' : undefined)
+      await producer.send(
+        'orders',
+        numbered(40).map((value) => ({ value })),
+      )
+      expect(broker.logs).toEqual([numbered(40)])
+    }),
+  )
+
+  it.each([{}, { transactionalId: 'billing' }])(
+    'keeps the order when it splits batches while later ones are in flight, with %o',
+    async (options) => {
+      for (let seed = 1; seed <= 20; seed += 1) {
+        await play({ ...options, seed, batchSize: 300 }, async ({ broker, producer }) => {
+          const random = new SeededRandom(seed)
+          broker.fault = ({ values }) => (values.length > 3 ? 'MESSAGE_TOO_LARGE' : undefined)
+          const values = numbered(100).map((value) => value.padEnd(random.integer(100), '.'))
+          const sendAll = () => Promise.all(values.map((value) => producer.send('orders', { value })))
+          const results = await ('transactionalId' in options ? producer.transaction(sendAll) : sendAll())
+          expect(broker.logs).toEqual([values])
+          expect(results.map(({ offset }) => offset)).toEqual([...values.keys()])
+        })
+      }
+    },
+  )
+
+  it.each([{}, { transactionalId: 'billing' }])(
+    'continues the sequence of a topic that was idle for metadata.max.idle.ms, with %o',
+    (options) =>
+      play(options, async ({ broker, client, producer }) => {
+        for (const value of numbered(3)) {
+          const send = () => producer.send('orders', { value })
+          await ('transactionalId' in options ? producer.transaction(send) : send())
+          await client.cluster.clock.sleep(15 * 60_000)
+        }
+        expect(broker.logs).toEqual([numbered(3)])
+      }),
+  )
+
   it('blocks sends while buffer.memory is full, and resumes them in order', () =>
     play({ bufferMemory: 2_000, batchSize: 500 }, async ({ broker, producer }) => {
       const values = numbered(200)

@@ -419,22 +419,25 @@ export class Sender {
   #split(batch: QueuedBatch): void {
     const { accumulator } = this.#options
     const { queue } = batch
-    queue.isHeld = true
+    // Splitting is asynchronous, and the broker rejects the later batches in flight meanwhile. They must queue up after
+    // this one, so it takes its position now.
+    queue.again(batch)
+    queue.splittingCount += 1
     splitBatch(batch.bytes!)
       .then(
         (writers) => {
+          if (batch.isSettled) return
           const parts = writers.map((writer) => accumulator.partOf(batch, writer))
           batch.replaceBy(parts)
           queue.split(batch, parts)
           accumulator.release(batch, true)
         },
         (error: unknown) => {
-          queue.drop(batch, true)
-          this.#giveUp(batch, error)
+          if (!batch.isSettled) this.drop(batch, error)
         },
       )
       .finally(() => {
-        queue.isHeld = false
+        queue.splittingCount -= 1
         this.#resume([batch])
       })
   }

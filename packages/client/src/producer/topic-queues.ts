@@ -14,13 +14,23 @@ export class TopicQueues {
   readonly blocked: QueuedSend[] = []
   isLearning = false
   #id: Uuid | undefined
+  /** The queues from before the topic was forgotten, until its metadata is known again. */
+  #formerQueues: readonly PartitionQueue[]
   lastUsedMs = 0
   /** The moving average of compressed size divided by uncompressed size. */
   compressionRatio = 1
 
-  constructor(name: string, options: PartitionerOptions) {
+  constructor(name: string, options: PartitionerOptions, formerQueues: readonly PartitionQueue[] = []) {
+    this.#formerQueues = formerQueues
     this.name = name
     this.partitioner = new TopicPartitioner(this.queues, options)
+  }
+
+  /** Returns the queues that must be passed to the constructor if the topic is used again. */
+  retire(): readonly PartitionQueue[] {
+    // Without its connection, a queue sends its next batch alone, in case the broker has forgotten the producer.
+    for (const queue of this.queues) queue.connection = undefined
+    return this.queues.length > 0 ? this.queues : this.#formerQueues
   }
 
   /** Updates the partition count and the available partitions from the metadata. */
@@ -34,8 +44,9 @@ export class TopicQueues {
       this.#id = topic.id
     }
     for (let partition = this.queues.length; partition < topic.partitions.length; partition += 1) {
-      this.queues.push(new PartitionQueue(this.name, partition))
+      this.queues.push(this.#formerQueues[partition] ?? new PartitionQueue(this.name, partition))
     }
+    if (this.queues.length > 0) this.#formerQueues = []
     this.partitioner.setAvailable(topic.partitions.flatMap(({ partition, leader }) => (leader < 0 ? [] : [partition])))
   }
 }
