@@ -1,5 +1,5 @@
 import { NodeClock, NodeNetwork } from '@ottla/platform/node'
-import { apiVersionsApi, describeClusterApi, metadataApi, produceApi } from '@ottla/protocol/messages'
+import { apiVersionsApi, describeClusterApi, fetchApi, metadataApi, produceApi } from '@ottla/protocol/messages'
 import { afterEach, describe, expect, it } from 'vitest'
 import { openConnection, ScriptedBroker } from '../testing/scripted-broker.ts'
 import type { Connection, Exchange } from './connection.ts'
@@ -73,6 +73,19 @@ describe('Connection', () => {
       ...['sent ApiVersions 0', 'answered ApiVersions true', 'sent Metadata 1', 'answered Metadata true'],
       ...['sent Metadata 2', 'timed out Metadata'],
     ])
+  })
+
+  it('keeps other responses intact if the application transfers the buffer of fetched records', async () => {
+    const { broker, connection } = await connected({ versions: [...versions, [fetchApi.key, 4, 12]] })
+    const fetchRecords = async (byte: number) => {
+      const fetching = connection.send(fetchApi, {})
+      ;(await broker.next()).answer(fetchApi, { responses: [{ partitions: [{ records: Uint8Array.of(byte) }] }] })
+      return (await fetching).responses[0]!.partitions[0]!.records!
+    }
+    const [kept, moved] = [await fetchRecords(1), await fetchRecords(2)]
+    structuredClone(moved, { transfer: [moved.buffer as ArrayBuffer] })
+    expect([...kept]).toEqual([1])
+    expect([...(await fetchRecords(3))]).toEqual([3])
   })
 
   it('pipelines requests and matches their responses', async () => {

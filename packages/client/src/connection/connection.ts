@@ -1,4 +1,13 @@
-import type { Clock, Logger, MemoryPool, Network, Socket, Timer, TlsClientOptions } from '@ottla/platform'
+import {
+  type Clock,
+  type Logger,
+  type MemoryPool,
+  type Network,
+  SLICE_BYTES_MAX,
+  type Socket,
+  type Timer,
+  type TlsClientOptions,
+} from '@ottla/platform'
 import {
   type ApiInfo,
   type ApiSpec,
@@ -9,7 +18,7 @@ import {
   type MessageInput,
   responseCorrelationId,
 } from '@ottla/protocol'
-import { apiVersionsApi } from '@ottla/protocol/messages'
+import { apiVersionsApi, fetchApi, shareFetchApi } from '@ottla/protocol/messages'
 import { closeFailure, connectFailure, httpReceived, tlsExpected } from './connect-failure.ts'
 import { ConnectionError } from './connection-error.ts'
 import { FrameLengthError } from './frame-assembler.ts'
@@ -118,6 +127,7 @@ export class Connection {
   #nextCorrelationId = 0
   /** The callbacks of `acks=0` requests that the operating system has not yet accepted. */
   readonly #writing = new Set<(error?: unknown) => void>()
+  readonly #hasOwnPool: boolean
   #lastUsedMs: number
   #features: ReadonlyMap<string, number> = new Map()
 
@@ -143,6 +153,7 @@ export class Connection {
     this.#observer = options.observer
     this.#onTimeout = options.onTimeout
     this.#requestTimeoutMs = options.requestTimeoutMs ?? 30_000
+    this.#hasOwnPool = options.responsePool !== undefined
     this.#frames = new FrameReceiver({
       frameBytesMax: options.responseBytesMax ?? 256 * 1024 * 1024,
       scratch: scratchMemory(),
@@ -412,13 +423,22 @@ export class Connection {
     // A broker that does not support this ApiVersions version responds in version 0.
     const version = pending.api.key === apiVersionsApi.key && isUnsupported(frame) ? 0 : pending.version
     try {
-      const response = decodeResponse(pending.api, version, frame)
+      const response = decodeResponse(pending.api, version, this.#unshareRecords(pending.api, frame))
       if (pending.exchange !== undefined) this.#observer!.onAnswered(pending.exchange, response, frame.length)
       pending.resolve(response)
     } catch (error) {
       pending.reject(error)
       throw error
     }
+  }
+
+  /**
+   * Copies a small response with records out of the slab that all connections share. An application may transfer a
+   * record's buffer to a worker thread, which would detach the whole slab.
+   */
+  #unshareRecords({ key }: ApiInfo, frame: Uint8Array): Uint8Array {
+    const hasRecords = key === fetchApi.key || key === shareFetchApi.key
+    return hasRecords && frame.length <= SLICE_BYTES_MAX && !this.#hasOwnPool ? new Uint8Array(frame) : frame
   }
 
   #openSocket(): Socket {
