@@ -4,9 +4,11 @@
   (memory (export "memory") 129 129)
 
   ;; Reads an independent block from $from to $end and writes from $start to $limit at most. Returns where the content
-  ;; ends, or -1 if the block is corrupt.
+  ;; ends, or -1 if the block is corrupt. That includes a last copy that starts in the last 12 bytes before $limit, or that
+  ;; is followed by fewer than five literals.
   (func (export "lz4") (param $from i32) (param $end i32) (param $start i32) (param $limit i32) (result i32)
     (local $to i32) (local $token i32) (local $count i32) (local $byte i32) (local $offset i32) (local $stop i32)
+    (local $lastCopy i32)
     (local.set $to (local.get $start))
     (block $corrupt
       (loop $sequence
@@ -34,7 +36,14 @@
               (then (memory.copy (local.get $to) (local.get $from) (local.get $count))))))
         (local.set $from (i32.add (local.get $from) (local.get $count)))
         (local.set $to (i32.add (local.get $to) (local.get $count)))
-        (if (i32.eq (local.get $from) (local.get $end)) (then (return (local.get $to))))
+        (if (i32.eq (local.get $from) (local.get $end))
+          (then
+            (if (local.get $lastCopy)
+              (then
+                (br_if $corrupt (i32.lt_u (local.get $count) (i32.const 5)))
+                (br_if $corrupt (i32.gt_u (i32.add (local.get $lastCopy) (i32.const 12)) (local.get $limit)))))
+            (return (local.get $to))))
+        (local.set $lastCopy (local.get $to))
 
         ;; The copy. An offset that is cut off is caught at the next token.
         (local.set $offset (i32.load16_u (local.get $from)))

@@ -11,7 +11,7 @@ type BlockDecoder = (block: Uint8Array, start: number, limit: number) => number
 export interface BlockDecoders {
   /** The output buffer. All callers share it, so each must copy its result before other code runs. */
   readonly content: Uint8Array
-  /** Takes an independent block. */
+  /** Takes an independent block. Also returns -1 if its last copy is closer to the end than the format allows. */
   readonly lz4: BlockDecoder
   /** Takes the elements after a block's length, which must end exactly at `limit`. */
   readonly snappy: BlockDecoder

@@ -31,7 +31,15 @@ export interface DecompressOptions {
    * round trip to another thread costs as much as decompressing 100 KB. It applies only together with `room`.
    */
   readonly hasSpareTime?: boolean
+  /**
+   * Also rejects data that can be decompressed, but not by other clients' libraries. A broker sets this for new batches,
+   * but not for stored ones, which must stay readable.
+   */
+  readonly isStrict?: boolean
 }
+
+/** The options that a broker adds when it validates a batch. */
+export type DecodeMode = Pick<DecompressOptions, 'hasSpareTime' | 'isStrict'>
 
 /** Larger content goes to another thread even if the caller has spare time, so that no other work waits for long. */
 export const SPARE_TIME_BYTES_MAX = 256 * 1024

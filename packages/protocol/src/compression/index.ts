@@ -1,6 +1,7 @@
 export {
   type CompressOptions,
   DECOMPRESSED_BYTES_MAX,
+  type DecodeMode,
   type DecompressOptions,
   type MaybePromise,
   type Room,

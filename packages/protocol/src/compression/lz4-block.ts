@@ -27,6 +27,7 @@ export interface Lz4BlockInput {
 const SLACK_BYTES = 16
 /** Above this length, one native copy call is faster than a loop. */
 const LOOP_BYTES_MAX = 64
+const LATE_COPY = 'a copy is too close to the end of its block'
 
 /**
  * Decompresses the block from `start` to `end` of the source to `position` in the target and returns the position
@@ -111,9 +112,10 @@ export function decompressBlock(
 
 /**
  * Returns the decompressed size in bytes of the block from `start` to `end`. It reads only the length fields, and
- * decompresses nothing.
+ * decompresses nothing. With `capacityBytes`, it also rejects a copy that is too close to the end of the block, or of an
+ * output buffer of that size. The lz4 library of Java and librdkafka consumers cannot get past such a block.
  */
-export function decompressedBlockSize(source: Uint8Array, start: number, end: number): number {
+export function decompressedBlockSize(source: Uint8Array, start: number, end: number, capacityBytes?: number): number {
   let from = start
   let size = 0
   while (from < end) {
@@ -130,6 +132,7 @@ export function decompressedBlockSize(source: Uint8Array, start: number, end: nu
     from += literals
     size += literals
     if (from >= end) break
+    if (capacityBytes !== undefined && (end - from < 8 || capacityBytes - size < 12)) throw corrupt(LATE_COPY)
     from += 2
     size += (token & 15) + 4
     if ((token & 15) === 15) {
@@ -140,6 +143,7 @@ export function decompressedBlockSize(source: Uint8Array, start: number, end: nu
         size += byte
       } while (byte === 255)
     }
+    if (capacityBytes !== undefined && (end - from < 4 || capacityBytes - size < 5)) throw corrupt(LATE_COPY)
   }
   return size
 }

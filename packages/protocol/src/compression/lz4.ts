@@ -103,7 +103,7 @@ function decompressFrame(bytes: Uint8Array, options: DecompressOptions): Uint8Ar
   }
   const sizeMax = outputSizeMax(bytes, frame, options.limitBytes)
   const target = options.room?.(sizeMax) ?? new Uint8Array(sizeMax)
-  const reader = new BlockReader(bytes, frame, target)
+  const reader = new BlockReader(bytes, frame, target, options.isStrict)
   let to = 0
   for (let end = reader.next(to, sizeMax); end !== undefined; end = reader.next(to, sizeMax)) to = end
   return to === target.length ? target : target.subarray(0, to)
@@ -148,7 +148,7 @@ export async function* lz4Parts(bytes: Uint8Array, options: DecompressOptions): 
   const frame = readDescriptor(bytes, options.magic ?? 2)
   outputSizeMax(bytes, frame, options.limitBytes)
   const target = new Uint8Array(HISTORY_BYTES + PART_BYTES + frame.blockBytesMax)
-  const reader = new BlockReader(bytes, frame, target)
+  const reader = new BlockReader(bytes, frame, target, options.isStrict)
   let start = 0
   let to = 0
   for (let end = reader.next(to, target.length); end !== undefined; end = reader.next(to, target.length)) {
@@ -169,9 +169,11 @@ class BlockReader {
   readonly #frame: Frame
   readonly #input: Lz4BlockInput
   readonly #decoders: BlockDecoders | undefined
+  readonly #isStrict: boolean
   #from: number
 
-  constructor(bytes: Uint8Array, frame: Frame, target: Uint8Array) {
+  constructor(bytes: Uint8Array, frame: Frame, target: Uint8Array, isStrict = false) {
+    this.#isStrict = isStrict
     this.#bytes = bytes
     this.#frame = frame
     this.#input = {
@@ -211,6 +213,7 @@ class BlockReader {
         size < 0
           ? decompressBlock(this.#input, from, from + length, to, limit, frame.isIndependent ? to : 0)
           : to + size
+      if (size < 0 && this.#isStrict) decompressedBlockSize(bytes, from, from + length, frame.blockBytesMax)
     }
     this.#from = from + length
     if (frame.hasBlockChecksum) {

@@ -1,4 +1,4 @@
-import type { DecompressOptions, MaybePromise, Room } from '../compression/codec.ts'
+import type { DecodeMode, DecompressOptions, MaybePromise, Room } from '../compression/codec.ts'
 import { decompress, decompressParts, decompressSync } from '../compression/codecs.ts'
 import { hasLinkedBlocks } from '../compression/common-form.ts'
 import { type CompressionType, compressionIds } from '../compression/compression-type.ts'
@@ -244,9 +244,9 @@ export class BatchView {
 
   /**
    * Returns the records of a batch of any codec and magic, as a promise only if decompression is asynchronous. Throws a
-   * `DecompressionError` if they exceed `limitBytes`. `DecompressOptions` describes `room` and `hasSpareTime`.
+   * `DecompressionError` if they exceed `limitBytes`. `DecompressOptions` describes `room` and `mode`.
    */
-  decodedRecords(limitBytes: number, room?: Room, hasSpareTime = false): MaybePromise<RecordIterator> {
+  decodedRecords(limitBytes: number, room?: Room, mode?: DecodeMode): MaybePromise<RecordIterator> {
     const compression = this.knownCompression()
     if (compression === 'none') return this.plainRecords()
     // Read the header fields now: the view may have moved by the time the promise resolves.
@@ -254,25 +254,27 @@ export class BatchView {
     const decompressed = decompress(
       compression,
       this.compressedBytes(),
-      decompressOptions(limitBytes, this.magic, room, hasSpareTime),
+      decompressOptions(limitBytes, this.magic, room, mode),
     )
     return decompressed instanceof Uint8Array ? open(decompressed) : decompressed.then(open)
   }
 
   /** The synchronous form of `decodedRecords`. For zstd, await `loadSyncCodecs` first. */
-  decodedRecordsSync(limitBytes: number, room?: Room): RecordIterator {
+  decodedRecordsSync(limitBytes: number, room?: Room, mode?: DecodeMode): RecordIterator {
     const compression = this.knownCompression()
     if (compression === 'none') return this.plainRecords()
     const open = this.openerOfDecompressed()
-    return open(decompressSync(compression, this.compressedBytes(), decompressOptions(limitBytes, this.magic, room)))
+    const options = decompressOptions(limitBytes, this.magic, room, mode)
+    return open(decompressSync(compression, this.compressedBytes(), options))
   }
 
   /**
    * Decompresses the records of a magic 2 batch in parts, to be parsed by a `PartedRecords` with this batch's
    * `recordContext`.
    */
-  decodedParts(limitBytes: number): AsyncGenerator<Uint8Array> {
-    return decompressParts(this.knownCompression(), this.compressedBytes(), { limitBytes, magic: this.magic })
+  decodedParts(limitBytes: number, mode?: DecodeMode): AsyncGenerator<Uint8Array> {
+    const options = decompressOptions(limitBytes, this.magic, undefined, mode)
+    return decompressParts(this.knownCompression(), this.compressedBytes(), options)
   }
 
   private plainRecords(): RecordIterator {
@@ -337,9 +339,9 @@ function decompressOptions(
   limitBytes: number,
   magic: number,
   room: Room | undefined,
-  hasSpareTime = false,
+  { hasSpareTime = false, isStrict = false }: DecodeMode = {},
 ): DecompressOptions {
-  return room === undefined ? { limitBytes, magic } : { limitBytes, magic, room, hasSpareTime }
+  return room === undefined ? { limitBytes, magic, isStrict } : { limitBytes, magic, room, hasSpareTime, isStrict }
 }
 
 /**

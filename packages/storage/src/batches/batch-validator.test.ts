@@ -418,6 +418,38 @@ describe('unusually compressed data', () => {
     }
   })
 
+  // Kafka 4.3.1 gave these results. A value of 65,525 bytes fills the block.
+  test.each([
+    { valueBytes: 100, hasShortCopy: false, taken: [4, 5, 6] },
+    { valueBytes: 100, hasShortCopy: true, taken: [5, 6] },
+    { valueBytes: 65_520, hasShortCopy: false, taken: [3, 4, 5, 6] },
+    { valueBytes: 65_520, hasShortCopy: true, taken: [5, 6] },
+    { valueBytes: 65_525, hasShortCopy: false, taken: [5, 6] },
+    { valueBytes: 65_525, hasShortCopy: true, taken: [] },
+  ])('is rejected if an lz4 block ends too soon after a copy: %j', ({ valueBytes, hasShortCopy, taken }) => {
+    const builder = new RecordBatchBuilder()
+    builder.append(testTimestampMs, null, Buffer.alloc(valueBytes, 'a'))
+    const plain = Buffer.from(builder.buildSync())
+    const records = plain.subarray(61)
+    const head = records.subarray(0, records.indexOf('aaa') + 1)
+    const isTaken = (lastLiterals: number) => {
+      const rest = records.length - head.length - lastLiterals - (hasShortCopy ? 23 : 19)
+      const block = [
+        ...[(head.length << 4) | 15, ...head, 1, 0, ...Buffer.alloc(Math.floor(rest / 255), 255), rest % 255],
+        ...(hasShortCopy ? [0, 1, 0] : []),
+        ...[lastLiterals << 4, ...records.subarray(-lastLiterals)],
+      ]
+      const frame = [...Buffer.from('04224d18604082', 'hex'), block.length, block.length >> 8, 0, 0, ...block]
+      const bytes = Uint8Array.of(...plain.subarray(0, 61), ...frame, 0, 0, 0, 0)
+      writeInt32(bytes, 8, bytes.length - 12)
+      altered(bytes, (view) => view.bytes.set([0, 3], 21))
+      // A log may already hold such a batch.
+      expect(recordsOf(new BatchView(bytes))).toEqual([[0, testTimestampMs, valueBytes]])
+      return (validateRecords(bytes, contextOf()) as Accepted).isValid
+    }
+    expect([1, 3, 4, 5, 6].filter(isTaken)).toEqual(taken)
+  })
+
   test('is rejected if a legacy message uses linked lz4 blocks', () => {
     const builder = new MessageSetBuilder({ magic: 1, compression: 'lz4' })
     builder.append(0, testTimestampMs, null, new Uint8Array(10))

@@ -6,6 +6,7 @@ import {
   compress,
   compressionIds,
   compressSync,
+  type DecodeMode,
   DecompressionError,
   expectedBytes,
   hasCommonForm,
@@ -59,26 +60,26 @@ export interface ValidationContext {
  * The compression codecs. A broker uses threaded codecs, and the simulator uses synchronous ones to stay deterministic.
  */
 export interface Codecs {
-  decode(batch: BatchView, limitBytes: number, room?: Room, hasSpareTime?: boolean): MaybePromise<RecordIterator>
+  decode(batch: BatchView, limitBytes: number, room?: Room, mode?: DecodeMode): MaybePromise<RecordIterator>
   /** Decompresses the records in chunks, as input for `PartedRecords`. */
-  decodeParts(batch: BatchView, limitBytes: number): AsyncIterable<Uint8Array>
+  decodeParts(batch: BatchView, limitBytes: number, mode?: DecodeMode): AsyncIterable<Uint8Array>
   compress(type: CompressionType, bytes: Uint8Array, options: CompressOptions): MaybePromise<Uint8Array>
   /** Converts legacy messages (magic 0 and 1) to one uncompressed batch. */
   convert(messages: Uint8Array, limitBytes: number): MaybePromise<Uint8Array>
 }
 
 export const threadedCodecs: Codecs = {
-  decode: (batch, limitBytes, room, hasSpareTime) => batch.decodedRecords(limitBytes, room, hasSpareTime),
-  decodeParts: (batch, limitBytes) => batch.decodedParts(limitBytes),
+  decode: (batch, limitBytes, room, mode) => batch.decodedRecords(limitBytes, room, mode),
+  decodeParts: (batch, limitBytes, mode) => batch.decodedParts(limitBytes, mode),
   compress,
   convert: (messages, limitBytes) => convertToV2(messages, { limitBytes }),
 }
 
 /** Codecs that run on the calling thread. For zstd, call `loadSyncCodecs` from `@ottla/protocol/compression` first. */
 export const synchronousCodecs: Codecs = {
-  decode: (batch, limitBytes, room) => batch.decodedRecordsSync(limitBytes, room),
-  async *decodeParts(batch, limitBytes) {
-    const { bytes } = batch.decodedRecordsSync(limitBytes)
+  decode: (batch, limitBytes, room, mode) => batch.decodedRecordsSync(limitBytes, room, mode),
+  async *decodeParts(batch, limitBytes, mode) {
+    const { bytes } = batch.decodedRecordsSync(limitBytes, undefined, mode)
     for (let at = 0; at < bytes.length; at += SYNC_PART_BYTES) yield bytes.subarray(at, at + SYNC_PART_BYTES)
   },
   compress: compressSync,
@@ -213,7 +214,8 @@ function validateCompressed(view: BatchView, context: ValidationContext): MaybeP
       room = pool.take(sizeBytes)
       return room
     }
-    const cursor = codecs.decode(view, AT_ONCE_BYTES_MAX, takeRoom, context.clock.hasSpareTime?.())
+    const mode = { isStrict: true, hasSpareTime: context.clock.hasSpareTime?.() ?? false }
+    const cursor = codecs.decode(view, AT_ONCE_BYTES_MAX, takeRoom, mode)
     return cursor instanceof Promise ? cursor.then(check).catch(failed) : check(cursor)
   } catch (error) {
     return failed(error)
@@ -229,7 +231,7 @@ async function validateLarge(view: BatchView, context: ValidationContext): Promi
   const records = new PartedRecords(view.recordContext())
   const summary = new RecordSummary(view, context)
   let pausedAt = 0
-  for await (const part of codecs.decodeParts(view, limitOf(config))) {
+  for await (const part of codecs.decodeParts(view, limitOf(config), { isStrict: true })) {
     for (const cursor of records.add(part)) summary.add(cursor)
     if (records.sizeBytes - pausedAt < PAUSE_BYTES) continue
     // Some codecs run on the event loop, so yield to other clients.
