@@ -101,13 +101,13 @@ export async function install() {
   if (existsSync(join(root, 'node_modules', '.bin', 'tsc')) && readStamp('install') === stamp) return
   console.error('Installing packages from the lock file ...')
   const [command, ...args] = pnpmCommand()
-  const code = await run(
-    command,
-    [...args, 'install', '--frozen-lockfile', '--prefer-offline', '--reporter=append-only'],
-    {
-      stdio: ['ignore', 'ignore', 'inherit'],
-    },
-  )
+  const code = await runQuietly(command, [
+    ...args,
+    'install',
+    '--frozen-lockfile',
+    '--prefer-offline',
+    '--reporter=append-only',
+  ])
   if (code !== 0) giveUp(code, 'the packages could not be installed; see the output of pnpm above')
   writeStamp('install', stamp)
 }
