@@ -38,6 +38,10 @@ test.each([1, 61, 300, 1_000, 100_000])('visits every batch with chunks of %i by
   })
 })
 
+test('visits nothing from a position past the end', async () => {
+  expect(await scan(bytes, { from: bytes.length + 155 })).toMatchObject({ damage: undefined, offsets: [] })
+})
+
 test('reads a batch that is larger than a chunk', async () => {
   const large = joined([
     testBatch(1),

@@ -38,6 +38,8 @@ export async function scanBatches(
 ): Promise<ScanResult> {
   const { to, verifyCrc = false } = options
   let position = options.from
+  // A position from an index is past the end if the segment was truncated after the lookup.
+  if (position >= to) return { end: position, damage: undefined }
   let buffer = new Uint8Array(Math.min(Math.max(options.chunkBytes ?? CHUNK_BYTES, CHUNK_BYTES_MIN), to - position))
   while (position < to) {
     const wanted = buffer.subarray(0, Math.min(buffer.length, to - position))
