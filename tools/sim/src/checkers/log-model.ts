@@ -117,6 +117,8 @@ export class LogModel {
   readonly forgetful = new Set<number>()
   /** The number of the first batch that was sent after the last restart. */
   firstOfLife = 0
+  /** The number of the first batch that was sent after the last truncation, which also reloads the producers. */
+  firstAfterCut = 0
   #nextNumber = 0
 
   constructor(identity: { topic: string; topicId: string; partition: number; config: LogConfig }) {
@@ -269,6 +271,7 @@ export class LogModel {
 
   #cut(endOffset: number): void {
     this.cutCount += 1
+    this.firstAfterCut = this.#nextNumber + 1
     const kept = this.batches.findIndex((batch) => batch.lastOffset >= endOffset)
     // Compaction keeps each producer's last batch. If that batch is truncated, the previous one may already be gone.
     if (this.wasCompacted && kept >= 0) for (const { producerId } of this.batches) this.forgetful.add(producerId)

@@ -69,7 +69,7 @@ export function verdictsFor(
     if (sameIndex >= 0) {
       const isKept = sameIndex >= known.batches.length - BATCHES_KEPT
       if (isKept) verdicts.add('duplicate')
-      // After a restart, the log may remember only each producer's last batch.
+      // After a restart or a truncation, the log may remember only each producer's last batch.
       const isSurelyKnown = known.batches[sameIndex]!.number >= options.surelyKnownFrom
       if (!isKept || (!isSurelyKnown && sameIndex < known.batches.length - 1)) verdicts.add('refused')
     } else verdicts.add(baseSequence === known.lastSequence + 1 ? 'accepted' : 'refused')

@@ -131,7 +131,7 @@ export class LogWrites {
       run.troubles.size === 0 &&
       !model.forgetful.has(batch.producerId)
     if (!isSure) model.forgetful.add(batch.producerId)
-    return verdictsFor(known, batch, { isSure, surelyKnownFrom: model.firstOfLife })
+    return verdictsFor(known, batch, { isSure, surelyKnownFrom: Math.max(model.firstOfLife, model.firstAfterCut) })
   }
 
   #mayHaveExpired(known: ProducerView | undefined): boolean {
