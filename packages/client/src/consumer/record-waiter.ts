@@ -4,6 +4,9 @@ import { isPromise } from './record-decoder.ts'
 
 /** The longest time to deliver buffered records without yielding to the event loop. */
 const TURN_MS = 10
+/** A wait without a deadline renews its timer at this interval. */
+const RENEWAL_MS = 60_000
+const KEEPS_PROCESS = { holdsProcess: true }
 
 /** Makes the application wait until records arrive, the consumer ends, or a failure occurs. */
 export class RecordWaiter {
@@ -57,8 +60,8 @@ export class RecordWaiter {
         continue
       }
       if (taken !== undefined) return taken
-      const leftMs = deadlineMs === undefined ? undefined : deadlineMs - this.#clock.monotonicMs()
-      if (leftMs !== undefined && leftMs <= 0) return undefined
+      const leftMs = deadlineMs === undefined ? RENEWAL_MS : deadlineMs - this.#clock.monotonicMs()
+      if (leftMs <= 0) return undefined
       await this.#waitForWake(leftMs)
     }
   }
@@ -96,12 +99,13 @@ export class RecordWaiter {
     return undefined
   }
 
-  #waitForWake(timeoutMs: number | undefined): Promise<void> {
+  /** The timer keeps the process alive. While all brokers are down, no socket is open, and Node.js would exit. */
+  #waitForWake(timeoutMs: number): Promise<void> {
     this.#idleSinceMs = this.#clock.monotonicMs()
     return new Promise((resolve) => {
-      const timer = timeoutMs === undefined ? undefined : this.#clock.setTimer(timeoutMs, () => this.wake())
+      const timer = this.#clock.setTimer(timeoutMs, () => this.wake(), KEEPS_PROCESS)
       this.#waiting.add(() => {
-        timer?.cancel()
+        timer.cancel()
         this.#idleMs = this.idleMs
         this.#idleSinceMs = undefined
         resolve()
