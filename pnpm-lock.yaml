@@ -1314,9 +1314,6 @@ importers:
       '@ottla/record-io':
         specifier: workspace:*
         version: link:../record-io
-      '@ottla/security':
-        specifier: workspace:*
-        version: link:../security
       '@ottla/serdes':
         specifier: workspace:*
         version: link:../serdes
