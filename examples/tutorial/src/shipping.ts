@@ -1,7 +1,7 @@
 import { openShop } from './shop.ts'
 
 const { client, orders } = await openShop()
-process.on('SIGINT', () => client.close())
+process.once('SIGINT', () => client.close())
 
 const consumer = client.consumer({ groupId: 'shipping', topics: [orders], autoOffsetReset: 'earliest' })
 for await (const { key, value } of consumer) {
