@@ -2,6 +2,7 @@ import { tmpdir } from 'node:os'
 import { ottla } from '@ottla/rig'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { oldBuild } from '../upgrade/old-build.ts'
+import { upgradePlatform } from '../upgrade/platform.ts'
 import { type OldRelease, oldReleases, upgradeUnderLoad } from '../upgrade/rolling.ts'
 import { faults } from './faults.ts'
 import { troubleCluster } from './index.ts'
@@ -49,6 +50,16 @@ export function addClusterCommands(program: Command, say: Say, setExitCode: (cod
         const report = await upgradeUnderLoad(await oldBuild(release.revision, say), release, say)
         if (!tell(report, say)) setExitCode(1)
       }
+    })
+
+  program
+    .command('upgrade-platform')
+    .description(
+      'run a rolling upgrade of nodes, schema registries, Connect workers and a Streams application under load',
+    )
+    .option('--from <commit>', 'upgrade from this commit', '535c6d43')
+    .action(async ({ from }: { from: string }) => {
+      if (!tell(await upgradePlatform(from, say), say)) setExitCode(1)
     })
 }
 

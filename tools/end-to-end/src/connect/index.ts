@@ -44,7 +44,7 @@ export async function killConnectWorkers(options: ConnectKillOptions): Promise<v
     await workers[0]!.untilShared(2 * PIPES, workers)
     for (const pipe of pipes) pipe.append(1)
     await workers[0]!.until('the last lines', () => pipes.every((pipe) => pipe.isThrough))
-    for (const pipe of pipes) await check(pipe, bootstrap, options)
+    for (const pipe of pipes) await checkPipe(pipe, bootstrap, options)
   } finally {
     clearInterval(load)
     await Promise.all(workers.map((worker) => worker.end('SIGKILL')))
@@ -75,7 +75,12 @@ async function harmOne(
   await others[0]!.untilShared(2 * PIPES, workers)
 }
 
-async function check(pipe: FilePipe, bootstrap: string, { isExactlyOnce, say }: ConnectKillOptions): Promise<void> {
+/** Checks every line in the pipe's topic and in its output file. */
+export async function checkPipe(
+  pipe: FilePipe,
+  bootstrap: string,
+  { isExactlyOnce, say }: Pick<ConnectKillOptions, 'isExactlyOnce' | 'say'>,
+): Promise<void> {
   const { topic, lineCount } = pipe
   const client = await connect({ logger: false, bootstrapServers: bootstrap })
   const lines: string[] = []

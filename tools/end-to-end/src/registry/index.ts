@@ -64,8 +64,7 @@ export async function killRegistries(options: RegistryOptions): Promise<Registry
     }
     for (const client of clients) client.stop()
     await Promise.all(running)
-    check(registered())
-    for (const url of urls) await checkAt(url, registered())
+    await checkRegistrations(urls, registered())
     return { kills, pauses, registrations: registered().length }
   } catch (error) {
     throw new Error(`the last output of the registries:\n${nodes.map(({ output }) => output).join('\n')}`, {
@@ -78,8 +77,8 @@ export async function killRegistries(options: RegistryOptions): Promise<Registry
   }
 }
 
-/** Checks that IDs and schemas map one to one. */
-function check(registered: readonly Registered[]): void {
+/** Checks that IDs and schemas map one to one, and that every registry has every registration. */
+export async function checkRegistrations(urls: readonly string[], registered: readonly Registered[]): Promise<void> {
   const schemas = new Map<number, string>()
   for (const { id, schema } of registered) {
     const other = schemas.get(id)
@@ -87,6 +86,7 @@ function check(registered: readonly Registered[]): void {
     schemas.set(id, schema)
   }
   if (schemas.size !== new Set(schemas.values()).size) throw new Error('a schema has two ids')
+  for (const url of urls) await checkAt(url, registered)
 }
 
 /** Checks the registrations on one node, allowing time for a restarted node to catch up. */

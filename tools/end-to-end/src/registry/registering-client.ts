@@ -1,3 +1,5 @@
+import { setTimeout as delay } from 'node:timers/promises'
+
 export interface Registered {
   readonly subject: string
   readonly version: number
@@ -19,14 +21,15 @@ export class RegisteringClient {
     this.#urls = urls
   }
 
-  /** Registers schemas until `stop`, retrying failures on the next node. */
-  async run(): Promise<void> {
+  /** Registers schemas until `stop`, retrying failures on the next node. Waits `intervalMs` before each request. */
+  async run(intervalMs = 0): Promise<void> {
     let attempt = this.#number
     for (let count = 0; !this.#stopping.signal.aborted; count += 1) {
       const subject = `client-${this.#number}-${count % 5}`
       const fields = [{ name: `f${this.#number}_${count}`, type: 'int', default: 0 }]
       const schema = JSON.stringify({ type: 'record', name: 'R', fields })
       for (;;) {
+        if (intervalMs > 0) await delay(intervalMs)
         const answer = await this.#register(this.#urls[attempt % this.#urls.length]!, subject, schema)
         if (answer !== undefined) {
           this.registered.push({ subject, schema, ...answer })

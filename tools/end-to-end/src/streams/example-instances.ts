@@ -4,15 +4,25 @@ import { AppProcess, type BrokerProcess, workspaceFolder } from '@ottla/rig'
 
 const START_MS_MAX = 180_000
 
+type Brokers = Pick<BrokerProcess, 'bootstrap' | 'folder'>
+
 /** The processes of one Streams example, each with its own state directory. */
 export class ExampleInstances {
   readonly #example: string
-  readonly #broker: BrokerProcess
+  readonly #broker: Brokers
   readonly #processes: AppProcess[]
+  readonly #commands: (readonly string[])[]
 
-  constructor(example: string, broker: BrokerProcess, count: number) {
+  /** `command` is the script and its arguments, for an application that is not in `examples/streams`. */
+  constructor(
+    example: string,
+    broker: Brokers,
+    count: number,
+    command = [join(workspaceFolder(), 'examples/streams/dist/main.js'), example],
+  ) {
     this.#example = example
     this.#broker = broker
+    this.#commands = Array.from({ length: count }, () => command)
     this.#processes = Array.from({ length: count }, (_, index) => this.#start(index))
   }
 
@@ -38,6 +48,14 @@ export class ExampleInstances {
     this.#processes[index] = this.#start(index)
   }
 
+  /** Stops an instance cleanly, and starts another command on the same state directory. */
+  async replace(index: number, command: readonly string[]): Promise<AppProcess> {
+    await this.#processes[index]!.stop()
+    this.#commands[index] = command
+    this.#processes[index] = this.#start(index)
+    return this.#processes[index]
+  }
+
   async stop(): Promise<void> {
     await Promise.all(this.#processes.map((one) => one.stop()))
   }
@@ -47,9 +65,8 @@ export class ExampleInstances {
   }
 
   #start(index: number): AppProcess {
-    const main = join(workspaceFolder(), 'examples/streams/dist/main.js')
     const options = ['--bootstrap-server', this.#broker.bootstrap, '--state-dir', this.#stateDir(index)]
-    return new AppProcess(`${this.#example} ${index}`, process.execPath, [main, this.#example, ...options])
+    return new AppProcess(`${this.#example} ${index}`, process.execPath, [...this.#commands[index]!, ...options])
   }
 
   #stateDir(index: number): string {

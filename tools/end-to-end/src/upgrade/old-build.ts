@@ -4,12 +4,13 @@ import { pathToFileURL } from 'node:url'
 import { cacheFolder, lastLines, runProgram, ToolError, workspaceFolder } from '@ottla/rig'
 
 const STEP_WITHIN_MS = 15 * 60_000
+const PROGRAM = 'apps/cli/bin/ottla.js'
 
 /** Builds an earlier commit into the cache, unless it is already there, and returns the path of its `bin/ottla.js`. */
 export async function oldBuild(revision: string, say: (line: string) => void): Promise<string> {
   const commit = await commitOf(revision)
   const folder = join(cacheFolder('builds'), commit)
-  const program = join(folder, 'apps/cli/bin/ottla.js')
+  const program = join(folder, PROGRAM)
   const marker = join(folder, 'built')
   if (existsSync(marker)) return program
   say(`building ${revision} in ${folder} (once)`)
@@ -23,6 +24,13 @@ export async function oldBuild(revision: string, say: (line: string) => void): P
   await run(folder, process.execPath, 'apps/cli/build.mjs')
   writeFileSync(marker, '')
   return program
+}
+
+/** Compiles the Streams library and its serdes in the build of an earlier commit, and returns that build's root. */
+export async function oldStreamsBuild(revision: string, say: (line: string) => void): Promise<string> {
+  const folder = (await oldBuild(revision, say)).slice(0, -PROGRAM.length)
+  await run(folder, join(folder, 'node_modules/.bin/tsc'), '-b', 'packages/streams')
+  return folder
 }
 
 async function commitOf(revision: string): Promise<string> {

@@ -1,0 +1,51 @@
+import { compile, freePorts, NODE_IDS, ottlaFile, ottlaNode, workspaceFolder } from '@ottla/rig'
+import { underLoad } from '../cluster/under-load.ts'
+import type { ClusterReport } from '../cluster/workload.ts'
+import { oldBuild, oldStreamsBuild } from './old-build.ts'
+import { type Build, INSTANCES, Services } from './services.ts'
+
+/**
+ * Upgrades nodes, schema registries, Connect workers and Streams instances under load, one process at a time, in the
+ * order of docs/operate/upgrade.md. Throws if a check of the services fails, and returns the report on the nodes.
+ */
+export async function upgradePlatform(revision: string, say: (line: string) => void): Promise<ClusterReport> {
+  const old: Build = { file: await oldBuild(revision, say), root: await oldStreamsBuild(revision, say) }
+  const current: Build = { file: ottlaFile(), root: workspaceFolder() }
+  await compile('packages/streams')
+  const files = new Map(NODE_IDS.map((id) => [id, old.file]))
+  return underLoad(
+    { programOf: (node) => ottlaNode(node, () => files.get(node.id)!), replicationFactor: NODE_IDS.length, say },
+    async (nodes, workload) => {
+      const registryPorts = await freePorts(INSTANCES.length)
+      const services = new Services({ bootstrap: nodes.bootstrap, folder: nodes.node(1).folder, registryPorts, say })
+      const step = async (name: string, run: () => Promise<void>) => {
+        say(name)
+        const sinceMs = performance.now()
+        await run()
+        await workload.untilWhole()
+        await services.untilProgress()
+        say(`   all clients and services made progress after ${((performance.now() - sinceMs) / 1000).toFixed(1)} s`)
+      }
+      try {
+        await step(`start the services of ${revision}`, () => services.start(old, workload.client))
+        for (const id of NODE_IDS) {
+          await step(`upgrade node ${id}`, async () => {
+            await nodes.node(id).stop()
+            files.set(id, current.file)
+            await nodes.node(id).start()
+          })
+        }
+        await step('upgrade registry 1', () => services.registries.run(0, current.file))
+        await step('add a field to the schema of the orders', () => services.changeSchema())
+        await step('upgrade registry 2', () => services.registries.run(1, current.file))
+        for (const index of INSTANCES)
+          await step(`upgrade Connect worker ${index + 1}`, () => services.upgradeWorker(index, current))
+        for (const index of INSTANCES)
+          await step(`upgrade Streams instance ${index + 1}`, () => services.upgradeStreams(index, current))
+        await services.finish()
+      } finally {
+        await services.dispose()
+      }
+    },
+  )
+}
