@@ -136,3 +136,14 @@ describe('askEach', () => {
     expect(answer).toMatchObject({ errorName: 'UNKNOWN_SERVER_ERROR' })
   })
 })
+
+it('asks a leader again that has not yet learned of a new topic', async () => {
+  const { router } = cluster()
+  const responses = [new KafkaError('UNKNOWN_TOPIC_OR_PARTITION'), 'offset 0']
+  const asking = { place: atLeaders(router), asksLeaders: true, ask: async () => [responses.shift()] }
+  const partitions = ['a', 'missing'].map((topic) => ({ topic, partition: 0 }))
+  expect(await askEach(router, partitions, asking)).toMatchObject([
+    'offset 0',
+    { errorName: 'UNKNOWN_TOPIC_OR_PARTITION' },
+  ])
+})

@@ -24,6 +24,11 @@ export interface Asking<Item, Value> {
     items: readonly Item[],
     place: Place,
   ): Promise<readonly (Value | KafkaError | undefined)[]>
+  /**
+   * Whether `place` looks up partition leaders. A leader that does not know its partition is then asked again, because it
+   * may learn of a new topic later than the broker that named it.
+   */
+  readonly asksLeaders?: boolean
 }
 
 /**
@@ -49,7 +54,7 @@ const transientErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
 export async function askEach<Item, Value>(
   router: Router,
   items: readonly Item[],
-  { place, ask }: Asking<Item, Value>,
+  { place, ask, asksLeaders }: Asking<Item, Value>,
 ): Promise<(Value | KafkaError)[]> {
   const results = new Map<number, Value | KafkaError>()
   let open = items.map((_item, index) => index)
@@ -76,9 +81,12 @@ export async function askEach<Item, Value>(
       })
     }
     await Promise.all([...groups].map(askGroup))
-    open = open.filter((index) => {
+    open = open.filter((index, position) => {
       const result = results.get(index)
-      if (!(result instanceof KafkaError && transientErrors.has(result.errorName))) return false
+      if (!(result instanceof KafkaError)) return false
+      const isFromLeader = asksLeaders && result !== places[position]
+      const isLeaderBehind = isFromLeader && result.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
+      if (!isLeaderBehind && !transientErrors.has(result.errorName)) return false
       transientError = result
       return true
     })

@@ -104,6 +104,7 @@ export class PartitionAdmin {
   ): Promise<Outcome<TopicPartition, FoundPlace>[]> {
     const found = await askEach<WantedPlace, FoundPlace>(this.#router, wanted, {
       place: atLeaders(this.#router),
+      asksLeaders: true,
       ask: (connection, asked) => inRounds(asked, placeOf, (distinct) => placesAt(connection, distinct, isolation)),
     })
     return outcomesOf(wanted.map(nameOf), found)
