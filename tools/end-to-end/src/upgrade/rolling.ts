@@ -17,7 +17,8 @@ export interface OldRelease {
 export const oldReleases: readonly OldRelease[] = [
   { revision: '42bee441', description: 'the first release with a quorum', hasReplicas: false },
   { revision: 'b9a7409d', description: 'the first release with replicas', hasReplicas: true },
-  { revision: '76000ce1', description: 'the last release', hasReplicas: true },
+  { revision: '76000ce1', description: 'a later release with replicas', hasReplicas: true },
+  { revision: '535c6d43', description: 'a release with the whole platform', hasReplicas: true },
 ]
 
 /** A downtime longer than the broker session timeout, so that other nodes take over. */
