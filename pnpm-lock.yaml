@@ -1314,6 +1314,9 @@ importers:
       '@ottla/record-io':
         specifier: workspace:*
         version: link:../record-io
+      '@ottla/security':
+        specifier: workspace:*
+        version: link:../security
       '@ottla/serdes':
         specifier: workspace:*
         version: link:../serdes
