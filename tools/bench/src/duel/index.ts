@@ -117,7 +117,8 @@ async function warmUp(run: () => Promise<Measures>, runsMax: number): Promise<vo
 async function measureRun(contestant: Contestant, row: DuelRow, topic: string): Promise<Measures> {
   const { pid, folder } = contestant
   if (!folder?.startsWith(MEMORY_FOLDER)) await settleDisk()
-  if (row.group === 'in') warmMemory(row.records * Number(row.flags?.recordBytes ?? 1_000))
+  // The client takes some of the freed pages too.
+  if (row.command === 'produce') warmMemory(2 * row.records * Number(row.flags?.recordBytes ?? 1_000))
   // Writing 5 resets the peak of the process's resident memory, so that each run reports its own.
   if (pid !== undefined && process.platform === 'linux') writeFileSync(`/proc/${pid}/clear_refs`, '5')
   const { result, use } = await measured(contestant, () => runFranz(row.command, flagsOf(contestant, row, topic)))
