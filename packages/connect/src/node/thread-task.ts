@@ -23,7 +23,10 @@ export function launchInThread(
     counters: counters.memory,
     levels: LEVELS.filter((level) => logger.isEnabled(level)),
   }
-  const thread = new Worker(module, { workerData, resourceLimits: { maxOldGenerationSizeMb: heapMb } })
+  // Node ends the whole process if a thread overshoots its limit by more than 16 MB. One collection can promote a third
+  // of the young generation, which is 64 MB with the default of Node 24.
+  const resourceLimits = { maxOldGenerationSizeMb: heapMb, maxYoungGenerationSizeMb: 24 }
+  const thread = new Worker(module, { workerData, resourceLimits })
   const send = (message: ToThread) => thread.postMessage(message)
   let isKilled = false
   const kill = async () => {

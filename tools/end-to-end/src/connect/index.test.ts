@@ -17,7 +17,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 const UNRULY = `
 const faults = {
   spins: () => { for (;;); },
-  hoards: () => { for (const all = []; ; ) all.push(Array(1000).fill({})) },
+  hoards: () => { for (const all = []; ; ) all.push(Array.from({ length: 1000 }, (_, id) => ({ id }))) },
   throws: () => setImmediate(() => { throw new Error('thrown aside') }),
   rejects: () => Promise.reject(new Error('rejected aside')),
 }
