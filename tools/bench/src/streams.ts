@@ -6,7 +6,7 @@ import {
   BrokerProcess,
   compile,
   findJava,
-  kafkaJars,
+  kafkaStreamsTestJars,
   memoryOf,
   ottla,
   ToolError,
@@ -96,7 +96,7 @@ async function librariesOf({ bootstrap, peer, kafkaVersion }: StreamsOptions): P
   const drivers = join(workspaceFolder(), 'tools/bench/drivers')
   const own: Library = { name: '@ottla/streams', command: [process.execPath, join(drivers, 'streams.mjs')] }
   if (peer === undefined) return [own]
-  const [{ java }, jars] = [await findJava(), await kafkaJars(kafkaVersion)]
+  const [{ java }, jars] = [await findJava(), await kafkaStreamsTestJars(kafkaVersion)]
   const command = [java, '-Xmx1G', '-cp', join(jars, '*'), join(drivers, 'StreamsBench.java')] as const
   return [own, { name: `kafka-streams ${kafkaVersion}`, command }]
 }

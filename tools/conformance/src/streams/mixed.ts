@@ -7,7 +7,7 @@ import {
   BrokerProcess,
   compile,
   findJava,
-  kafkaJars,
+  kafkaStreamsTestJars,
   lastLines,
   ottla,
   workspaceFolder,
@@ -55,7 +55,7 @@ const settings = {
 /** Runs one application on Kafka Streams and Ottla Streams instances together. Rejects at the first wrong result. */
 export async function runMixedApplication(options: MixedOptions, tell: (line: string) => void): Promise<void> {
   const { kafkaVersion, protocol } = options
-  const [{ java }, jars] = [await findJava(), await kafkaJars(kafkaVersion)]
+  const [{ java }, jars] = [await findJava(), await kafkaStreamsTestJars(kafkaVersion)]
   await compile('packages/streams')
   const broker = await BrokerProcess.launch(options.broker === 'ottla' ? ottla() : await apacheKafka(kafkaVersion), {
     settings,
