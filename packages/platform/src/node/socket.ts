@@ -5,6 +5,7 @@ import type { Endpoint, NetworkError, Socket, SocketHandlers } from '../network.
 import { receive } from '../receive.ts'
 import { networkError } from './network-error.ts'
 import { socketCalls } from './socket-calls.ts'
+import { decryptIntoSharedBuffer } from './tls-reads.ts'
 
 /**
  * How long an ended connection waits for the peer to close. Closing with unread bytes makes the kernel send a reset,
@@ -124,9 +125,12 @@ export class NodeSocket implements Socket {
 
   #read(handlers: SocketHandlers): void {
     if (!this.#readInto(handlers)) {
-      this.#socket.on('data', (chunk: Uint8Array) => {
+      const onData = (chunk: Uint8Array) => {
         if (!this.#isEnding) receive(handlers, chunk)
-      })
+      }
+      this.#socket.on('data', onData)
+      // With `receiveInto`, each chunk is copied before `onData` returns.
+      if (handlers.receiveInto !== undefined) decryptIntoSharedBuffer(this.#socket, onData)
     }
     if (this.#isPaused) this.#socket.pause()
     else this.#socket.resume()
