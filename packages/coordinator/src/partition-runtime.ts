@@ -258,6 +258,7 @@ export class PartitionRuntime<State extends Shard> {
         shard.replay({
           key: record.key,
           value: record.value,
+          decoded: record.decoded,
           offset: this.#nextOffset,
           timestampMs: nowMs,
           transaction,

@@ -1,8 +1,12 @@
+import { MemoryPool } from '@ottla/platform'
 import { NO_SEQUENCE, RecordBatchBuilder } from '@ottla/protocol/record'
 import type { CoordinatorRecord, TransactionalProducer } from './shard.ts'
 
 /** An upper bound on the bytes that a record needs beyond its key and value. */
 const RECORD_OVERHEAD_BYTES = 36
+/** Most batches fit in this size. They share slabs, because an ArrayBuffer each would cost a native allocation. */
+const INITIAL_BYTES = 1_000
+const slabs = new MemoryPool(0)
 
 /** Returns an upper bound on the size of the records in a batch, without the batch header. */
 export function sizeBoundOf(records: readonly CoordinatorRecord[]): number {
@@ -20,6 +24,7 @@ export class PendingBatch {
     this.transaction = transaction
     this.#builder = new RecordBatchBuilder(
       transaction === undefined ? {} : { ...transaction, isTransactional: true, baseSequence: NO_SEQUENCE },
+      slabs.takeSlice(INITIAL_BYTES),
     )
   }
 

@@ -12,6 +12,8 @@ export interface CoordinatorRecord {
   readonly key: Uint8Array
   /** `null` for a tombstone. */
   readonly value: Uint8Array | null
+  /** The content of a new record, which saves `replay` from decoding it. It must equal what decoding would return. */
+  readonly decoded?: unknown
 }
 
 /** The result of an operation: the records to write and the response. */

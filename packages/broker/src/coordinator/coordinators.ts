@@ -16,6 +16,7 @@ import { type Codecs, threadedCodecs } from '@ottla/storage'
 import { AdmissionRoutes } from './admission-routes.ts'
 import { CoordinatorHost } from './coordinator-host.ts'
 import { groupMeter, observeCoordinators, runtimeMeter, verificationMeter } from './coordinator-metrics.ts'
+import { deriveOnce } from './derive-once.ts'
 import { groupConfigOf } from './group-config.ts'
 import { InternalTopics } from './internal-topics.ts'
 import { MarkerRoutes } from './marker-routes.ts'
@@ -68,6 +69,10 @@ export class Coordinators {
     this.#logger = logger
     this.#config = config
     this.topics = new InternalTopics(options)
+    const image = () => metadata.image
+    const groupConfig = deriveOnce(config, image, groupConfigOf)
+    const topicView = deriveOnce(config, image, (_config, current) => topicViewOf(current))
+    const transactionConfig = deriveOnce(config, image, transactionConfigOf)
     this.groups = new CoordinatorHost<GroupShard>({
       topic: CONSUMER_OFFSETS,
       brokerId,
@@ -86,11 +91,10 @@ export class Coordinators {
           random,
           logger,
           meter,
-          config: () => groupConfigOf(config(), metadata.image),
-          topics: () => topicViewOf(metadata.image),
+          config: groupConfig,
+          topics: topicView,
         }),
     })
-    const image = () => metadata.image
     const markers = new TransactionMarkers({
       clock,
       replicas,
@@ -117,7 +121,7 @@ export class Coordinators {
           timers,
           clock,
           logger,
-          config: () => transactionConfigOf(config(), metadata.image),
+          config: transactionConfig,
           effects: new TransactionMarkerSender({
             clock,
             logger,

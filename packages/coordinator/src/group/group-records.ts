@@ -55,7 +55,25 @@ export function offsetRecord(place: OffsetKey, committed: CommittedOffset, isFor
     commitTimestamp: commitTimestampMs,
     expireTimestamp: expireTimestampMs ?? NONE,
   }
-  return { key: offsetKey(place), value: encodeCoordinatorValue(offsetCommitValue, value, version) }
+  // The other versions omit fields, and the state must match what a restart would load.
+  const decoded = version === OFFSET_COMMIT_VERSION ? new DecodedOffset(place, committed) : undefined
+  return { key: offsetKey(place), value: encodeCoordinatorValue(offsetCommitValue, value, version), decoded }
+}
+
+/** The content of a new offset commit record. */
+export class DecodedOffset {
+  readonly key: OffsetKey
+  readonly committed: CommittedOffset
+
+  constructor(key: OffsetKey, committed: CommittedOffset) {
+    this.key = key
+    this.committed = committed
+  }
+
+  at(recordOffset: number): CommittedOffset {
+    const { offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, topicId } = this.committed
+    return { offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, topicId, recordOffset }
+  }
 }
 
 export function offsetTombstone(place: OffsetKey): CoordinatorRecord {

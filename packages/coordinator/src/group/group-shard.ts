@@ -45,6 +45,7 @@ import type { Decision } from './decision.ts'
 import type { GroupConfig } from './group-config.ts'
 import { type GroupProgress, offsetProgressOf } from './group-progress.ts'
 import {
+  DecodedOffset,
   groupMetadataRecord,
   groupTombstone,
   readGroupId,
@@ -55,6 +56,7 @@ import {
 import type { GroupRequestContext } from './group-request-context.ts'
 import { ClassicMembers } from './migration/classic-members.ts'
 import { GroupMigration } from './migration/group-migration.ts'
+import type { CommittedOffset, OffsetKey } from './offsets/committed-offset.ts'
 import { OffsetOperations, type OffsetsWanted } from './offsets/offset-operations.ts'
 import type { OffsetRules } from './offsets/offset-rules.ts'
 import { OffsetStore } from './offsets/offset-store.ts'
@@ -381,6 +383,11 @@ export class GroupShard implements Shard {
   // ---- replay ----
 
   replay(record: ReplayedRecord): void {
+    const { decoded } = record
+    if (decoded instanceof DecodedOffset) {
+      this.#storeOffset(decoded.key, decoded.at(record.offset), record.transaction)
+      return
+    }
     const recordType = coordinatorRecordType(record.key)
     if (recordType === offsetCommitKey.apiKey || recordType === legacyOffsetCommitKey.apiKey) {
       this.#replayOffset(record, recordType === legacyOffsetCommitKey.apiKey)
@@ -423,7 +430,10 @@ export class GroupShard implements Shard {
       else this.#store.deletePending(place, transaction.producerId)
       return
     }
-    const committed = readOffset(value, offset)
+    this.#storeOffset(place, readOffset(value, offset), transaction)
+  }
+
+  #storeOffset(place: OffsetKey, committed: CommittedOffset, transaction: TransactionalProducer | undefined): void {
     if (transaction === undefined) this.#store.set(place, committed)
     else this.#store.setPending(place, committed, transaction)
     if (!this.#groups.has(place.groupId)) this.#add(new ClassicGroup(place.groupId, 'Empty', this.#clock.now()))

@@ -85,9 +85,10 @@ export class RecordBatchBuilder {
   private maxLow = -1
   private maxTimestamp = NO_TIMESTAMP
 
-  constructor(options: RecordBatchOptions = {}) {
+  /** `buffer` replaces the initial buffer. It may be uninitialized, and must have room for the batch header. */
+  constructor(options: RecordBatchOptions = {}, buffer?: Uint8Array) {
     this.options = options
-    this.bytes = new Uint8Array(Math.max(options.initialBytes ?? 1024, BATCH_HEADER_BYTES))
+    this.bytes = buffer ?? new Uint8Array(Math.max(options.initialBytes ?? 1024, BATCH_HEADER_BYTES))
     this.hasBaseTimestamp = options.deleteHorizonMs !== undefined
     this.baseTimestamp = options.deleteHorizonMs ?? 0
     this.baseHigh = highOf(this.baseTimestamp)

@@ -34,6 +34,8 @@ export class ClassicMember {
   isNew = false
   joining: Waiter<JoinResponse> | undefined
   syncing: Waiter<SyncResponse> | undefined
+  /** Cached, because every heartbeat and commit would otherwise build and hash this long string. */
+  sessionTimerName: string | undefined
 
   constructor(
     identity: MemberIdentity,

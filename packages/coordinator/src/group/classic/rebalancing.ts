@@ -226,7 +226,8 @@ export class Rebalancing {
   // ---- members ----
 
   resetSession(group: ClassicGroup, member: ClassicMember, timeoutMs = member.sessionTimeoutMs): void {
-    this.#timers.set(sessionTimer(group, member.memberId), timeoutMs, () => this.#onSessionTimeout(group, member))
+    member.sessionTimerName ??= sessionTimer(group, member.memberId)
+    this.#timers.set(member.sessionTimerName, timeoutMs, () => this.#onSessionTimeout(group, member))
   }
 
   /** Reserves a member id that was issued with MEMBER_ID_REQUIRED for `timeoutMs`. */
