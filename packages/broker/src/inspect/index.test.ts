@@ -25,6 +25,8 @@ it('follows the metadata of a running node, and reads a single segment or snapsh
     const { disk } = simulated.node.platform
     const live = new StoredMetadata(disk, '/data')
     await createTopic(simulated, 'first')
+    // Let the snapshot of that change finish, because a new file makes the next call read again.
+    await simulated.node.platform.clock.sleep(50)
     const before = await live.image()
     expect([...before.topicsByName.keys()]).toEqual(['first'])
     expect(await live.image()).toBe(before)

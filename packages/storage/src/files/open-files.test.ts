@@ -126,3 +126,14 @@ test('fails eventually if no descriptor becomes free', () =>
     },
     2,
   ))
+
+test('adopts a handle only while that closes no other file', () =>
+  withFiles(1, async (files, lazy) => {
+    const [first, second] = [lazy('a'), lazy('b')]
+    const handle = await files.disk.open('/a', 'create')
+    expect(first.adopt(handle)).toBe(true)
+    expect(second.adopt(await files.disk.open('/b', 'create'))).toBe(false)
+    expect(first.ifOpen).toBe(handle)
+    await first.close()
+    expect(files.openCount).toBe(0)
+  }))

@@ -32,13 +32,17 @@ export class OpenFiles {
     return this.#open.size
   }
 
+  /** Whether one more file can stay open without closing another. */
+  get hasRoom(): boolean {
+    return this.#open.size + this.#openingCount < this.#openMax
+  }
+
   openFiles(): readonly LazyFile[] {
     return [...this.#open]
   }
 
   async open(path: string, mode: OpenMode): Promise<DiskFile> {
-    const isFull = this.#open.size + this.#openingCount >= this.#openMax
-    if (isFull && this.#closeIdle() === undefined) await this.#nextClosed()
+    if (!this.hasRoom && this.#closeIdle() === undefined) await this.#nextClosed()
     this.#openingCount += 1
     try {
       return await this.disk.open(path, mode)
@@ -153,6 +157,14 @@ export class LazyFile {
     }
     this.#opening ??= this.#reopen()
     return this.#opening
+  }
+
+  /** Takes over a handle of this file, which saves opening it again. Returns false if the caller must close it instead. */
+  adopt(file: DiskFile): boolean {
+    if (this.#file !== undefined || this.#opening !== undefined || !this.#files.hasRoom) return false
+    this.#file = file
+    this.#files.touch(this)
+    return true
   }
 
   release(): void {

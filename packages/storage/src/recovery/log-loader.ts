@@ -100,6 +100,8 @@ class LogLoader {
   /** The names of leftover files. They are removed only once the log is known to be loadable. */
   #leftovers: string[] = []
   #areNamesDirty = false
+  /** The first segment of a new log. Its file stays open, because records usually follow soon. */
+  #created: Segment | undefined
   #hasUnsyncedRolls = false
   /** The segments whose offset index file is missing and not yet rebuilt. */
   readonly #unindexed = new Set<Segment>()
@@ -154,7 +156,7 @@ class LogLoader {
     const areNamesUnsynced = this.#areNamesDirty || !this.#options.wasCleanShutdown
     if (areNamesUnsynced && syncFolder === undefined) await this.#environment.disk.syncDirectory(path)
     // Most logs stay idle after a start: they need no open file until a client reads or writes.
-    for (const segment of this.#segments) await segment.log.close()
+    for (const segment of this.#segments) if (segment !== this.#created) await segment.log.close()
     this.#producers.removeExpired(this.#environment.clock.now(), this.#environment.config.producerIdExpirationMs)
     return {
       segments: this.#segments,
@@ -464,6 +466,7 @@ class LogLoader {
     await segment.create(preallocatedBytes(config))
     segment.startEmpty()
     this.#segments = [segment]
+    this.#created = segment
     this.#areNamesDirty = true
   }
 

@@ -439,12 +439,14 @@ export class Segment implements IndexHolder {
   /** Creates the `.log` file, filled with `preallocatedBytes` of zeros. */
   async create(preallocatedBytes: number): Promise<void> {
     const file = await this.#disk.open(this.log.path, 'create')
+    let isKept = false
     try {
       // A failed roll may have left a file with this name.
       await file.truncate(0)
       if (preallocatedBytes > 0) await file.truncate(preallocatedBytes)
+      isKept = this.log.adopt(file)
     } finally {
-      await file.close()
+      if (!isKept) await file.close()
     }
     this.isCreated = true
     this.isDirty = true
