@@ -182,7 +182,7 @@ const SLAB_BYTES = 8_000
 
 /** Rounds up to a size class. There are eight classes per power of two, so at most an eighth is wasted. */
 function roundedUp(sizeBytes: number): number {
-  const step = 2 ** (28 - Math.clz32(sizeBytes - 1))
+  const step = 1 << Math.max(0, 28 - Math.clz32(sizeBytes - 1))
   return Math.ceil(sizeBytes / step) * step
 }
 

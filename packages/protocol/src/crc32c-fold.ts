@@ -12,7 +12,7 @@ const CHUNK_BYTES = 16 * 1024
 const ZERO_REGISTER = 0xffffffff
 
 /** Shorter input gains too little from folding. */
-export const FOLDED_BYTES_MIN = 32 * 1024
+export const FOLDED_BYTES_MIN = 12 * 1024
 
 /**
  * Returns a CRC-32C function for input of at least `FOLDED_BYTES_MIN`, or `undefined` if WebAssembly cannot run. It

@@ -56,11 +56,27 @@ describe('reading', () => {
   })
 })
 
+test('a log stops caching when an unread batch is evicted, and starts again after a read', () => {
+  const budget = new RecentBytes(1e6, 2 * costOf(1))
+  const recent = new RecentBatches(budget)
+  for (const from of [0, 2, 4, 6, 8]) recent.add(...chunk(from))
+  expect([recent.isCaching, budget.heldBytes]).toEqual([false, 0])
+  expect(recent.read(8, 10, 1e6, true)).toBeUndefined()
+  for (const from of [10, 12, 14, 16]) {
+    recent.noteReader()
+    recent.add(...chunk(from))
+    expect(offsets(recent.read(from, from + 2, 1e6, true)?.chunks)).toEqual([from])
+  }
+})
+
 describe('the memory budget', () => {
   test("evicts a log's oldest chunk at the per-log limit", () => {
     const budget = new RecentBytes(1e6, costOf(1) * 3)
     const recent = new RecentBatches(budget)
-    for (let offset = 0; offset < 20; offset += 2) recent.add(...chunk(offset))
+    for (let offset = 0; offset < 20; offset += 2) {
+      recent.noteReader()
+      recent.add(...chunk(offset))
+    }
     expect(recent.startOffset).toBe(14)
     expect(budget.heldBytes).toBe(costOf(1) * 3)
   })
@@ -99,6 +115,7 @@ describe('the memory budget', () => {
     const recent = new RecentBatches(new RecentBytes(costOf(1) * 100, 1e6))
     for (let offset = 0; offset < 2_000; offset += 2) {
       recent.add(...chunk(offset))
+      recent.noteReader()
       const oldest = Math.max(0, offset - 198)
       expect(recent.startOffset).toBe(oldest)
       expect(offsets(recent.read(oldest + 1, offset + 2, 1e6, true)!.chunks).length).toBe((offset - oldest) / 2 + 1)

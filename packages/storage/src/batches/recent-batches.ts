@@ -67,12 +67,17 @@ export interface RecentRead {
 /**
  * The tail cache: a log's most recently written batches. Consumers at the end of the log receive the producer's bytes
  * from here, without a disk read or a copy.
+ *
+ * A log that nobody reads, such as a follower's, stops caching until its next read. That leaves the budget to other logs,
+ * and its request buffers are reused while they are still in the CPU's cache.
  */
 export class RecentBatches {
   readonly #budget: RecentBytes
   #chunks: RecentChunk[] = NONE
   #first = 0
   #costBytes = 0
+  /** The base offset of the first batch that was added after the last read. */
+  #unreadFrom = Number.POSITIVE_INFINITY
 
   constructor(budget: RecentBytes) {
     this.#budget = budget
@@ -83,11 +88,22 @@ export class RecentBatches {
     return this.#chunks[this.#first]?.baseOffset ?? Number.POSITIVE_INFINITY
   }
 
+  /** False once a batch has been evicted that was written after the log's last read. */
+  get isCaching(): boolean {
+    return this.#unreadFrom >= this.startOffset
+  }
+
   /**
    * Caches newly written batches and releases their memory on eviction, which may be immediate. Each call must continue
    * at the offset where the previous one ended.
    */
   add(records: HeldBytes, baseOffset: number, lastOffset: number): void {
+    if (!this.isCaching) {
+      this.#dropAll()
+      records.letGo()
+      return
+    }
+    if (baseOffset < this.#unreadFrom) this.#unreadFrom = baseOffset
     if (records.sizeBytes > SLICE_BYTES_MAX) {
       this.#addChunk(records, records.sizeBytes, baseOffset, lastOffset)
       return
@@ -159,7 +175,17 @@ export class RecentBatches {
     while (this.startOffset < offset) this.dropOldest()
   }
 
+  /** Records that the log has a reader, whether or not its records are cached. */
+  noteReader(): void {
+    this.#unreadFrom = Number.POSITIVE_INFINITY
+  }
+
   clear(): void {
+    this.#dropAll()
+    this.#unreadFrom = Number.POSITIVE_INFINITY
+  }
+
+  #dropAll(): void {
     while (this.#first < this.#chunks.length) this.dropOldest()
   }
 

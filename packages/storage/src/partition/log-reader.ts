@@ -74,6 +74,7 @@ export class LogReader {
     const { offset } = options
     if (state.failure !== undefined) return this.#failed(storageErrorNames[state.failure.kind])
     if (offset < state.logStartOffset || offset > state.logEndOffset) return this.#failed('OFFSET_OUT_OF_RANGE')
+    state.recent.noteReader()
     const endOffset = this.endOffsetFor(options.upTo)
     if (offset >= endOffset) return this.#result(nothingAt(offset), endOffset)
     const found = state.recent.read(offset, endOffset, options.maxBytes, options.minOneBatch)

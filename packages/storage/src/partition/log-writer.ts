@@ -130,6 +130,8 @@ export class LogWriter {
     const lastOffset = state.nextOffset - 1
     const result = success({ baseOffset, lastOffset, logAppendTimeMs, logStartOffset })
     this.#place(bytes, maxTimestamp, { memory: options.memory, result, resolve })
+    // Coordinators combine their records and markers before they append, so a second wait would only add latency.
+    if (options.origin === 'coordinator' && !this.#isWorking) void this.#work()
   }
 
   /** Checks the batches against the producer state. Returns undefined if there is nothing to reject or deduplicate. */
@@ -380,7 +382,7 @@ export class LogWriter {
     assert(first !== undefined && last !== undefined, 'a write has at least one append')
     const { segment } = first
     const state = this.#state
-    const gathered = gather(group, state.environment.pool)
+    const gathered = gather(group, state.environment.pool, state.recent.isCaching)
     if (gathered.length > 0) {
       const position = segment.sizeBytes
       try {

@@ -51,10 +51,10 @@ export function recordsToWrite(bytes: Uint8Array, memory: SharedMemory | undefin
 
 /**
  * Combines the records of the appends in one write into a few buffers. Adjacent small batches are copied into one
- * buffer. A batch that would keep a much larger request buffer alive is copied too, because the resulting buffers stay
+ * buffer. A batch that would keep a much larger request buffer alive is copied too if the resulting buffers stay
  * in the cache of recently written batches. That does not apply to the smallest batches, which the cache copies itself.
  */
-export function gather(group: readonly PendingAppend[], pool: MemoryPool): Gathered[] {
+export function gather(group: readonly PendingAppend[], pool: MemoryPool, isCaching = true): Gathered[] {
   const gathered: Gathered[] = []
   let index = 0
   while (index < group.length) {
@@ -70,7 +70,7 @@ export function gather(group: readonly PendingAppend[], pool: MemoryPool): Gathe
     if (sizeBytes > 0) {
       const { records, result } = first
       const isAlone = end - index === 1 && records !== undefined
-      const isAsItCame = isAlone && (sizeBytes <= SLICE_BYTES_MAX || sizeBytes * 2 >= records.memoryBytes)
+      const isAsItCame = isAlone && (!isCaching || sizeBytes <= SLICE_BYTES_MAX || sizeBytes * 2 >= records.memoryBytes)
       gathered.push(
         isAsItCame
           ? { records, baseOffset: result.baseOffset, lastOffset: result.lastOffset }
