@@ -37,17 +37,13 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
     const { replicas } = context.access.topics
     const quotaBytes =
       reader.kind === 'follower' ? Number.POSITIVE_INFINITY : context.broker.quotas.fetchBytesMax(context)
+    const allowedBytes = Math.min(request.maxBytes, context.broker.config.fetchMaxBytes, quotaBytes)
     return replicas
       .fetch({
         maxWaitMs: context.connection.isClosing || asked.some(isUrgentError) ? 0 : request.maxWaitMs,
         minBytes: Math.min(request.minBytes, request.maxBytes, quotaBytes, memoryBytes),
-        maxBytes: Math.min(
-          request.maxBytes,
-          context.broker.config.fetchMaxBytes,
-          RESPONSE_BYTES_MAX,
-          quotaBytes,
-          memoryBytes,
-        ),
+        maxBytes: Math.min(allowedBytes, RESPONSE_BYTES_MAX, memoryBytes),
+        maxBytesWithRanges: allowedBytes,
         reader,
         // Versions below 4 need down-conversion, so their records cannot be sent straight from the file.
         takesRanges: context.apiVersion >= 4 && context.takesRanges && context.broker.config.socketSendfileEnable,

@@ -49,7 +49,14 @@ export class PartitionReads {
   }
 
   read(request: FetchFromReplicas): ReadRound | Promise<ReadRound> {
-    const round: ReadRound = { results: [], sizeBytes: 0, grantedBytes: 0, hasEarlyResult: false, hasMore: false }
+    const round: ReadRound = {
+      results: [],
+      sizeBytes: 0,
+      rangeBytes: 0,
+      grantedBytes: 0,
+      hasEarlyResult: false,
+      hasMore: false,
+    }
     const read = this.#readFrom(request, 0, round)
     if (!(read instanceof Promise)) return read
     // Release the memory that was reserved for the disk reads, because from here on it is counted as part of the
@@ -67,13 +74,14 @@ export class PartitionReads {
     round: ReadRound,
     togetherMax = READS_TOGETHER_MAX,
   ): ReadRound | Promise<ReadRound> {
-    const { partitions, maxBytes, reader } = request
+    const { partitions, reader } = request
     const upTo = readLimitOf(reader)
     const readings: Promise<PlacedRead>[] = []
-    let leftBytes = maxBytes - round.sizeBytes
+    let readingBytes = 0
     let index = start
     for (; index < partitions.length && readings.length < togetherMax; index += 1) {
       const asked = partitions[index]!
+      const leftBytes = roomOf(request, round) - readingBytes
       if (readings.length > 0 && leftBytes < asked.maxBytes) break
       const partition = this.#options.find(asked.topicId, asked.partition)
       const early = typeof partition === 'string' ? failedFetch(partition) : beforeRead(partition, asked, reader)
@@ -98,12 +106,11 @@ export class PartitionReads {
       const read = partition.readFromMemory(options)
       if (read !== undefined) {
         this.#addRead(request, round, { index, partition, read })
-        leftBytes -= read.sizeBytes
         continue
       }
       const grantedBytes = this.#options.memory.grant(options.maxBytes, reader.kind === 'follower')
       round.grantedBytes += grantedBytes
-      leftBytes -= options.maxBytes
+      readingBytes += options.maxBytes
       const place = { index, partition }
       readings.push(partition.read({ ...options, maxBytes: grantedBytes }).then((found) => ({ ...place, read: found })))
     }
@@ -133,15 +140,13 @@ export class PartitionReads {
     return partition.isThrottledFor(reader.brokerId) && leaderQuota.waitMs > 0
   }
 
-  #addRead(
-    { maxBytes, reader, partitions }: FetchFromReplicas,
-    round: ReadRound,
-    { index, partition, read: found }: PlacedRead,
-  ): void {
+  #addRead(request: FetchFromReplicas, round: ReadRound, { index, partition, read: found }: PlacedRead): void {
+    const { reader, partitions } = request
     // An oversized first batch may have used up the space of the partitions that were read concurrently.
-    const hasRoom = round.sizeBytes === 0 || round.sizeBytes + found.sizeBytes <= maxBytes
+    const hasRoom = round.sizeBytes === 0 || found.sizeBytes <= roomOf(request, round)
     const read = hasRoom ? found : withoutRecords(found)
     round.sizeBytes += read.sizeBytes
+    if (read.range !== undefined) round.rangeBytes += read.sizeBytes
     round.hasMore ||= found.hasMore
     if (read.errorName !== 'NONE') {
       round.hasEarlyResult = true
@@ -219,12 +224,19 @@ interface PlacedRead {
 export interface ReadRound {
   readonly results: FetchResult[]
   sizeBytes: number
+  /** The part of `sizeBytes` that is sent straight from files. */
+  rangeBytes: number
   /** The memory reserved for disk reads. */
   grantedBytes: number
   /** Whether a result must be returned even without records, such as an error or a diverging epoch. */
   hasEarlyResult: boolean
   /** Whether the fetch's size limits left records unread. */
   hasMore: boolean
+}
+
+/** Returns how many bytes the next partition may add. It is negative after an oversized first batch. */
+function roomOf({ maxBytes, maxBytesWithRanges = maxBytes }: FetchFromReplicas, round: ReadRound): number {
+  return Math.min(maxBytes + round.rangeBytes, maxBytesWithRanges) - round.sizeBytes
 }
 
 function withoutRecords(read: ReadResult): ReadResult {

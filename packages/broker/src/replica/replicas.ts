@@ -98,6 +98,8 @@ export interface FetchFromReplicas {
   })[]
   /** Whether results may have a file `range` instead of records. */
   readonly takesRanges?: boolean
+  /** If set, file ranges count only against this limit of all results, and not against `maxBytes`. */
+  readonly maxBytesWithRanges?: number
   /** Identifies the caller for `endWaits`, usually by connection id. */
   readonly ownerId: number
 }

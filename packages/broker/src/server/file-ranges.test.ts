@@ -124,6 +124,22 @@ onLinux('closes the connection whose response lost its records, and serves the o
   expect(restBytes).toBeGreaterThan(0)
 })
 
+onLinux.each([
+  ['the limits of its partitions if it is sent from files', {}, 50_000_000, [28, 28]],
+  ["the request's limit", {}, 10_100_000, [28, 12]],
+  ["the broker's fetch.max.bytes", { 'fetch.max.bytes': '9100000' }, 50_000_000, [28, 8]],
+  ['8 MiB if it is held in memory', { 'socket.sendfile.enable': 'false' }, 50_000_000, [28, 5]],
+])('fills a response up to %s', async (_, settings, maxBytes, batchCounts) => {
+  const { admin } = await filledBroker(settings)
+  const partitions = PARTITIONS.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 7_100_000 }))
+  const { responses } = await admin.send(
+    fetchApi,
+    { maxBytes, topics: [{ topic: 't', partitions }] },
+    { versionMax: 12 },
+  )
+  expect(responses[0]!.partitions.map(({ records }) => [...batches(records!)].length)).toEqual(batchCounts)
+})
+
 it('copies with socket.sendfile.enable=false', async () => {
   const { port, values, sent } = await filledBroker({ 'socket.sendfile.enable': 'false' })
   const { frames } = await readToEnd(await fetchWithoutReading(port, 1))

@@ -54,7 +54,7 @@ export const consumerSettings = {
   'fetch.max.bytes': whole(
     52_428_800,
     { min: 0 },
-    'The maximum bytes per fetch response, and the maximum bytes buffered for reading.',
+    'The maximum bytes per fetch response, and the maximum bytes buffered for reading. One request asks for at most 8 MB, unless max.partition.fetch.bytes or fetch.min.bytes needs more.',
   ),
   'fetch.max.wait.ms': whole(500, { min: 0 }, 'How long the broker may wait for `fetch.min.bytes`.'),
   'max.partition.fetch.bytes': whole(1_048_576, { min: 0 }, 'The maximum bytes per partition in a fetch response.'),

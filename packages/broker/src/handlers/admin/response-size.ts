@@ -1,6 +1,6 @@
 /**
- * The maximum size of a fetch response, even if the request allows more. Consumers ask for 50 MB, but 8 MB keep a
- * connection just as busy. At least one complete batch is always returned.
+ * The most bytes of records that a fetch response holds in memory, even if the request allows more. Records that are
+ * sent straight from files do not count. At least one complete batch is always returned.
  */
 export const RESPONSE_BYTES_MAX = 8 * 1024 * 1024
 

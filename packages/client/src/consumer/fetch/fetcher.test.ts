@@ -219,3 +219,15 @@ it('fetches idle partitions in one long request, and a new partition over the ot
   expect(added.chunks).toHaveLength(1)
   fetcher.close()
 })
+
+it.each([
+  [{}, 8_000_000],
+  [{ partitionMaxBytes: 20_000_000 }, 20_000_000],
+  [{ minBytes: 10_000_000 }, 20_000_000],
+  [{ maxBytes: 5_000 }, 5_000],
+])('with %o, asks for a response of at most %i bytes', async (options, expected) => {
+  const { fetcher } = reading({ maxBytes: 52_428_800, ...options })
+  await world.until(() => requests().length > 0)
+  expect(requests()[0].maxBytes).toBe(expected)
+  fetcher.close()
+})

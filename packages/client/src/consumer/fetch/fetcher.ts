@@ -4,7 +4,7 @@ import { type FetchResponse, fetchApi } from '@ottla/protocol/messages'
 import type { Cluster } from '../../cluster.ts'
 import type { ConfigOf } from '../../config/parse-settings.ts'
 import type { ConnectionPurpose } from '../../connection/pool.ts'
-import { responseMemory } from '../../connection/response-memory.ts'
+import { POOLED_RECORD_BYTES, responseMemory } from '../../connection/response-memory.ts'
 import { ClientError, isRetriableError } from '../../errors.ts'
 import type { LeaderHint } from '../../metadata-snapshot.ts'
 import { AbortedTransactions } from '../aborted-transactions.ts'
@@ -268,7 +268,7 @@ export class Fetcher {
   }
 
   async #fetch(channel: Channel, asked: ReadonlyMap<AssignedPartition, Asked>, room: number): Promise<void> {
-    const { cluster, minBytes, maxBytes, isCommittedOnly, rackId } = this.#options
+    const { cluster, minBytes, maxBytes, partitionMaxBytes, isCommittedOnly, rackId } = this.#options
     const { nodeId, purpose, session, waitMs: maxWaitMs } = channel
     const connection = cluster.openedConnection(nodeId, purpose) ?? (await cluster.connection(nodeId, purpose))
     const known = [...asked.values()].map((one) => one.wanted)
@@ -282,7 +282,7 @@ export class Fetcher {
       {
         maxWaitMs,
         minBytes,
-        maxBytes: Math.min(maxBytes, room),
+        maxBytes: Math.min(maxBytes, room, Math.max(POOLED_RECORD_BYTES, partitionMaxBytes, 2 * minBytes)),
         rackId,
         isolationLevel: isCommittedOnly ? 1 : 0,
         ...session.next(wanted),
