@@ -46,6 +46,9 @@ export interface PersistOptions extends WaitOptions {
   readonly isRetriable?: (error: unknown) => boolean
 }
 
+/** The time allowed for a periodic refresh, so that a topic that is kept fresh does not count as outdated meanwhile. */
+const REFRESH_GRACE_MS = 1_000
+
 /**
  * The client's view of a cluster: metadata, broker connections and coordinators. Any number of producers, consumers and
  * admins can share one instance.
@@ -55,7 +58,7 @@ export class Cluster {
   readonly random: Random
   readonly logger: Logger | undefined
   /** Holds the latest snapshot of the cluster metadata. The `metadata` getter returns that snapshot. */
-  readonly metadataHolder = new ClusterMetadata()
+  readonly metadataHolder: ClusterMetadata
   readonly metrics: ClientMetrics
   readonly tracing: Tracing | undefined
   readonly codecs: OwnCodecs | undefined
@@ -73,6 +76,7 @@ export class Cluster {
   constructor(options: ClusterOptions) {
     this.#options = options
     this.clock = options.clock
+    this.metadataHolder = new ClusterMetadata(options.clock)
     this.random = options.random
     this.logger = options.logger
     this.backoff = {
@@ -141,15 +145,20 @@ export class Cluster {
     }
   }
 
+  /** Whether a topic's metadata is older than `metadata.max.age.ms`, as happens when nothing keeps it fresh. */
+  isOutdated(topic: string): boolean {
+    return this.metadataHolder.ageMsOf(topic) > this.#options.metadataMaxAgeMs + REFRESH_GRACE_MS
+  }
+
   /**
    * Returns a topic's metadata, and retries for up to `timeoutMs` until the topic has partitions. Rejects with the
-   * topic's `KafkaError`.
+   * topic's `KafkaError`. With `mustBeFresh`, outdated metadata is fetched again.
    */
   async topic(
     name: string,
-    options: PersistOptions & { readonly allowAutoTopicCreation?: boolean },
+    options: PersistOptions & { readonly allowAutoTopicCreation?: boolean; readonly mustBeFresh?: boolean },
   ): Promise<TopicMetadata> {
-    const known = this.metadata.topic(name)
+    const known = options.mustBeFresh && this.isOutdated(name) ? undefined : this.metadata.topic(name)
     if (known !== undefined && known.partitions.length > 0) return known
     const { allowAutoTopicCreation = false, signal } = options
     return this.retrying(async () => {

@@ -1,3 +1,4 @@
+import type { Clock } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { type MetadataResponse, metadataApi } from '@ottla/protocol/messages'
 import type { Connection } from './connection/connection.ts'
@@ -11,6 +12,14 @@ export type MetadataListener = (now: MetadataSnapshot, before: MetadataSnapshot)
 export class ClusterMetadata {
   #snapshot = MetadataSnapshot.empty
   readonly #listeners = new Set<MetadataListener>()
+  readonly #clock: Clock | undefined
+  /** When a broker last described each topic, on the monotonic clock. */
+  readonly #describedAtMs = new Map<string, number>()
+
+  /** Without a clock, metadata does not age. */
+  constructor(clock?: Clock) {
+    this.#clock = clock
+  }
 
   get snapshot(): MetadataSnapshot {
     return this.#snapshot
@@ -33,8 +42,15 @@ export class ClusterMetadata {
     return this.#snapshot.topic(name)
   }
 
+  /** Returns the time since a broker last described the topic, or 0 if none has. */
+  ageMsOf(topic: string): number {
+    const nowMs = this.#clock?.monotonicMs() ?? 0
+    return nowMs - (this.#describedAtMs.get(topic) ?? nowMs)
+  }
+
   /** Drops a topic, so that its metadata is fetched again on next use. */
   forget(topic: string): void {
+    this.#describedAtMs.delete(topic)
     this.replace(this.#snapshot.without(topic))
   }
 
@@ -66,6 +82,9 @@ export class ClusterMetadata {
     })
     const error = KafkaError.fromCode(response.errorCode)
     if (error !== undefined) throw error
+    const nowMs = this.#clock?.monotonicMs() ?? 0
+    if (topics === null) this.#describedAtMs.clear()
+    for (const { name } of response.topics) if (name !== null) this.#describedAtMs.set(name, nowMs)
     this.replace(this.#snapshot.with(response, { isWhole: topics === null }))
     return response
   }

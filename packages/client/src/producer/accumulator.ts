@@ -130,7 +130,7 @@ export class Accumulator {
 
   /** Applies new leaders and partition counts from the metadata. */
   learnMetadata(): void {
-    for (const queues of this.#topics.values()) queues.learn(this.#options.cluster.metadata)
+    for (const queues of this.#topics.values()) this.#learn(queues)
   }
 
   /** Forgets topics that have been idle since `beforeMs`, so that their metadata is no longer refreshed. */
@@ -298,11 +298,17 @@ export class Accumulator {
       }
       queues = new TopicQueues(name, options, this.#retiredQueues.get(name))
       this.#retiredQueues.delete(name)
-      queues.learn(cluster.metadata)
+      this.#learn(queues)
       queues.lastUsedMs = this.#clock.monotonicMs()
       this.#topics.set(name, queues)
     }
     return queues
+  }
+
+  /** A new or forgotten topic waits for fresh metadata, because an old partition count would send keys elsewhere. */
+  #learn(topic: TopicQueues): void {
+    const { cluster } = this.#options
+    if (topic.queues.length > 0 || !cluster.isOutdated(topic.name)) topic.learn(cluster.metadata)
   }
 
   /** Whether a partition's oldest batch has waited for longer than `partitioner.availability.timeout.ms`. */
@@ -531,7 +537,7 @@ export class Accumulator {
     topic.isLearning = true
     const { cluster, config } = this.#options
     cluster
-      .topic(topic.name, { allowAutoTopicCreation: true, timeoutMs: config.maxBlockMs })
+      .topic(topic.name, { allowAutoTopicCreation: true, mustBeFresh: true, timeoutMs: config.maxBlockMs })
       .then(
         () => topic.learn(cluster.metadata),
         (error: unknown) => {

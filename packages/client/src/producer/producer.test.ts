@@ -336,6 +336,21 @@ describe('Producer', () => {
       }),
   )
 
+  it.each(['the same producer', 'a new producer'])(
+    'partitions keys by fresh metadata after an idle time, in %s',
+    (which) =>
+      play({}, async ({ broker, client, producer }) => {
+        await producer.send('orders', { value: 'before' })
+        await client.cluster.clock.sleep(15 * 60_000)
+        broker.addPartition()
+        await client.cluster.clock.sleep(15 * 60_000)
+        const sender = which === 'a new producer' ? client.producer() : producer
+        const keys = numbered(12)
+        const sent = await Promise.all(keys.map((key) => sender.send('orders', { key, value: key })))
+        expect(sent.map(({ partition }) => partition)).toEqual(keys.map((key) => partitionForKey(Buffer.from(key), 2)))
+      }),
+  )
+
   it('blocks sends while buffer.memory is full, and resumes them in order', () =>
     play({ bufferMemory: 2_000, batchSize: 500 }, async ({ broker, producer }) => {
       const values = numbered(200)

@@ -92,6 +92,12 @@ export class ModelBroker {
     this.#brokers = Array.from({ length: nodeCount }, () => new ScriptedBroker({ versions }))
   }
 
+  addPartition(): void {
+    this.logs.push([])
+    this.#producers.push(new Map())
+    this.#leaders.push({ leaderId: 1, leaderEpoch: 0 })
+  }
+
   /** Starts all nodes and returns the address of the first. */
   async listen(network: Network, host?: string): Promise<string> {
     for (const [index, broker] of this.#brokers.entries()) {

@@ -2,6 +2,7 @@ import { KafkaError } from '@ottla/protocol'
 import { compressionById } from '@ottla/protocol/compression'
 import type { Client } from '../../client.ts'
 import { isRetriableError } from '../../errors.ts'
+import type { TopicMetadata } from '../../metadata.ts'
 import type { Producer as CoreProducer } from '../../producer/producer.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
 import { partitionMetadataOf } from '../partition-metadata.ts'
@@ -38,6 +39,8 @@ const CREATION_MS = 5_000
 /** Implements `send` and `sendBatch` for producers and transactions. */
 export class MessageSender {
   readonly #options: MessageSenderOptions
+  /** The metadata lookups in flight. Sends to one topic wait for the same lookup, so that they stay in order. */
+  readonly #lookups = new Map<string, Promise<TopicMetadata>>()
 
   constructor(options: MessageSenderOptions) {
     this.#options = options
@@ -98,10 +101,18 @@ export class MessageSender {
 
   async #placed({ cluster }: Client, topic: string, messages: readonly Message[]) {
     const { partitioner, retry, allowAutoTopicCreation } = this.#options
-    const known = cluster.metadata.topic(topic)
-    const metadata = known?.partitions.length
-      ? known
-      : await cluster.topic(topic, { timeoutMs: Math.max(totalBackoffMs(retry), CREATION_MS), allowAutoTopicCreation })
+    let metadata = cluster.metadata.topic(topic)
+    let lookup = this.#lookups.get(topic)
+    if (lookup !== undefined || !metadata?.partitions.length || cluster.isOutdated(topic)) {
+      const timeoutMs = Math.max(totalBackoffMs(retry), CREATION_MS)
+      lookup ??= cluster.topic(topic, { timeoutMs, allowAutoTopicCreation, mustBeFresh: true })
+      this.#lookups.set(topic, lookup)
+      try {
+        metadata = await lookup
+      } finally {
+        this.#lookups.delete(topic)
+      }
+    }
     const partitionMetadata = partitionMetadataOf(metadata)
     return messages.map((message) => recordToSend(message, partitioner({ topic, partitionMetadata, message })))
   }

@@ -1,0 +1,34 @@
+import { World } from '@ottla/platform/simulated'
+import { expect, it } from 'vitest'
+import { Client } from '../../client.ts'
+import { ModelBroker } from '../../testing/model-broker.ts'
+import { MessageSender } from './message-sender.ts'
+
+it('partitions by fresh metadata after an idle time, and keeps the order of the sends that wait for it', async () => {
+  const world = new World(1)
+  const broker = new ModelBroker({ topic: 'orders' })
+  const { platform } = world.node('client')
+  await world.run(async () => {
+    const bootstrapServers = await broker.listen(world.node('broker').platform.network, 'broker')
+    const client = new Client({ bootstrapServers, platform })
+    const producer = client.producer({ lingerMs: 0 })
+    const sender = new MessageSender({
+      client: () => client,
+      partitioner: ({ partitionMetadata }) => partitionMetadata.length - 1,
+      retry: { retries: 5, initialRetryTime: 300, maxRetryTime: 30_000, factor: 0.2, multiplier: 2 },
+      allowAutoTopicCreation: false,
+      demandsAllAcks: false,
+      watched: (sending) => sending,
+      producerFor: () => producer,
+    })
+    const send = (value: string) => sender.send({ topic: 'orders', messages: [{ value }] })
+    await send('before')
+    await platform.clock.sleep(30 * 60_000)
+    broker.addPartition()
+    const values = Array.from({ length: 200 }, (_, index) => `order-${index}`)
+    await Promise.all(values.map((value, index) => platform.clock.sleep(index / 4).then(() => send(value))))
+    expect(broker.logs).toEqual([['before'], values])
+    await client.close()
+    await broker.close()
+  })
+})
