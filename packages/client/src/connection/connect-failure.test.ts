@@ -6,6 +6,7 @@ import { TestAuthority } from '@ottla/platform/testing'
 import { describeClusterApi } from '@ottla/protocol/messages'
 import { afterEach, expect, it } from 'vitest'
 import { openConnection, ScriptedBroker } from '../testing/scripted-broker.ts'
+import { closeFailure } from './connect-failure.ts'
 import type { ConnectionOptions } from './connection.ts'
 
 const platform = { clock: new NodeClock(), network: new NodeNetwork() }
@@ -97,4 +98,12 @@ it('suggests SASL if the broker closes the connection at the first request', asy
     kind: 'closed',
     message: expect.stringContaining('if it requires authentication, set security.protocol=SASL_PLAINTEXT'),
   })
+})
+
+it('mentions the client certificate if the broker closes right after the TLS handshake', () => {
+  const address = { host: 'broker', port: 9093, isEncrypted: true, hasLogin: false, isAtFirstRequest: false }
+  expect(closeFailure({ ...address, isAtApiVersions: true }, undefined).message).toContain('client certificate')
+  expect(closeFailure({ ...address, isAtApiVersions: false }, undefined).message).toBe(
+    'broker:9093 closed the connection',
+  )
 })

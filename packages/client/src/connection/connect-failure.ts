@@ -50,6 +50,11 @@ export function closeFailure(address: ClosedAddress, error: unknown): Connection
     const hint = 'without a response; if it speaks TLS, set security.protocol=SSL, or SASL_SSL with a login'
     return new ConnectionError('closed', `${text} ${hint}`, { cause: error })
   }
+  if (address.isAtApiVersions) {
+    // Nor does it send an alert if it rejects a client certificate.
+    const hint = 'after the TLS handshake; if it requires a client certificate, check that it trusts this one'
+    return tlsFailure(address, error) ?? new ConnectionError('closed', `${text} ${hint}`, { cause: error })
+  }
   const protocol = address.isEncrypted ? 'SASL_SSL' : 'SASL_PLAINTEXT'
   // A broker that requires SASL closes an unauthenticated connection without an error response.
   const isLoginMissing = address.isAtFirstRequest && !address.hasLogin
