@@ -81,7 +81,7 @@ describe('askEach', () => {
     const { router, state } = cluster()
     const asked: string[] = []
     const [moving, staying] = [0, 1].map((partition) => ({ topic: 'a', partition }))
-    const asking = answering<typeof moving>(atLeaders(router) as never, asked, {
+    const asking = answering<typeof moving>(atLeaders(router).place as never, asked, {
       [`1 ${JSON.stringify(moving)}`]: 'NOT_LEADER_OR_FOLLOWER',
       [`2 ${JSON.stringify(staying)}`]: 'TOPIC_AUTHORIZATION_FAILED',
     })
@@ -104,7 +104,7 @@ describe('askEach', () => {
       { topic: 'a', partition: 9 },
       { topic: 'b', partition: 0 },
     ]
-    const answers = await askEach(router, wanted, answering(atLeaders(router) as never, []))
+    const answers = await askEach(router, wanted, answering(atLeaders(router).place as never, []))
     for (const answer of answers) expect(answer).toMatchObject({ errorName: 'UNKNOWN_TOPIC_OR_PARTITION' })
   })
 
@@ -140,7 +140,7 @@ describe('askEach', () => {
 it('asks a leader again that has not yet learned of a new topic', async () => {
   const { router } = cluster()
   const responses = [new KafkaError('UNKNOWN_TOPIC_OR_PARTITION'), 'offset 0']
-  const asking = { place: atLeaders(router), asksLeaders: true, ask: async () => [responses.shift()] }
+  const asking = { ...atLeaders(router), ask: async () => [responses.shift()] }
   const partitions = ['a', 'missing'].map((topic) => ({ topic, partition: 0 }))
   expect(await askEach(router, partitions, asking)).toMatchObject([
     'offset 0',

@@ -146,8 +146,8 @@ export function atController(router: Router): Asking<unknown, unknown>['place'] 
 const ATTEMPTS_UNKNOWN = 3
 
 /** Routes each partition to its leader. */
-export function atLeaders(router: Router): Asking<TopicPartition, unknown>['place'] {
-  return async (items, attempt) => {
+export function atLeaders(router: Router): Omit<Asking<TopicPartition, unknown>, 'ask'> {
+  const place = async (items: readonly TopicPartition[], attempt: number) => {
     const { metadata } = router
     const leaderOf = ({ topic, partition }: TopicPartition) => metadata.snapshot.partition(topic, partition)?.leader
     const stale = items.filter((item) => attempt > 0 || (leaderOf(item) ?? -1) < 0).map(({ topic }) => topic)
@@ -165,6 +165,7 @@ export function atLeaders(router: Router): Asking<TopicPartition, unknown>['plac
       )
     })
   }
+  return { place, asksLeaders: true }
 }
 
 /** Routes each item to the coordinator of its group or transactional id. */

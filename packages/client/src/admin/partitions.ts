@@ -103,8 +103,7 @@ export class PartitionAdmin {
     { isolation }: Pick<ReadOptions, 'isolation'> = {},
   ): Promise<Outcome<TopicPartition, FoundPlace>[]> {
     const found = await askEach<WantedPlace, FoundPlace>(this.#router, wanted, {
-      place: atLeaders(this.#router),
-      asksLeaders: true,
+      ...atLeaders(this.#router),
       ask: (connection, asked) => inRounds(asked, placeOf, (distinct) => placesAt(connection, distinct, isolation)),
     })
     return outcomesOf(wanted.map(nameOf), found)

@@ -189,8 +189,7 @@ export class TopicAdmin {
     before: readonly (TopicPartition & { readonly offset: number })[],
   ): Promise<Outcome<TopicPartition, { readonly earliest: number }>[]> {
     const deleted = await askEach<(typeof before)[number], { earliest: number }>(this.#router, before, {
-      place: atLeaders(this.#router),
-      asksLeaders: true,
+      ...atLeaders(this.#router),
       ask: async (connection, asked) => {
         const topics = byTopic(asked, ({ partition, offset }) => ({ partitionIndex: partition, offset }))
         const response = await connection.send(deleteRecordsApi, { timeoutMs, topics })

@@ -1,5 +1,4 @@
-import type { Clock } from '@ottla/platform'
-import { within } from '../within.ts'
+import { type Clock, endsWithin } from '@ottla/platform'
 import { OwnCaller } from './own-caller.ts'
 
 /** How long `close` waits by default for a handler or a loop body. */
@@ -42,7 +41,7 @@ export class CloseWait {
     const ended = Promise.race([idle, stopped]).then(() => {
       isInTime = true
     })
-    await within(this.#clock, timeoutMs, ended)
+    await endsWithin(this.#clock, timeoutMs, ended)
     return isInTime
   }
 

@@ -4,7 +4,6 @@ import type { CommittedOffset } from '../admin/groups/group-offsets.ts'
 import type { Cluster } from '../cluster.ts'
 import { warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
-import { within } from '../within.ts'
 import { BlockWatch, callerOf } from './block-watch.ts'
 import { CloseWait, SHORT_CLOSE_MS, STEP_CLOSE_MS } from './close-wait.ts'
 import type { ConsumedBatch } from './consumed-batch.ts'
@@ -430,7 +429,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
         ? committer.commitHandled(assignment.partitions)
         : assignment.revoke(assignment.partitions, { skipsProcessing: true })
     try {
-      await within(clock, Math.min(config.defaultApiTimeoutMs, LAST_COMMIT_MS), leaving)
+      await endsWithin(clock, Math.min(config.defaultApiTimeoutMs, LAST_COMMIT_MS), leaving)
     } catch (error) {
       this.#cluster.logger?.warn({ error, groupId: group?.groupId }, 'could not commit while closing')
     }

@@ -1,4 +1,4 @@
-import type { Timer } from '@ottla/platform'
+import { endsWithin, type Timer } from '@ottla/platform'
 import { UUID_BYTES, uuidFromBytes } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
 import { CloseWait, SHORT_CLOSE_MS, STEP_CLOSE_MS } from '../consumer/close-wait.ts'
@@ -10,7 +10,6 @@ import { isPromise } from '../consumer/record-decoder.ts'
 import { RecordWaiter } from '../consumer/record-waiter.ts'
 import { ClientError } from '../errors.ts'
 import type { TracedRecords } from '../tracing/tracing.ts'
-import { within } from '../within.ts'
 import type { AcknowledgementOutcome } from './acknowledgements.ts'
 import { createRetryPolicy, type ShareRetryOptions } from './retry-policy.ts'
 import { ShareFetcher } from './share-fetcher.ts'
@@ -238,7 +237,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     this.#waiter.end()
     if (this.#reader !== undefined) await this.#closeWait.wait(readerGone, timeoutMs)
     this.#pollTimer?.cancel()
-    await within(clock, LEAVE_MS, this.#member.leave(this.#fetcher.end()))
+    await endsWithin(clock, LEAVE_MS, this.#member.leave(this.#fetcher.end()))
     this.#fetcher.close()
     for (const cleanUp of this.#cleanUps) cleanUp()
   }

@@ -112,10 +112,21 @@ export function decompressBlock(
 
 /**
  * Returns the decompressed size in bytes of the block from `start` to `end`. It reads only the length fields, and
- * decompresses nothing. With `capacityBytes`, it also rejects a copy that is too close to the end of the block, or of an
- * output buffer of that size. The lz4 library of Java and librdkafka consumers cannot get past such a block.
+ * decompresses nothing.
  */
-export function decompressedBlockSize(source: Uint8Array, start: number, end: number, capacityBytes?: number): number {
+export function decompressedBlockSize(source: Uint8Array, start: number, end: number): number {
+  return walkBlock(source, start, end)
+}
+
+/**
+ * Throws if a copy is too close to the end of the block, or of an output buffer of `capacityBytes`. The lz4 library of
+ * Java and librdkafka consumers cannot get past such a block.
+ */
+export function rejectLateCopies(source: Uint8Array, start: number, end: number, capacityBytes: number): void {
+  walkBlock(source, start, end, capacityBytes)
+}
+
+function walkBlock(source: Uint8Array, start: number, end: number, capacityBytes?: number): number {
   let from = start
   let size = 0
   while (from < end) {

@@ -2,7 +2,7 @@ import { requireLibrary, requireNative, withFallback } from '../native-library.t
 import { type BlockDecoders, blockDecoders } from './block-decoders.ts'
 import type { Codec, CompressOptions, DecompressOptions } from './codec.ts'
 import { DecompressionError } from './decompression-error.ts'
-import { decompressBlock, decompressedBlockSize, type Lz4BlockInput } from './lz4-block.ts'
+import { decompressBlock, decompressedBlockSize, type Lz4BlockInput, rejectLateCopies } from './lz4-block.ts'
 import { compressLz4Block } from './lz4-compressor.ts'
 import { PART_BYTES } from './parts.ts'
 import { xxhash32 } from './xxhash32.ts'
@@ -213,7 +213,7 @@ class BlockReader {
         size < 0
           ? decompressBlock(this.#input, from, from + length, to, limit, frame.isIndependent ? to : 0)
           : to + size
-      if (size < 0 && this.#isStrict) decompressedBlockSize(bytes, from, from + length, frame.blockBytesMax)
+      if (size < 0 && this.#isStrict) rejectLateCopies(bytes, from, from + length, frame.blockBytesMax)
     }
     this.#from = from + length
     if (frame.hasBlockChecksum) {

@@ -1,4 +1,4 @@
-import { type BackoffOptions, backoffAfter, type Clock, type Logger, type Timer } from '@ottla/platform'
+import { type BackoffOptions, backoffAfter, type Clock, endsWithin, type Logger, type Timer } from '@ottla/platform'
 import { type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
 import {
   heartbeatApi,
@@ -9,7 +9,6 @@ import {
   syncGroupApi,
 } from '@ottla/protocol/messages'
 import { ClientError, isRetriableError } from '../../errors.ts'
-import { within } from '../../within.ts'
 import type { CoordinatorLink, Generation, GroupProtocol } from './group-protocol.ts'
 import { logFailure } from './log-failure.ts'
 
@@ -152,7 +151,7 @@ export class GroupMember {
       // Wait for the member id from the pending first join, in order to leave with it. The coordinator has already
       // created that id, and delays every rebalance until the member joins or leaves.
       if (memberId === '' && !isJoiningStatic && joining?.memberId !== undefined) {
-        await within(
+        await endsWithin(
           clock,
           MEMBER_ID_WAIT_MS,
           joining.memberId.then((id) => (memberId = id)),
