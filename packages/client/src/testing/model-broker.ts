@@ -193,6 +193,10 @@ export class ModelBroker {
 
   #answerMetadata(request: ScriptedRequest): void {
     this.metadataCount += 1
+    if (metadataApi.request.read(request.body, request.header.apiVersion).topics?.length === 0) {
+      request.answer(metadataApi, { brokers: this.#endpoints, controllerId: 1 })
+      return
+    }
     request.answer(metadataApi, {
       brokers: this.#endpoints,
       controllerId: 1,

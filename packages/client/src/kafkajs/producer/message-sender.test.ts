@@ -26,7 +26,9 @@ it('partitions by fresh metadata after an idle time, and keeps the order of the 
     await platform.clock.sleep(30 * 60_000)
     broker.addPartition()
     const values = Array.from({ length: 200 }, (_, index) => `order-${index}`)
-    await Promise.all(values.map((value, index) => platform.clock.sleep(index / 4).then(() => send(value))))
+    // Timers of the same millisecond fire in any order, so each send takes the next value when it is called.
+    const unsent = [...values]
+    await Promise.all(values.map((_, index) => platform.clock.sleep(index / 4).then(() => send(unsent.shift()!))))
     expect(broker.logs).toEqual([['before'], values])
     await client.close()
     await broker.close()
