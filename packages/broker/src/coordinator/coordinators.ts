@@ -80,7 +80,7 @@ export class Coordinators {
       logger,
       replicas,
       config,
-      image: () => metadata.image,
+      image,
       appendTimeoutMs: () => config().offsetsCommitTimeoutMs,
       meter: runtimeMeter(metrics, 'group'),
       decode: (batch) => codecs.decode(batch, BATCH_BYTES_MAX),

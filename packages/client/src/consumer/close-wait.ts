@@ -33,16 +33,11 @@ export class CloseWait {
   }
 
   /** Waits until the `idle` promise resolves, for at most `timeoutMs`. Returns false after a timeout. */
-  async wait(idle: Promise<void>, timeoutMs: number): Promise<boolean> {
-    let isInTime = false
+  wait(idle: Promise<void>, timeoutMs: number): Promise<boolean> {
     const stopped = new Promise<void>((resolve) => {
       this.#stopWaiting = resolve
     })
-    const ended = Promise.race([idle, stopped]).then(() => {
-      isInTime = true
-    })
-    await endsWithin(this.#clock, timeoutMs, ended)
-    return isInTime
+    return endsWithin(this.#clock, timeoutMs, Promise.race([idle, stopped]))
   }
 
   /**

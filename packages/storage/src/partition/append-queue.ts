@@ -35,10 +35,9 @@ export class AppendQueue {
   /** Queues an append ahead of all later ones. Rejects only if validation rejects. */
   enter(validated: MaybePromise<Validated>, options: AppendOptions): Promise<AppendResult> {
     return new Promise((resolve, reject) => {
-      if (validated instanceof Promise)
-        this.#arrive(validated, (result) => this.#admit(result, options, resolve), reject)
-      else if (this.#held === undefined && this.#arrivals.length === 0) this.#admit(validated, options, resolve)
-      else this.inTurn(() => this.#admit(validated, options, resolve))
+      const admit = (result: Validated) => this.#admit(result, options, resolve)
+      if (validated instanceof Promise) this.#arrive(validated, admit, reject)
+      else this.inTurn(() => admit(validated))
     })
   }
 

@@ -54,7 +54,7 @@ export function recordsToWrite(bytes: Uint8Array, memory: SharedMemory | undefin
  * buffer. A batch that would keep a much larger request buffer alive is copied too if the resulting buffers stay
  * in the cache of recently written batches. That does not apply to the smallest batches, which the cache copies itself.
  */
-export function gather(group: readonly PendingAppend[], pool: MemoryPool, isCaching = true): Gathered[] {
+export function gather(group: readonly PendingAppend[], pool: MemoryPool, isCaching: boolean): Gathered[] {
   const gathered: Gathered[] = []
   let index = 0
   while (index < group.length) {
