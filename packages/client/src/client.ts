@@ -249,7 +249,10 @@ export class Client implements Router {
     return producer
   }
 
-  /** Writes records to a topic without an explicit producer, and resolves when all of them are acknowledged. */
+  /**
+   * Writes records to a topic without an explicit producer, and resolves when all of them are acknowledged. Concurrent
+   * calls with the same options reach the producer in the order of the calls.
+   */
   produce(topic: string, records: readonly RecordToProduce[], options?: ProduceOptions): Promise<ProducedRecord[]> {
     warnOfUnknownOptions(this.cluster.logger, 'produce', options ?? {}, ['acks', 'compression', 'timeoutMs'])
     return this.#simpleProducers.produce(topic, records, options)

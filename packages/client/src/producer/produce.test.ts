@@ -22,3 +22,28 @@ it('reports an invalid record before anything is sent', async () => {
   })
   expect(broker.logs).toEqual([[], []])
 })
+
+it.each(['the first lookup of a topic', 'the lookup of a new partition'])(
+  'keeps calls in order during %s',
+  async (phase) => {
+    const world = new World(1)
+    const broker = new ModelBroker({ topic: 'orders' })
+    const { platform } = world.node('client')
+    const values = Array.from({ length: 200 }, (_, index) => `order-${index}`)
+    await world.run(async () => {
+      const bootstrapServers = await broker.listen(world.node('broker').platform.network, 'broker')
+      const client = new Client({ bootstrapServers, platform })
+      if (phase.includes('new partition')) await client.produce('orders', [{ value: 'before' }])
+      broker.addPartition()
+      const invalid = client.produce('orders', [{ value: 'invalid', partition: 7 }]).catch((error) => error)
+      // Timers of the same millisecond fire in any order, so each call takes the next value when it is made.
+      const unsent = [...values]
+      const produce = () => client.produce('orders', [{ value: unsent.shift()!, partition: 1 }])
+      await Promise.all(values.map((_, index) => platform.clock.sleep(index).then(produce)))
+      expect(await invalid).toBeInstanceOf(RangeError)
+      await client.close()
+      await broker.close()
+    })
+    expect(broker.logs[1]).toEqual(values)
+  },
+)

@@ -14,6 +14,8 @@ export class SimpleProducers {
   readonly #cluster: Cluster
   readonly #timeoutMs: number
   readonly #producers = new Map<string, Producer>()
+  /** For each topic, the last call that waits for metadata. Later calls wait behind it, so that records stay in order. */
+  readonly #lastTurns = new Map<string, Promise<unknown>>()
 
   constructor(cluster: Cluster, timeoutMs: number) {
     this.#cluster = cluster
@@ -34,10 +36,16 @@ export class SimpleProducers {
     for (const [index, record] of records.entries()) checkTypes(record, index)
     const named = records.reduce((highest, { partition = 0 }) => Math.max(highest, partition), 0)
     try {
-      const waiting = { allowAutoTopicCreation: true, timeoutMs: this.#timeoutMs }
-      let { partitions } = await this.#cluster.topic(topic, waiting)
-      // The topic may have gained partitions since the metadata was cached.
-      if (named >= partitions.length) ({ partitions } = await this.#fresh(topic))
+      let partitions = this.#cluster.metadata.topic(topic)?.partitions ?? []
+      const earlier = this.#lastTurns.get(topic)
+      if (earlier !== undefined || partitions.length === 0 || named >= partitions.length) {
+        const turn = Promise.allSettled([this.#lookUp(topic, named), earlier]).then(([lookup]) => lookup)
+        this.#lastTurns.set(topic, turn)
+        const lookup = await turn
+        if (this.#lastTurns.get(topic) === turn) this.#lastTurns.delete(topic)
+        if (lookup.status === 'rejected') throw lookup.reason
+        partitions = lookup.value.partitions
+      }
       const wrong = records.find(({ partition = 0 }) => partition < 0 || partition >= partitions.length)
       if (wrong !== undefined) {
         throw new RangeError(`${topic} has partitions 0 to ${partitions.length - 1}, not ${wrong.partition}`)
@@ -52,7 +60,10 @@ export class SimpleProducers {
     await Promise.all([...this.#producers.values()].map((producer) => producer.close()))
   }
 
-  async #fresh(topic: string) {
+  async #lookUp(topic: string, highestPartition: number) {
+    const known = await this.#cluster.topic(topic, { allowAutoTopicCreation: true, timeoutMs: this.#timeoutMs })
+    if (highestPartition < known.partitions.length) return known
+    // The topic may have gained partitions since the metadata was cached.
     const metadata = await this.#cluster.refresh({ topics: [topic] })
     const found = metadata.topic(topic)
     if (found === undefined) throw metadata.errors.get(topic) ?? new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', topic)
