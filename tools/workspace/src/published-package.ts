@@ -34,7 +34,9 @@ async function pack(filter: string, folder: string): Promise<string[]> {
 /** Installs packages into `folder` with npm, as a user would. Throws `RegistryUnreachable` on network errors. */
 export async function npmInstall(folder: string, packages: readonly string[]): Promise<void> {
   const quiet = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline', '--fetch-retries=1']
-  const { code, stderr } = await runProgram('npm', ['install', '--prefix', folder, ...quiet, ...packages], {
+  // `npm test` passes this repository's `engine-strict` on in the environment, but a user's project has npm's default.
+  const flags = [...quiet, '--engine-strict=false']
+  const { code, stderr } = await runProgram('npm', ['install', '--prefix', folder, ...flags, ...packages], {
     cwd: folder,
     timeoutMs: 300_000,
   })
