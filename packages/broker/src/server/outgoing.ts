@@ -25,6 +25,8 @@ export class Outgoing {
   #isCopying = false
   #queuedBytes = 0
   #writingBytes = 0
+  /** Bytes that the running flush has sent past the socket's stream. The callback of its next write reports them. */
+  #directBytes = 0
   /**
    * Running totals of queued and sent bytes. A response has been sent in full once `#sentBytes` reaches the value that
    * `#pushedBytes` had just after the response was queued.
@@ -79,7 +81,7 @@ export class Outgoing {
   }
 
   #flush(): void {
-    while (!this.#isClosed && !this.#isCopying && this.#queuedBytes > 0 && this.#writingBytes < SLICE_BYTES) {
+    while (this.#maySend) {
       const first = this.#parts[0]!
       if (first instanceof Uint8Array) {
         this.#sendSlice(this.#takeSlice())
@@ -88,9 +90,16 @@ export class Outgoing {
       } else {
         // A write is still pending, and the file range must not overtake it. This method is called again when the write
         // completes.
-        return
+        break
       }
     }
+    // The callback of an empty write runs on a later event loop turn, so other connections run before the next bytes.
+    if (this.#directBytes > 0) this.#write([], 0)
+  }
+
+  get #maySend(): boolean {
+    if (this.#isClosed || this.#isCopying || this.#queuedBytes === this.#directBytes) return false
+    return this.#writingBytes < SLICE_BYTES && this.#directBytes < DIRECT_BYTES_MAX
   }
 
   #sendSlice(chunks: readonly Uint8Array[]): void {
@@ -102,10 +111,13 @@ export class Outgoing {
     }
     const head = joinBytes(chunks)
     const sentBytes = this.#socket.sendAhead?.(head) ?? 0
-    this.#write(sentBytes === sizeBytes ? [] : [head.subarray(sentBytes)], sizeBytes)
+    this.#directBytes += sentBytes
+    if (sentBytes < sizeBytes) this.#write([head.subarray(sentBytes)], sizeBytes - sentBytes)
   }
 
-  #write(chunks: readonly Uint8Array[], sizeBytes: number): void {
+  #write(chunks: readonly Uint8Array[], chunkBytes: number): void {
+    const sizeBytes = this.#directBytes + chunkBytes
+    this.#directBytes = 0
     this.#queuedBytes -= sizeBytes
     this.#writingBytes += sizeBytes
     this.#socket.write(chunks, () => {
@@ -119,14 +131,10 @@ export class Outgoing {
   }
 
   #sendRange(range: FileRange): void {
-    const wantedBytes = Math.min(range.length - this.#rangeStart, SLICE_BYTES)
+    const wantedBytes = Math.min(range.length - this.#rangeStart, DIRECT_BYTES_MAX - this.#directBytes)
     const sentBytes = range.sendNow(this.#socket, this.#rangeStart, wantedBytes)
-    if (sentBytes > 0) {
-      this.#advance(range, sentBytes)
-      // Issue an empty write, so that its callback reports the sent bytes on a later event loop turn. Other connections
-      // can then run before the next part of this file range is sent.
-      this.#write([], sentBytes)
-    }
+    this.#advance(range, sentBytes)
+    this.#directBytes += sentBytes
     if (sentBytes < wantedBytes) this.#copyPiece(range)
   }
 
@@ -188,4 +196,6 @@ function isInMemory(part: ResponsePart): part is Uint8Array {
 }
 
 const SLICE_BYTES = 1024 * 1024
+/** A flush ends after this many bytes from files, which take about as long as copying one slice. */
+const DIRECT_BYTES_MAX = 4 * 1024 * 1024
 const PIECE_BYTES = 32 * 1024
