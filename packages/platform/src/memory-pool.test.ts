@@ -20,6 +20,15 @@ describe('MemoryPool', () => {
     expect(pool.take(98 * KB).buffer).not.toBe(first.buffer)
   })
 
+  it('reuses a very large buffer for a request of at least half its size', () => {
+    const pool = new MemoryPool(32_000 * KB)
+    const large = pool.take(16_000 * KB)
+    pool.give(large)
+    expect(pool.take(7_000 * KB).buffer === large.buffer).toBe(false)
+    expect(pool.take(9_000 * KB).buffer === large.buffer).toBe(true)
+    expect(pool.freeBytes).toBe(0)
+  })
+
   it('leaves small buffers and foreign buffers to the garbage collector', () => {
     const pool = new MemoryPool(1_000_000)
     expect(pool.take(100)).toHaveLength(100)

@@ -35,10 +35,10 @@ export class MemoryPool {
     if (sizeBytes < this.pieceBytesMin) return uninitialized(sizeBytes)
     const wanted = roundedUp(sizeBytes)
     // Reuse the most recently returned buffer, which may still be in the CPU cache.
-    const memory = this.#freeBySize.get(wanted)?.pop()
+    const memory = this.#freeBySize.get(wanted)?.pop() ?? this.#takeLarger(wanted)
     if (memory === undefined) return uninitialized(wanted)
     this.#free.delete(memory)
-    this.#freeBytes -= wanted
+    this.#freeBytes -= memory.byteLength
     this.#unusedBytes = Math.min(this.#unusedBytes, this.#freeBytes)
     return new Uint8Array(memory)
   }
@@ -82,6 +82,17 @@ export class MemoryPool {
     let unusedBytes = this.#unusedBytes
     while (unusedBytes > 0 && this.#free.size > 0) unusedBytes -= this.#dropOldest()
     this.#unusedBytes = this.#freeBytes
+  }
+
+  /** Only a few very large buffers fit in the pool, so one of them may serve a request for half its size. */
+  #takeLarger(wantedBytes: number): ArrayBuffer | undefined {
+    if (wantedBytes < VERY_LARGE_BYTES) return undefined
+    const bytesMax = Math.min(2 * wantedBytes, this.#freeBytes)
+    for (let sizeBytes = roundedUp(wantedBytes + 1); sizeBytes <= bytesMax; sizeBytes = roundedUp(sizeBytes + 1)) {
+      const memory = this.#freeBySize.get(sizeBytes)?.pop()
+      if (memory !== undefined) return memory
+    }
+    return undefined
   }
 
   #dropOldest(): number {
@@ -174,6 +185,7 @@ export class HeldBytes {
 
 /** Below this size, the allocator is fast and does not return memory to the kernel. */
 const POOLED_BYTES_MIN = 64 * 1024
+const VERY_LARGE_BYTES = 2 * 1024 * 1024
 
 /** The largest result of `MemoryPool.takeSlice` that shares its ArrayBuffer with others. */
 export const SLICE_BYTES_MAX = 2 * 1024

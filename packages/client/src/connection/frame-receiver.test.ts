@@ -1,6 +1,6 @@
 import { MemoryPool } from '@ottla/platform'
 import fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { FrameLengthError } from './frame-assembler.ts'
 import { FrameReceiver } from './frame-receiver.ts'
 
@@ -148,4 +148,12 @@ it('copies a complete frame into pooled memory if the pool handles that size', (
   const frames = framesOf(receiver, framed(Buffer.alloc(15_900, 'b'), Buffer.alloc(15_900, 'c')))
   expect(frames.map(({ buffer }) => buffer === first!.buffer)).toEqual([true, false])
   expect(textsOf(frames)).toEqual(['b'.repeat(15_900), 'c'.repeat(15_900)])
+})
+
+it.each([1_100_000, 5_000_000, 17_000_000])('copies less than a tenth of a frame of %d bytes', (sizeBytes) => {
+  const { assembler, pool } = makeAssembler(sizeBytes)
+  const give = vi.spyOn(pool, 'give')
+  expect(framesOf(assembler, framed(new Uint8Array(sizeBytes))).map(({ length }) => length)).toEqual([sizeBytes])
+  const copiedBytes = give.mock.calls.reduce((sum, [outgrown]) => sum + outgrown.length, 0)
+  expect(copiedBytes).toBeLessThan(sizeBytes / 10)
 })

@@ -127,7 +127,11 @@ export class FrameReceiver {
   }
 
   #begin(part: Uint8Array): void {
-    const roomBytes = Math.min(this.#frameBytes, Math.max(this.#roomBytesMin, part.length * ROOM_FACTOR))
+    const allowedBytes = Math.max(this.#roomBytesMin, part.length * ROOM_FACTOR)
+    // The sizes are counted down from the frame's size. Counted up, the last but one could be nearly as large as the
+    // frame, and all of it would be copied.
+    let roomBytes = this.#frameBytes
+    while (roomBytes > allowedBytes) roomBytes = Math.ceil(roomBytes / ROOM_FACTOR)
     const room = this.#pool.take(roomBytes)
     room.set(part)
     this.#room = room
@@ -157,7 +161,7 @@ export class FrameReceiver {
 
 const NOTHING = new Uint8Array(0)
 /**
- * A frame's buffer starts at `ROOM_BYTES_MIN`, and may grow to `ROOM_FACTOR` times the bytes received so far. The
+ * A frame's buffer may have `ROOM_BYTES_MIN`, or up to `ROOM_FACTOR` times the bytes received so far. The
  * unused part costs little, because untouched memory is not resident.
  */
 const ROOM_BYTES_MIN = 4 * 1024
