@@ -75,7 +75,10 @@ export interface DiskFile {
    * an index page or a batch header: a cold read blocks every connection of the broker.
    */
   readNow(target: Uint8Array, position: number): number
-  /** Whether the byte range is in the page cache. False or absent if the operating system cannot report that. */
+  /**
+   * Whether the byte range is in the page cache. False or absent if the operating system cannot report that. A short gap
+   * inside a long range may go unnoticed.
+   */
   isCached?(position: number, sizeBytes: number): boolean
   /**
    * Sends a range that `isCached` has confirmed to a socket, without copying. Returns the number of bytes sent, which
@@ -125,3 +128,6 @@ export class DiskError extends Error {
     this.path = details.path
   }
 }
+
+/** Up to this size, `DiskFile.writeNow` takes no more of the calling thread's time than a hand-off to another thread. */
+export const SMALL_WRITE_BYTES_MAX = 128 * 1024

@@ -158,7 +158,7 @@ export const DEFAULT_STORAGE_CONFIG: StorageConfig = Object.freeze({
   moveParallelism: undefined,
   openFilesMax: 20_000,
   writeAtOnceBytes: 64 * 1024,
-  directWriteBytesMax: 128 * 1024,
+  directWriteBytesMax: 2 * 1024 * 1024,
   recentBytesMax: 32 * 1024 * 1024,
   recentBytesPerLogMax: 8 * 1024 * 1024,
   loadedIndexBytesMax: 16 * 1024 * 1024,

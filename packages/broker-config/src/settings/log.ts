@@ -137,9 +137,9 @@ export const logSettings = {
     'Whether a new segment file is allocated at its full size, and trimmed when the next segment starts.',
   ),
   'log.direct.write.max.bytes': setting(
-    int32().min(0).default('131072'),
+    int32().min(0).default('2097152'),
     'read-only',
-    'The largest append that is written on the main thread while the disk is fast, which saves a hand-off to another thread. Set it to 0 if the storage can hang, as a network file system can. Apache Kafka does not have this setting.',
+    'The largest append that may be written on the main thread while the disk is fast, which saves a hand-off to another thread. Set it to 0 if the storage can hang, as a network file system can. Apache Kafka does not have this setting.',
   ),
   'num.recovery.threads.per.data.dir': setting(
     int32().min(1).default('2'),

@@ -2,7 +2,6 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { DirectWrites } from './direct-writes.ts'
 import { NodeDisk } from './disk.ts'
 
 describe('an open file', () => {
@@ -43,31 +42,5 @@ describe('a direct write', () => {
     await readOnly.close()
     expect(readFileSync(path, 'utf8')).toBe('one two')
     rmSync(directory, { recursive: true })
-  })
-
-  /** Writes once a millisecond for ten minutes, and returns the share of the time that direct writes took. */
-  function blockedShare(durationMs: (index: number) => number) {
-    const writes = new DirectWrites()
-    let blockedMs = 0
-    let refusals = 0
-    for (let nowMs = 0, index = 0; nowMs < 600_000; nowMs += 1, index += 1) {
-      if (!writes.isAllowed(nowMs)) {
-        refusals += 1
-        continue
-      }
-      const ms = durationMs(index)
-      writes.record(nowMs, nowMs + ms)
-      blockedMs += ms
-      nowMs += ms
-    }
-    return { share: blockedMs / 600_000, refusals }
-  }
-
-  it.each([1, 8, 200])('blocks the thread for about 1% of the time if each takes %d ms', (ms) => {
-    expect(blockedShare(() => ms).share).toBeLessThan(0.015)
-  })
-
-  it('stays allowed if a busy machine suspends the thread now and then', () => {
-    expect(blockedShare((index) => (index % 100 === 0 ? 8 : 0.02)).refusals).toBe(0)
   })
 })

@@ -133,19 +133,20 @@ export class NodeFile implements DiskFile {
   writeNow(buffers: readonly Uint8Array[], position: number): boolean {
     if (this.#closed !== undefined || this.#lockingCount > 0) return false
     const startMs = performance.now()
-    if (!this.#directWrites.isAllowed(startMs)) return false
+    const sizeBytes = sizeOf(buffers)
+    if (!this.#directWrites.isAllowed(startMs, sizeBytes)) return false
     try {
       const [first] = buffers
       const writtenBytes =
         first !== undefined && buffers.length === 1
           ? writeSync(this.#fd, first, 0, first.length, position)
           : writevSync(this.#fd, buffers, position)
-      return writtenBytes === sizeOf(buffers)
+      return writtenBytes === sizeBytes
     } catch (error) {
       this.#writeFailure = diskError('write', this.path, error)
       return false
     } finally {
-      this.#directWrites.record(startMs, performance.now())
+      this.#directWrites.record(startMs, performance.now(), sizeBytes)
     }
   }
 

@@ -1,5 +1,5 @@
 import { World } from '@ottla/platform/simulated'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import type { LogConfig } from '../config.ts'
 import {
   fromClient,
@@ -345,4 +345,26 @@ describe('when a write fails', () => {
       expect((await log.append(batch(), fromClient)).errorName).toBe('KAFKA_STORAGE_ERROR')
       expect(log.failure?.kind).toBe('io')
     }))
+})
+
+test.each([
+  { valueBytes: 900_000, requestBytes: 1_000_000, directWriteBytesMax: 2_000_000, directCount: 1 },
+  { valueBytes: 900_000, requestBytes: 8_000_000, directWriteBytesMax: 2_000_000, directCount: 0 },
+  { valueBytes: 900_000, requestBytes: 1_000_000, directWriteBytesMax: 500_000, directCount: 0 },
+  { valueBytes: 500, requestBytes: 8_000_000, directWriteBytesMax: 2_000_000, directCount: 1 },
+  { valueBytes: 500, requestBytes: 1_000, directWriteBytesMax: 0, directCount: 0 },
+])('chooses the thread for a write: %j', async ({ valueBytes, requestBytes, directWriteBytesMax, directCount }) => {
+  const world = new World(7)
+  const { platform } = world.node('a')
+  const writeNow = vi.fn(() => false)
+  const open = platform.disk.open.bind(platform.disk)
+  platform.disk.open = async (path, mode) => Object.assign(await open(path, mode), { writeNow })
+  const records = testBatch(1, { valueBytes })
+  const request = new Uint8Array(requestBytes)
+  request.set(records)
+  await world.run(async () => {
+    const log = await openTestLog(testEnvironment(platform, { storage: { directWriteBytesMax } }))
+    expect(await log.append(request.subarray(0, records.length), fromClient)).toMatchObject({ errorName: 'NONE' })
+  })
+  expect(writeNow).toHaveBeenCalledTimes(directCount)
 })

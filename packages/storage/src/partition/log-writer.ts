@@ -15,7 +15,7 @@ import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import type { ProducerBatch, ProducerVerdict } from '../producers/producer-state.ts'
 import { randomJitterMs, Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
-import { gather, type PendingAppend, type Resolve, recordsToWrite } from './pending-append.ts'
+import { gather, type PendingAppend, type Resolve, recordsToWrite, suitsMainThread } from './pending-append.ts'
 
 /** The maximum number of buffers and bytes in one write call. */
 const BUFFERS_PER_WRITE_MAX = 512
@@ -389,8 +389,8 @@ export class LogWriter {
         const opened = segment.log.acquire()
         const file = opened instanceof Promise ? await opened : opened
         const buffers = gathered.map(({ records }) => records.bytes)
-        const isSmall = last.endPosition - position <= (state.environment.config.directWriteBytesMax ?? 0)
-        if (!(isSmall && file.writeNow?.(buffers, position))) await file.write(buffers, position)
+        const isDirect = suitsMainThread(first, last.endPosition - position, state.environment.config)
+        if (!(isDirect && file.writeNow?.(buffers, position))) await file.write(buffers, position)
       } finally {
         segment.log.release()
       }

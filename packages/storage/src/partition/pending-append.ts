@@ -1,5 +1,6 @@
-import { HeldBytes, type MemoryPool, SharedMemory, SLICE_BYTES_MAX } from '@ottla/platform'
+import { HeldBytes, type MemoryPool, SharedMemory, SLICE_BYTES_MAX, SMALL_WRITE_BYTES_MAX } from '@ottla/platform'
 import type { AppendResult } from '../batches/append.ts'
+import type { StorageConfig } from '../config.ts'
 import type { NotedBatch } from '../producers/producer-batch.ts'
 import type { MaxTimestamp, Segment } from '../segment/segment.ts'
 
@@ -80,6 +81,16 @@ export function gather(group: readonly PendingAppend[], pool: MemoryPool, isCach
     index = end
   }
   return gathered
+}
+
+/**
+ * Whether a write that starts with this append may run on the main thread. A large batch of a much larger request may
+ * not, because the thread pool can write it while the request's other batches are validated.
+ */
+export function suitsMainThread(first: PendingAppend, writeBytes: number, config: StorageConfig): boolean {
+  const bytesMax = config.directWriteBytesMax ?? 0
+  if (writeBytes > bytesMax) return false
+  return writeBytes <= SMALL_WRITE_BYTES_MAX || (first.records?.memoryBytes ?? 0) <= bytesMax
 }
 
 function joined(group: readonly PendingAppend[], sizeBytes: number, pool: MemoryPool): Gathered {
