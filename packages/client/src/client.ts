@@ -113,6 +113,7 @@ export class Client implements Router {
   readonly #consumers = new Set<{ close(): Promise<void> }>()
   readonly #simpleProducers: SimpleProducers
   readonly #telemetry: Telemetry | undefined
+  #areProducersClosed = false
 
   constructor(options: ClientOptions & { readonly platform: ClientPlatform }) {
     const { clock, network, random } = options.platform
@@ -246,6 +247,8 @@ export class Client implements Router {
     const settings = inheritSettings(options ?? {}, this.#inherited)
     const producer = new Producer(this.cluster, settings, () => this.#producers.delete(producer))
     this.#producers.add(producer)
+    // Nothing else would close it, and its sends would wait for a connection until they time out.
+    if (this.#areProducersClosed) void producer.close()
     return producer
   }
 
@@ -320,6 +323,7 @@ export class Client implements Router {
    */
   async close(): Promise<void> {
     await Promise.all([...this.#consumers].map((consumer) => consumer.close()))
+    this.#areProducersClosed = true
     await Promise.all([this.#simpleProducers, ...this.#producers].map((producer) => producer.close()))
     await this.#telemetry?.close()
     await this.cluster.close()

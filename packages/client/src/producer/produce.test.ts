@@ -17,6 +17,13 @@ it('reports an invalid record before anything is sent', async () => {
     await expect(produce({ value: { id: 1 } })).rejects.toThrow('value of record 1 is an object')
     await expect(produce({ key: 7, value: '' })).rejects.toThrow('key of record 1 is number')
     await expect(produce({ value: '', headers: [{ key: 'h', value: [1] }] })).rejects.toThrow('header h of record 1')
+    await expect(produce(null as never)).rejects.toThrow('record 1 is not an object')
+    await expect(produce({ value: 'v', partition: 0.5 })).rejects.toThrow('partition of record 1 is 0.5')
+    await expect(client.produce(undefined as never, [{ value: 'v' }])).rejects.toThrow('produce takes a topic name')
+    const options = { compression: 'zip' as never, timeoutMs: -1 }
+    await expect(client.produce('orders', [{ value: 'v' }], options)).rejects.toThrow(
+      /^compression="zip".*\ntimeoutMs=-1/,
+    )
     await client.close()
     await broker.close()
   })
@@ -47,3 +54,33 @@ it.each(['the first lookup of a topic', 'the lookup of a new partition'])(
     expect(broker.logs[1]).toEqual(values)
   },
 )
+
+it.each(['a new topic', 'a new partition'])('writes the calls that wait for %s before it closes', async (phase) => {
+  const world = new World(1)
+  const broker = new ModelBroker({ topic: 'orders' })
+  await world.run(async () => {
+    const bootstrapServers = await broker.listen(world.node('broker').platform.network, 'broker')
+    const client = new Client({ bootstrapServers, platform: world.node('client').platform })
+    if (phase === 'a new partition') await client.produce('orders', [{ value: 'before' }])
+    broker.addPartition()
+    const calls = ['first', 'second'].map((value) => client.produce('orders', [{ value, partition: 1 }]))
+    await client.close()
+    expect(broker.logs[1]).toEqual(['first', 'second'])
+    expect(await Promise.all(calls)).toMatchObject([[{ offset: 0 }], [{ offset: 1 }]])
+    await broker.close()
+  })
+})
+
+it('rejects sends after the client has closed, even if the metadata is cached', async () => {
+  const world = new World(1)
+  const broker = new ModelBroker({ topic: 'orders' })
+  await world.run(async () => {
+    const bootstrapServers = await broker.listen(world.node('broker').platform.network, 'broker')
+    const client = new Client({ bootstrapServers, platform: world.node('client').platform })
+    await client.topic('orders')
+    await client.close()
+    await expect(client.produce('orders', [{ value: 'late' }])).rejects.toMatchObject({ kind: 'closed' })
+    await expect(client.producer().send('orders', { value: 'late' })).rejects.toMatchObject({ kind: 'closed' })
+    await broker.close()
+  })
+})

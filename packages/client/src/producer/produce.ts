@@ -1,4 +1,6 @@
 import type { CompressionType } from '@ottla/protocol/compression'
+import { parseSettings } from '../config/parse-settings.ts'
+import { producerSettings } from '../config/producer-settings.ts'
 import { listHeaders } from './queued-send.ts'
 
 /** A record for `client.produce`. Strings are written as UTF-8, and a `null` value is a tombstone. */
@@ -22,11 +24,33 @@ export interface ProduceOptions {
   readonly timeoutMs?: number
 }
 
-/**
- * Checks a record's field types, since JavaScript callers can pass anything and the broker would only see a corrupt
- * batch.
- */
-export function checkTypes({ key, value, headers }: RecordToProduce, index: number): void {
+const optionSettings = {
+  acks: producerSettings.acks,
+  compression: producerSettings['compression.type'],
+  timeoutMs: producerSettings['request.timeout.ms'],
+}
+
+/** Reports invalid options under the names that the caller used, rather than as producer settings. */
+export function checkOptions(options: Required<ProduceOptions>): void {
+  parseSettings(optionSettings, { ...options, acks: `${options.acks}` }, { owner: 'produce' })
+}
+
+/** Checks the types, since JavaScript callers can pass anything and the broker would only see a corrupt batch. */
+export function checkArguments(topic: string, records: readonly RecordToProduce[]): void {
+  const example = "produce('orders', [{ value }])"
+  if (typeof topic !== 'string') throw new TypeError(`produce takes a topic name first: ${example}`)
+  if (!Array.isArray(records)) throw new TypeError(`produce takes a list: ${example}`)
+  for (const [index, record] of records.entries()) {
+    if (typeof record !== 'object' || record === null)
+      throw new TypeError(`record ${index} is not an object: ${example}`)
+    checkRecord(record, index)
+  }
+}
+
+function checkRecord({ key, value, headers, partition }: RecordToProduce, index: number): void {
+  if (!Number.isInteger(Number(partition ?? 0))) {
+    throw new RangeError(`produce: partition of record ${index} is ${partition}; it must be an integer`)
+  }
   checkBytes(key ?? null, `key of record ${index}`)
   checkBytes(value, `value of record ${index}`)
   for (const header of listHeaders(headers ?? [])) checkBytes(header.value, `header ${header.key} of record ${index}`)

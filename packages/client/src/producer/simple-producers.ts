@@ -2,7 +2,7 @@ import { KafkaError } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
 import { ConnectionError } from '../connection/connection-error.ts'
 import { ClientError } from '../errors.ts'
-import { checkTypes, type ProduceOptions, type RecordToProduce } from './produce.ts'
+import { checkArguments, checkOptions, type ProduceOptions, type RecordToProduce } from './produce.ts'
 import type { ProducedRecord } from './produced-record.ts'
 import { Producer } from './producer.ts'
 
@@ -16,6 +16,7 @@ export class SimpleProducers {
   readonly #producers = new Map<string, Producer>()
   /** For each topic, the last call that waits for metadata. Later calls wait behind it, so that records stay in order. */
   readonly #lastTurns = new Map<string, Promise<unknown>>()
+  #isClosed = false
 
   constructor(cluster: Cluster, timeoutMs: number) {
     this.#cluster = cluster
@@ -31,9 +32,10 @@ export class SimpleProducers {
     records: readonly RecordToProduce[],
     options: ProduceOptions = {},
   ): Promise<ProducedRecord[]> {
-    if (!Array.isArray(records)) throw new TypeError("produce takes a list: produce('orders', [{ value }])")
+    checkArguments(topic, records)
     if (records.length === 0) return []
-    for (const [index, record] of records.entries()) checkTypes(record, index)
+    if (this.#isClosed) throw new ClientError('closed', 'cannot produce: the client was closed')
+    const producer = this.#producerFor(options)
     const named = records.reduce((highest, { partition = 0 }) => Math.max(highest, partition), 0)
     try {
       let partitions = this.#cluster.metadata.topic(topic)?.partitions ?? []
@@ -50,13 +52,16 @@ export class SimpleProducers {
       if (wrong !== undefined) {
         throw new RangeError(`${topic} has partitions 0 to ${partitions.length - 1}, not ${wrong.partition}`)
       }
-      return await this.#producerFor(options).send(topic, records)
+      return await producer.send(topic, records)
     } catch (error) {
       throw reasonOf(error)
     }
   }
 
+  /** Rejects new calls, and waits for the earlier ones, including those that are still waiting for metadata. */
   async close(): Promise<void> {
+    this.#isClosed = true
+    await Promise.all(this.#lastTurns.values())
     await Promise.all([...this.#producers.values()].map((producer) => producer.close()))
   }
 
@@ -74,6 +79,7 @@ export class SimpleProducers {
     const key = `${acks} ${compression} ${timeoutMs}`
     let producer = this.#producers.get(key)
     if (producer === undefined) {
+      checkOptions({ acks, compression, timeoutMs })
       producer = new Producer(this.#cluster, {
         acks: `${acks}`,
         compressionType: compression,
