@@ -103,3 +103,21 @@ it('commits consumed offsets together with produced records', async () => {
   expect(committed).toMatchObject([{ partitions: [{ offset: '2' }] }])
   await admin.disconnect()
 })
+
+it('keeps a send that is not awaited in its own transaction, whether or not it waits for metadata', async () => {
+  const producer = await producerOf('not-awaited')
+  const seen = await reading('refunds')
+  const run = async (value: string, end: 'commit' | 'abort', topic = 'refunds') => {
+    const transaction = await producer.transaction()
+    const outcome = transaction.send({ topic, messages: [{ value }] }).then(() => 'sent', String)
+    await transaction[end]()
+    return outcome
+  }
+  expect(await run('a', 'abort')).toContain('The transaction was aborted before the metadata of topic "refunds"')
+  expect(await run('b', 'commit', 'credit-notes')).toBe('sent')
+  expect(await run('c', 'commit')).toBe('sent')
+  await run('d', 'abort')
+  expect(await run('e', 'commit')).toBe('sent')
+  const notes = await reading('credit-notes')
+  await until(() => expect([seen, notes]).toEqual([['c', 'e'], ['b']]))
+})

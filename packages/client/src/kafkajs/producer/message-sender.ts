@@ -33,6 +33,11 @@ export interface MessageSenderOptions {
   readonly producerFor: (acks: number, timeoutMs: number) => CoreProducer
 }
 
+interface Lookup {
+  readonly result: Promise<TopicMetadata>
+  readonly controller: AbortController
+}
+
 /** The minimum wait for a topic that is being auto-created, however short the retry settings are. */
 const CREATION_MS = 5_000
 
@@ -40,7 +45,7 @@ const CREATION_MS = 5_000
 export class MessageSender {
   readonly #options: MessageSenderOptions
   /** The metadata lookups in flight. Sends to one topic wait for the same lookup, so that they stay in order. */
-  readonly #lookups = new Map<string, Promise<TopicMetadata>>()
+  readonly #lookups = new Map<string, Lookup>()
 
   constructor(options: MessageSenderOptions) {
     this.#options = options
@@ -71,13 +76,31 @@ export class MessageSender {
     const producer = this.#options.producerFor(acks, Number(timeout))
     try {
       const sent = [...byTopic].map(async ([topic, messages]) => {
-        const records = await this.#placed(client, topic, messages)
+        const found = this.#lookUp(client, topic)
+        // No further `await` may come before the send, because `waitForLookups` resolves right after this one.
+        const partitionMetadata = partitionMetadataOf('partitions' in found ? found : await found)
+        const { partitioner } = this.#options
+        const records = messages.map((message) =>
+          recordToSend(message, partitioner({ topic, partitionMetadata, message })),
+        )
         return metadataOf(topic, await producer.sendInBatches(topic, records, { compression: codec }))
       })
       const results = (await this.#options.watched(Promise.all(sent))).flat()
       return acks === 0 ? [] : results
     } catch (error) {
       throw this.#failed(error)
+    }
+  }
+
+  /** Resolves when all earlier sends have reached the core producer or have failed. */
+  async waitForLookups(): Promise<void> {
+    await Promise.allSettled([...this.#lookups.values()].map(({ result }) => result))
+  }
+
+  /** Rejects the sends that are waiting for metadata. `reason` is the start of their error message. */
+  cancelLookups(reason: string): void {
+    for (const [topic, { controller }] of this.#lookups) {
+      controller.abort(new KafkaJSNonRetriableError(`${reason} before the metadata of topic "${topic}" was available`))
     }
   }
 
@@ -99,22 +122,24 @@ export class MessageSender {
     return byTopic
   }
 
-  async #placed({ cluster }: Client, topic: string, messages: readonly Message[]) {
-    const { partitioner, retry, allowAutoTopicCreation } = this.#options
-    let metadata = cluster.metadata.topic(topic)
-    let lookup = this.#lookups.get(topic)
-    if (lookup !== undefined || !metadata?.partitions.length || cluster.isOutdated(topic)) {
-      const timeoutMs = Math.max(totalBackoffMs(retry), CREATION_MS)
-      lookup ??= cluster.topic(topic, { timeoutMs, allowAutoTopicCreation, mustBeFresh: true })
-      this.#lookups.set(topic, lookup)
-      try {
-        metadata = await lookup
-      } finally {
-        this.#lookups.delete(topic)
-      }
-    }
-    const partitionMetadata = partitionMetadataOf(metadata)
-    return messages.map((message) => recordToSend(message, partitioner({ topic, partitionMetadata, message })))
+  #lookUp({ cluster }: Client, topic: string): TopicMetadata | Promise<TopicMetadata> {
+    const running = this.#lookups.get(topic)
+    if (running !== undefined) return running.result
+    const cached = cluster.metadata.topic(topic)
+    if (cached?.partitions.length && !cluster.isOutdated(topic)) return cached
+    const { retry, allowAutoTopicCreation } = this.#options
+    const timeoutMs = Math.max(totalBackoffMs(retry), CREATION_MS)
+    const controller = new AbortController()
+    const result = cluster.topic(topic, {
+      timeoutMs,
+      allowAutoTopicCreation,
+      mustBeFresh: true,
+      signal: controller.signal,
+    })
+    this.#lookups.set(topic, { result, controller })
+    const forget = () => this.#lookups.delete(topic)
+    result.then(forget, forget)
+    return result
   }
 
   /** Converts the error of a send that the core producer has already retried. */

@@ -34,6 +34,8 @@ const events: ProducerEvents = {
 
 /** A broker remembers only the last five batches of an idempotent producer. */
 const IN_FLIGHT_MAX = 5
+/** How long `disconnect` waits for the metadata of earlier sends. Their own retries may be unlimited. */
+const DISCONNECT_LOOKUP_MS = 5_000
 
 export function createProducer(context: ProducerContext, given: ProducerConfig = {}): Producer {
   const { config, platform, readers } = context
@@ -109,9 +111,14 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     },
     async disconnect() {
       isDisconnecting = true
+      const limit = platform.clock.setTimer(DISCONNECT_LOOKUP_MS, () =>
+        sender.cancelLookups('The producer disconnected'),
+      )
       try {
+        await sender.waitForLookups()
         await link.disconnect()
       } finally {
+        limit.cancel()
         isDisconnecting = false
       }
       emitter.emit(events.DISCONNECT)

@@ -96,7 +96,7 @@ class OpenTransaction {
       sendOffsets: (offsets) => this.#whileActive(() => this.#sendOffsets(offsets)),
       commit: () => this.#whileActive(() => this.#end(() => this.#commit())),
       // Abort is also allowed after a failed commit, as the only way to continue.
-      abort: () => this.#whileActive(() => this.#end(() => this.#core.abort()), true),
+      abort: () => this.#whileActive(() => this.#end(() => this.#abort()), true),
       isActive: () => this.#state === 'active',
     }
   }
@@ -109,8 +109,16 @@ class OpenTransaction {
   }
 
   async #commit(): Promise<void> {
+    await this.#sender.waitForLookups()
     await this.#core.commit()
     for (const { groupId, offsets } of this.#sentOffsets) this.#readers.setCommitted(groupId, offsets)
+  }
+
+  async #abort(): Promise<void> {
+    // A send that kept waiting for metadata would be written in the next transaction.
+    this.#sender.cancelLookups('The transaction was aborted')
+    await this.#sender.waitForLookups()
+    await this.#core.abort()
   }
 
   async #end(act: () => Promise<void>): Promise<void> {
