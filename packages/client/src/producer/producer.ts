@@ -1,5 +1,6 @@
 import { KafkaError } from '@ottla/protocol'
 import type { CompressionType } from '@ottla/protocol/compression'
+import { abortable } from '../abortable.ts'
 import type { Cluster } from '../cluster.ts'
 import { producerSettings } from '../config/producer-settings.ts'
 import { warnOfUnknownOptions } from '../config/unknown-options.ts'
@@ -292,7 +293,7 @@ export class Producer {
     }
   }
 
-  /** Flushes pending records and releases the producer's resources. An open transaction is aborted. */
+  /** Flushes pending records and releases the producer's resources. A transaction is aborted unless it is committing. */
   close(options: CloseOptions = {}): Promise<void> {
     this.#closing ??= this.#close(options)
     return this.#closing
@@ -324,6 +325,9 @@ export class Producer {
     const timer =
       timeoutMs === undefined ? undefined : clock.setTimer(timeoutMs, () => deadline.abort(), { holdsProcess: true })
     try {
+      const commit = this.#transactions?.runningCommit
+      // The caller of `commit` gets its error, and the transaction is then aborted below.
+      if (commit !== undefined) await Promise.allSettled([abortable(commit, deadline.signal)])
       if (this.#transactions?.hasTransaction) await this.#transactions.abort()
       else await this.#accumulator.flush(deadline.signal)
     } catch (error) {

@@ -38,6 +38,14 @@ describe('a transaction', () => {
       ])
     }))
 
+  it('finishes a commit that was called before close', () =>
+    play(async (broker, producer) => {
+      await producer.begin()
+      await Promise.all([producer.send('orders', { value: 'a', partition: 0 }), producer.commit(), producer.close()])
+      expect(broker.logs[0]).toEqual(['a'])
+      expect(broker.requests.filter((name) => name === 'EndTxn')).toHaveLength(1)
+    }))
+
   it('works with Kafka 2.1, which does not check group members', () =>
     play(
       async (broker, producer) => {

@@ -69,6 +69,7 @@ export class TransactionManager implements SendGate {
   readonly #partitions = new Set<PartitionQueue>()
   readonly #toAdd = new Set<PartitionQueue>()
   #isAdding = false
+  #lastCommit: Promise<void> | undefined
   /**
    * The number of unsettled calls, such as sends, in this transaction, and the promise with which `commit` waits for
    * them.
@@ -86,6 +87,11 @@ export class TransactionManager implements SendGate {
 
   get hasTransaction(): boolean {
     return this.#state !== 'idle' && this.#state !== 'fenced'
+  }
+
+  /** The result of the commit in progress, if any. */
+  get runningCommit(): Promise<void> | undefined {
+    return this.#state === 'committing' ? this.#lastCommit : undefined
   }
 
   get produceVersionMax(): number {
@@ -181,7 +187,12 @@ export class TransactionManager implements SendGate {
   }
 
   /** Waits for all records of the transaction and commits it. It may be called again after a timeout. */
-  async commit(): Promise<void> {
+  commit(): Promise<void> {
+    this.#lastCommit = this.#commit()
+    return this.#lastCommit
+  }
+
+  async #commit(): Promise<void> {
     this.#assertCommitting()
     this.#state = 'committing'
     await this.#options.accumulator.flush()
