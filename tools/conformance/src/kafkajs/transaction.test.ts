@@ -121,3 +121,16 @@ it('keeps a send that is not awaited in its own transaction, whether or not it w
   const notes = await reading('credit-notes')
   await until(() => expect([seen, notes]).toEqual([['c', 'e'], ['b']]))
 })
+
+it('fails a commit if a pending send fails, and finishes a commit before it disconnects', async () => {
+  const producer = await producerOf('pending')
+  const seen = await reading('payouts')
+  const failing = await producer.transaction()
+  const sends = ['payouts', 'not a name'].map((topic) => failing.send({ topic, messages: [{ value: 'half' }] }))
+  const results = await Promise.allSettled([...sends, failing.commit()])
+  expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'rejected'])
+  const next = await producer.transaction()
+  const topicMessages = ['payouts', 'fees'].map((topic) => ({ topic, messages: [{ value: 'whole' }] }))
+  await Promise.all([next.sendBatch({ topicMessages }), next.commit(), producer.disconnect()])
+  await until(() => expect(seen).toEqual(['whole']))
+})

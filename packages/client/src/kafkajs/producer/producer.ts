@@ -55,9 +55,9 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     metadataMaxAgeMs: given.metadataMaxAge,
     observer: requestEvents(emitter, events, platform.clock),
   })
-  let isDisconnecting = false
+  let disconnecting: Promise<void> | undefined
   const client = (): Client => {
-    if (isDisconnecting)
+    if (disconnecting !== undefined)
       throw new KafkaJSNonRetriableError(
         "The producer is disconnecting; therefore, it can't safely accept messages anymore",
       )
@@ -102,25 +102,32 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
           client.producer({ ...settings, transactionalId, transactionTimeoutMs: transactionTimeout ?? undefined }),
       })
 
+  const disconnect = async () => {
+    const limit = platform.clock.setTimer(DISCONNECT_LOOKUP_MS, () => {
+      for (const owner of [sender, transactions]) owner?.cancelLookups('The producer disconnected')
+    })
+    try {
+      await Promise.all([sender.waitForLookups(), transactions?.settle()])
+      await link.disconnect()
+    } finally {
+      limit.cancel()
+      disconnecting = undefined
+    }
+  }
+
   return {
     events,
     on: (name, listener) => emitter.on(name, listener as (event: unknown) => void),
     async connect() {
+      if (disconnecting !== undefined) await disconnecting
       await link.connect()
       emitter.emit(events.CONNECT)
     },
     async disconnect() {
-      isDisconnecting = true
-      const limit = platform.clock.setTimer(DISCONNECT_LOOKUP_MS, () =>
-        sender.cancelLookups('The producer disconnected'),
-      )
-      try {
-        await sender.waitForLookups()
-        await link.disconnect()
-      } finally {
-        limit.cancel()
-        isDisconnecting = false
-      }
+      // A `connect` that waits for an earlier `disconnect` resumes first, so the last call decides the state.
+      if (disconnecting !== undefined) await disconnecting
+      disconnecting ??= disconnect()
+      await disconnecting
       emitter.emit(events.DISCONNECT)
     },
     isIdempotent: () => idempotent,

@@ -54,6 +54,15 @@ export class Transactions {
     this.#producer?.giveUp(error)
   }
 
+  /** Waits for a commit or abort in progress, and for sends that have not reached the core producer. */
+  async settle(): Promise<void> {
+    await Promise.allSettled([this.#open?.ending, this.#sender.waitForLookups()])
+  }
+
+  cancelLookups(reason: string): void {
+    this.#sender.cancelLookups(reason)
+  }
+
   /** The core producer. It lasts until disconnect, so that its epoch carries over between transactions. */
   get #core(): CoreProducer {
     const client = this.#options.client()
@@ -72,6 +81,9 @@ class OpenTransaction {
   readonly #readers: GroupReaders
   readonly #sentOffsets: { readonly groupId: string; readonly offsets: readonly OffsetToCommit[] }[] = []
   #state: 'active' | 'ending' | 'failed' | 'ended' = 'active'
+  readonly #pendingSends = new Set<Promise<unknown>>()
+  /** The result of the last commit or abort. */
+  ending: Promise<void> | undefined
 
   constructor(core: CoreProducer, sender: MessageSender, readers: GroupReaders) {
     this.#core = core
@@ -90,9 +102,9 @@ class OpenTransaction {
 
   get methods(): Transaction {
     return {
-      send: (record: ProducerRecord) => this.#whileActive(() => this.#sender.send(record)),
+      send: (record: ProducerRecord) => this.#whileActive(() => this.#track(this.#sender.send(record))),
       sendBatch: (batch: ProducerBatch): Promise<RecordMetadata[]> =>
-        this.#whileActive(() => this.#sender.sendBatch(batch)),
+        this.#whileActive(() => this.#track(this.#sender.sendBatch(batch))),
       sendOffsets: (offsets) => this.#whileActive(() => this.#sendOffsets(offsets)),
       commit: () => this.#whileActive(() => this.#end(() => this.#commit())),
       // Abort is also allowed after a failed commit, as the only way to continue.
@@ -108,8 +120,15 @@ class OpenTransaction {
     return act()
   }
 
+  #track<T>(send: Promise<T>): Promise<T> {
+    this.#pendingSends.add(send)
+    return send.finally(() => this.#pendingSends.delete(send))
+  }
+
   async #commit(): Promise<void> {
-    await this.#sender.waitForLookups()
+    // A `sendBatch` rejects at its first failure, while its other topics may still be waiting for metadata.
+    const results = await Promise.allSettled([...this.#pendingSends, this.#sender.waitForLookups()])
+    for (const result of results) if (result.status === 'rejected') throw result.reason
     await this.#core.commit()
     for (const { groupId, offsets } of this.#sentOffsets) this.#readers.setCommitted(groupId, offsets)
   }
@@ -124,7 +143,8 @@ class OpenTransaction {
   async #end(act: () => Promise<void>): Promise<void> {
     this.#state = 'ending'
     try {
-      await act()
+      this.ending = act()
+      await this.ending
       this.#state = 'ended'
     } catch (error) {
       this.#state = 'failed'
