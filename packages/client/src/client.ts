@@ -258,7 +258,7 @@ export class Client implements Router {
    */
   produce(topic: string, records: readonly RecordToProduce[], options?: ProduceOptions): Promise<ProducedRecord[]> {
     warnOfUnknownOptions(this.cluster.logger, 'produce', options ?? {}, ['acks', 'compression', 'timeoutMs'])
-    return this.#simpleProducers.produce(topic, records, options)
+    return this.#simpleProducers.produce(topic, records, options ?? {})
   }
 
   /**

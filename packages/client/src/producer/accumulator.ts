@@ -323,6 +323,7 @@ export class Accumulator {
   #advance(topic: TopicQueues, queued: QueuedSend): boolean {
     const { records, send } = queued
     if (send.isDone) return true
+    if (queued.isSuspended) return false
     if (topic.queues.length === 0) {
       this.#refreshMetadata(topic)
       return false
@@ -333,13 +334,17 @@ export class Accumulator {
       for (; queued.index < records.length; queued.index += 1) {
         const serialized = queued.ready ?? queued.serialize()
         if (serialized instanceof Promise) {
-          this.#awaitSerializer(topic, queued, serialized)
+          this.#suspend(topic, queued, serialized)
           return false
         }
         // Fast path: most records go into the same batch as the previous record, so no partition has to be chosen.
         if (batch !== undefined && appendToSameBatch(batch, queued, serialized, nowMs)) {
           topic.partitioner.addStickyBytes(serialized.value?.length ?? 0)
           continue
+        }
+        if ((records[queued.index]!.partition ?? 0) >= topic.queues.length && !queued.hasFreshMetadata) {
+          this.#suspend(topic, queued, this.#findNewPartitions(topic, queued, serialized))
+          return false
         }
         batch = this.#place(topic, queued, serialized, nowMs)
         if (batch === undefined) {
@@ -363,8 +368,8 @@ export class Accumulator {
   #place(topic: TopicQueues, queued: QueuedSend, record: SerializedRecord, nowMs: number): QueuedBatch | undefined {
     const { records, index, send, compression } = queued
     const { key, value, headers } = record
-    const { partition: wanted, timestampMs = nowMs } = records[index]!
-    const partition = wanted ?? topic.partitioner.choose(topic.name, key, value, headers)
+    const timestampMs = queued.getTimestamp(nowMs)
+    const partition = records[index]!.partition ?? topic.partitioner.choose(topic.name, key, value, headers)
     const isSticky = partition === ANY_PARTITION
     let queue = topic.queues[isSticky ? topic.partitioner.sticky() : partition]
     if (queue === undefined) {
@@ -518,10 +523,10 @@ export class Accumulator {
         cause,
       })
     }
-    if (queued.ready === undefined) {
+    if (queued.ready === undefined || queued.isSuspended) {
       return new ClientError(
         'timeout',
-        `a serializer or a send before it took longer than ${maxBlockMs} ms (max.block.ms)`,
+        `a metadata request, a serializer or a send before it took longer than ${maxBlockMs} ms (max.block.ms)`,
       )
     }
     return new ClientError(
@@ -550,9 +555,21 @@ export class Accumulator {
       })
   }
 
-  #awaitSerializer(topic: TopicQueues, queued: QueuedSend, serialized: Promise<SerializedRecord>): void {
-    serialized.then(
+  /** Fetches the partition count once for all waiting sends, and then returns `record`. */
+  async #findNewPartitions(topic: TopicQueues, queued: QueuedSend, record: SerializedRecord) {
+    const waiting = [queued, ...topic.blocked]
+    const { cluster, config } = this.#options
+    await cluster.retrying(() => cluster.refresh({ topics: [topic.name] }), { timeoutMs: config.maxBlockMs })
+    for (const send of waiting) send.hasFreshMetadata = true
+    return record
+  }
+
+  /** Resumes a send when its next record is ready. */
+  #suspend(topic: TopicQueues, queued: QueuedSend, record: Promise<SerializedRecord>): void {
+    queued.isSuspended = true
+    record.then(
       (ready) => {
+        queued.isSuspended = false
         queued.ready = ready
         if (topic.blocked[0] === queued) this.#pump(topic)
       },
@@ -645,9 +662,9 @@ export class Accumulator {
  * that call closed the batch.
  */
 function appendToSameBatch(batch: QueuedBatch, queued: QueuedSend, record: SerializedRecord, nowMs: number): boolean {
-  const { partition, timestampMs = nowMs } = queued.records[queued.index]!
+  const { partition } = queued.records[queued.index]!
   if (record.key !== null || (partition ?? ANY_PARTITION) !== ANY_PARTITION || !batch.isOpen) return false
-  if (!append(batch, record, timestampMs)) return false
+  if (!append(batch, record, queued.getTimestamp(nowMs))) return false
   queued.send.place(batch, batch.recordCount)
   batch.recordCount += 1
   return true

@@ -17,6 +17,7 @@ it('reports an invalid record before anything is sent', async () => {
     await expect(produce({ value: { id: 1 } })).rejects.toThrow('value of record 1 is an object')
     await expect(produce({ key: 7, value: '' })).rejects.toThrow('key of record 1 is number')
     await expect(produce({ value: '', headers: [{ key: 'h', value: [1] }] })).rejects.toThrow('header h of record 1')
+    await expect(produce({ value: 'v', timestampMs: Number.NaN })).rejects.toThrow('timestampMs of record 1 is NaN')
     await expect(produce(null as never)).rejects.toThrow('record 1 is not an object')
     await expect(produce({ value: 'v', partition: 0.5 })).rejects.toThrow('partition of record 1 is 0.5')
     await expect(client.produce(undefined as never, [{ value: 'v' }])).rejects.toThrow('produce takes a topic name')

@@ -1,7 +1,7 @@
 import type { CompressionType } from '@ottla/protocol/compression'
 import { parseSettings } from '../config/parse-settings.ts'
 import { producerSettings } from '../config/producer-settings.ts'
-import { listHeaders } from './queued-send.ts'
+import { isTimestamp, listHeaders } from './queued-send.ts'
 
 /** A record for `client.produce`. Strings are written as UTF-8, and a `null` value is a tombstone. */
 export interface RecordToProduce {
@@ -47,7 +47,12 @@ export function checkArguments(topic: string, records: readonly RecordToProduce[
   }
 }
 
-function checkRecord({ key, value, headers, partition }: RecordToProduce, index: number): void {
+function checkRecord({ key, value, headers, partition, timestampMs }: RecordToProduce, index: number): void {
+  if (!isTimestamp(timestampMs ?? 0)) {
+    throw new RangeError(
+      `produce: timestampMs of record ${index} is ${timestampMs}; it must be milliseconds since 1970`,
+    )
+  }
   if (!Number.isInteger(Number(partition ?? 0))) {
     throw new RangeError(`produce: partition of record ${index} is ${partition}; it must be an integer`)
   }

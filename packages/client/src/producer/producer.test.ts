@@ -42,6 +42,35 @@ const DELIVERY_MS = 120_000
 const numbered = (count: number, from = 0) => Array.from({ length: count }, (_, index) => `v${from + index}`)
 
 describe('Producer', () => {
+  it('finds a new partition, with shared metadata requests and without reordering', () =>
+    play({}, async ({ broker, producer }) => {
+      await producer.send('orders', { value: 'before' })
+      broker.addPartition()
+      const countBefore = broker.metadataCount
+      const send = (value: string, partition: number) => producer.send('orders', { value, partition })
+      const results = await Promise.allSettled(numbered(50).flatMap((value) => [send(value, 1), send(value, 9)]))
+      expect(broker.logs).toEqual([['before'], numbered(50)])
+      expect(results.at(-1)).toMatchObject({ reason: { message: 'orders has partitions 0 to 1, not 9' } })
+      expect(broker.metadataCount - countBefore).toBe(2)
+    }))
+
+  it('serializes each record once if memory is freed while a serializer is running', () =>
+    play({ bufferMemory: 1_000, batchSize: 0 }, async ({ broker, client, producer }) => {
+      await producer.send('orders', { value: 'before' })
+      const serialize = (value: string) => client.clock.sleep(1_000).then(() => value)
+      const slow = topic('orders', { value: { serialize, deserialize: () => '' } })
+      const large = { value: 'x'.repeat(700) }
+      const controller = new AbortController()
+      const sends = [
+        producer.send('orders', large),
+        producer.send('orders', large, { signal: controller.signal }),
+        producer.send(slow, [{ value: 'a' }, { value: 'b' }]),
+      ]
+      controller.abort()
+      await Promise.allSettled(sends)
+      expect(broker.logs[0]!.slice(2)).toEqual(['a', 'b'])
+    }))
+
   it("returns each record's offset, and keeps the order of calls that are not awaited", () =>
     play({ partitionCount: 3 }, async ({ broker, producer }) => {
       const sends = numbered(20).map((value) => producer.send('orders', { value, partition: 1 }))

@@ -52,6 +52,10 @@ export class QueuedSend {
   index = 0
   /** The next record, if it is already serialized and waits for memory. */
   ready: SerializedRecord | undefined
+  /** Whether a serializer or a metadata request is running for the next record. Only its completion resumes the send. */
+  isSuspended = false
+  /** Whether the partition count was fetched after this call was made. */
+  hasFreshMetadata = false
   /**
    * One object that is reused for every serialized record. This is safe because each record is appended to a batch
    * before the next one is serialized.
@@ -101,6 +105,18 @@ export class QueuedSend {
     serialized.value = this.#checked(valueBytes, 'value')
     serialized.headers = headers
     return serialized
+  }
+
+  /** Returns the timestamp of the next record in whole milliseconds. */
+  getTimestamp(nowMs: number): number {
+    const given = this.records[this.index]!.timestampMs
+    if (given === undefined || given === null) return nowMs
+    if (Number.isInteger(given)) return given
+    if (isTimestamp(given)) return Math.floor(Number(given))
+    throw new ClientError(
+      'invalid-argument',
+      `timestampMs of ${this.#name} is ${given}: expected milliseconds since 1970`,
+    )
   }
 
   /** This is a separate method because a closure in `serialize` would allocate its scope for every record. */
@@ -164,6 +180,11 @@ export function listHeaders(headers: HeadersToSend): readonly { readonly key: st
   }
   const entries = Symbol.iterator in headers ? [...(headers as Map<string, HeaderValue>)] : Object.entries(headers)
   return entries.map(([key, value]) => ({ key, value }))
+}
+
+/** Also accepts a `Date`, a bigint and a numeric string, which JavaScript callers pass. */
+export function isTimestamp(given: unknown): boolean {
+  return given !== '' && typeof given !== 'boolean' && Number.isFinite(Number(given))
 }
 
 function hasHeaders(headers: HeadersToSend | null | undefined): headers is HeadersToSend {

@@ -30,7 +30,7 @@ export class SimpleProducers {
   async produce(
     topic: string,
     records: readonly RecordToProduce[],
-    options: ProduceOptions = {},
+    options: ProduceOptions,
   ): Promise<ProducedRecord[]> {
     checkArguments(topic, records)
     if (records.length === 0) return []
