@@ -23,7 +23,7 @@ it('writes earlier sends before it disconnects, but does not wait forever for a 
     expect(await sends[0]).toMatchObject([{ baseOffset: '0' }])
     expect(await sends[1]).toContain('The producer disconnected before the metadata of topic "missing"')
     await producer.connect()
-    await Promise.all([producer.disconnect(), producer.connect()])
+    await Promise.all([producer.disconnect(), producer.disconnect(), producer.connect()])
     await producer.send({ topic: 'orders', messages: [{ value: 'reconnected' }] })
     await Promise.all([producer.disconnect(), producer.connect(), producer.disconnect()])
     await expect(producer.send({ topic: 'orders', messages: [{ value: 'late' }] })).rejects.toThrow('is disconnected')

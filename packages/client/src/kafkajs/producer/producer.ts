@@ -119,7 +119,7 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     events,
     on: (name, listener) => emitter.on(name, listener as (event: unknown) => void),
     async connect() {
-      if (disconnecting !== undefined) await disconnecting
+      while (disconnecting !== undefined) await disconnecting
       await link.connect()
       emitter.emit(events.CONNECT)
     },
