@@ -27,6 +27,8 @@ it('writes earlier sends before it disconnects, but does not wait forever for a 
     await producer.send({ topic: 'orders', messages: [{ value: 'reconnected' }] })
     await Promise.all([producer.disconnect(), producer.connect(), producer.disconnect()])
     await expect(producer.send({ topic: 'orders', messages: [{ value: 'late' }] })).rejects.toThrow('is disconnected')
+    await Promise.all([producer.disconnect(), producer.disconnect(), producer.connect(), producer.disconnect()])
+    await expect(producer.send({ topic: 'orders', messages: [{ value: 'late' }] })).rejects.toThrow('is disconnected')
     expect(broker.logs).toEqual([['last', 'reconnected']])
     await broker.close()
   })

@@ -1,3 +1,4 @@
+import { Lane } from '@ottla/platform'
 import type { Client } from '../../client.ts'
 import type { ClientPlatform } from '../../client-platform.ts'
 import type { Producer as CoreProducer } from '../../producer/producer.ts'
@@ -55,9 +56,11 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     metadataMaxAgeMs: given.metadataMaxAge,
     observer: requestEvents(emitter, events, platform.clock),
   })
-  let disconnecting: Promise<void> | undefined
+  /** Orders `connect` and `disconnect`, so that the last call decides the state. */
+  const lane = new Lane()
+  let pendingDisconnects = 0
   const client = (): Client => {
-    if (disconnecting !== undefined)
+    if (pendingDisconnects > 0)
       throw new KafkaJSNonRetriableError(
         "The producer is disconnecting; therefore, it can't safely accept messages anymore",
       )
@@ -111,7 +114,7 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
       await link.disconnect()
     } finally {
       limit.cancel()
-      disconnecting = undefined
+      pendingDisconnects -= 1
     }
   }
 
@@ -119,15 +122,14 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     events,
     on: (name, listener) => emitter.on(name, listener as (event: unknown) => void),
     async connect() {
-      while (disconnecting !== undefined) await disconnecting
-      await link.connect()
+      // The attempt only starts in the lane, so that concurrent calls share it.
+      const { attempt } = await lane.runExclusive(async () => ({ attempt: link.connect() }))
+      await attempt
       emitter.emit(events.CONNECT)
     },
     async disconnect() {
-      // A `connect` that waits for an earlier `disconnect` resumes first, so the last call decides the state.
-      if (disconnecting !== undefined) await disconnecting
-      disconnecting ??= disconnect()
-      await disconnecting
+      pendingDisconnects += 1
+      await lane.runExclusive(disconnect)
       emitter.emit(events.DISCONNECT)
     },
     isIdempotent: () => idempotent,
