@@ -1,4 +1,4 @@
-import type { Clock, Logger, Random } from '@ottla/platform'
+import type { Clock, Logger, Random, Timer } from '@ottla/platform'
 import type { StreamFactory } from '@ottla/platform/node'
 import { type ApiSpec, KafkaError, type MessageInput, type Uuid } from '@ottla/protocol'
 import type { SaslOptions } from '@ottla/security'
@@ -17,6 +17,7 @@ import { ConnectionError } from './connection/connection-error.ts'
 import { ConnectionPool, type ConnectionPurpose } from './connection/pool.ts'
 import type { LoginSession } from './connection/session.ts'
 import { connectionSecurity } from './connection-security.ts'
+import type { ConsumerCloseOptions } from './consumer/close-wait.ts'
 import { Consumer } from './consumer/consumer.ts'
 import type { ConsumerOptions } from './consumer/consumer-parts.ts'
 import { PartitionReader, type ReadOptions, readOptionNames } from './consumer/partition-reader.ts'
@@ -85,6 +86,9 @@ const ownOptions = [
   ...['sasl', 'socketFactory', 'authenticate', 'observer', 'logger', 'platform', 'openTelemetry', 'codecs'],
 ]
 
+/** The part of the timeout of `close` that record handlers may use. The rest is for commits and pending sends. */
+const HANDLER_SHARE = 0.8
+
 /**
  * A client of one cluster. It owns the connections and metadata that its producers, consumers and admin share. Create
  * one with {@link connect}.
@@ -110,7 +114,7 @@ export class Client implements Router {
   /** The settings that the application set on the client. The client's producers inherit them. */
   readonly #inherited: SharedSettings
   readonly #producers = new Set<Producer>()
-  readonly #consumers = new Set<{ close(): Promise<void> }>()
+  readonly #consumers = new Set<{ close(options: ConsumerCloseOptions): Promise<void> }>()
   readonly #simpleProducers: SimpleProducers
   readonly #telemetry: Telemetry | undefined
   #areProducersClosed = false
@@ -320,13 +324,46 @@ export class Client implements Router {
   /**
    * Closes the client. First the consumers finish their current records and commit, then the producers flush, and then
    * all connections close. It is safe to await this inside a record handler or a consumer loop.
+   *
+   * `timeoutMs` limits the whole call. When it expires, pending sends are rejected and the connections are closed.
    */
-  async close(): Promise<void> {
-    await Promise.all([...this.#consumers].map((consumer) => consumer.close()))
-    this.#areProducersClosed = true
-    await Promise.all([this.#simpleProducers, ...this.#producers].map((producer) => producer.close()))
+  async close(options?: { readonly timeoutMs?: number | undefined }): Promise<void> {
+    const timeoutMs = options?.timeoutMs
+    if (timeoutMs === undefined) return await this.#closeInOrder({})
+    if (!Number.isFinite(timeoutMs) || timeoutMs < 0) {
+      throw new ClientError('invalid-argument', `timeoutMs=${timeoutMs}: expected a finite number of at least 0`)
+    }
+    let timer: Timer | undefined
+    const expired = new Promise<'expired'>((resolve) => {
+      timer = this.clock.setTimer(timeoutMs, () => resolve('expired'), { holdsProcess: true })
+    })
+    try {
+      // `endsWithin` would cut the async stack trace, in which a consumer finds a handler that is awaiting this call.
+      const outcome = await Promise.race([this.#closeInOrder({ waitMsMax: timeoutMs * HANDLER_SHARE }), expired])
+      if (outcome !== 'expired') return
+    } finally {
+      timer?.cancel()
+    }
+    this.cluster.logger?.warn({ timeoutMs }, 'closing timed out; pending sends and commits are abandoned')
+    const error = new ClientError(
+      'closed',
+      `the record was not acknowledged within the ${timeoutMs} ms of client.close`,
+    )
+    void this.#closeProducers()
+    for (const producer of [this.#simpleProducers, ...this.#producers]) producer.giveUp(error)
+    await this.cluster.close()
+  }
+
+  async #closeInOrder(options: ConsumerCloseOptions): Promise<void> {
+    await Promise.all([...this.#consumers].map((consumer) => consumer.close(options)))
+    await this.#closeProducers()
     await this.#telemetry?.close()
     await this.cluster.close()
+  }
+
+  #closeProducers(): Promise<unknown> {
+    this.#areProducersClosed = true
+    return Promise.all([this.#simpleProducers, ...this.#producers].map((producer) => producer.close()))
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -35,6 +35,8 @@ export class TopicCopier {
     this.#producer = options.target.producer({
       compressionType: options.compression,
       lingerMs: 0,
+      // The copy stops at an invalid record, so the records after it must not be written.
+      failsWholeBatch: true,
       maxRequestSize: RECORD_BYTES_MAX,
       bufferMemory: 2 * RECORD_BYTES_MAX,
     })

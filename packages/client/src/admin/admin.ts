@@ -26,7 +26,8 @@ export type ConfigEntry = DescribeConfigsResponse['results'][number]['configs'][
 
 /**
  * The admin client, grouped by subject. A method that takes a list returns one outcome per item, each with its own
- * error; `succeeded` throws the first of these errors. Methods reject with a `ConnectionError` if no broker responds.
+ * error; `succeeded` throws the first of these errors. Methods reject with a `ConnectionError` if no broker responds
+ * within `retryTimeoutMs`.
  *
  * @example
  * ```ts
@@ -126,11 +127,12 @@ export class Admin {
    */
   async describeConfigs(resource: ConfigResource, names: readonly string[] | null = null): Promise<ConfigEntry[]> {
     const configurationKeys = names === null ? null : [...names]
-    const response = await this.#router.send(describeConfigsApi, {
+    const request = {
       resources: [{ ...configRequestOf(resource), configurationKeys }],
       includeSynonyms: true,
       includeDocumentation: true,
-    })
+    }
+    const response = await this.#router.retrying(() => this.#router.send(describeConfigsApi, request))
     const [result] = response.results
     if (result === undefined) return []
     throwIfFailed(result.errorCode, result.errorMessage)

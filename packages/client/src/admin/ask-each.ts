@@ -47,6 +47,10 @@ const transientErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
   ...(['OFFSET_NOT_AVAILABLE', 'KAFKA_STORAGE_ERROR'] as const),
 ])
 
+export function isTransientError(error: unknown): boolean {
+  return error instanceof KafkaError && transientErrors.has(error.errorName)
+}
+
 /**
  * Groups items by target broker, sends the requests in parallel, and retries the items that fail with a transient
  * error. Returns a value or an error for each item, in item order. Rejects only if no broker responds at all.
@@ -86,7 +90,7 @@ export async function askEach<Item, Value>(
       if (!(result instanceof KafkaError)) return false
       const isFromLeader = asksLeaders && result !== places[position]
       const isLeaderBehind = isFromLeader && result.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
-      if (!isLeaderBehind && !transientErrors.has(result.errorName)) return false
+      if (!isLeaderBehind && !isTransientError(result)) return false
       transientError = result
       return true
     })

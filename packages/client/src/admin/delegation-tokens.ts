@@ -51,12 +51,13 @@ export class DelegationTokenAdmin {
   }
 
   /**
-   * Creates a token. The request is not retried, because a lost response would leave a token that no client knows
-   * about.
+   * Creates a token. It waits for a broker, but sends the request only once, because a lost response would leave a
+   * token that no client knows about.
    */
   async create({ owner, renewers = [], lifetimeMsMax = -1 }: NewDelegationToken = {}): Promise<DelegationToken> {
     const asked = owner === undefined ? undefined : partsOf(owner)
-    const response = await this.#router.send(createDelegationTokenApi, {
+    const connection = await this.#router.retrying(() => this.#router.anyConnection())
+    const response = await connection.send(createDelegationTokenApi, {
       ...(asked && { ownerPrincipalType: asked.principalType, ownerPrincipalName: asked.principalName }),
       renewers: renewers.map(partsOf),
       maxLifetimeMs: lifetimeMsMax,
@@ -96,14 +97,18 @@ export class DelegationTokenAdmin {
    * Renews a token for `periodMs` from now, by default for the broker's renewal period. Returns the new expiry time.
    */
   async renew(hmac: Uint8Array, periodMs = -1): Promise<number> {
-    const response = await this.#router.send(renewDelegationTokenApi, { hmac, renewPeriodMs: periodMs })
+    const response = await this.#router.retrying(() =>
+      this.#router.send(renewDelegationTokenApi, { hmac, renewPeriodMs: periodMs }),
+    )
     throwIfFailed(response.errorCode)
     return response.expiryTimestampMs
   }
 
   /** Expires a token after `periodMs`, by default immediately. Returns the new expiry time. */
   async expire(hmac: Uint8Array, periodMs = -1): Promise<number> {
-    const response = await this.#router.send(expireDelegationTokenApi, { hmac, expiryTimePeriodMs: periodMs })
+    const response = await this.#router.retrying(() =>
+      this.#router.send(expireDelegationTokenApi, { hmac, expiryTimePeriodMs: periodMs }),
+    )
     throwIfFailed(response.errorCode)
     return response.expiryTimestampMs
   }

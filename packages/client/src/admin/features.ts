@@ -50,10 +50,13 @@ export class FeatureAdmin {
 
   /** Returns the supported and finalized feature levels that one broker reports. Asks any broker by default. */
   async describe(brokerId?: number): Promise<FeatureLevels> {
-    const connection =
-      brokerId === undefined ? await this.#router.anyConnection() : await this.#router.connectionTo(brokerId)
     const request = { clientSoftwareName: 'ottla', clientSoftwareVersion: '1' }
-    const response = await connection.send(apiVersionsApi, request)
+    const response = await this.#router.retrying(async () => {
+      const connection = await (brokerId === undefined
+        ? this.#router.anyConnection()
+        : this.#router.connectionTo(brokerId))
+      return connection.send(apiVersionsApi, request)
+    })
     const error = KafkaError.fromCode(response.errorCode)
     if (error !== undefined) throw error
     const finalized = new Map(response.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]))
@@ -78,7 +81,7 @@ export class FeatureAdmin {
     updates: readonly FeatureUpdate[],
     options: { readonly validateOnly?: boolean } = {},
   ): Promise<FeatureUpdateResult[]> {
-    const response = await this.#router.send(updateFeaturesApi, {
+    const request = {
       timeoutMs,
       featureUpdates: updates.map(({ feature, level, type }) => ({
         feature,
@@ -86,7 +89,8 @@ export class FeatureAdmin {
         upgradeType: upgradeTypes[type],
       })),
       validateOnly: readValidateOnly(options),
-    })
+    }
+    const response = await this.#router.retrying(() => this.#router.send(updateFeaturesApi, request))
     const whole = KafkaError.fromCode(response.errorCode, response.errorMessage ?? undefined)
     const own = new Map(response.results.map((result) => [result.feature, result]))
     return updates.map(({ feature }) => {

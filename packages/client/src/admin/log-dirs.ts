@@ -6,6 +6,7 @@ import type { Router } from '../routing.ts'
 import { askEach } from './ask-each.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 import { byPartition, errorAt, nameOf } from './partition-results.ts'
+import { fetchBrokerIds } from './retry-outage.ts'
 import { throwIfFailed } from './throw-if-failed.ts'
 
 /** A broker's log directory and the replicas in it. */
@@ -77,8 +78,7 @@ export class LogDirAdmin {
     brokerIds?: readonly number[],
     partitions?: readonly TopicPartition[],
   ): Promise<Outcome<{ brokerId: number }, BrokerStorage>[]> {
-    if (brokerIds === undefined) await this.#router.metadata.refresh(await this.#router.anyConnection(), [])
-    const asked = brokerIds ?? [...this.#router.metadata.brokers.keys()]
+    const asked = brokerIds ?? (await fetchBrokerIds(this.#router))
     const topics =
       partitions === undefined
         ? null

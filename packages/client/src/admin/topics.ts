@@ -12,6 +12,7 @@ import type { Router } from '../routing.ts'
 import { askEach, atController, atLeaders } from './ask-each.ts'
 import { indexBy } from './index-by.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
+import { retryOutage } from './retry-outage.ts'
 import { type DescribeTopicsOptions, describeTopics, type TopicDescription } from './topic-descriptions.ts'
 import { readValidateOnly } from './validate-only.ts'
 
@@ -80,13 +81,18 @@ export class TopicAdmin {
 
   /** Lists all topics, including internal ones, sorted by name. */
   async list(): Promise<TopicMetadata[]> {
-    const topics = await this.#router.metadata.refresh(await this.#router.anyConnection(), null)
+    const topics = await this.#refresh(null)
     return topics.sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
   /** Fetches current metadata for the given topics. Throws the error of the first topic that fails. */
   async metadata(names: readonly string[]): Promise<TopicMetadata[]> {
-    return this.#router.metadata.refresh(await this.#router.anyConnection(), names)
+    return this.#refresh(names)
+  }
+
+  #refresh(names: readonly string[] | null): Promise<TopicMetadata[]> {
+    const router = this.#router
+    return retryOutage(router, async () => router.metadata.refresh(await router.anyConnection(), names))
   }
 
   /** Describes topics in detail, including each partition's leader, ISR and eligible leader replicas. */

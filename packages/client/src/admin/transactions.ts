@@ -7,9 +7,11 @@ import {
   writeTxnMarkersApi,
 } from '@ottla/protocol/messages'
 import { coordinatorOf } from '../coordinator.ts'
+import { retryingAtLeader } from '../retry.ts'
 import type { Router } from '../routing.ts'
 import { askEach, atCoordinators } from './ask-each.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
+import { fetchBrokerIds, retryOutage } from './retry-outage.ts'
 import { throwIfFailed } from './throw-if-failed.ts'
 
 /** A transactional id as `admin.transactions.list` returns it. */
@@ -75,8 +77,7 @@ export class TransactionAdmin {
   /** Lists the transactional ids of all coordinators. */
   async list(filter: TransactionsFilter = {}): Promise<ListedTransaction[]> {
     const { states = [], producerIds = [], durationMs, pattern } = filter
-    await this.#router.metadata.refresh(await this.#router.anyConnection(), [])
-    const asked = [...this.#router.metadata.brokers.keys()].map((brokerId) =>
+    const asked = (await fetchBrokerIds(this.#router)).map((brokerId) =>
       this.#router.retrying(async () => {
         const connection = await this.#router.connectionTo(brokerId)
         const response = await connection.send(listTransactionsApi, {
@@ -121,9 +122,8 @@ export class TransactionAdmin {
 
   /** Returns the active producers of a partition, as its leader or the replica on `brokerId` knows them. */
   async producers({ topic, partition }: PartitionName, brokerId?: number): Promise<PartitionProducer[]> {
-    // Fail fast on an unknown partition: it is more often a mistake than a topic that is being created.
-    await this.#router.leaderOf(topic, partition)
-    return this.#router.retrying(async () => {
+    await this.#requirePartition(topic, partition)
+    return retryingAtLeader(this.#router, topic, async () => {
       const leader = await this.#router.leaderOf(topic, partition)
       const connection = brokerId === undefined ? leader : await this.#router.connectionTo(brokerId)
       const response = await connection.send(describeProducersApi, {
@@ -142,14 +142,22 @@ export class TransactionAdmin {
     })
   }
 
+  /** Fails fast on an unknown partition: it is more often a mistake than a topic that is being created. */
+  async #requirePartition(topic: string, partition: number): Promise<void> {
+    await retryOutage(this.#router, async () => {
+      await this.#router.topic(topic, { fresh: true })
+      await this.#router.leaderOf(topic, partition)
+    })
+  }
+
   /** Aborts a transaction in one partition, bypassing the coordinator. Use this only for hanging transactions. */
   async abort(
     { topic, partition }: PartitionName,
     producer: Pick<PartitionProducer, 'producerId' | 'producerEpoch' | 'coordinatorEpoch'>,
   ): Promise<void> {
     const { producerId, producerEpoch, coordinatorEpoch } = producer
-    await this.#router.leaderOf(topic, partition)
-    return this.#router.retrying(async () => {
+    await this.#requirePartition(topic, partition)
+    return retryingAtLeader(this.#router, topic, async () => {
       const connection = await this.#router.leaderOf(topic, partition)
       const marker = {
         producerId,

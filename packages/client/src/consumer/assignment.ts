@@ -140,6 +140,7 @@ export class Assignment implements AssignmentOwner {
   stopAll(): void {
     for (const partition of this.#partitions.values()) {
       partition.isLeaving = true
+      partition.isLost = true
       // The records that are still being processed no longer belong to this consumer. Reset the partition's position,
       // so that no caller keeps waiting for those records to finish.
       partition.moveTo(undefined)
@@ -199,6 +200,7 @@ export class Assignment implements AssignmentOwner {
   #remove(partitions: readonly AssignedPartition[]): void {
     const { fetcher, source } = this.#options
     for (const partition of partitions) {
+      partition.isLost = true
       partition.moveTo(undefined)
       this.#partitions.delete(placeOf(partition))
       fetcher.delete(partition)

@@ -10,6 +10,14 @@ export const STEP_CLOSE_MS = 30_000
  */
 export const SHORT_CLOSE_MS = 1_000
 
+/** The options of a consumer's `close`. */
+export interface ConsumerCloseOptions {
+  /** How long to wait for the records that are being processed. */
+  readonly timeoutMs?: number
+  /** @internal Shortens that wait, so that `client.close` meets its own timeout. */
+  readonly waitMsMax?: number
+}
+
 /** Lets `close` wait for the records that are being handled, except for those whose handler is itself awaiting `close`. */
 export class CloseWait {
   readonly ownCaller = new OwnCaller()

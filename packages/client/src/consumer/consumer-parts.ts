@@ -143,7 +143,11 @@ export function consumerParts<K, V>(
     isCommittedOnly,
     onFailed,
     timeoutMs: config.defaultApiTimeoutMs,
-    resetOf: (topic) => parseOffsetReset(options.offsetResetOf?.(topic) ?? config.autoOffsetReset) as OffsetReset,
+    resetOf: (topic) => {
+      // Records in a retry topic are already committed in their original topic, so starting later would lose them.
+      const reset = retryTopics.has(topic) ? 'earliest' : (options.offsetResetOf?.(topic) ?? config.autoOffsetReset)
+      return parseOffsetReset(reset) as OffsetReset
+    },
     partitions: () => assignment.partitions,
     onFound: () => fetcher.pump(),
   })
@@ -222,6 +226,7 @@ export function consumerParts<K, V>(
     deserializers = new Map([...deserializers, ...selection.deserializers])
     decoders.clear()
     subscription = new Subscription(selection.wanted, { excludesInternal: config.excludeInternalTopics })
+    if (retryTopics.size > 0) subscription = subscription.with([...retryTopics])
     membership ??= join()
     stopKeepingFresh ??= cluster.keepFresh(() => (subscription as Subscription).wantedMetadata, config.metadataMaxAgeMs)
   }

@@ -4,8 +4,9 @@ import type { CommittedOffset } from '../admin/groups/group-offsets.ts'
 import type { Cluster } from '../cluster.ts'
 import { warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
+import type { OffsetToSend } from '../producer/transaction-requests.ts'
 import { BlockWatch, callerOf } from './block-watch.ts'
-import { CloseWait, SHORT_CLOSE_MS, STEP_CLOSE_MS } from './close-wait.ts'
+import { CloseWait, type ConsumerCloseOptions, SHORT_CLOSE_MS, STEP_CLOSE_MS } from './close-wait.ts'
 import type { ConsumedBatch } from './consumed-batch.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
 import { type ConsumerOptions, type ConsumerParts, consumerParts } from './consumer-parts.ts'
@@ -14,6 +15,7 @@ import type { MaybeTaken, Taken } from './fetch/record-source.ts'
 import { measuredConsumer } from './measured-consumer.ts'
 import { type Committer, fetchGroupOffsets } from './offsets/group-offsets.ts'
 import { EARLIEST, LATEST, listOffsets } from './offsets/list-offsets.ts'
+import { findNextOffset } from './offsets/next-offset.ts'
 import { placeOf, type TopicPartition } from './offsets/topic-partition.ts'
 import type { StartPosition } from './partition-reader.ts'
 import type { PauseOptions } from './pauses.ts'
@@ -88,6 +90,8 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   #hasFailed = false
   #hasTimedOut = false
   #closing: Promise<void> | undefined
+  /** Whether `close` has made its last commit. Until then, handlers and `onRevoked` may still commit. */
+  #isClosed = false
   #pollTimer: Timer | undefined
 
   constructor(cluster: Cluster, options: ConsumerOptions<unknown, unknown>, owner: ConsumerOwner = {}) {
@@ -186,15 +190,14 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       const traced = options.isTraced === false ? undefined : this.#tracedReader
       await runHandlers(traced === undefined ? options : tracedHandlers(options, traced), {
         start: () => this.#requestMore(),
+        isEnding: () => this.#waiter.isEnding,
         takeRecord: () => (this.#waiter.isEnding ? undefined : (source.takeRecord() as MaybeTaken<R>)),
         takeBatch: () =>
           this.#waiter.isEnding ? undefined : (source.takeBatch() as unknown as MaybeTaken<BatchOf<R>>),
         next: (take) => this.#waiter.next(take),
         finish: (taken) => {
           assignment.finish(taken)
-          this.#closeWait.onHandlerEnded()
           if (this.#hasTimedOut && this.#active?.size === 0) this.#start()
-          this.#waiter.wake()
         },
         giveBack: (taken) => assignment.giveBack(taken),
         wake: () => {
@@ -358,13 +361,11 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    * consumer is not a member, because another member may own its partitions.
    */
   get groupMember(): { readonly groupId: string } & Committer {
-    const { group, membership, assignment } = this.#parts
-    // Throw if the consumer has lost a partition of the records that it delivered last. Otherwise, after the consumer
+    const { group, membership } = this.#parts
+    // Throw if the consumer has lost a partition of the records that are being processed. Otherwise, after it
     // rejoins, the broker would accept a commit of those records' offsets, although the records will be delivered
     // again.
-    const lost = this.#delivered.find(
-      ({ partition }) => !assignment.has(partition) || assignment.get(partition) !== partition,
-    )
+    const lost = this.#current.find(({ partition }) => partition.isLost)
     if (lost !== undefined) {
       const reason = `it has lost ${lost.partition} since it delivered the records`
       throw new ClientError('invalid-state', `the consumer cannot take part in a transaction: ${reason}`)
@@ -375,13 +376,22 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     throw new ClientError('invalid-state', `the consumer cannot take part in a transaction: ${reason}`)
   }
 
+  /** @internal Returns the offsets that `sendOffsets` commits. Throws if a partition is not assigned. */
+  resolveOffsets(offsets: readonly OffsetToSend[]): OffsetToSend[] {
+    return offsets.map((given) => {
+      const { timestampMs, ...rest } = given
+      return { ...rest, offset: findNextOffset(given, this.#current, this.#parts.assignment.get(given).position) }
+    })
+  }
+
   /**
    * Commits the given offsets, or by default everything delivered so far, including the current record. Rejects with
-   * the `KafkaError` of the first partition that fails.
+   * the `KafkaError` of the first partition that fails, or with a `ClientError` if the consumer is closed.
    */
   async commit(offsets?: OffsetToCommit | readonly OffsetToCommit[]): Promise<void> {
     const { committer, assignment } = this.#parts
     if (committer === undefined) throw new ClientError('invalid-state', 'a consumer without group.id cannot commit')
+    if (this.#isClosed) throw new ClientError('closed', 'cannot commit: the consumer was closed')
     if (offsets === undefined) {
       this.#finishDelivered()
       await this.#withinApiTimeout('commit', committer.commitHandled(assignment.partitions))
@@ -389,9 +399,10 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     }
     const list = (Array.isArray(offsets) ? offsets : [offsets]) as readonly OffsetToCommit[]
     const committing = committer.commit(
-      list.map(({ topic, partition, offset, metadata = '', ...rest }) => {
-        const next = 'timestampMs' in rest ? offset + 1 : offset
-        return { topic, partition, offset: next, leaderEpoch: -1, metadata }
+      list.map((given) => {
+        const { topic, partition, metadata = '' } = given
+        const position = assignment.has(given) ? assignment.get(given).position : undefined
+        return { topic, partition, offset: findNextOffset(given, this.#current, position), leaderEpoch: -1, metadata }
       }),
     )
     await this.#withinApiTimeout('commit', committing)
@@ -402,9 +413,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    * records: by default 30 seconds, or one second after `poll`. A record that takes longer, or whose handler or loop
    * body awaits `close`, is delivered again to the partition's next owner.
    */
-  close({ timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
+  close({ timeoutMs, waitMsMax = Number.POSITIVE_INFINITY }: ConsumerCloseOptions = {}): Promise<void> {
     const isHandling = this.#reader !== undefined
-    this.#closing ??= this.#close(timeoutMs ?? (isHandling ? STEP_CLOSE_MS : SHORT_CLOSE_MS))
+    this.#closing ??= this.#close(Math.min(timeoutMs ?? (isHandling ? STEP_CLOSE_MS : SHORT_CLOSE_MS), waitMsMax))
     return isHandling ? this.#closeWait.join(this.#closing) : this.#closing
   }
 
@@ -433,6 +444,8 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     } catch (error) {
       this.#cluster.logger?.warn({ error, groupId: group?.groupId }, 'could not commit while closing')
     }
+    this.#isClosed = true
+    for (const partition of assignment.partitions) partition.isLost = true
     await membership?.leave('the consumer was closed')
     this.#stopMeasuring()
     this.#blocks.stop()
@@ -440,6 +453,11 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     fetcher.close()
     stop()
     this.#owner.onClosed?.()
+  }
+
+  /** The records or batches that the application is processing. */
+  get #current(): readonly Taken<unknown>[] {
+    return this.#active === undefined ? this.#delivered : [...this.#active.keys()]
   }
 
   /** The tracing context, if OpenTelemetry is loaded and active. */
@@ -611,7 +629,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   }
 
   #deliveredFields(): LogFields {
-    const [first] = this.#active?.keys() ?? this.#delivered
+    const [first] = this.#current
     return first === undefined ? {} : placeFields(first)
   }
 

@@ -112,14 +112,15 @@ export class FailedRecords {
   }
 
   /**
-   * Resolves when the record is processed or forwarded. Rejects with the handler's error if there is no topic to
-   * forward it to.
+   * Resolves when the record is processed or forwarded, or when its partition is lost: the next owner then receives the
+   * record, so it is neither retried nor forwarded. Rejects with the handler's error if there is no topic to forward it
+   * to, or if `run` has failed.
    */
   async handle(
     record: ConsumedRecord<unknown, unknown>,
     bytes: RecordBytes,
     call: () => unknown,
-    isOver: () => boolean,
+    state: { readonly isLost: () => boolean; readonly hasRunFailed: () => boolean },
   ): Promise<void> {
     const { attempts = 1, backoffMs = BACKOFF_MS } = this.#policy
     for (let failureCount = 1; ; failureCount += 1) {
@@ -127,13 +128,14 @@ export class FailedRecords {
         await call()
         return
       } catch (error) {
+        if (state.isLost()) return
         if (failureCount >= attempts) {
           await this.#sendOn(record, bytes, error)
           return
         }
         await this.#clock.sleep(backoffAfter(failureCount, { backoffMs, backoffMaxMs: Math.max(60_000, backoffMs) }))
-        // Another member may have the partition by now.
-        if (isOver()) throw error
+        if (state.isLost()) return
+        if (state.hasRunFailed()) throw error
       }
     }
   }

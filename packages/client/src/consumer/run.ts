@@ -3,6 +3,7 @@ import { rejectUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
 import { FailedRecords, type FailurePolicy, type SendRecord } from './failed-records.ts'
+import type { Progress } from './fetch/progress.ts'
 import type { MaybeTaken, Taken } from './fetch/record-source.ts'
 import type { OwnCaller } from './own-caller.ts'
 import { isPromise } from './record-decoder.ts'
@@ -37,6 +38,8 @@ export interface RunReader<R, B> {
   readonly clock: Clock
   /** Joins the group if the consumer has not started yet. */
   start(): void
+  /** Whether the consumer is closing or its signal has aborted. */
+  isEnding(): boolean
   takeRecord(): MaybeTaken<R>
   takeBatch(): MaybeTaken<B>
   /** Waits until `take` returns an item. Resolves with `undefined` when the consumer ends. */
@@ -44,7 +47,7 @@ export interface RunReader<R, B> {
   finish(taken: Taken<unknown>): void
   /** Rewinds to an unprocessed item, so that it is delivered again. */
   giveBack(taken: Taken<unknown>): void
-  /** Wakes a pending call of `next`, so that it calls its `take` callback again. */
+  /** Wakes a pending call of `next`, so that it calls `take` again, and a `close` that waits for handlers. */
   wake(): void
   /**
    * Gives the consumer the map of the records or batches that handlers are processing, with their start times, oldest
@@ -122,6 +125,8 @@ class Run<Item> {
   // biome-ignore lint/suspicious/noExplicitAny: only members that do not depend on the record types are used
   readonly #reader: RunReader<any, any>
   readonly #queues = new Map<string, Taken<Item>[]>()
+  /** With ordering keys, the highest offset that a handler has received in each partition. */
+  readonly #highestStarted = new WeakMap<Progress, number>()
   /** The items in processing and their start times, oldest first. */
   readonly #active = new Map<Taken<Item>, number>()
   /** The timers of retry records that are not due yet. They move to `#due` when they fire. */
@@ -158,11 +163,15 @@ class Run<Item> {
     let turnedMs = reader.clock.monotonicMs()
     const take = (): MaybeTaken<Item> => {
       if (this.#failure !== undefined) throw this.#failure.error
+      // Handlers of lost partitions finish first. They are older than all others. Otherwise a record could be handled
+      // twice at once, and `sendOffsets` could not tell the outdated handler from the current one.
+      if (this.#active.size > 0 && this.#active.keys().next().value!.partition.isLost) return undefined
       return this.#due.shift() ?? this.#take()
     }
     try {
       while (this.#failure === undefined) {
         if (this.#active.size >= this.#concurrency || this.#waitingCount >= this.#concurrency * WAITING_PER_CALL) {
+          if (reader.isEnding()) break
           await new Promise<void>((resolve) => {
             this.#wake = resolve
           })
@@ -204,10 +213,11 @@ class Run<Item> {
     progress.abandon()
     const timer = this.#reader.clock.setTimer(delayMs, () => {
       this.#postponed.delete(taken)
-      if (partition.progress !== progress || partition.isLeaving) return
       partition.isBusy = false
-      progress.readopt()
-      this.#due.push(taken)
+      if (partition.progress === progress && !partition.isLeaving) {
+        progress.readopt()
+        this.#due.push(taken)
+      }
       this.#wake()
       this.#reader.wake()
     })
@@ -236,6 +246,9 @@ class Run<Item> {
     const { clock } = this.#reader
     const sinceMs = clock.monotonicMs()
     this.#active.set(taken, sinceMs)
+    if (this.#orderingKeyOf !== undefined && !this.#isOvertaken(taken)) {
+      this.#highestStarted.set(taken.progress, taken.offset)
+    }
     const describe = (): LogFields => {
       const { partition, offset } = taken
       return {
@@ -262,21 +275,35 @@ class Run<Item> {
   }
 
   #handle(taken: Taken<Item>, failed: FailedRecords): Promise<void> {
-    const isOver = () => taken.partition.progress !== taken.progress || this.#failure !== undefined
+    const state = { isLost: () => taken.partition.isLost, hasRunFailed: () => this.#failure !== undefined }
     const record = taken.item as ConsumedRecord
-    return failed.handle(record, taken.bytes!, () => this.#handler(taken.item), isOver)
+    return failed.handle(record, taken.bytes!, () => this.#handler(taken.item), state)
   }
 
   #done(taken: Taken<Item>, orderingKey: string | undefined): void {
     this.#active.delete(taken)
     taken.partition.isBusy = false
     this.#reader.finish(taken)
-    const next = orderingKey === undefined ? undefined : this.#queues.get(orderingKey)!.shift()
-    if (next !== undefined && this.#failure === undefined) {
-      this.#waitingCount -= 1
-      this.#start(next, orderingKey)
-    } else if (orderingKey !== undefined) this.#queues.delete(orderingKey)
+    if (orderingKey !== undefined && this.#failure === undefined) this.#startNext(orderingKey)
     this.#wake()
+    this.#reader.wake()
+  }
+
+  /** Starts the next record that waits for this key. Records of lost partitions are left to their next owner. */
+  #startNext(orderingKey: string): void {
+    const queue = this.#queues.get(orderingKey)!
+    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
+      this.#waitingCount -= 1
+      if (next.partition.isLost) continue
+      this.#start(next, orderingKey)
+      return
+    }
+    this.#queues.delete(orderingKey)
+  }
+
+  /** Whether a handler has received a later record of the same partition. */
+  #isOvertaken({ progress, offset }: Taken<Item>): boolean {
+    return offset < (this.#highestStarted.get(progress) ?? -1)
   }
 
   #failed(taken: Taken<Item>, error: unknown): void {
@@ -287,9 +314,14 @@ class Run<Item> {
     this.#reader.wake()
   }
 
-  /** Waits for running handlers, and rewinds to the items that failed or never started. */
+  /**
+   * Waits for running handlers, and rewinds to the items that failed or never started. A waiting record that later ones
+   * have overtaken is still handled, because the commit could not pass it and the later records would be repeated.
+   */
   async #finishAll(): Promise<void> {
-    for (const queue of this.#queues.values()) this.#unhandled.push(...queue.splice(0))
+    for (const queue of this.#queues.values()) {
+      this.#unhandled.push(...queue.splice(queue.findLastIndex((taken) => this.#isOvertaken(taken)) + 1))
+    }
     for (const [taken, timer] of this.#postponed) {
       timer.cancel()
       this.#unhandled.push(taken)
@@ -300,7 +332,7 @@ class Run<Item> {
         this.#wake = resolve
       })
     }
-    for (const taken of this.#unhandled) this.#reader.giveBack(taken)
+    for (const taken of [this.#unhandled, ...this.#queues.values()].flat()) this.#reader.giveBack(taken)
   }
 }
 

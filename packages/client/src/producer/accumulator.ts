@@ -6,6 +6,7 @@ import type { Topic } from '../serde/topic.ts'
 import { BatchList } from './batch-list.ts'
 import { BatchWriter, batchBytesFor } from './batch-writer.ts'
 import { BufferMemory } from './buffer-memory.ts'
+import type { Identity } from './identity.ts'
 import type { PartitionQueue, QueuedBatch } from './partition-queue.ts'
 import { ANY_PARTITION, type Partitioner, type PartitionerOptions } from './partitioner.ts'
 import { PendingSend } from './pending-send.ts'
@@ -144,6 +145,16 @@ export class Accumulator {
     }
   }
 
+  /** Drops the forgotten topics whose sequences belong to an earlier epoch. Returns the number of partitions that remain. */
+  pruneRetired(current: Identity): number {
+    let count = 0
+    for (const [name, queues] of this.#retiredQueues) {
+      if (queues.some(({ identity }) => identity === current)) count += queues.length
+      else this.#retiredQueues.delete(name)
+    }
+    return count
+  }
+
   /**
    * Closes a batch and returns its encoded bytes. Returns `undefined` during asynchronous compression, and calls
    * `onDue` when that is done.
@@ -198,7 +209,7 @@ export class Accumulator {
     for (const topic of starved) this.#pump(topic)
   }
 
-  /** Creates one of the smaller batches that replace a batch that was too large. */
+  /** Creates one of the smaller batches that replace a rejected batch. */
   partOf(batch: QueuedBatch, writer: BatchWriter): QueuedBatch {
     const part: QueuedBatch = new ProducerBatch<PartitionQueue>(batch.queue, {
       writer,
@@ -211,6 +222,7 @@ export class Accumulator {
       },
     })
     part.recordCount = writer.recordCount
+    part.hasUnknownOutcome = batch.hasUnknownOutcome
     part.close()
     this.#unsettled.add(part)
     return part

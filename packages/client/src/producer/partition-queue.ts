@@ -151,7 +151,9 @@ export class PartitionQueue {
   drop(batch: QueuedBatch, isRefused: boolean): void {
     this.#return(batch)
     this.#isProven = false
-    if (isRefused && batch.identity !== undefined && batch.identity !== NO_IDENTITY) this.#isBroken = true
+    if (!isRefused || batch.identity === undefined || batch.identity === NO_IDENTITY) return
+    // A batch that the broker may have must keep its sequence. The broker then reports the gap when it is reached.
+    if (!this.failed.some(({ hasUnknownOutcome }) => hasUnknownOutcome)) this.#isBroken = true
   }
 
   /** Replaces a batch that awaits its retry with smaller ones that take over its position and sequence numbers. */

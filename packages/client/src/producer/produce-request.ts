@@ -64,6 +64,20 @@ function hasId({ topicId }: TopicData): boolean {
   return topicId !== ZERO_UUID
 }
 
+/** Returns an error for each record that the broker has named as invalid (KIP-467), by its index in the batch. */
+export function errorsOfRecords(
+  { recordErrors }: ProduceResponsePartitionProduceResponse,
+  { queue, recordCount }: QueuedBatch,
+  { errorName, message }: KafkaError,
+): Map<number, KafkaError> {
+  const errors = new Map<number, KafkaError>()
+  for (const { batchIndex, batchIndexErrorMessage: text } of recordErrors) {
+    if (batchIndex < 0 || batchIndex >= recordCount) continue
+    errors.set(batchIndex, new KafkaError(errorName, text ? `${queue.name}: ${text}` : message))
+  }
+  return errors
+}
+
 /** Returns the error in a batch's result, including the broker's messages. */
 export function errorOfResult(
   result: ProduceResponsePartitionProduceResponse | undefined,

@@ -466,3 +466,34 @@ it('warns once that it ignores the field timestamp', () =>
     await producer.send('orders', [misnamed])
     expect(warn.mock.calls).toEqual([[{ topic: 'orders' }, expect.stringContaining('name the field timestampMs')]])
   }))
+
+it.each(Array.from({ length: 12 }, (_, seed) => seed))(
+  'finds invalid records that the broker does not name, and writes the others once and in order (seed %i)',
+  (seed) =>
+    play({ seed, batchSize: 300, retryBackoffMs: 5 }, async ({ broker, producer }) => {
+      const random = new SeededRandom(seed)
+      const isInvalid = (value: string) => value.endsWith('7')
+      const faults: Fault[] = ['lose-answer', 'lose-request', 'lose-leadership']
+      broker.fault = ({ values }) => {
+        if (values.some(isInvalid)) return seed % 2 === 0 ? 'INVALID_TIMESTAMP' : 'RECORD_LIST_TOO_LARGE'
+        return random.float() < 0.2 ? faults[random.integer(faults.length)] : undefined
+      }
+      const values = numbered(80).map((value) => value.padStart(40, '.'))
+      const results = await Promise.allSettled(values.map((value) => producer.send('orders', { value })))
+      expect(values.filter((_, index) => results[index]!.status === 'rejected')).toEqual(values.filter(isInvalid))
+      expect(broker.logs).toEqual([values.filter((value) => !isInvalid(value))])
+    }),
+)
+
+it.each([{}, { transactionalId: 'billing' }])('drops the sequences of many idle partitions, with %o', (options) =>
+  play({ ...options, partitionCount: 1_001 }, async ({ broker, client, producer }) => {
+    for (const value of numbered(3)) {
+      const send = () => producer.send('orders', { value, partition: 0 })
+      await ('transactionalId' in options ? producer.transaction(send) : send())
+      await client.cluster.clock.sleep(15 * 60_000)
+      if (value === 'v0' && 'transactionalId' in options) await producer.transaction(async () => undefined)
+    }
+    expect(broker.logs[0]).toEqual(numbered(3))
+    expect(broker.arrived[1]!.baseSequence).toBe(0)
+  }),
+)

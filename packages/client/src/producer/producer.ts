@@ -27,6 +27,11 @@ export type ProducerOptions = ProducerSettingOptions & {
   readonly partitioner?: Partitioner | undefined
   /** Hooks that are called, in order, for each record. */
   readonly interceptors?: readonly ProducerInterceptor[] | undefined
+  /**
+   * Fails all records of a batch if the broker rejects one of them as invalid, as the Java client does. By default the
+   * other records are sent again.
+   */
+  readonly failsWholeBatch?: boolean | undefined
 }
 
 /** The options of `producer.send`. */
@@ -48,7 +53,7 @@ export interface CloseOptions {
   readonly timeoutMs?: number
 }
 
-/** The operations available inside `producer.transaction`. */
+/** The operations available inside `producer.transaction`. They reject once its function has returned or thrown. */
 export interface Transaction {
   /** Sends records as part of the transaction, like `producer.send`. */
   send: Producer['send']
@@ -59,6 +64,9 @@ export interface Transaction {
 type Bytes = Uint8Array | string
 
 const sendOptionNames = ['signal', 'compression', 'isSkippable']
+
+/** The number of partitions of idle topics above which the producer discards their sequence numbers. */
+const RETIRED_PARTITIONS_MAX = 1_000
 
 /**
  * Writes records to topics. Create one with `client.producer`. Records are batched per partition. By default the
@@ -73,7 +81,6 @@ export class Producer {
   readonly #sender: Sender
   readonly #transactions: TransactionManager | undefined
   readonly #stop: (() => void)[]
-  readonly #topics = new Map<string, Topic<unknown, unknown>>()
   #closing: Promise<void> | undefined
 
   /** `onClosed` tells the client that created this producer that it has closed. */
@@ -103,7 +110,11 @@ export class Producer {
       transactionalId === undefined
         ? undefined
         : new TransactionManager({ ...shared, transactionalId, onAdmitted: (queue) => this.#sender.due(queue) })
-    this.#sender = new Sender({ ...shared, gate: this.#transactions })
+    this.#sender = new Sender({
+      ...shared,
+      gate: this.#transactions,
+      failsWholeBatch: options.failsWholeBatch === true,
+    })
     this.#stop = [
       onClosed,
       cluster.metrics.addProducer({ labels: { transactional_id: transactionalId } }),
@@ -113,6 +124,12 @@ export class Producer {
       }),
       cluster.keepFresh(() => {
         this.#accumulator.forgetIdle(cluster.clock.monotonicMs() - config.metadataMaxIdleMs)
+        const { current } = identity
+        // A new epoch restarts all sequences, so the sequence numbers of idle topics can be dropped afterwards.
+        if (current !== undefined && this.#accumulator.pruneRetired(current) > RETIRED_PARTITIONS_MAX) {
+          if (this.#transactions === undefined) identity.leave(current)
+          else this.#transactions.requestEpoch()
+        }
         return this.#accumulator.topicNames
       }),
     ]
@@ -165,7 +182,7 @@ export class Producer {
   ): Promise<ProducedRecord | ProducedRecord[]> {
     try {
       if (options !== undefined) warnOfUnknownOptions(this.#cluster.logger, 'send', options, sendOptionNames)
-      const target = typeof topic === 'string' ? this.#rawTopic(topic) : topic
+      const target = typeof topic === 'string' ? rawTopic(topic) : topic
       if (typeof target?.name !== 'string') {
         throw new ClientError('invalid-argument', "send takes a topic or its name first: send('orders', { value })")
       }
@@ -198,7 +215,7 @@ export class Producer {
     this.#assertOpen()
     const { tracing } = this.#cluster
     const send = (list: readonly RecordToSend<unknown, unknown>[]) =>
-      this.#accumulator.sendInBatches(this.#rawTopic(topic), list, options)
+      this.#accumulator.sendInBatches(rawTopic(topic), list, options)
     const sending = tracing?.isOn === true ? tracing.send(topic, records, { isMany: true, send }) : send(records)
     return this.#tracked(sending, options)
   }
@@ -231,8 +248,10 @@ export class Producer {
     const transactions = this.#transactional
     transactions.assertOpen('send offsets')
     const send = async () => {
-      const named = typeof group === 'string' ? { groupId: group } : 'groupMember' in group ? group.groupMember : group
-      await transactions.sendOffsets(offsets, named)
+      if (typeof group === 'string') return transactions.sendOffsets(offsets, { groupId: group })
+      if (!('groupMember' in group)) return transactions.sendOffsets(offsets, group)
+      const { groupMember } = group
+      return transactions.sendOffsets(group.resolveOffsets?.(offsets) ?? offsets, groupMember)
     }
     await transactions.track(send())
   }
@@ -274,10 +293,7 @@ export class Producer {
     const transactions = this.#transactional
     await transactions.begin()
     try {
-      const result = await fill({
-        send: this.send.bind(this) as Producer['send'],
-        sendOffsets: (offsets, group) => this.sendOffsets(offsets, group),
-      })
+      const result = await this.#fill(fill)
       await transactions.commit()
       return result
     } catch (error) {
@@ -306,6 +322,24 @@ export class Producer {
   get #transactional(): TransactionManager {
     if (this.#transactions !== undefined) return this.#transactions
     throw new ClientError('invalid-state', 'the producer has no transactions: give it a transactionalId')
+  }
+
+  /** Runs `fill`. A call that it leaves behind is rejected, because it would become part of the next transaction. */
+  async #fill<T>(fill: (transaction: Transaction) => Promise<T>): Promise<T> {
+    let hasEnded = false
+    const rejectLate = (call: string) => {
+      const text = `cannot ${call}: the transaction has ended. Await every call before its function returns or throws`
+      return Promise.reject(new ClientError('invalid-state', text))
+    }
+    const send = (...call: Parameters<Producer['send']>) => (hasEnded ? rejectLate('send') : this.send(...call))
+    try {
+      return await fill({
+        send: send as Producer['send'],
+        sendOffsets: (offsets, group) => (hasEnded ? rejectLate('send offsets') : this.sendOffsets(offsets, group)),
+      })
+    } finally {
+      hasEnded = true
+    }
   }
 
   #assertOpen(): void {
@@ -384,15 +418,11 @@ export class Producer {
       throw error
     }
   }
+}
 
-  /** Returns a topic without serdes. Strings and bytes pass through, and other values fail with a descriptive error. */
-  #rawTopic(name: string): Topic<unknown, unknown> {
-    let topic = this.#topics.get(name)
-    if (topic === undefined) {
-      const asItIs = { serialize: (value: unknown) => value as Bytes, deserialize: (bytes: Uint8Array) => bytes }
-      topic = { name, key: asItIs, value: asItIs }
-      this.#topics.set(name, topic)
-    }
-    return topic
-  }
+const asItIs = { serialize: (value: unknown) => value as Bytes, deserialize: (bytes: Uint8Array) => bytes }
+
+/** Returns a topic without serdes. Strings and bytes pass through, and other values fail with a descriptive error. */
+function rawTopic(name: string): Topic<unknown, unknown> {
+  return { name, key: asItIs, value: asItIs }
 }

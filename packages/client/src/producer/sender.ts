@@ -15,7 +15,7 @@ import { stampBatch } from './batch-writer.ts'
 import type { ProducerIdentity } from './identity.ts'
 import { lastSequenceOf } from './last-sequence.ts'
 import type { PartitionQueue, QueuedBatch } from './partition-queue.ts'
-import { errorOfResult, ProduceRequestBuilder } from './produce-request.ts'
+import { errorOfResult, errorsOfRecords, ProduceRequestBuilder } from './produce-request.ts'
 import type { ProducerConfig } from './producer-config.ts'
 import { splitBatch } from './split-batch.ts'
 
@@ -40,6 +40,7 @@ export interface SenderOptions {
   readonly identity: ProducerIdentity
   readonly accumulator: Accumulator
   readonly gate: SendGate | undefined
+  readonly failsWholeBatch: boolean
 }
 
 interface Node {
@@ -67,6 +68,8 @@ const sequenceErrors: ReadonlySet<string> = new Set([
   'UNKNOWN_PRODUCER_ID',
   'INVALID_PRODUCER_EPOCH',
 ])
+/** Errors for which the broker rejects a whole batch, although only some of its records may be at fault. */
+const recordErrors: ReadonlySet<string> = new Set(['INVALID_RECORD', 'INVALID_TIMESTAMP', 'RECORD_LIST_TOO_LARGE'])
 
 /** Sends due batches to their partition leaders, and handles the responses. */
 export class Sender {
@@ -301,6 +304,7 @@ export class Sender {
         batch.logStartOffset = result!.logStartOffset
         this.#succeed(batch, result!.baseOffset, result!.logAppendTimeMs)
       } else if (error.errorName === 'DUPLICATE_SEQUENCE_NUMBER') this.#succeed(batch, -1, -1)
+      else if (this.#mayHaveValidRecords(batch, error)) this.#split(batch, errorsOfRecords(result!, batch, error))
       else this.#onError(node, batch, error)
     }
     this.#resume(batches)
@@ -366,6 +370,12 @@ export class Sender {
     }
   }
 
+  /** A transaction fails with its first rejected record, so it has no use for the others. */
+  #mayHaveValidRecords({ isSettled, recordCount }: QueuedBatch, { errorName }: KafkaError): boolean {
+    const { gate, failsWholeBatch } = this.#options
+    return recordErrors.has(errorName) && recordCount > 1 && !isSettled && gate === undefined && !failsWholeBatch
+  }
+
   #mayTryAgain(batch: QueuedBatch): boolean {
     const { config, gate } = this.#options
     return !batch.isSettled && !this.#isClosed && gate?.isLost !== true && batch.attemptCount <= config.retries
@@ -416,21 +426,25 @@ export class Sender {
     } else queue.again(batch)
   }
 
-  #split(batch: QueuedBatch): void {
+  /** Fails the records in `rejected`, and sends the others again. Without any, it sends the batch again in two halves. */
+  #split(batch: QueuedBatch, rejected: ReadonlyMap<number, KafkaError> = new Map()): void {
     const { accumulator } = this.#options
     const { queue } = batch
     // Splitting is asynchronous, and the broker rejects the later batches in flight meanwhile. They must queue up after
     // this one, so it takes its position now.
     queue.again(batch)
     queue.splittingCount += 1
-    splitBatch(batch.bytes!)
+    splitBatch(batch.bytes!, rejected.keys())
       .then(
         (writers) => {
           if (batch.isSettled) return
-          const parts = writers.map((writer) => accumulator.partOf(batch, writer))
+          const parts = [...writers.values()].map((writer) => accumulator.partOf(batch, writer))
           batch.replaceBy(parts)
           queue.split(batch, parts)
           accumulator.release(batch, true)
+          for (const [index, start] of [...writers.keys()].entries()) {
+            if (rejected.has(start)) this.drop(parts[index]!, rejected.get(start))
+          }
         },
         (error: unknown) => {
           if (!batch.isSettled) this.drop(batch, error)

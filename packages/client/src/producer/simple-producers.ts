@@ -65,6 +65,11 @@ export class SimpleProducers {
     await Promise.all([...this.#producers.values()].map((producer) => producer.close()))
   }
 
+  /** Rejects all unacknowledged records with `error`. */
+  giveUp(error: unknown): void {
+    for (const producer of this.#producers.values()) producer.giveUp(error)
+  }
+
   async #lookUp(topic: string, highestPartition: number) {
     const known = await this.#cluster.topic(topic, { allowAutoTopicCreation: true, timeoutMs: this.#timeoutMs })
     if (highestPartition < known.partitions.length) return known

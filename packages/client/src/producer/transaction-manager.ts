@@ -69,6 +69,8 @@ export class TransactionManager implements SendGate {
   readonly #partitions = new Set<PartitionQueue>()
   readonly #toAdd = new Set<PartitionQueue>()
   #isAdding = false
+  /** The unsettled `sendOffsets` calls. An abort cancels them, so that no retry lands in the next transaction. */
+  readonly #offsetCalls = new Set<AbortController>()
   #lastCommit: Promise<void> | undefined
   /**
    * The number of unsettled calls, such as sends, in this transaction, and the promise with which `commit` waits for
@@ -141,6 +143,11 @@ export class TransactionManager implements SendGate {
     return false
   }
 
+  /** Bumps the epoch at the end of the open or the next transaction. */
+  requestEpoch(): void {
+    this.#needsEpoch = true
+  }
+
   onBatchFailed(error: unknown): void {
     this.#needsEpoch = true
     this.#fail(error)
@@ -174,15 +181,21 @@ export class TransactionManager implements SendGate {
   async sendOffsets(offsets: readonly OffsetToSend[], group: TransactionGroup): Promise<void> {
     if (offsets.length === 0) return
     const { groupId } = group
+    const call = new AbortController()
+    const { signal } = call
+    this.#offsetCalls.add(call)
     try {
-      if (!this.#isV2)
-        await this.#sendToTransactionCoordinator((connection, transactor) =>
-          addOffsets(connection, transactor, groupId),
-        )
+      if (!this.#isV2) {
+        const add = (connection: Connection) => addOffsets(connection, this.#transactor, groupId)
+        await this.#sendToCoordinator('transaction', this.transactionalId, add, signal)
+        signal.throwIfAborted()
+      }
       this.#isStarted = true
-      await this.#commitOffsets(offsets, group)
+      await this.#commitOffsets(offsets, group, signal)
     } catch (error) {
-      throw this.#handleError(error)
+      throw signal.aborted ? signal.reason : this.#handleError(error)
+    } finally {
+      this.#offsetCalls.delete(call)
     }
   }
 
@@ -215,6 +228,9 @@ export class TransactionManager implements SendGate {
     const error = this.#error ?? new ClientError('transaction-aborted', 'the transaction was aborted')
     this.#state = 'aborting'
     this.#toAdd.clear()
+    // The new epoch makes the coordinator reject a request that is already in flight.
+    if (this.#offsetCalls.size > 0) this.#needsEpoch = true
+    for (const call of this.#offsetCalls) call.abort(error)
     const { accumulator } = this.#options
     accumulator.abandon(error)
     // Wait for batches in flight, which could otherwise arrive after the marker and belong to no transaction.
@@ -222,16 +238,16 @@ export class TransactionManager implements SendGate {
     await this.#end(false)
   }
 
-  async #commitOffsets(offsets: readonly OffsetToSend[], group: TransactionGroup): Promise<void> {
+  async #commitOffsets(offsets: readonly OffsetToSend[], group: TransactionGroup, signal: AbortSignal): Promise<void> {
     try {
-      await this.#sendToCoordinator('group', group.groupId, (connection) =>
-        commitOffsets(connection, this.#transactor, { group, offsets, isV2: this.#isV2 }),
-      )
+      const commit = (connection: Connection) =>
+        commitOffsets(connection, this.#transactor, { group, offsets, isV2: this.#isV2 })
+      await this.#sendToCoordinator('group', group.groupId, commit, signal)
     } catch (error) {
       const isStale = error instanceof KafkaError && error.errorName === 'ILLEGAL_GENERATION'
       const renewed = isStale ? await group.renew?.() : undefined
       if (renewed === undefined) throw error
-      await this.#commitOffsets(offsets, renewed)
+      await this.#commitOffsets(offsets, renewed, signal)
     }
   }
 
@@ -309,12 +325,14 @@ export class TransactionManager implements SendGate {
     kind: CoordinatorKind,
     key: string,
     attempt: (connection: Connection) => Promise<T>,
+    signal?: AbortSignal,
   ): Promise<T> {
     const { cluster, config } = this.#options
     return cluster.retrying(
       async () => {
         const { connection } = await cluster.coordinator(kind, key)
         for (let pauseCount = 0; ; pauseCount += 1) {
+          signal?.throwIfAborted()
           try {
             return await attempt(connection)
           } catch (error) {
@@ -329,7 +347,7 @@ export class TransactionManager implements SendGate {
           }
         }
       },
-      { timeoutMs: config.maxBlockMs, isRetriable: isRetriableError },
+      { timeoutMs: config.maxBlockMs, isRetriable: isRetriableError, signal },
     )
   }
 

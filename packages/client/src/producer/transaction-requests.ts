@@ -26,6 +26,8 @@ export interface TransactionGroup {
 /** A consumer, as `sendOffsets` needs it. */
 export interface GroupReader {
   readonly groupMember: TransactionGroup
+  /** @internal Converts records to offsets, and throws for a partition that the consumer does not own. */
+  resolveOffsets?(offsets: readonly OffsetToSend[]): OffsetToSend[]
 }
 
 /**

@@ -1,7 +1,7 @@
 import { endsWithin, type Timer } from '@ottla/platform'
 import { UUID_BYTES, uuidFromBytes } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
-import { CloseWait, SHORT_CLOSE_MS, STEP_CLOSE_MS } from '../consumer/close-wait.ts'
+import { CloseWait, type ConsumerCloseOptions, SHORT_CLOSE_MS, STEP_CLOSE_MS } from '../consumer/close-wait.ts'
 import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import type { PollOptions } from '../consumer/consumer.ts'
 import { coordinatorLink } from '../consumer/group/coordinator-link.ts'
@@ -93,6 +93,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
   #pollTimer: Timer | undefined
   #recordCount = 0
   #closing: Promise<void> | undefined
+  #isClosed = false
 
   constructor(cluster: Cluster, options: ShareConsumerOptions<unknown, unknown>, onClosed = () => {}) {
     const config = shareConfigOf(options, ownOptions)
@@ -212,6 +213,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
    * a loop or `poll`. Rejects with the error of the first acknowledgement that has failed since the last commit.
    */
   commit(): Promise<void> {
+    if (this.#isClosed) return Promise.reject(new ClientError('closed', 'cannot commit: the consumer was closed'))
     this.#finishDelivered()
     return this.#outcomes.commit(() => this.#fetcher.flush())
   }
@@ -220,8 +222,9 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
    * Ends loops and `run` after their current records, and waits up to `timeoutMs` for those. Then sends the last
    * acknowledgements, releases all other records, and leaves the group.
    */
-  close({ timeoutMs = this.#reader?.closeMs ?? 0 }: { readonly timeoutMs?: number } = {}): Promise<void> {
-    this.#closing ??= this.#close(timeoutMs)
+  close(options: ConsumerCloseOptions = {}): Promise<void> {
+    const { timeoutMs = this.#reader?.closeMs ?? 0, waitMsMax = timeoutMs } = options
+    this.#closing ??= this.#close(Math.min(timeoutMs, waitMsMax))
     return this.#reader === undefined ? this.#closing : this.#closeWait.join(this.#closing)
   }
 
@@ -238,6 +241,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     if (this.#reader !== undefined) await this.#closeWait.wait(readerGone, timeoutMs)
     this.#pollTimer?.cancel()
     await endsWithin(clock, LEAVE_MS, this.#member.leave(this.#fetcher.end()))
+    this.#isClosed = true
     this.#fetcher.close()
     for (const cleanUp of this.#cleanUps) cleanUp()
   }

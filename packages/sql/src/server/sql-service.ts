@@ -308,7 +308,9 @@ export class SqlService {
   async #checkKafka(): Promise<boolean> {
     const { client, logger } = this.#context
     try {
-      return await endsWithin(client.clock, HEALTH_CHECK_WITHIN_MS, client.admin.topics.metadata([]))
+      // Admin calls retry, and a health check must report an outage at once.
+      const asking = client.anyConnection().then((connection) => client.metadata.refresh(connection, []))
+      return await endsWithin(client.clock, HEALTH_CHECK_WITHIN_MS, asking)
     } catch (error) {
       logger.debug({ error }, 'the health check could not reach Kafka')
       return false

@@ -8,6 +8,7 @@ import { askEach, atCoordinators } from '../ask-each.ts'
 import { type Outcome, outcomesOf } from '../outcome.ts'
 import { nameOf } from '../partition-results.ts'
 import { PartitionAdmin } from '../partitions.ts'
+import { fetchBrokerIds } from '../retry-outage.ts'
 import { throwIfFailed } from '../throw-if-failed.ts'
 import { type DescribeGroupsOptions, describeGroups, type GroupDescription } from './group-descriptions.ts'
 import { measureLag, type PartitionLag } from './group-lag.ts'
@@ -82,8 +83,7 @@ export class GroupAdmin {
   /** Lists the groups of all brokers. */
   async list(filter: GroupsFilter = {}): Promise<GroupListing[]> {
     const { states = [], types = [] } = filter
-    await this.#router.metadata.refresh(await this.#router.anyConnection(), [])
-    const asked = [...this.#router.metadata.brokers.keys()].map((brokerId) =>
+    const asked = (await fetchBrokerIds(this.#router)).map((brokerId) =>
       this.#router.retrying(async () => {
         const connection = await this.#router.connectionTo(brokerId)
         const response = await connection.send(listGroupsApi, {

@@ -39,6 +39,8 @@ export class AssignedPartition {
   isPaused = false
   /** Whether the partition is being revoked, so that no more records are delivered. */
   isLeaving = false
+  /** Whether the consumer no longer owns the partition. If the partition returns, it gets a new object. */
+  isLost = false
   /** Whether a batch is being decompressed or a record is being deserialized asynchronously. */
   isOpening = false
   /** Whether the delivered records must be processed before more are delivered. */

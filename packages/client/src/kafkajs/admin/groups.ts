@@ -10,6 +10,8 @@ export function groupMethods(context: AdminContext): Pick<Admin, 'listGroups' | 
   return {
     listGroups: () =>
       context.retrying(async (client) => {
+        // `list` waits for an unreachable cluster by itself, but here the `retry` options must decide.
+        await client.anyConnection()
         const groups = await client.admin.groups.list()
         return { groups: groups.map(({ groupId, protocolType }) => ({ groupId, protocolType })) }
       }),

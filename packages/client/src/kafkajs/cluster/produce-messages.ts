@@ -12,7 +12,12 @@ type ProduceOptions = Parameters<Broker['produce']>[0]
 export async function produceMessages(client: Client, options: ProduceOptions) {
   const { topicData, acks = -1, compression = 0, transactionalId } = options
   if (transactionalId !== undefined) throw new KafkaJSNotImplemented('Transactions are for producers, not for brokers')
-  const producer = client.producer({ acks: acksSetting(acks), enableIdempotence: false, lingerMs: 0 })
+  const producer = client.producer({
+    acks: acksSetting(acks),
+    enableIdempotence: false,
+    lingerMs: 0,
+    failsWholeBatch: true,
+  })
   try {
     const topics = topicData.map(async ({ topic, partitions }) => {
       const records = partitions.flatMap(({ partition, messages }) =>

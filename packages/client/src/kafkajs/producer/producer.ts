@@ -195,6 +195,7 @@ function coreSettings(config: KafkaConfig, retry: RetrySettings) {
   const deadlineMs = clampSetting(totalBackoffMs(retry) + timeoutMs)
   return {
     lingerMs: 0,
+    failsWholeBatch: true,
     // KafkaJS leaves the message size limit to the broker.
     maxRequestSize: TIMER_MS_MAX,
     requestTimeoutMs: timeoutMs,

@@ -1,0 +1,21 @@
+import type { ConsumedRecord } from '../consumed-record.ts'
+import type { Taken } from '../fetch/record-source.ts'
+
+type Given = Pick<ConsumedRecord, 'topic' | 'partition' | 'offset'> & Partial<ConsumedRecord<unknown, unknown>>
+
+const contentFields = ['partition', 'topic', 'timestampMs', 'key', 'value', 'headers'] as const
+
+/**
+ * Returns the offset to commit for an argument of `commit` or `sendOffsets`. A record stands for the offset after it.
+ * A copy such as `{ ...record, offset: record.offset + 1 }` looks like a record but already holds the next offset, so
+ * adding one would skip a record. Marking every record would slow the data path, so a copy is recognized by comparing
+ * it with the records that the application is processing, and with the partition's position.
+ */
+export function findNextOffset(given: Given, current: readonly Taken<unknown>[], position: number | undefined): number {
+  const { offset } = given
+  if (given.timestampMs === undefined) return offset
+  const originals = current.filter(({ item }) => contentFields.every((name) => (item as Given)[name] === given[name]))
+  if (originals.some((original) => original.offset === offset)) return offset + 1
+  const isAdvanced = offset === position || originals.some((original) => original.offset === offset - 1)
+  return isAdvanced ? offset : offset + 1
+}
