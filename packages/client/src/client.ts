@@ -1,10 +1,10 @@
-import type { Clock, Logger, Random, Timer } from '@ottla/platform'
+import { type Clock, endsWithin, type Logger, type Random, type Timer } from '@ottla/platform'
 import type { StreamFactory } from '@ottla/platform/node'
 import { type ApiSpec, KafkaError, type MessageInput, type Uuid } from '@ottla/protocol'
 import type { SaslOptions } from '@ottla/security'
 import { Admin } from './admin/admin.ts'
 import { parseBootstrapServers } from './bootstrap-servers.ts'
-import { type ClientLogger, completeLogger, silentLogger } from './client-logger.ts'
+import { adaptPino, type ClientLogger, completeLogger, silentLogger } from './client-logger.ts'
 import type { ClientPlatform } from './client-platform.ts'
 import { Cluster } from './cluster.ts'
 import { clientSettings, isWithoutEffect } from './config/client-settings.ts'
@@ -25,6 +25,7 @@ import type { RecordOf, TopicSelection } from './consumer/topics.ts'
 import { ClientError } from './errors.ts'
 import type { ClusterMetadata, TopicMetadata } from './metadata.ts'
 import type { ClientMetric } from './metrics/client-metrics.ts'
+import { formatPrometheus } from './metrics/prometheus.ts'
 import type { OwnCodecs } from './own-codecs.ts'
 import type { ProduceOptions, RecordToProduce } from './producer/produce.ts'
 import type { ProducedRecord } from './producer/produced-record.ts'
@@ -117,6 +118,7 @@ export class Client implements Router {
   readonly #consumers = new Set<{ close(options: ConsumerCloseOptions): Promise<void> }>()
   readonly #simpleProducers: SimpleProducers
   readonly #telemetry: Telemetry | undefined
+  #isClosing = false
   #areProducersClosed = false
 
   constructor(options: ClientOptions & { readonly platform: ClientPlatform }) {
@@ -167,6 +169,10 @@ export class Client implements Router {
     return this.cluster.clock
   }
 
+  get logger(): Logger | undefined {
+    return this.cluster.logger
+  }
+
   get random(): Random {
     return this.cluster.random
   }
@@ -178,6 +184,26 @@ export class Client implements Router {
   metrics(): ClientMetric[] {
     this.cluster.measure()
     return this.cluster.metrics.read()
+  }
+
+  /** Returns `metrics()` in Prometheus's text format, with names such as `kafka_producer_metrics_record_send_total`. */
+  prometheusMetrics(): string {
+    return formatPrometheus('kafka', this.metrics())
+  }
+
+  /**
+   * A readiness check: whether the client is open and a broker responds within `timeoutMs`. It does not retry, and logs
+   * the reason for a failure instead of rejecting.
+   */
+  async isReady({ timeoutMs = 2_000 }: { readonly timeoutMs?: number } = {}): Promise<boolean> {
+    if (this.#isClosing) return false
+    try {
+      const asking = this.anyConnection().then((connection) => this.metadata.refresh(connection, []))
+      return (await endsWithin(this.clock, timeoutMs, asking)) && this.metadata.brokers.size > 0
+    } catch (error) {
+      this.logger?.debug({ error }, 'the readiness check could not reach a broker')
+      return false
+    }
   }
 
   /** The id under which the client pushes metrics (KIP-714); `undefined` if no broker collects them. */
@@ -355,6 +381,7 @@ export class Client implements Router {
   }
 
   async #closeInOrder(options: ConsumerCloseOptions): Promise<void> {
+    this.#isClosing = true
     await Promise.all([...this.#consumers].map((consumer) => consumer.close(options)))
     await this.#closeProducers()
     await this.#telemetry?.close()
@@ -389,6 +416,9 @@ export class Client implements Router {
  * ```
  */
 export async function connect(options: ClientOptions): Promise<Client> {
+  if (typeof options !== 'object' || options === null || Array.isArray(options)) {
+    throw new ClientError('invalid-config', "connect takes an object: connect({ bootstrapServers: 'host:port' })")
+  }
   const { waitForBrokerMs = 0 } = options
   if (typeof waitForBrokerMs !== 'number' || !(waitForBrokerMs >= 0)) {
     throw new ClientError('invalid-config', `waitForBrokerMs=${waitForBrokerMs}: expected a number of at least 0`)
@@ -430,7 +460,7 @@ async function waitForBroker(client: Client, timeoutMs: number): Promise<void> {
 function chooseLogger(given: ClientOptions['logger'], platform: ClientPlatform): Logger | undefined {
   if (given === undefined) return platform.logger
   if (given === false) return silentLogger
-  if (typeof given?.warn === 'function') return completeLogger(given)
+  if (typeof given?.warn === 'function') return completeLogger(adaptPino(given))
   throw new ClientError('invalid-config', 'logger: expected false, or an object with error, warn, info and debug')
 }
 
@@ -453,7 +483,12 @@ function configOf(options: ClientOptions) {
   return parseSettings(settings, options, {
     owner: 'client',
     others: ownOptions,
-    elsewhere: { brokers: 'bootstrapServers', bootstrapBrokers: 'bootstrapServers' },
+    elsewhere: {
+      brokers: 'bootstrapServers',
+      bootstrapBrokers: 'bootstrapServers',
+      ssl: "securityProtocol: 'SSL' or 'SASL_SSL'",
+      tls: "securityProtocol: 'SSL' or 'SASL_SSL'",
+    },
     withoutEffect: isWithoutEffect,
   })
 }

@@ -1,6 +1,7 @@
 import { KafkaError } from '@ottla/protocol'
 import { findCoordinatorApi } from '@ottla/protocol/messages'
 import type { Connection } from './connection/connection.ts'
+import { describeCode } from './errors.ts'
 import type { Router } from './routing.ts'
 
 const keyTypes = { group: 0, transaction: 1 } as const
@@ -33,7 +34,7 @@ export async function findCoordinators(
   // The response lists the coordinators in request order.
   return keys.map((key, index) => {
     const { nodeId = -1, errorCode = -1 } = answers[index] ?? {}
-    return KafkaError.fromCode(errorCode, `coordinator of ${kind} ${key}`) ?? nodeId
+    return describeCode(errorCode, `cannot find the coordinator of ${kind} ${key}`) ?? nodeId
   })
 }
 

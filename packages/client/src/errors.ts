@@ -99,3 +99,9 @@ export function isRetriableError(error: unknown): boolean {
 export function abortReason(signal: AbortSignal): unknown {
   return signal.reason ?? new DOMException('This operation was aborted', 'AbortError')
 }
+
+/** Returns the error for a response's code, with a message that names the subject and the problem. */
+export function describeCode(errorCode: number, subject: string): KafkaError | undefined {
+  const error = KafkaError.fromCode(errorCode)
+  return error && new KafkaError(error.errorName, `${subject}: ${error.message}`)
+}

@@ -1,4 +1,5 @@
 export { isTransientFailure, TransientError } from '@ottla/platform'
+export { KafkaError } from '@ottla/protocol'
 export type {
   AccessToken,
   Assertion,
@@ -81,6 +82,7 @@ export type { ClusterOptions, PersistOptions, WaitOptions } from './cluster.ts'
 export { Cluster } from './cluster.ts'
 export type { SettingsByOwner } from './config/settings-by-owner.ts'
 export { settingsByOwner } from './config/settings-by-owner.ts'
+export { ConnectionError } from './connection/connection-error.ts'
 export type { ConnectionPurpose } from './connection/pool.ts'
 export type { RebalanceHandlers } from './consumer/assignment.ts'
 export type {
@@ -124,6 +126,7 @@ export type { Broker, PartitionMetadata, TopicMetadata } from './metadata.ts'
 export { ClusterMetadata } from './metadata.ts'
 export { MetadataSnapshot } from './metadata-snapshot.ts'
 export type { ClientMetric } from './metrics/client-metrics.ts'
+export { createReadStream, createWriteStream } from './node-streams.ts'
 export type { OwnCodecs } from './own-codecs.ts'
 export type { ProducerInterceptor } from './producer/interceptor.ts'
 export { PartialSendError } from './producer/partial-send-error.ts'

@@ -1,4 +1,4 @@
-import type { Clock, Random } from '@ottla/platform'
+import type { Clock, Logger, Random } from '@ottla/platform'
 import type { ApiSpec, MessageInput } from '@ottla/protocol'
 import type { Connection, SendOptions } from './connection/connection.ts'
 import type { ConnectionPurpose } from './connection/pool.ts'
@@ -8,6 +8,7 @@ import type { ClusterMetadata, TopicMetadata } from './metadata.ts'
 export interface Router {
   readonly clock: Clock
   readonly random: Random
+  readonly logger?: Logger | undefined
   readonly metadata: ClusterMetadata
   /** Returns a connection to any broker. */
   anyConnection(): Promise<Connection>

@@ -200,3 +200,11 @@ it('describes each route in OpenAPI with a unique operation id', async () => {
     'snapshot',
   )
 })
+
+it('fails only the record that the broker rejects', async () => {
+  await kafka.client.admin.createTopic({ name: 'prices', configs: { 'cleanup.policy': 'compact' } })
+  const body = { records: [{ key: 'tea', value: 3 }, { value: 4 }, { key: 'milk', value: 5 }] }
+  const headers = { 'content-type': 'application/vnd.kafka.json.v2+json' }
+  const { json } = await proxy.ask('POST /topics/prices', { body, headers })
+  expect(json.offsets.map(({ offset }: { offset: number | null }) => offset)).toEqual([0, null, 1])
+})

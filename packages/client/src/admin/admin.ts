@@ -106,7 +106,8 @@ export class Admin {
 
   /** @deprecated Use `succeeded(await admin.topics.create([topic], { validateOnly }))`. */
   async createTopic(topic: NewTopic): Promise<void> {
-    succeeded(await this.topics.create([topic], topic))
+    const { validateOnly, ...wanted } = topic
+    succeeded(await this.topics.create([wanted], topic))
   }
 
   /** @deprecated Use `succeeded(await admin.topics.delete(names))`. */

@@ -6,7 +6,9 @@ import {
   deleteRecordsApi,
   deleteTopicsApi,
 } from '@ottla/protocol/messages'
+import { describeMisspeltOptions, warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { byTopic, placeOf, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
+import { ClientError } from '../errors.ts'
 import type { TopicMetadata } from '../metadata.ts'
 import type { Router } from '../routing.ts'
 import { askEach, atController, atLeaders } from './ask-each.ts'
@@ -56,6 +58,8 @@ export interface CheckOptions {
   readonly validateOnly?: boolean
 }
 
+const topicOptionNames = ['name', 'partitions', 'replicationFactor', 'assignment', 'configs']
+
 /** How long the controller may take to complete a topic operation. */
 const timeoutMs = 30_000
 
@@ -90,6 +94,18 @@ export class TopicAdmin {
     return this.#refresh(names)
   }
 
+  /** A misspelt option would silently create the topic with the broker's defaults. */
+  #checkTopics(topics: readonly TopicToCreate[]): void {
+    if (!Array.isArray(topics) || topics.some((topic) => typeof topic !== 'object' || topic === null)) {
+      throw new ClientError('invalid-argument', "topics.create takes an array of objects: [{ name: 'orders' }]")
+    }
+    for (const topic of topics) {
+      const problems = describeMisspeltOptions('topics.create', topic, topicOptionNames)
+      if (problems !== undefined) throw new ClientError('invalid-argument', problems)
+      warnOfUnknownOptions(this.#router.logger, 'topics.create', topic, topicOptionNames)
+    }
+  }
+
   #refresh(names: readonly string[] | null): Promise<TopicMetadata[]> {
     const router = this.#router
     return retryOutage(router, async () => router.metadata.refresh(await router.anyConnection(), names))
@@ -109,6 +125,7 @@ export class TopicAdmin {
     options: CheckOptions = {},
   ): Promise<Outcome<{ topic: string }, CreatedTopic>[]> {
     const validateOnly = readValidateOnly(options)
+    this.#checkTopics(topics)
     const created = await askEach<TopicToCreate, CreatedTopic>(this.#router, topics, {
       place: atController(this.#router),
       ask: async (connection, asked) => {

@@ -8,6 +8,11 @@ const synonyms: Readonly<Record<string, string>> = {
   partitionsConsumedConcurrently: 'concurrency',
   retries: 'attempts',
   timeout: 'timeoutMs',
+  topic: 'name',
+  numPartitions: 'partitions',
+  partitionCount: 'partitions',
+  replicaAssignment: 'assignment',
+  configEntries: 'configs',
 }
 
 /** Throws a `ClientError` that lists the options that `owner` does not support. */
@@ -34,9 +39,26 @@ export function describeUnknownOptions(owner: string, options: object, known: re
   let problems: string | undefined
   for (const name in options) {
     if (known.includes(name) || (options as Record<string, unknown>)[name] === undefined) continue
-    const near = known.includes(synonyms[name]!) ? synonyms[name] : nearest(name, known)
+    const near = suggest(name, known)
     const hint = near === undefined ? `; it has ${known.join(', ')}` : `; did you mean ${near}?`
     problems = `${problems === undefined ? '' : `${problems}\n`}${name} is not an option of ${owner}${hint}`
   }
   return problems
+}
+
+/**
+ * Like `describeUnknownOptions`, for calls that accept a larger object. It reports only the names that resemble an
+ * option that is not set.
+ */
+export function describeMisspeltOptions(owner: string, options: object, known: readonly string[]): string | undefined {
+  const isMisspelt = (name: string) => {
+    const near = known.includes(name) ? undefined : suggest(name, known)
+    return near !== undefined && (options as Record<string, unknown>)[near] === undefined
+  }
+  const misspelt = Object.entries(options).filter(([name]) => isMisspelt(name))
+  return describeUnknownOptions(owner, Object.fromEntries(misspelt), known)
+}
+
+function suggest(name: string, known: readonly string[]): string | undefined {
+  return known.includes(synonyms[name]!) ? synonyms[name] : nearest(name, known)
 }

@@ -10,7 +10,7 @@ import { CloseWait, type ConsumerCloseOptions, SHORT_CLOSE_MS, STEP_CLOSE_MS } f
 import type { ConsumedBatch } from './consumed-batch.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
 import { type ConsumerOptions, type ConsumerParts, consumerParts } from './consumer-parts.ts'
-import type { SendRecord } from './failed-records.ts'
+import type { RetryTopic, SendRecord } from './failed-records.ts'
 import type { MaybeTaken, Taken } from './fetch/record-source.ts'
 import { measuredConsumer } from './measured-consumer.ts'
 import { type Committer, fetchGroupOffsets } from './offsets/group-offsets.ts'
@@ -22,7 +22,7 @@ import type { PauseOptions } from './pauses.ts'
 import { isPromise } from './record-decoder.ts'
 import { RecordWaiter } from './record-waiter.ts'
 import { type RunOptions, runHandlers } from './run.ts'
-import type { TopicSelection } from './topics.ts'
+import type { RetriedRecord, TopicSelection } from './topics.ts'
 import { type TracedReader, tracedHandlers, tracedIterator, tracedRecords } from './traced-reading.ts'
 
 /**
@@ -182,7 +182,15 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    * })
    * ```
    */
-  async run(options: RunOptions<R, BatchOf<R>>): Promise<void> {
+  run(
+    options: RunOptions<RetriedRecord<R>, BatchOf<R>> & {
+      readonly onFailure: { readonly retryTopics: readonly RetryTopic[] }
+    },
+  ): Promise<void>
+  /** Calls a handler for each record or batch of the subscribed topics. */
+  run(options: RunOptions<R, BatchOf<R>>): Promise<void>
+  async run(given: RunOptions<R, BatchOf<R>> | RunOptions<RetriedRecord<R>, BatchOf<R>>): Promise<void> {
+    const options = given as RunOptions<R, BatchOf<R>>
     const { source, assignment } = this.#parts
     const reader = {}
     this.#beginReading(reader)
@@ -251,6 +259,11 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       partitions.filter((one) => !assignment.has(one)),
       { isSought },
     )
+  }
+
+  /** @internal Whether records are committed once the application has requested later ones. */
+  get commitsAutomatically(): boolean {
+    return this.#parts.committer !== undefined && this.#parts.config.enableAutoCommit
   }
 
   /** The currently assigned partitions. */

@@ -17,7 +17,23 @@ export async function typesOfRecords(client: Client): Promise<void> {
   }
   for await (const record of client.consumer({ topics: [orders, audits] })) {
     expectTypeOf(record.value).toEqualTypeOf<Order | string | null>()
+    if (record.topic === 'orders') expectTypeOf(record.value).toEqualTypeOf<Order | null>()
+    else expectTypeOf(record.value).toEqualTypeOf<string | null>()
   }
+  await client.consumer({ topics: [orders, audits] }).run({
+    eachRecord(record) {
+      if (record.topic === 'audits') expectTypeOf(record.value).toEqualTypeOf<string | null>()
+    },
+  })
+  await client.consumer({ topics: [orders, audits] }).run({
+    onFailure: { retryTopics: [{ topic: 'retries', delayMs: 1_000 }], deadLetterTopic: 'dead' },
+    eachRecord(record) {
+      if (record.topic === 'retries') expectTypeOf(record.value).toEqualTypeOf<Order | string | null>()
+    },
+  })
+  // Topics with different names stay interchangeable.
+  const topics = [audits]
+  topics.push(topic('older-audits', { value: string() }))
   for await (const record of client.consumer({ topics: 'orders' })) {
     expectTypeOf(record.value).toEqualTypeOf<Uint8Array | null>()
   }

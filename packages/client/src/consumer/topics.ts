@@ -12,11 +12,19 @@ type RecordOfOne<One, K, V> =
 
 /**
  * The type of the records that a consumer gets for a `TopicSelection`. Topics given by name or pattern take their types
- * from the `key` and `value` options.
+ * from the `key` and `value` options. With several typed topics, comparing `topic` narrows the key and value.
  */
-export type RecordOf<Selection, K, V> = Selection extends readonly (infer One)[]
-  ? RecordOfOne<One, K, V>
-  : RecordOfOne<Selection, K, V>
+export type RecordOf<Selection, K, V> = Selection extends readonly [AnyTopic, AnyTopic, ...AnyTopic[]]
+  ? NamedRecordOf<Selection[number]>
+  : Selection extends readonly (infer One)[]
+    ? RecordOfOne<One, K, V>
+    : RecordOfOne<Selection, K, V>
+
+type NamedRecordOf<One> =
+  One extends Topic<infer K, infer V, infer Name> ? ConsumedRecord<K, V> & { readonly topic: Name } : never
+
+/** A record that may come from a retry topic, so that its `topic` does not tell its types. */
+export type RetriedRecord<R> = R extends ConsumedRecord<infer K, infer V> ? ConsumedRecord<K, V> : never
 
 export interface TopicDeserializers {
   readonly key: Deserializer<unknown>

@@ -1,6 +1,7 @@
 import { KafkaError } from '@ottla/protocol'
 import { describeProducersApi } from '@ottla/protocol/messages'
 import type { Connection } from '../connection/connection.ts'
+import { describeCode } from '../errors.ts'
 import type { Identity } from './identity.ts'
 import type { PartitionQueue } from './partition-queue.ts'
 
@@ -20,7 +21,7 @@ export async function lastSequenceOf(
   const partition = response.topics[0]?.partitions[0]
   if (partition === undefined)
     throw new KafkaError('UNKNOWN_SERVER_ERROR', `the DescribeProducers response has no result for ${queue.name}`)
-  const error = KafkaError.fromCode(partition.errorCode, `producers of ${queue.name}`)
+  const error = describeCode(partition.errorCode, `producers of ${queue.name}`)
   if (error !== undefined) throw error
   const state = partition.activeProducers.find(
     ({ producerId, producerEpoch }) => producerId === identity.producerId && producerEpoch === identity.producerEpoch,

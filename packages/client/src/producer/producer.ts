@@ -162,6 +162,12 @@ export class Producer {
   ): Promise<ProducedRecord[]>
   send(topic: string, record: RecordToSend<Bytes, Bytes>, options?: SendOptions): Promise<ProducedRecord>
   send(topic: string, records: readonly RecordToSend<Bytes, Bytes>[], options?: SendOptions): Promise<ProducedRecord[]>
+  // The compiler reports only the last overload if none matches, so this one covers them all and names the wrong field.
+  send<K = Bytes, V = Bytes>(
+    topic: Topic<K, V> | string,
+    records: RecordToSend<NoInfer<K>, NoInfer<V>> | readonly RecordToSend<NoInfer<K>, NoInfer<V>>[],
+    options?: SendOptions,
+  ): Promise<ProducedRecord | ProducedRecord[]>
   // biome-ignore lint/suspicious/noExplicitAny: callers only see the overloads above
   send(topic: string | Topic<any, any>, records: any, options?: SendOptions): Promise<any> {
     const isMany = Array.isArray(records)

@@ -42,6 +42,7 @@ const PRODUCE_MAX_1 = 11
 const CONCURRENT_BACKOFF_MS = 20
 
 const fencing: ReadonlySet<string> = new Set(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'])
+const expiry: ReadonlySet<string> = new Set([...fencing, 'INVALID_TXN_STATE'])
 const coordinatorGone: ReadonlySet<string> = new Set(['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'])
 
 export interface TransactionManagerOptions {
@@ -62,6 +63,7 @@ export class TransactionManager implements SendGate {
   /** The error that failed the transaction or fenced the producer. */
   #error: unknown
   #isV2 = false
+  #beganAtMs = 0
   /** Whether the coordinator knows this transaction, so that EndTxn is required. */
   #isStarted = false
   /** Whether the epoch must be bumped to keep this transaction's late batches out of the next one. */
@@ -124,6 +126,7 @@ export class TransactionManager implements SendGate {
       throw new ClientError('invalid-state', 'a transaction has already begun: a producer has one at a time')
     }
     this.#state = 'open'
+    this.#beganAtMs = this.#options.cluster.clock.monotonicMs()
     try {
       await this.#options.identity.ensure()
     } catch (error) {
@@ -150,7 +153,7 @@ export class TransactionManager implements SendGate {
 
   onBatchFailed(error: unknown): void {
     this.#needsEpoch = true
-    this.#fail(error)
+    this.#fail(this.#explain(error))
   }
 
   /**
@@ -173,7 +176,7 @@ export class TransactionManager implements SendGate {
         // A call of an aborted transaction must not fail the next one.
         if (calls === this.#calls) this.#fail(error)
         settle()
-        throw error
+        throw this.#explain(error)
       },
     )
   }
@@ -355,12 +358,12 @@ export class TransactionManager implements SendGate {
   #handleError(error: unknown): unknown {
     const name = error instanceof KafkaError ? error.errorName : undefined
     if (name !== undefined && fencing.has(name)) {
-      const text = `another producer with the transactional id ${this.transactionalId} has taken over`
+      const text = `another producer with the transactional id ${this.transactionalId} has taken over${this.#expiryHint}`
       this.#state = 'fenced'
       this.#error = new ClientError('fenced', text, { cause: error })
     } else if (recoveryOf(error) === 'fatal') {
       this.#state = 'fenced'
-      this.#error = error
+      this.#error = this.#explain(error)
     } else {
       if (name === 'UNKNOWN_PRODUCER_ID' || name === 'INVALID_PRODUCER_ID_MAPPING') this.#needsEpoch = true
       this.#fail(error)
@@ -368,6 +371,20 @@ export class TransactionManager implements SendGate {
     }
     this.#options.accumulator.abandon(this.#error)
     return this.#error
+  }
+
+  /** Brokers report an expired transaction with the same errors as a fenced producer or a call in the wrong state. */
+  get #expiryHint(): string {
+    const { cluster, config } = this.#options
+    const openMs = Math.round(cluster.clock.monotonicMs() - this.#beganAtMs)
+    if (openMs <= config.transactionTimeoutMs) return ''
+    return `, or the transaction has expired: it began ${openMs} ms ago, and transaction.timeout.ms is ${config.transactionTimeoutMs}`
+  }
+
+  #explain(error: unknown): unknown {
+    if (!(error instanceof KafkaError) || error.cause !== undefined || !expiry.has(error.errorName)) return error
+    const hint = this.#expiryHint
+    return hint === '' ? error : new KafkaError(error.errorName, error.message.replace(/\.?$/, hint), { cause: error })
   }
 
   #fail(error: unknown): void {

@@ -1,4 +1,3 @@
-import { KafkaError } from '@ottla/protocol'
 import {
   addOffsetsToTxnApi,
   addPartitionsToTxnApi,
@@ -8,6 +7,7 @@ import {
 } from '@ottla/protocol/messages'
 import type { Connection } from '../connection/connection.ts'
 import { byTopic } from '../consumer/offsets/topic-partition.ts'
+import { describeCode } from '../errors.ts'
 import type { Identity } from './identity.ts'
 
 /** A consumer's identity in its group, with which the coordinator rejects offsets from stale members (KIP-447). */
@@ -92,7 +92,7 @@ export async function addPartitions(
   const response = await connection.send(addPartitionsToTxnApi, request, { versionMax: ADD_PARTITIONS_MAX })
   const failures = response.resultsByTopicV3AndBelow.flatMap(({ name, resultsByPartition }) =>
     resultsByPartition.flatMap(({ partitionIndex, partitionErrorCode }) => {
-      const error = KafkaError.fromCode(partitionErrorCode, `adding ${name}-${partitionIndex} to the transaction`)
+      const error = describeCode(partitionErrorCode, `adding ${name}-${partitionIndex} to the transaction`)
       return error === undefined ? [] : [error]
     }),
   )
@@ -147,6 +147,6 @@ export async function endTransaction(
 }
 
 function throwIfFailed(errorCode: number, what: string): void {
-  const error = KafkaError.fromCode(errorCode)
-  if (error !== undefined) throw new KafkaError(error.errorName, `${what}: ${error.message}`)
+  const error = describeCode(errorCode, what)
+  if (error !== undefined) throw error
 }

@@ -10,7 +10,7 @@ import type { Decoder, Encoder, Format, GivenSchema, ReadTarget } from './format
 import { once } from './lookups.ts'
 import type { MessagePath } from './message-path.ts'
 import type { RegistryClient, SchemaText } from './registry-client.ts'
-import { givenText, type SchemaOptions } from './schema-options.ts'
+import { givenText, rejectMisspeltOptions, type SchemaOptions } from './schema-options.ts'
 import { SchemaSerde } from './schema-serde.ts'
 
 /** Options of `avro`. */
@@ -32,6 +32,7 @@ export interface AvroOptions extends SchemaOptions, ValueForm {}
  * ```
  */
 export function avro<T = unknown>(options: AvroOptions): Serde<T> {
+  rejectMisspeltOptions('avro', options)
   return new SchemaSerde<T>(new AvroFormat(options), options)
 }
 

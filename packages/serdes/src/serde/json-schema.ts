@@ -7,7 +7,7 @@ import type { MessagePath } from './message-path.ts'
 import type { PrefixedWriter } from './prefix.ts'
 import type { SchemaText, StoredSchema } from './registry-client.ts'
 import type { FieldMap, MetadataTags } from './rules/field.ts'
-import { givenText, type SchemaOptions } from './schema-options.ts'
+import { givenText, rejectMisspeltOptions, type SchemaOptions } from './schema-options.ts'
 import { SchemaSerde } from './schema-serde.ts'
 
 /** Options of `jsonSchema`. */
@@ -50,6 +50,7 @@ export function jsonSchema<S extends SchemaSource>(
 ): Serde<InputOf<S>>
 export function jsonSchema<T = unknown>(options: JsonSchemaOptions): Serde<T>
 export function jsonSchema(options: JsonSchemaOptions): Serde<unknown> {
+  rejectMisspeltOptions('jsonSchema', options)
   const { schema } = options
   const isSource = typeof schema === 'object' && '~standard' in schema
   const text = isSource ? (schema as SchemaSource)['~standard'].jsonSchema.input({ target: 'draft-07' }) : schema

@@ -4,6 +4,7 @@ import type { Decoder, Encoder, Format, GivenSchema, ReadTarget } from './format
 import type { MessagePath } from './message-path.ts'
 import type { SchemaReference, SchemaText } from './registry-client.ts'
 import type { SerdeOptions } from './schema-options.ts'
+import { rejectMisspeltOptions } from './schema-options.ts'
 import { SchemaSerde } from './schema-serde.ts'
 
 /** Options of `protobuf`. */
@@ -40,6 +41,7 @@ export function protobuf<Desc extends DescMessage>(
 ): Serde<MessageShape<Desc>>
 export function protobuf<T = Message>(options: ProtobufOptions): Serde<T>
 export function protobuf(options: ProtobufOptions): Serde<unknown> {
+  rejectMisspeltOptions('protobuf', options)
   return new SchemaSerde(new ProtobufFormat(options), options)
 }
 

@@ -1,3 +1,4 @@
+import { describeMisspeltOptions } from '@ottla/client/parts'
 import type { PerPart } from './per-part.ts'
 import type { RegistryClient, SchemaReference, SchemaText } from './registry-client.ts'
 import type { RuleOptions } from './rules/rule-options.ts'
@@ -55,4 +56,17 @@ export function givenText({ schema, references = [] }: SchemaOptions, schemaType
     throw new TypeError(`the schema is not valid JSON: ${(cause as Error).message}`, { cause })
   }
   return { schema: text, schemaType, references }
+}
+
+const optionNames = [
+  ...['registry', 'autoRegister', 'useLatest', 'latestWith', 'schemaId', 'schemaGuid', 'latestTtlMs', 'normalize'],
+  ...['isChecked', 'schemaIdIn', 'rules', 'schema', 'references', 'subjects', 'subjectsOtherwise', 'kafkaClusterId'],
+  // The options of all formats are accepted, because one object may configure several serdes.
+  ...['longs', 'logicalTypes', 'message', 'importSubjects', 'isValidated', 'isFormatChecked'],
+]
+
+/** Throws a `TypeError` for an option whose name resembles a known one, because it would be ignored. */
+export function rejectMisspeltOptions(owner: string, options: SerdeOptions): void {
+  const problems = describeMisspeltOptions(owner, options, optionNames)
+  if (problems !== undefined) throw new TypeError(problems)
 }

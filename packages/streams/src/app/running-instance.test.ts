@@ -211,6 +211,21 @@ describe('failures', () => {
     }),
   )
 
+  test('only the record that the broker rejects becomes a dead letter', () =>
+    Scene.run(async (scene) => {
+      await scene.client.admin.alterConfigs({ type: 'topic', name: 'out' }, [
+        { name: 'cleanup.policy', operation: 'set', value: 'compact' },
+      ])
+      await scene.client.produce('in', [
+        { key: 'k', value: 'first' },
+        { value: 'keyless' },
+        { key: 'k', value: 'last' },
+      ])
+      await scene.start('one', copy(), { deadLetterTopic: 'dead', productionExceptionHandler: logAndContinue })
+      await scene.expectRecords('out', ['first', 'last'])
+      await scene.expectRecords('dead', ['keyless'])
+    }))
+
   test('a handler receives the input record and writes its own dead letter, even when it fails the instance', () =>
     Scene.run(async (scene) => {
       const handler = ({ taskId, offset, value }: FailedRecord) => ({

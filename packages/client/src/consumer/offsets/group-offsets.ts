@@ -1,5 +1,6 @@
-import { type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
+import { type ErrorName, errorNameOf } from '@ottla/protocol'
 import { offsetCommitApi, offsetFetchApi } from '@ottla/protocol/messages'
+import { describeCode } from '../../errors.ts'
 import type { CoordinatorLink } from '../group/group-protocol.ts'
 import { byTopic, placeOf, type TopicPartition } from './topic-partition.ts'
 
@@ -94,6 +95,6 @@ export async function commitGroupOffsets(
 }
 
 function throwIfFailed(errorCode: number, what: string): void {
-  const error = KafkaError.fromCode(errorCode, what)
+  const error = describeCode(errorCode, what)
   if (error !== undefined) throw error
 }

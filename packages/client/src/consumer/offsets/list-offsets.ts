@@ -1,7 +1,7 @@
 import { KafkaError } from '@ottla/protocol'
 import { listOffsetsApi } from '@ottla/protocol/messages'
 import type { Cluster, PersistOptions } from '../../cluster.ts'
-import { isRetriableError } from '../../errors.ts'
+import { describeCode, isRetriableError } from '../../errors.ts'
 import { byTopic, placeOf, type TopicPartition } from './topic-partition.ts'
 
 /** The special ListOffsets timestamps for the end and the start of the log. */
@@ -85,7 +85,7 @@ async function askLeader(
   let failure: KafkaError | undefined
   for (const { name: topic, partitions } of response.topics) {
     for (const { partitionIndex: partition, errorCode, offset, oldStyleOffsets, leaderEpoch } of partitions) {
-      const error = KafkaError.fromCode(errorCode, `offset of ${topic}-${partition}`)
+      const error = describeCode(errorCode, `offset of ${topic}-${partition}`)
       if (error === undefined) {
         found.set(placeOf({ topic, partition }), { offset: oldStyleOffsets[0] ?? offset, leaderEpoch })
       } else if (failure === undefined || !error.retriable) failure = error

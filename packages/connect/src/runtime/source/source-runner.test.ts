@@ -88,6 +88,16 @@ test('a tolerant source skips only the record that could not be written', () =>
     expect(['source_task_source_record_write_total', 'task_error_total_records_skipped'].map(metric)).toEqual([2, 1])
   }))
 
+test('a tolerant source writes the neighbours of a record that the broker rejects, once and in order', () =>
+  simulateConnect(async (simulated) => {
+    const poll = once(record(1), record(2, { timestamp: simulated.client.clock.now() + 7_200_000 }), record(3))
+    const { acknowledged } = await run(simulated, poll, { 'errors.tolerance': 'all' })
+    expect([await simulated.values('out'), acknowledged]).toEqual([
+      ['1', '3'],
+      [0, null, 1],
+    ])
+  }))
+
 test.each([
   ['0', 'FAILED', 0],
   ['200', 'FAILED', 1],

@@ -1,0 +1,63 @@
+import { Readable, Writable } from 'node:stream'
+import type { ConsumedRecord } from './consumer/consumed-record.ts'
+import type { Consumer } from './consumer/consumer.ts'
+import { ClientError } from './errors.ts'
+import type { Producer } from './producer/producer.ts'
+import type { Topic } from './serde/topic.ts'
+
+/**
+ * Returns a consumer's records as a stream in object mode. Streams buffer records, so the consumer cannot know when one
+ * is processed: a member of a group needs `enableAutoCommit: false`, and the last stage commits. The stream ends when the
+ * consumer closes or its signal aborts.
+ *
+ * @example
+ * ```ts
+ * import { pipeline } from 'node:stream/promises'
+ * import { type Client, createReadStream } from '@ottla/client'
+ *
+ * declare const client: Client
+ * const consumer = client.consumer({ groupId: 'audit', topics: ['orders'], enableAutoCommit: false })
+ * await pipeline(createReadStream(consumer), async (records) => {
+ *   for await (const record of records) await consumer.commit(record)
+ * })
+ * ```
+ */
+export function createReadStream<R extends ConsumedRecord<unknown, unknown>>(
+  consumer: Consumer<R>,
+  { highWaterMark = 16 }: { readonly highWaterMark?: number } = {},
+): Readable {
+  if (consumer.commitsAutomatically) {
+    const reason = 'auto-commit would commit records that are still buffered in the stream'
+    throw new ClientError('invalid-argument', `createReadStream needs enableAutoCommit: false, because ${reason}`)
+  }
+  return Readable.from(consumer, { highWaterMark })
+}
+
+/**
+ * Returns a stream in object mode that sends the records written to it. It applies back-pressure while `highWaterMark`
+ * records are unacknowledged, finishes when all are acknowledged, and fails with the first failed send. The producer
+ * stays open.
+ *
+ * @example
+ * ```ts
+ * import { pipeline } from 'node:stream/promises'
+ * import { type Client, createWriteStream } from '@ottla/client'
+ *
+ * declare const client: Client
+ * await pipeline([{ key: 'ann', value: 'Hello' }], createWriteStream(client.producer(), 'mails'))
+ * ```
+ */
+export function createWriteStream<K, V>(
+  producer: Producer,
+  topic: Topic<K, V> | string,
+  { highWaterMark = 1_000 }: { readonly highWaterMark?: number } = {},
+): Writable {
+  return new Writable({
+    objectMode: true,
+    highWaterMark,
+    writev(chunks, done) {
+      const records = chunks.map(({ chunk }) => chunk)
+      producer.send(topic, records).then(() => done(), done)
+    },
+  })
+}
