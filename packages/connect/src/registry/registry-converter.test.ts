@@ -249,6 +249,25 @@ it('registers JSON Schemas with Connect metadata, and reads those of other produ
   expect(String(copy).slice(5)).toBe('{"kind":"OLD","about":"x","size":null}')
 })
 
+it('registers a struct with an added field as compatible if JSON Schema objects are closed', async () => {
+  const converter = converterWith({ 'object.additional.properties': 'false' }, jsonSchemaConverter)
+  const id = schemas.int32()
+  const envelopeOf = (fields: Record<string, ConnectSchema>) =>
+    schemas.struct({ after: schemas.struct(fields, { optional: true }) })
+  await converter.fromConnectData('closed', envelopeOf({ id }), { after: { id: 1 } })
+  const wider = envelopeOf({ id, note: schemas.string({ optional: true }) })
+  const row = { after: { id: 2, note: 'new' } }
+  const bytes = await converter.fromConnectData('closed', wider, row)
+  expect((await converter.toConnectData('closed', bytes)).value).toEqual(row)
+})
+
+it('rejects a list of maps in Protobuf', async () => {
+  const schema = schemas.struct({ labels: schemas.array(schemas.map(schemas.string(), schemas.string())) })
+  const write = async () =>
+    converterWith({}, protobufConverter).fromConnectData('maps', schema, { labels: [{ a: 'b' }] })
+  await expect(write()).rejects.toThrow('labels is a list of maps')
+})
+
 it('preserves enums and unions from other producers', async () => {
   const schema = {
     type: 'record',

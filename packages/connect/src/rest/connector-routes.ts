@@ -88,6 +88,9 @@ function create(request: RestRequest): Promise<RestResponse> {
 
 async function put({ herder, name }: RestRequest, config: GivenProperties, options: PutOptions): Promise<RestResponse> {
   checkName(name, config)
+  // Browsers and most HTTP clients remove these segments from a URL. A connector that already has such a name keeps working.
+  if ((name === '.' || name === '..') && !herder.connectorNames().includes(name))
+    throw new HttpError(400, `A connector cannot be named "${name}", because a URL cannot refer to it`)
   const { info, isNew } = await herder.putConnector(name, config, { ...options, isStrict: true })
   return isNew ? new RestResponse(201, info, `/connectors/${encodeURIComponent(name)}`) : new RestResponse(200, info)
 }

@@ -207,6 +207,11 @@ test.each([
   expect(await statusOf(leader, 'POST /connectors', body)).toBe(400)
 })
 
+test.each(['.', '..', ' .. '])('rejects the connector name "%s", which no URL can refer to', async (name) => {
+  const { status, text } = await ask(leader, 'POST /connectors', { name, config: { 'connector.class': 'Counting' } })
+  expect([status, text]).toEqual([400, expect.stringContaining('a URL cannot refer to it')])
+})
+
 test('describes every route in valid OpenAPI', async () => {
   const document = JSON.parse((await ask(leader, 'GET /openapi.json')).text)
   expect(await new Validator().validate(document)).toEqual({ valid: true })

@@ -26,6 +26,12 @@ const settings = {
     importance: 'MEDIUM',
     doc: 'Whether properties that the schema does not require may be missing from the data.',
   },
+  'object.additional.properties': {
+    type: 'BOOLEAN',
+    default: true,
+    importance: 'MEDIUM',
+    doc: 'Whether the schemas of structs allow other properties. With false, adding an optional field is backward compatible.',
+  },
   'json.fail.invalid.schema': unsupported(false),
   'generalized.sum.type.support': unsupported(false),
 } as const satisfies ConfigDef
@@ -38,7 +44,6 @@ export const jsonSchemaConverter: ConverterPlugin = registryConverterPlugin({
   settings,
   originalName: "Confluent's JSON Schema converter",
   others: {
-    'object.additional.properties': fixed('true'),
     'flatten.singleton.unions': fixed('true'),
     'json.indent.output': fixed('false'),
     'json.schema.spec.version': fixed('draft_7'),
@@ -53,6 +58,7 @@ const options = { replacesNull: true, hasNamedEntries: true, oneOf: ONE_OF }
 
 interface MappingConfig extends Pick<ConfigOf<typeof settings>, 'decimal.format' | 'use.optional.for.nonrequired'> {
   readonly 'ignore.default.for.nullables'?: boolean
+  readonly 'object.additional.properties'?: boolean
 }
 
 /** Maps Connect's schemas and values to JSON Schemas and JSON. */
@@ -61,6 +67,7 @@ export class JsonSchemaMapping implements SchemaMapping {
   readonly #writer: JsonWriter
   readonly #reader: JsonValueReader
   readonly #hasOptionalProperties: boolean
+  readonly #closesObjects: boolean
 
   constructor(config: MappingConfig) {
     const replacesNull = config['ignore.default.for.nullables'] ? 'required' : true
@@ -71,10 +78,11 @@ export class JsonSchemaMapping implements SchemaMapping {
       writesNumericDecimals: /numeric/i.test(config['decimal.format']),
     })
     this.#hasOptionalProperties = config['use.optional.for.nonrequired']
+    this.#closesObjects = config['object.additional.properties'] === false
   }
 
   textOf(schema: ConnectSchema | null): string {
-    return jsonSchemaText(schema, (part) => this.#writer.writerOf(part)(part.default))
+    return jsonSchemaText(schema, (part) => this.#writer.writerOf(part)(part.default), this.#closesObjects)
   }
 
   recordNameOf(schema: ConnectSchema | null): string | undefined {

@@ -10,16 +10,21 @@ interface Writing {
   /** The name under `definitions` of each recursive struct. */
   readonly names: ReadonlyMap<readonly Field[], string>
   readonly root: ConnectSchema
+  readonly closesObjects: boolean
 }
 
 /**
  * Converts a Connect schema to a JSON Schema, or to `{}` for schemaless data. `writeDefault` serializes a default value
- * in the same way as the data.
+ * in the same way as the data. With `closesObjects`, a struct allows no other properties than its fields.
  */
-export function jsonSchemaText(schema: ConnectSchema | null, writeDefault: WriteDefault): string {
+export function jsonSchemaText(
+  schema: ConnectSchema | null,
+  writeDefault: WriteDefault,
+  closesObjects = false,
+): string {
   if (schema === null) return '{}'
   const names = new Map([...recursiveStructs(schema)].map((fields, index) => [fields, `struct${index}`]))
-  const writing = { writeDefault, names, root: schema }
+  const writing = { writeDefault, names, root: schema, closesObjects }
   const text = textOf(schema, writing, undefined)
   if (names.size === 0) return text
   const definitions = [...names].map(([fields, name]) => `"${name}":${objectText(structParts(fields, writing))}`)
@@ -92,5 +97,6 @@ function typeParts(schema: ConnectSchema, writing: Writing): readonly string[] {
 
 function structParts(fields: readonly Field[], writing: Writing): readonly string[] {
   const properties = fields.map(({ name, schema }, index) => `${quoteJsonUtf8(name)}:${textOf(schema, writing, index)}`)
-  return ['"type":"object"', `"properties":${objectText(properties)}`]
+  const closed = writing.closesObjects ? ['"additionalProperties":false'] : []
+  return ['"type":"object"', ...closed, `"properties":${objectText(properties)}`]
 }

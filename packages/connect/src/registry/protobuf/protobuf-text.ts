@@ -126,6 +126,8 @@ class ProtobufText {
     const name = this.#rename(field.name)
     const item = schema.type === 'array' ? schema.valueSchema! : schema
     if (item.type === 'array') throw new DataError(`the field ${name} is a list of lists, which Protobuf does not have`)
+    if (item !== schema && item.type === 'map')
+      throw new DataError(`the field ${name} is a list of maps, which Protobuf does not have`)
     const { type, definition } = this.#type(name, item, scope)
     const options = this.#optionsOf(item)
     return { definition, line: `${label}${type} ${valid(name)} = ${number}${options};\n` }
