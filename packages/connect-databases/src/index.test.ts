@@ -177,6 +177,88 @@ describe.skipIf(isMissing('PostgreSQL'))('a PostgreSQL table with every type', (
   })
 })
 
+describe.skipIf(isMissing('PostgreSQL'))('large PostgreSQL values that an update leaves unchanged', () => {
+  const items: Readonly<Record<string, string>> = {
+    int2: 'g',
+    int8: 'g',
+    float4: 'g / 8.0',
+    float8: 'g / 7.0',
+    'numeric(6,2)': 'g',
+    numeric: 'g',
+    bool: 'g % 3 = 0',
+    date: "date '2024-01-01' + g",
+    time: "time '01:00' + g * interval '1s'",
+    timetz: "'01:00Z'",
+    timestamp: 'to_timestamp(g)',
+    timestamptz: 'to_timestamp(g)',
+    uuid: 'md5(g::text)',
+    inet: "inet '10.0.0.0' + g",
+    jsonb: 'to_jsonb(g)',
+    bytea: 'int4send(g)',
+    hstore: "hstore('k', g::text)",
+    mood: "'sad'",
+  }
+  const columns = [
+    ...Object.entries(items).map(([type, item]) => [
+      `${type}[]`,
+      `array(SELECT (${item})::${type} FROM generate_series(1, 200) g)`,
+    ]),
+    ['numeric', "repeat('7', 300)"],
+    ['numeric(400,2)', "repeat('7', 300)"],
+    ['xml', "'<a>' || repeat('x', 300) || '</a>'"],
+    ['varbit', "repeat('1', 900)"],
+    ['hstore', "hstore('k', repeat('x', 300))"],
+    ["text CHECK (c23 LIKE 'x%')", "repeat('x', 3000)"],
+  ]
+  const modes: Readonly<Record<string, Properties>> = {
+    usual: {},
+    // Protobuf has no arrays of maps, so the hstore[] is left out.
+    other: {
+      'time.precision.mode': 'connect',
+      'hstore.handling.mode': 'map',
+      'decimal.handling.mode': 'double',
+      'column.exclude.list': '.*c16',
+    },
+  }
+  const captured = new Map<string, SourceRecord[]>()
+  let database: TestDatabase
+  beforeAll(async () => {
+    database = await openTestDatabase('PostgreSQL')
+    await database.sql(`CREATE EXTENSION hstore; CREATE TYPE mood AS ENUM ('sad');
+      CREATE TABLE source (id int PRIMARY KEY, n int, ${columns.map(([type], at) => `c${at} ${type} NOT NULL`)}) WITH (toast_tuple_target = 128);
+      ALTER TABLE source ${columns.map((_, at) => `ALTER c${at} SET STORAGE EXTERNAL`)};
+      INSERT INTO source VALUES (1, 0, ${columns.map(([type, value]) => `(${value})::${type!.split(' ')[0]}`)})`)
+    const { port, user, password } = database.server!
+    for (const [mode, own] of Object.entries(modes)) {
+      const login = { 'database.port': String(port), 'database.user': user, 'database.password': password }
+      const names = { 'topic.prefix': mode, 'slot.name': mode, 'table.include.list': 'public.source' }
+      const properties = { 'database.hostname': '127.0.0.1', 'database.dbname': 'shop', ...login, ...names, ...own }
+      const task = await postgresCdc.startTask(properties, sourceContext({ properties }))
+      const records: SourceRecord[] = []
+      try {
+        await database.sql('UPDATE source SET n = n + 1')
+        while (records.length < 2) records.push(...(await task.poll()).map(sourceRecord))
+      } finally {
+        await task.stop?.()
+      }
+      captured.set(mode, records.slice(1))
+    }
+    await database.sql('CREATE TABLE copy (LIKE source INCLUDING ALL); INSERT INTO copy SELECT * FROM source')
+  })
+  afterAll(() => database.stop())
+
+  it.each(cases)('stay in the copy with %s and %s sink', async (converter, _name, sink) => {
+    const digests = (table: string) =>
+      database.sql(`SELECT ${columns.map((_, at) => `md5(c${at}::text)`)} FROM ${table}`)
+    const expected = await digests('source')
+    for (const [index, records] of [...captured.values()].entries()) {
+      await write(sink, database, 'copy', await throughConverter(converter, records))
+      expect(await database.sql('SELECT n FROM copy')).toEqual([String(index + 1)])
+      expect(await digests('copy')).toEqual(expected)
+    }
+  })
+})
+
 describe.skipIf(isMissing('MariaDB'))('a MariaDB table with every type', () => {
   let database: TestDatabase
   let records: SourceRecord[]

@@ -1,4 +1,4 @@
-import type { Connection as Driver, FieldPacket } from 'mysql2'
+import type { Connection as Driver, FieldPacket, ResultSetHeader } from 'mysql2'
 import type {
   Column,
   Connection,
@@ -12,7 +12,7 @@ import type {
 import { type FailureKind, messageOf, SqlError } from '../sql/sql-error.ts'
 import { type TlsMode, tlsModeOf } from '../sql/tls-options.ts'
 import { cellReader, columnOf } from './mysql-columns.ts'
-import { backQuoted } from './mysql-text.ts'
+import { backQuoted, mysqlLiteral } from './mysql-text.ts'
 import { mysqlTransport } from './mysql-tls.ts'
 
 type RawRow = readonly (Buffer | null)[]
@@ -94,10 +94,9 @@ export class MysqlConnection implements Connection {
     }))
   }
 
-  async describe({ schema, name }: TableName): Promise<Column[] | undefined> {
-    const quoted = (schema === undefined ? [name] : [schema, name]).map(backQuoted).join('.')
+  async describe(table: TableName): Promise<Column[] | undefined> {
     try {
-      const { fields } = await this.#query(`SELECT * FROM ${quoted} LIMIT 0`)
+      const { fields } = await this.#query(`SELECT * FROM ${quoteName(table)} LIMIT 0`)
       return fields.map((field) => columnOf(field, false))
     } catch (error) {
       if ((error as SqlError).code === 'ER_NO_SUCH_TABLE') return undefined
@@ -106,15 +105,28 @@ export class MysqlConnection implements Connection {
   }
 
   async write(statements: readonly Statement[]): Promise<void> {
-    if (statements.length === 1) return void (await this.#query(statements[0]!.sql))
+    if (statements.length === 1) return this.#run(statements[0]!)
     await this.#query('BEGIN')
     try {
-      for (const { sql } of statements) await this.#query(sql)
+      for (const statement of statements) await this.#run(statement)
       await this.#query('COMMIT')
     } catch (error) {
       await this.#query('ROLLBACK').catch(() => this.close())
       throw error
     }
+  }
+
+  async planNullableColumns(table: TableName): Promise<Map<string, string>> {
+    const { rows } = await this.#query(`SHOW FULL COLUMNS FROM ${quoteName(table)}`)
+    const statements = new Map<string, string>()
+    for (const row of rows) {
+      const [name, type, collation, isNullable, key, fallback, extra, , comment] = row.map((cell) => cell?.toString())
+      if (isNullable === 'YES' || key === 'PRI' || fallback !== undefined || extra) continue
+      // MODIFY replaces the whole definition.
+      const definition = `${type}${collation ? ` COLLATE ${collation}` : ''} NULL COMMENT ${mysqlLiteral(comment ?? '')}`
+      statements.set(name!, `ALTER TABLE ${quoteName(table)} MODIFY ${backQuoted(name!)} ${definition}`)
+    }
+    return statements
   }
 
   /** Opens a cursor. The server streams the whole result, so the socket is paused while enough rows are buffered. */
@@ -168,6 +180,11 @@ export class MysqlConnection implements Connection {
     return Promise.resolve()
   }
 
+  async #run({ sql, onNoRows }: Statement): Promise<void> {
+    const { rows: result } = await this.#query(sql)
+    if ((result as unknown as ResultSetHeader).affectedRows === 0) onNoRows?.()
+  }
+
   async #query(sql: string): Promise<{ rows: RawRow[]; fields: FieldPacket[] }> {
     if (this.#failure !== undefined) throw this.#failure
     let outcome: { error: unknown; rows: RawRow[]; fields: FieldPacket[] } | undefined
@@ -194,6 +211,10 @@ export class MysqlConnection implements Connection {
     this.#failure ??= error
     this.#interrupt?.()
   }
+}
+
+function quoteName({ schema, name }: TableName): string {
+  return (schema === undefined ? [name] : [schema, name]).map(backQuoted).join('.')
 }
 
 function modeOf(parameters: ReadonlyMap<string, string>): TlsMode {

@@ -26,6 +26,10 @@ const TABLES = `SELECT n.nspname, c.relname, current_database(), CASE c.relkind 
 const DECLARED_TYPES = `SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute
   WHERE attrelid = to_regclass($1) AND attnum > 0`
 
+const REQUIRED_COLUMNS = `SELECT attname FROM pg_attribute
+  WHERE attrelid = to_regclass($1) AND attnum > 0 AND attnotnull AND NOT atthasdef AND attidentity = ''
+    AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = attrelid AND indisprimary AND attnum = ANY (indkey))`
+
 /**
  * The maximum number of prepared statements per connection. Each one holds memory in the server until the connection
  * ends.
@@ -105,6 +109,13 @@ export class PostgresConnection implements Connection {
     return undefined
   }
 
+  async planNullableColumns(table: TableName): Promise<Map<string, string>> {
+    const rows = await this.#client.rows(REQUIRED_COLUMNS, [quoteName(table)])
+    return new Map(
+      rows.map(([name]) => [name!, `ALTER TABLE ${quoteName(table)} ALTER ${doubleQuoted(name!)} DROP NOT NULL`]),
+    )
+  }
+
   async openCursor(sql: string): Promise<Cursor> {
     await this.#client.query(`BEGIN${this.#isolation}`)
     // The cursor is read to the end, so ask the planner to optimize for all rows.
@@ -129,8 +140,9 @@ export class PostgresConnection implements Connection {
     return this.#client.close()
   }
 
-  async #run({ sql, values }: Statement): Promise<void> {
-    await this.#client.query(sql, values, values === undefined ? undefined : this.#preparedName(sql))
+  async #run({ sql, values, onNoRows }: Statement): Promise<void> {
+    const { rowCount } = await this.#client.query(sql, values, values && this.#preparedName(sql))
+    if (rowCount === 0) onNoRows?.()
   }
 
   /**

@@ -63,6 +63,8 @@ export interface ListedTable extends TableName {
 export interface Statement {
   readonly sql: string
   readonly values?: readonly SqlValue[]
+  /** Called if the statement matches no row. */
+  readonly onNoRows?: () => void
 }
 
 /** A query result that is read in batches, so that a table need not fit in memory. */
@@ -86,6 +88,11 @@ export interface Connection {
    * the column implements this.
    */
   findRejectedValue?(table: TableName, columns: readonly Column[], values: SqlRow): Promise<number | undefined>
+  /**
+   * Returns statements that remove NOT NULL from the columns that are outside the primary key and have no default,
+   * keyed by column name.
+   */
+  planNullableColumns(table: TableName): Promise<Map<string, string>>
   openCursor(sql: string): Promise<Cursor>
   /** Returns the current time according to the database's clock. */
   nowMs(): Promise<number>

@@ -14,6 +14,7 @@ import type {
   TableName,
 } from '../sql/database.ts'
 import { type FailureKind, messageOf, SqlError } from '../sql/sql-error.ts'
+import { doubleQuoted } from '../sql/standard-sql.ts'
 
 /**
  * The subset of the `libsql` API that is used here. The package is optional, so the build cannot depend on its types.
@@ -26,7 +27,7 @@ interface Driver {
 }
 
 interface Prepared {
-  run(values: readonly SqlValue[]): void
+  run(values: readonly SqlValue[]): { changes: number }
   all(values: readonly SqlValue[]): SqlValue[][]
   raw(isRaw: boolean): Prepared
   safeIntegers(areSafe: boolean): Prepared
@@ -38,6 +39,7 @@ const BUSY_RETRY_MS = 20
 const PREPARED_MAX = 16
 const TABLES = `SELECT name, upper(type) FROM sqlite_master
   WHERE type IN ('table', 'view') AND substr(name, 1, 7) <> 'sqlite_' ORDER BY 1`
+const REQUIRED_COLUMNS = `SELECT name, type FROM pragma_table_info(?) WHERE "notnull" AND NOT pk AND dflt_value IS NULL`
 
 export class SqliteConnection implements Connection {
   readonly #driver: Driver
@@ -79,7 +81,8 @@ export class SqliteConnection implements Connection {
     return this.#retryWhileBusy(() => {
       this.#driver.exec('BEGIN IMMEDIATE')
       try {
-        for (const { sql, values = [] } of statements) this.#prepare(sql).run(values)
+        for (const { sql, values = [], onNoRows } of statements)
+          if (this.#prepare(sql).run(values).changes === 0) onNoRows?.()
         this.#driver.exec('COMMIT')
       } catch (error) {
         this.#prepared.clear()
@@ -87,6 +90,17 @@ export class SqliteConnection implements Connection {
         throw error
       }
     })
+  }
+
+  async planNullableColumns({ name: table }: TableName): Promise<Map<string, string>> {
+    const rows = await this.#retryWhileBusy(() => this.#rows(REQUIRED_COLUMNS, [table]))
+    return new Map(
+      rows.map(([name, type]) => {
+        const column = doubleQuoted(String(name))
+        // This statement is an extension of libSQL. The file remains an ordinary SQLite database.
+        return [String(name), `ALTER TABLE ${doubleQuoted(table)} ALTER COLUMN ${column} TO ${column} ${type}`]
+      }),
+    )
   }
 
   /**

@@ -2,6 +2,7 @@
 import { type Original, originalSetting, type Properties, type SettingProblems, type SettingsOf } from '@ottla/connect'
 import { z } from 'zod'
 import { choice, compiled, list, patterns } from '../../sql/settings.ts'
+import { DEFAULT_PLACEHOLDER } from '../../sql/unavailable-value.ts'
 import { columnRuleProblems } from './column-rules.ts'
 import { parseKeyRules, splitList } from './table-selection.ts'
 
@@ -109,7 +110,7 @@ export const captureSettings = {
   ),
   'unavailable.value.placeholder': z
     .string()
-    .default('__debezium_unavailable_value')
+    .default(DEFAULT_PLACEHOLDER)
     .describe('The placeholder for a large value that an update did not change, and that the log therefore omits.'),
   'schema.name.adjustment.mode': choice(['none', 'avro', 'avro_unicode'], 'none').describe(
     'How to replace characters that Avro does not allow in the name of a schema: with _ (avro) or _uXXXX (avro_unicode).',
@@ -185,7 +186,6 @@ export const otherCaptureSettings: Original['settings'] = {
   'notification.enabled.channels': fixed('log', 'The progress of snapshots is logged.'),
   'notification.sink.topic.name': unsupported('The progress of snapshots is logged.'),
   converters: unsupported(NO_JAVA),
-  'post.processors': unsupported(NO_JAVA),
   'transaction.metadata.factory': fixed('io.debezium.pipeline.txmetadata.DefaultTransactionMetadataFactory', NO_JAVA),
   'snapshot.query.mode': fixed('select_all', 'Use snapshot.select.statement.overrides.'),
   'snapshot.*.custom.name': unsupported(NO_JAVA),

@@ -2,10 +2,11 @@ import { type ConnectorContext, type ConnectSchema, type ConnectValue, DataError
 import type { RowValue } from '../../sql/row-struct.ts'
 import { nameFilter } from '../../sql/settings.ts'
 import { shown } from '../../sql/sql-time.ts'
+import { placeholderBytes, placeholderOf } from '../../sql/unavailable-value.ts'
 import type { CaptureSettings } from './capture-settings.ts'
 import { findColumnRule, type SqlType } from './column-rules.ts'
 import { envelopeSchema } from './envelope.ts'
-import { type FieldType, placeholderBytes, placeholderOf, zeroOf } from './field-types.ts'
+import { type FieldType, zeroOf } from './field-types.ts'
 import { adjustFieldName, adjustSchemaName, nameTopic } from './names.ts'
 import { type Row, type StructField, StructReader } from './struct-reader.ts'
 import { nameOfTable, parseKeyRules, type TableId } from './table-selection.ts'
@@ -57,6 +58,8 @@ export class CapturedTable<Cell = string> {
   readonly name: string
   readonly topic: string
   readonly key: KeyReader<Cell>
+  /** The positions of the cells that record values contain. */
+  readonly valueIndexes: readonly number[]
   readonly #capture: Capture
   readonly #row: StructReader<Cell>
   readonly #reportedColumns = new Set<string>()
@@ -74,6 +77,7 @@ export class CapturedTable<Cell = string> {
     const fields = definition.columns.flatMap((column, index) =>
       column.type !== undefined && isIncluded(`${this.name}.${column.name}`) ? [this.#valueField(column, index)] : [],
     )
+    this.valueIndexes = fields.map(({ index }) => index)
     this.#row = new StructReader(fields, { name: this.#schemaName('Value'), optional: true }, this.#onBadValue)
   }
 
@@ -169,7 +173,8 @@ export class CapturedTable<Cell = string> {
       )
     }
     const parameters = { ...schema.parameters, ...rule.parameters }
-    return { ...field, schema: { ...schema, parameters }, finish: rule.apply }
+    const unavailable = rule.constant ?? field.unavailable
+    return { ...field, schema: { ...schema, parameters }, unavailable, finish: rule.apply }
   }
 
   readonly #onBadValue = (field: string, error: DataError): void => {

@@ -40,6 +40,12 @@ interface Content {
 
 const NO_HEADERS: readonly ConnectHeader[] = []
 
+/** Completes the new row of an update. The log may have an unchanged large value only in the old row. */
+export function withOldCells<Cell>(after: Row<Cell>, before: Row<Cell> | undefined): Row<Cell> {
+  if (before === undefined || !after.includes(undefined)) return after
+  return after.map((cell, index) => (cell === undefined ? before[index] : cell))
+}
+
 /** Builds records in Debezium's format from snapshot rows and changes. */
 export class ChangeEvents {
   readonly partition: SourcePosition
@@ -139,10 +145,7 @@ export class ChangeEvents {
   }
 
   #update<Cell>(table: CapturedTable<Cell>, before: Row<Cell>, changed: Row<Cell>, origin: Origin): ChangeEvent[] {
-    // The log may have an unchanged large value only in the old row.
-    const after = changed.includes(undefined)
-      ? changed.map((cell, index) => (cell === undefined ? before[index] : cell))
-      : changed
+    const after = withOldCells(changed, before)
     const rows = { before: table.rowBefore(before), after: table.rowAfter(after) }
     if (this.#settings['skip.messages.without.change'] && isDeepStrictEqual(rows.before, rows.after)) return []
     const [oldKey, key] = [table.key.read(before), table.key.read(after)]

@@ -16,6 +16,8 @@ export interface ColumnRule {
   readonly parameters: Readonly<Record<string, string>>
   /** Changes a converted value, which may be null. */
   readonly apply?: (value: ConnectValue) => ConnectValue
+  /** The result of `apply`, if it is the same for all values. */
+  readonly constant?: string
 }
 
 interface RuleTarget {
@@ -61,7 +63,7 @@ export function findColumnRule(properties: Properties, column: RuleTarget): Colu
   if ((mask ?? hash) && schema.type !== 'string') return { parameters: MASKED }
   if (mask) {
     const asterisks = '*'.repeat(Number(mask[1]))
-    return { parameters: MASKED, apply: () => asterisks }
+    return { parameters: MASKED, apply: () => asterisks, constant: asterisks }
   }
   if (hash) return { parameters: MASKED, apply: createHasher(hash, sqlType.length) }
   if (truncation) {

@@ -80,19 +80,3 @@ export function zeroOf(schema: ConnectSchema): ConnectValue {
       return 0
   }
 }
-
-/** Returns the bytes of `unavailable.value.placeholder`, which may be given as `hex:` followed by hexadecimal digits. */
-export function placeholderBytes(setting: string): Buffer {
-  return setting.startsWith('hex:') ? Buffer.from(setting.slice(4), 'hex') : Buffer.from(setting)
-}
-
-/** Returns the value that marks an unchanged large value, or null if the schema cannot hold the placeholder. */
-export function placeholderOf(schema: ConnectSchema, bytes: Buffer): ConnectValue {
-  const text = bytes.toString()
-  if (schema.type === 'map') return { [text]: text }
-  const kind = kindOfField(schema.valueSchema ?? schema)
-  if (schema.type === 'array' && (kind === 'int32' || kind === 'int64')) return [...new Int8Array(bytes)]
-  if (kind !== 'string' && kind !== 'bytes') return null
-  const value = kind === 'string' ? text : bytes
-  return schema.type === 'array' ? [value] : value
-}

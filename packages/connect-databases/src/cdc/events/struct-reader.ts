@@ -50,7 +50,8 @@ export class StructReader<Cell> {
       const field = fields[position]!
       const cell = row[field.index]
       let value = cell === undefined ? field[omitted] : cell === null ? null : this.#convert(field, cell)
-      if (field.finish !== undefined) value = field.finish(value)
+      // A sink would not recognize a placeholder that is hashed or truncated, and would store it.
+      if (field.finish !== undefined && (cell !== undefined || omitted === 'unknown')) value = field.finish(value)
       if (value !== null) struct[field.name] = value
       else if (!this.schema.fields![position]!.schema.optional) this.#makeOptional(position)
     }

@@ -169,6 +169,123 @@ describe.for([
     return (await take(await start(settings, null, plugin), 1))[0]!.sourceOffset!
   }
 
+  /** Checks that a task emits `expected`, and the rest of it after a restart at each record. Returns the records. */
+  async function expectFromEachOffset(offset: SourcePosition, expected: string[], plugin?: typeof mysqlCdc) {
+    const all = await take(await start({}, offset, plugin), expected.length)
+    expect(all.map(summarize)).toEqual(expected)
+    for (const [index, { sourceOffset }] of all.slice(0, -1).entries()) {
+      const rest = await take(await start({}, sourceOffset, plugin), expected.length - index - 1)
+      expect(rest.map(summarize)).toEqual(expected.slice(index + 1))
+    }
+    return all
+  }
+
+  /** Makes the server log the changes of the open transaction even if they are rolled back. */
+  const irreversible = (id: number) => `CREATE TEMPORARY TABLE scratch${id} (i int)`
+  const insert = (...ids: number[]) => `INSERT INTO t (id) VALUES ${ids.map((id) => `(${id})`)}`
+
+  test('leaves out rows that were rolled back, as a whole or to a savepoint', async () => {
+    const offset = await snapshot()
+    await sql(`BEGIN; ${insert(90)}; ${irreversible(1)}; ROLLBACK;
+      BEGIN; SAVEPOINT early; ${insert(91)}; ${irreversible(2)}; ROLLBACK TO early; ${insert(2)}; COMMIT;
+      BEGIN; ${insert(3)}; SAVEPOINT \`Outer \`\`é\`; ${insert(92)}; SAVEPOINT b; DELETE FROM t; ${irreversible(3)}; ROLLBACK TO b;
+      ${insert(93)}; SET sql_mode = 'ANSI_QUOTES'; ROLLBACK TO "outer \`E"; ${insert(4)}; SAVEPOINT b; ${insert(5)};
+      SAVEPOINT b; ${insert(94)}; ${irreversible(4)}; ROLLBACK TO b; ${insert(6)}; COMMIT`)
+    expect(await sql('SELECT id FROM t')).toEqual(['1', '2', '3', '4', '5', '6'])
+    await expectFromEachOffset(offset, ['c 2', 'c 3', 'c 4', 'c 5', 'c 6'])
+  })
+
+  test('reads a transaction again if it is too large to hold until its end', async () => {
+    await sql('ALTER TABLE t ADD body longtext')
+    const offset = await snapshot()
+    const large = (id: number) => `INSERT INTO t (id, body) VALUES (${id}, REPEAT('x', 9000000))`
+    await sql(`BEGIN; ${insert(2)}; SAVEPOINT s; ${large(90)}; ${irreversible(1)}; ROLLBACK TO s; ${insert(3)}; COMMIT;
+      BEGIN; ${large(91)}; ${irreversible(2)}; ROLLBACK; ${insert(4)}`)
+    await expectFromEachOffset(offset, ['c 2', 'c 3', 'c 4'])
+  })
+
+  test.for(isMariadb ? ['mariadb', 'mysql'] : ['mysql'])(
+    'emits an XA transaction only when it commits, with the class for %s',
+    async (name) => {
+      const plugin = name === 'mysql' ? mysqlCdc : mariadbCdc
+      const other = await openMysqlSession(server, database)
+      const prepare = (xid: string, change: string) => `XA START ${xid}; ${change}; XA END ${xid}; XA PREPARE ${xid}`
+      try {
+        await other.sql(prepare("'before snapshot'", insert(3, 4)))
+        await sql('FLUSH BINARY LOGS')
+        const offset = await snapshot({}, plugin)
+        await sql(`${prepare("'a'", insert(90))}; XA ROLLBACK 'a'; ${insert(2)}`)
+        await other.sql(`XA COMMIT 'before snapshot'; ${prepare("'a'", `${insert(6)}; ${insert(7)}`)}`)
+        await sql(insert(5))
+        await other.sql(`XA COMMIT 'a'; XA START 'b', 'branch', 7; ${insert(8)}; XA END 'b', 'branch', 7;
+          XA COMMIT 'b', 'branch', 7 ONE PHASE`)
+        await expectFromEachOffset(offset, ['c 2', 'c 3', 'c 4', 'c 5', 'c 6', 'c 7', 'c 8'], plugin)
+      } finally {
+        other.close()
+      }
+    },
+  )
+
+  test('fails at the commit of an XA transaction whose changes are not in the binlog', async () => {
+    const other = await openMysqlSession(server, database)
+    try {
+      await other.sql(`XA START 'lost'; ${insert(2)}; XA END 'lost'; XA PREPARE 'lost'`)
+      await sql('FLUSH BINARY LOGS')
+      const newest = (await sql('SHOW BINARY LOGS')).at(-1)!.split('|')[0]
+      // MariaDB keeps a file until a background thread has written a checkpoint.
+      const purge = () => sql(`PURGE BINARY LOGS TO '${newest}'; SHOW BINARY LOGS`)
+      await expect.poll(purge, { timeout: PATIENCE_MS }).toHaveLength(1)
+      const offset = await snapshot()
+      await other.sql("XA COMMIT 'lost'")
+      await expect(take(await start({}, offset), 1)).rejects.toThrow('an XA transaction is committed whose changes')
+    } finally {
+      other.close()
+    }
+  })
+
+  test("parses DDL with the statement's SQL mode, also from the history", async () => {
+    const offset = await snapshot()
+    await sql("SET sql_mode = 'NO_BACKSLASH_ESCAPES'")
+    await sql(
+      String.raw`ALTER TABLE t ADD path enum('c:\new', 'a\\b'); INSERT INTO t VALUES (2, 'b', 1); SET sql_mode = 'ANSI_QUOTES'`,
+    )
+    await sql(String.raw`ALTER TABLE t ADD "x\ty" int; INSERT INTO t VALUES (3, 'c', 2, 7)`)
+    const [first] = await take(await start({}, offset), 2)
+    expect(eventOf(first!).after).toEqual({ id: 2, name: 'b', path: String.raw`c:\new` })
+    const [second] = await take(await start({}, first!.sourceOffset), 1)
+    expect(eventOf(second!).after).toEqual({ id: 3, name: 'c', path: String.raw`a\\b`, 'x\\ty': 7 })
+  })
+
+  if (isMariadb) {
+    test("follows the types of MariaDB's modes ORACLE and MAXDB", async () => {
+      const offset = await snapshot()
+      await sql('SET sql_mode = ORACLE')
+      await sql(`ALTER TABLE t ADD a varchar2(9), ADD b number(5, 2), ADD c number, ADD d raw(4), ADD e clob, ADD f blob,
+        ADD g date, ADD h mariadb_schema.date`)
+      await sql('SET sql_mode = MAXDB')
+      await sql('ALTER TABLE t ADD i timestamp(3) NULL')
+      await sql("SET sql_mode = ''")
+      const time = "'1970-01-02 00:00:01'"
+      await sql(`ALTER TABLE t ADD j oracle_schema.date; ${insert(2)};
+        INSERT INTO t VALUES (3, 'n', 'a', 1.5, 0.1, 'd', 'e', 'f', ${time}, '1970-01-02', ${time}, ${time})`)
+      const settings = { 'decimal.handling.mode': 'string', 'binary.handling.mode': 'hex' }
+      const [first] = await take(await start(settings, offset), 2)
+      const [second] = await take(await start(settings, first!.sourceOffset), 1)
+      const times = { g: 86_401_000, h: 1, i: 86_401_000, j: 86_401_000 }
+      expect(eventOf(second!).after).toEqual({
+        id: 3,
+        name: 'n',
+        a: 'a',
+        b: '1.50',
+        c: 0.1,
+        d: '64',
+        e: 'e',
+        f: '66',
+        ...times,
+      })
+    })
+  }
+
   test.for(isMariadb ? ['mariadb', 'mysql'] : ['mysql'])(
     'resumes after any record with the class for %s',
     async (name) => {
@@ -214,17 +331,18 @@ describe.for([
     expect((await take(await start({}, tombstone!.sourceOffset), 3)).map(summarize)).toEqual(['d 1', '- 1', 'c 2'])
   })
 
-  it.skipIf(isSkipped || !isMariadb)("continues from Debezium's offsets inside a transaction of MariaDB", async () => {
-    const { file } = await snapshot({}, mysqlCdc)
-    await sql(`BEGIN; INSERT INTO t VALUES (2, 'b'), (3, 'c'); INSERT INTO t VALUES (4, 'd'); COMMIT`)
-    const events = (await sql(`SHOW BINLOG EVENTS IN '${file}'`)).map((line) => line.split('|'))
-    const pos = Number(events.filter((event) => event[2]!.startsWith('Write_rows')).at(-2)![4])
-    const after = async (fields: SourcePosition, count: number) =>
-      (await take(await start({}, { file, pos, server_id: 1, ...fields }, mysqlCdc), count)).map(summarize)
-    expect(await after({ row: 1 }, 2)).toEqual(['c 3', 'c 4'])
-    expect(await after({ row: 2 }, 1)).toEqual(['c 4'])
-    expect(await after({}, 1)).toEqual(['c 4'])
-  })
+  if (isMariadb)
+    test("continues from Debezium's offsets inside a transaction of MariaDB", async () => {
+      const { file } = await snapshot({}, mysqlCdc)
+      await sql(`BEGIN; INSERT INTO t VALUES (2, 'b'), (3, 'c'); INSERT INTO t VALUES (4, 'd'); COMMIT`)
+      const events = (await sql(`SHOW BINLOG EVENTS IN '${file}'`)).map((line) => line.split('|'))
+      const pos = Number(events.filter((event) => event[2]!.startsWith('Write_rows')).at(-2)![4])
+      const after = async (fields: SourcePosition, count: number) =>
+        (await take(await start({}, { file, pos, server_id: 1, ...fields }, mysqlCdc), count)).map(summarize)
+      expect(await after({ row: 1 }, 2)).toEqual(['c 3', 'c 4'])
+      expect(await after({ row: 2 }, 1)).toEqual(['c 4'])
+      expect(await after({}, 1)).toEqual(['c 4'])
+    })
 
   test('reads the same values from the snapshot and from the binlog', async () => {
     const columns: [type: string, literal: string, value: unknown][] = [
@@ -273,24 +391,25 @@ describe.for([
     expect(rows.map(({ name, body }) => `${name} ${(body as Buffer).length}`)).toEqual(['é 1000', 'é 17000000'])
   })
 
-  it.skipIf(isSkipped || isMariadb)('reads a compressed transaction that spans several packets', async () => {
-    await sql('ALTER TABLE t ADD body varbinary(1024), ADD hash char(32)')
-    const offset = await snapshot()
-    await sql(`SET binlog_transaction_compression = 1, cte_max_recursion_depth = 20000; BEGIN;
+  if (!isMariadb)
+    test('reads a compressed transaction that spans several packets', async () => {
+      await sql('ALTER TABLE t ADD body varbinary(1024), ADD hash char(32)')
+      const offset = await snapshot()
+      await sql(`SET binlog_transaction_compression = 1, cte_max_recursion_depth = 20000; BEGIN;
       INSERT INTO t WITH RECURSIVE s (n) AS (SELECT 2 UNION ALL SELECT n + 1 FROM s WHERE n < 20000)
       SELECT n, 'a', RANDOM_BYTES(1024), NULL FROM s; UPDATE t SET hash = MD5(body) WHERE id > 19000; COMMIT;
       INSERT INTO t (id) VALUES (0)`)
-    const rows = (await take(await start({}, offset), 21_000)).map((record) => eventOf(record).after!)
-    const updated = rows.slice(19_999, -1)
-    expect(
-      updated.map(({ body }) =>
-        createHash('md5')
-          .update(body as Buffer)
-          .digest('hex'),
-      ),
-    ).toEqual(updated.map(({ hash }) => hash))
-    expect(rows.at(-1)!.id).toBe(0)
-  })
+      const rows = (await take(await start({}, offset), 21_000)).map((record) => eventOf(record).after!)
+      const updated = rows.slice(19_999, -1)
+      expect(
+        updated.map(({ body }) =>
+          createHash('md5')
+            .update(body as Buffer)
+            .digest('hex'),
+        ),
+      ).toEqual(updated.map(({ hash }) => hash))
+      expect(rows.at(-1)!.id).toBe(0)
+    })
 
   test('streams from the first attempt after an interrupted snapshot, so that no deleted row stays', async () => {
     await sql("INSERT INTO t VALUES (2, 'b'), (3, 'c')")
@@ -442,9 +561,8 @@ describe.for([
     await expect(start({ 'database.password': 'wrong' })).rejects.toThrow('Access denied')
   })
 
-  it.skipIf(isSkipped || isMariadb)(
-    'lets a JDBC connector log in without TLS only with allowPublicKeyRetrieval',
-    async () => {
+  if (!isMariadb)
+    test('lets a JDBC connector log in without TLS only with allowPublicKeyRetrieval', async () => {
       await sql("CREATE USER sink IDENTIFIED WITH caching_sha2_password BY 'p'")
       const open = (allowpublickeyretrieval: string) => {
         const parameters = new Map(Object.entries({ usessl: 'false', allowpublickeyretrieval }))
@@ -459,8 +577,7 @@ describe.for([
       }
       await expect(open('false')).rejects.toThrow('public key')
       await (await open('true')).close()
-    },
-  )
+    })
 
   test('continues without a gap or a repetition after the server crashes', async () => {
     const task = await start()

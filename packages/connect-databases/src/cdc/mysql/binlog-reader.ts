@@ -17,6 +17,7 @@ import {
   parseRows,
 } from './binlog/binlog-events.ts'
 import { BinlogStream, FILE_START } from './binlog/binlog-stream.ts'
+import { CommittedEvents } from './binlog/committed-events.ts'
 import { readRow } from './binlog/row-decoder.ts'
 import type { BinlogCapture, EventPlace } from './binlog-capture.ts'
 import type { BinlogOffset } from './binlog-offset.ts'
@@ -25,8 +26,9 @@ import { BATCH_BYTES_MAX, type BinlogSession } from './binlog-session.ts'
 import { MappedTables } from './mapped-tables.ts'
 import { applyStatement, type StatementEffect } from './schema/ddl-statements.ts'
 import type { HistoryRecord } from './schema/schema-history.ts'
+import { parseSqlMode, type SqlMode } from './schema/sql-mode.ts'
 import type { ServerConnection } from './server/server-connection.ts'
-import { findMariadbGtids } from './server/server-state.ts'
+import { findMariadbGtids, listLogFiles } from './server/server-state.ts'
 import { PositionLostError } from './start-position.ts'
 import type { Cell } from './values/cell.ts'
 import { textDecoder } from './values/character-sets.ts'
@@ -56,7 +58,7 @@ export class BinlogReader {
   readonly #signals: Signals<Cell>
   readonly #countsAnnotations: boolean
   #connection!: ServerConnection
-  #stream!: BinlogStream
+  #stream!: CommittedEvents
   /** Whether the stream is being read from the start of its file, up to an offset in the middle of a transaction. */
   #isSeeking = false
   #takenOffset: SourcePosition | undefined
@@ -134,7 +136,19 @@ export class BinlogReader {
     this.#connection = await this.#session.connectForBinlog()
     const silenceMaxMs = settings['connect.keep.alive'] ? settings['connect.keep.alive.interval.ms'] : 0
     const request = { isMariadb: server.isMariadb, serverId: settings['database.server.id'], silenceMaxMs }
-    this.#stream = await BinlogStream.open(this.#connection, { ...request, file, position, gtids })
+    const stream = await BinlogStream.open(this.#connection, { ...request, file, position, gtids })
+    this.#stream = new CommittedEvents(stream, {
+      files: async () => [...(await listLogFiles(control)).keys()],
+      // The server would end the main stream if another one had its server ID. The ID 0 is for clients that are not replicas.
+      open: async (file, position) =>
+        BinlogStream.open(await this.#session.connectForBinlog(), {
+          ...request,
+          serverId: 0,
+          file,
+          position,
+          gtids: undefined,
+        }),
+    })
   }
 
   #nextEvent(): BinlogEvent | undefined {
@@ -174,6 +188,13 @@ export class BinlogReader {
       case EventType.xid:
       case EventType.xaPrepare:
         this.#commit(event)
+        break
+      case EventType.committedXa:
+        if (!progress.isInTransaction) this.#begin(event)
+        break
+      case EventType.lostXa:
+        if (this.#isFilteredOut) break
+        this.#report(event, 'an XA transaction is committed whose changes are no longer in the binlog')
         break
       case EventType.gtid: {
         const { gtid, commitMicros } = parseMysqlGtid(event)
@@ -296,33 +317,28 @@ export class BinlogReader {
   }
 
   #handleQuery(event: BinlogEvent): void {
-    const { threadId, database, sql: bytes, clientCollationId } = parseQuery(event)
+    const { threadId, database, sql: bytes, clientCollationId, sqlMode } = parseQuery(event)
     const charset = isUtf8(bytes) ? undefined : this.#session.server.charsets.get(clientCollationId ?? 0)
     const sql = textDecoder(charset === undefined || charset === 'binary' ? 'utf8' : charset)(bytes, 0, bytes.length)
     if (sql === 'BEGIN' || sql.startsWith('XA START')) {
       if (!this.#progress.isInTransaction) this.#begin(event)
       this.#thread = threadId
     } else if (sql === 'COMMIT' || sql === 'ROLLBACK' || /^XA (COMMIT|ROLLBACK)/.test(sql)) {
-      if (sql.startsWith('XA ROLLBACK') && !this.#isSeeking)
-        this.#capture.context.logger.warn(
-          { sql },
-          'a prepared XA transaction was rolled back after its changes were read',
-        )
       this.#commit(event)
     } else if (this.#isSeeking) {
       if (!this.#progress.isInTransaction) this.#complete(event)
     } else if (!/^(SAVEPOINT|ROLLBACK TO|XA END)/.test(sql)) {
-      this.#handleStatement(event, sql, database)
+      this.#handleStatement(event, sql, database, parseSqlMode(sqlMode, this.#session.server.isMariadb))
     }
   }
 
-  #handleStatement(event: BinlogEvent, sql: string, defaultDatabase: string): void {
+  #handleStatement(event: BinlogEvent, sql: string, defaultDatabase: string, sqlMode: SqlMode): void {
     const { catalog } = this.#session
     const capture = this.#capture
     const progress = this.#progress
     const { file } = this.#stream
     const isWritten = progress.writtenRows(file, event) > 0
-    const effect = applyStatement(catalog, sql, defaultDatabase)
+    const effect = applyStatement(catalog, sql, defaultDatabase, sqlMode)
     if (!isWritten) this.#check(event, effect)
     if (effect.modified === undefined) this.#tables.clear()
     const place = this.#place(event)
@@ -333,7 +349,7 @@ export class BinlogReader {
       defaultDatabase,
       row: this.#lastRow,
     })
-    this.#history.push(...history)
+    for (const record of history) this.#history.push(sqlMode.length === 0 ? record : { ...record, sqlMode })
     for (const { type, id } of effect.changes) {
       const table = type === 'TRUNCATE' && capture.hasTable(id!) ? catalog.find(id!) : undefined
       if (table === undefined) continue

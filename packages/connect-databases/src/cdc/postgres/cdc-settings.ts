@@ -3,6 +3,7 @@ import { z } from 'zod'
 import type { ConnectionOptions } from '../../sql/database.ts'
 import { choice, compiled, list, patterns } from '../../sql/settings.ts'
 import { captureProblems, captureSettings, otherCaptureSettings } from '../events/capture-settings.ts'
+import { reselectProblems } from './reselect.ts'
 
 const IDENTITY_RULE = /^(\S+):(DEFAULT|FULL|NOTHING|INDEX)(?:(?<=INDEX) +(\S+)|(?<!INDEX))$/i
 
@@ -123,6 +124,9 @@ export const cdcSettings = {
     .boolean()
     .default(false)
     .describe('Whether columns of types without a mapping are emitted as bytes instead of being left out.'),
+  'post.processors': list().describe(
+    'The names of post-processors. The only type is io.debezium.processors.reselect.ReselectColumnsPostProcessor.',
+  ),
   'record.format': choice(['auto', 'debezium', 'legacy'], 'auto').describe(
     "Whether records have Debezium's format, or that of earlier Ottla releases. auto keeps the format in which the stored offset was written.",
   ),
@@ -134,10 +138,19 @@ const { fixed, noEffect, supported } = originalSetting
 
 const DRIVER_PARAMETERS = ['ApplicationName', 'options', 'currentSchema', 'connectTimeout', 'socketTimeout', 'ssl']
 
+const RESELECT_SETTINGS = {
+  'columns.include.list': 'Regular expressions for the columns that a post-processor reads, as schema.table:column.',
+  'columns.exclude.list': 'Regular expressions for the columns that a post-processor does not read.',
+  'unavailable.values': 'Whether unchanged large values are read from the table. The default is true.',
+  'null.values': 'Whether nulls are read from the table. The default is true.',
+  'use.event.key': "Whether the row is found by the record's key instead of the primary key. The default is false.",
+  'error.handling.mode': 'Whether to warn (the default) or fail if the row is not found.',
+}
+
 export const debeziumForPostgres: Original = {
   name: 'Debezium 2.7 to 3.3 for PostgreSQL',
   // These settings decide which data leaves the database, so a task must not run without them.
-  failsTask: /^(converters|post\.processors|(schema|table|column)\.(white|black)list)$/,
+  failsTask: /^(converters|(schema|table|column)\.(white|black)list)$/,
   settings: {
     ...Object.fromEntries(
       DRIVER_PARAMETERS.flatMap((name) => [`database.${name}`, `driver.${name}`]).map((name) => [
@@ -145,6 +158,11 @@ export const debeziumForPostgres: Original = {
         supported("The JDBC driver's parameter of this name."),
       ]),
     ),
+    'post.processors.*.type': supported('The class of an entry of post.processors.'),
+    ...Object.fromEntries(
+      Object.entries(RESELECT_SETTINGS).map(([name, description]) => [`*.reselect.${name}`, supported(description)]),
+    ),
+    '*.type': supported("Debezium 2's name for the class of an entry of post.processors."),
     'driver.ssl*': supported('The same as the database.ssl setting of this name.'),
     'database.sslfactory': fixed('org.postgresql.ssl.LibPQFactory', 'Use database.sslmode and database.sslrootcert.'),
     'database.tcpKeepAlive': noEffect('TCP keep-alive is always on.'),
@@ -165,7 +183,10 @@ export const debeziumForPostgres: Original = {
 }
 
 export function cdcProblems(settings: CdcSettings, properties: Properties): SettingProblems {
-  return captureProblems(settings, properties, ['schema', 'message.prefix'])
+  return {
+    ...captureProblems(settings, properties, ['schema', 'message.prefix']),
+    ...reselectProblems(settings['post.processors'], properties),
+  }
 }
 
 /** What `snapshot.mode` means. */

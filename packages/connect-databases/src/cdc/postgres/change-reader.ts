@@ -1,13 +1,17 @@
 import { ConnectError, int64, type SourcePosition } from '@ottla/connect'
+import { explainFailure } from '../../sql/sql-error.ts'
 import type { CapturedTable } from '../events/captured-table.ts'
-import type { ChangeEvent, Origin } from '../events/change-events.ts'
+import { type ChangeEvent, type Origin, type RowChange, withOldCells } from '../events/change-events.ts'
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
 import type { SignalChannels } from '../signals/signal-channels.ts'
 import { Signals } from '../signals/signals.ts'
 import type { CdcOffset, PartialTransaction } from './cdc-offset.ts'
+import { CurrentRows } from './current-rows.ts'
+import { DeferredKeys, type OldKeyState } from './deferred-keys.ts'
 import type { LoggedChange, Message, Relation } from './pgoutput.ts'
 import { captureFilter, findCapturedAncestor } from './publication.ts'
 import type { ReplicationStream } from './replication-stream.ts'
+import { Reselector } from './reselect.ts'
 import type { Session } from './session.ts'
 import { snapshotDatabaseOf } from './snapshot-queries.ts'
 import { type Moment, messageRecorder, momentOf, sourceOf } from './source-info.ts'
@@ -21,12 +25,14 @@ interface Transaction {
   readonly moment: Moment
   /** The part of the transaction that was delivered before the task resumed. */
   readonly delivered: PartialTransaction | undefined
+  deferredKeys?: DeferredKeys
 }
 
 interface LoggedTable {
   readonly table: CapturedTable
   readonly relation: Relation
   readonly isSignalTable: boolean
+  readonly hasDeferrableKey: boolean
   /** Whether the relation is a partition that is captured under the name of its partitioned table. */
   readonly isPartition: boolean
 }
@@ -38,6 +44,8 @@ export class ChangeReader {
   readonly #session: Session
   readonly #from: CdcOffset | undefined
   readonly #recordMessage: ReturnType<typeof messageRecorder>
+  readonly #currentRows: CurrentRows
+  readonly #reselectors: readonly Reselector[]
   /** The known tables, keyed by OID. The value is null for a table that is not captured. */
   readonly #tables = new Map<number, LoggedTable | null>()
   #messages: readonly Message[] = []
@@ -59,6 +67,9 @@ export class ChangeReader {
     this.#from = from
     this.#readLsn = stream.startLsn
     this.#recordMessage = messageRecorder(session.settings, session.events)
+    const { client, context, settings } = session
+    this.#currentRows = new CurrentRows(client, context)
+    this.#reselectors = settings['post.processors'].map((name) => new Reselector(name, context, this.#currentRows))
     const database = snapshotDatabaseOf(session, (table) => this.#originOfChunk(table))
     this.signals = new Signals({ ...session, channels, database, stored: from?.stored ?? {} })
   }
@@ -127,7 +138,10 @@ export class ChangeReader {
     if (target === undefined) return void this.#tables.set(relation.oid, null)
     const table = await tables.ofRelation({ ...relation, ...target })
     const isSignalTable = this.signals.isSignalTable(table)
-    this.#tables.set(relation.oid, { table, relation, isSignalTable, isPartition: target !== relation })
+    // PostgreSQL cannot use a deferrable key as the replica identity, so it then logs the key only with the whole row.
+    const hasDeferrableKey = !relation.hasDefaultIdentity && (await tables.hasDeferrableKey(relation.oid, table))
+    const isPartition = target !== relation
+    this.#tables.set(relation.oid, { table, relation, isSignalTable, hasDeferrableKey, isPartition })
   }
 
   #begin({ id, lsn, commitLsn, commitUs }: Extract<Message, { kind: 'begin' }>, events: ChangeEvent[]): void {
@@ -179,27 +193,61 @@ export class ChangeReader {
       delivered !== undefined &&
       (change.lsn < delivered.lsn || (change.lsn === delivered.lsn && count < delivered.count))
     if (!isOld) await this.signals.receive(logged.table, change)
-    this.#addChange(logged, change, events)
+    await this.#addChange(logged, change, events)
     for (const event of this.signals.takeChunk(this.#positionInTransaction())) events.push(event)
   }
 
-  #addChange({ table, relation }: LoggedTable, logged: LoggedChange, events: ChangeEvent[]): void {
-    const { events: builder, settings, format } = this.#session
-    const { kind, lsn, after } = logged
-    const { delivered } = this.#openTransaction
-    // With transaction metadata, delivered changes still have to be counted.
-    if (delivered !== undefined && lsn < delivered.lsn && !settings['provide.transaction.metadata']) return
+  /** Returns a promise only if the change needs a row from the table. */
+  #addChange(target: LoggedTable, logged: LoggedChange, events: ChangeEvent[]): Promise<void> | void {
+    const { table, relation } = target
+    const { kind, lsn } = logged
+    const transaction = this.#openTransaction
+    const { delivered } = transaction
     // The log has null for the old values outside the replica identity, which are in fact unknown.
     const before = logged.before?.map((cell, index) => (relation.columns[index]!.isIdentity ? cell : undefined))
+    const after = logged.after && withOldCells(logged.after, before)
     const change = { kind, before, after }
+    if (target.hasDeferrableKey) transaction.deferredKeys ??= new DeferredKeys()
+    const oldKey = target.hasDeferrableKey ? transaction.deferredKeys!.observe(table, change) : 'free'
+    // With transaction metadata, delivered changes still have to be counted.
+    if (delivered !== undefined && lsn < delivered.lsn && !this.#session.settings['provide.transaction.metadata'])
+      return
+    const isIncomplete = after && this.#reselectors.some((one) => one.missingCells(table, after).length > 0)
+    if (oldKey !== 'free' || isIncomplete)
+      return this.stream.keepOpenDuring(this.#addCorrected(target, change, { lsn, oldKey }, events))
+    this.#emit(this.#eventsOf(table, change, lsn), lsn, events)
+  }
+
+  async #addCorrected(
+    { table, relation }: LoggedTable,
+    { kind, before, after }: RowChange,
+    { lsn, oldKey }: { lsn: bigint; oldKey: OldKeyState },
+    events: ChangeEvent[],
+  ): Promise<void> {
+    const { id: transactionId, delivered } = this.#openTransaction
+    for (const one of this.#reselectors) after &&= await one.complete(table, { relation, transactionId, row: after })
+    const changes: RowChange[] = []
+    if (oldKey === 'unknown') {
+      const lookup = { relation, transactionId, row: before!, keyIndexes: table.key.indexes }
+      const advice = "If its columns have changed since, reset the connector's offsets to take a new snapshot"
+      const current = await this.#currentRows
+        .find({ ...lookup, indexes: [...relation.columns.keys()] })
+        .catch(explainFailure(`cannot read ${table.describe(before!)}, whose key is deferrable`, advice))
+      if (current !== undefined) changes.push({ kind: 'u', before: undefined, after: current })
+      // The table may have had other contents before the task resumed, so the delivered records may have been others.
+      if (lsn === delivered?.lsn)
+        [this.#lsn, this.#count] = [lsn, Math.max(delivered.count, lsn === this.#lsn ? this.#count : 0)]
+    }
+    if (oldKey !== 'taken' && changes.length === 0) changes.push({ kind, before, after })
+    else if (after !== undefined) changes.push({ kind: 'c', before: undefined, after })
+    for (const change of changes) this.#emit(this.#eventsOf(table, change, lsn), lsn, events)
+  }
+
+  #eventsOf(table: CapturedTable, change: RowChange, lsn: bigint): ChangeEvent[] {
     this.signals.observe(table, change)
-    const made = builder.ofChange(table, change, this.#originOf(table, lsn))
+    const made = this.#session.events.ofChange(table, change, this.#originOf(table, lsn))
     // The legacy format has no tombstone without a key.
-    this.#emit(
-      format === 'legacy' ? made.filter(({ key, value }) => key !== null || value !== null) : made,
-      lsn,
-      events,
-    )
+    return this.#session.format === 'legacy' ? made.filter(({ key, value }) => key !== null || value !== null) : made
   }
 
   #emit(made: readonly ChangeEvent[], lsn: bigint, events: ChangeEvent[]): void {

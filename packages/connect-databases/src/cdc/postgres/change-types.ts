@@ -1,12 +1,12 @@
 /** Maps PostgreSQL's types to schemas and values as Debezium does. PostgreSQL sends every value as a string. */
-import { createHash } from 'node:crypto'
 import { type ConnectValue, DataError, Decimal, schemas } from '@ottla/connect'
 import { quoteJson } from '@ottla/java-compat/json'
 import { formatDouble } from '@ottla/java-compat/numbers'
 import { numericLimits } from '../../postgres/postgres-catalog.ts'
 import { parseBytes } from '../../postgres/postgres-text.ts'
 import { optional, readDecimal, readInt64 } from '../../sql/row-struct.ts'
-import { binaryType, decimalType, type FieldType, placeholderBytes, semanticSchema } from '../events/field-types.ts'
+import { hstorePlaceholder, placeholderBytes, uuidPlaceholder } from '../../sql/unavailable-value.ts'
+import { binaryType, decimalType, type FieldType, semanticSchema } from '../events/field-types.ts'
 import { inHashMapOrder } from '../events/hash-map-order.ts'
 import type { CdcSettings } from './cdc-settings.ts'
 import { geometryType } from './geometry-types.ts'
@@ -159,7 +159,7 @@ function otherType({ name, modifier }: ColumnType, settings: TypeSettings): Fiel
     case 'bytea':
       return binaryType(settings, parseBytes)
     case 'uuid':
-      return { schema: semanticSchema('string', 'data.Uuid'), read: String, unavailable: nameUuid(placeholder) }
+      return { schema: semanticSchema('string', 'data.Uuid'), read: String, unavailable: uuidPlaceholder(placeholder) }
     case 'hstore':
       return hstoreType(settings, inHashMapOrder)
     default:
@@ -196,21 +196,12 @@ export function hstoreType(settings: TypeSettings, order: (pairs: Pair[]) => Pai
   }
   const toJson = (pairs: readonly Pair[]) =>
     `{${pairs.map(([key, value]) => `${quoteJson(key)}:${value === null ? 'null' : quoteJson(value)}`)}}`
-  const placeholder = placeholderBytes(settings['unavailable.value.placeholder']).toString()
   return {
     schema: semanticSchema('string', 'data.Json'),
     read: (text) => toJson(pairsOf(text)),
     zero: '{}',
-    unavailable: toJson([[placeholder, placeholder]]),
+    unavailable: hstorePlaceholder(placeholderBytes(settings['unavailable.value.placeholder'])),
   }
-}
-
-/** Derives a version 3 UUID from bytes, like Java's `UUID.nameUUIDFromBytes`. */
-function nameUuid(bytes: Buffer): string {
-  const hash = createHash('md5').update(bytes).digest()
-  hash[6] = (hash[6]! & 0x0f) | 0x30
-  hash[8] = (hash[8]! & 0x3f) | 0x80
-  return hash.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
 }
 
 /** Encodes an unsigned integer as big-endian bytes. */

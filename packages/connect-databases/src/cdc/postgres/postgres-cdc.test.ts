@@ -320,6 +320,18 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
       expect(summaryOf(rest)).toEqual(summaryOf(all.slice(5)))
     })
 
+    it('still emits a row if its change during the chunk lacks a large value', async () => {
+      await sql(`CREATE TABLE pages (id int PRIMARY KEY, n int, body text); ALTER TABLE pages ALTER body SET STORAGE EXTERNAL;
+        INSERT INTO pages VALUES (1, 0, repeat('x', 9000)), (2, 0, 'short');
+        CREATE FUNCTION visit() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN UPDATE pages SET n = 1 WHERE id = 1 AND n = 0; RETURN NEW; END $$;
+        CREATE TRIGGER visit BEFORE INSERT ON signals FOR EACH ROW WHEN (NEW.type = 'snapshot-window-close') EXECUTE FUNCTION visit()`)
+      const task = await start('pages', settings)
+      await signal('execute-snapshot', { 'data-collections': ['public.pages'] })
+      const all = await takeUntil(task, (summary) => summary.includes('r 2'))
+      expect(summaryOf(all)).toEqual(['u 1', 'r 1', 'r 2'])
+      expect(eventOf(all[1]!).after).toEqual({ id: 1, n: 1, body: 'x'.repeat(9000) })
+    })
+
     it('applies the failure handling mode to a NaN key that changes while a chunk is open', async () => {
       await sql(`CREATE TABLE priced (shop int, id numeric(6,2), n int, PRIMARY KEY (shop, id));
         INSERT INTO priced VALUES (1, 1, 1), (1, 2, 2), (1, 3, 3), (1, 'NaN', 0), (2, 1, 4);
@@ -470,6 +482,69 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
       { value: { after: { n: 1, body: '__debezium_unavailable_value' } } },
       { key: { id: 1 }, value: { before: { n: 1, body }, after: { n: 2, body } } },
     ])
+  })
+
+  it('neither truncates nor hashes the placeholder of a large value', async () => {
+    await sql(`CREATE TABLE hidden (id int PRIMARY KEY, n int, cut text, hashed text, masked text);
+      ALTER TABLE hidden ALTER cut SET STORAGE EXTERNAL, ALTER hashed SET STORAGE EXTERNAL, ALTER masked SET STORAGE EXTERNAL;
+      INSERT INTO hidden SELECT 1, 0, x, x, x FROM repeat('x', 9000) x`)
+    const task = await start('hidden', {
+      'snapshot.mode': 'no_data',
+      'column.truncate.to.5.chars': '.*cut',
+      'column.mask.hash.v2.SHA-256.with.salt.s': '.*hashed',
+      'column.mask.with.3.chars': '.*masked',
+    })
+    await sql('UPDATE hidden SET n = 1')
+    const unchanged = '__debezium_unavailable_value'
+    const [record] = await take(task, 1)
+    expect(eventOf(record!).after).toEqual({ id: 1, n: 1, cut: unchanged, hashed: unchanged, masked: '***' })
+  })
+
+  it('reselects large values, and fails on request if their row is gone', async () => {
+    await sql(`CREATE TABLE articles (id int PRIMARY KEY, n int, body text); ALTER TABLE articles ALTER body SET STORAGE EXTERNAL;
+      INSERT INTO articles VALUES (1, 0, repeat('x', 9000))`)
+    const type = 'io.debezium.processors.reselect.ReselectColumnsPostProcessor'
+    const settings = { 'snapshot.mode': 'no_data', 'post.processors': 'r', 'r.reselect.error.handling.mode': 'FAIL' }
+    await expect(start('articles', { ...settings, 'r.type': 'com.example.Processor' })).rejects.toThrow(type)
+    const task = await start('articles', { ...settings, 'r.type': type })
+    await sql('UPDATE articles SET id = 2; ALTER TABLE articles RENAME TO posts')
+    expect(eventOf((await take(task, 3))[2]!).after).toEqual({ id: 2, n: 0, body: 'x'.repeat(9000) })
+    await sql('ALTER TABLE posts RENAME TO articles; UPDATE articles SET n = 1; DELETE FROM articles')
+    await expect(take(task, 1)).rejects.toThrow(/cannot reselect the row with id = .*2.*no longer exists/)
+  })
+
+  it.each([
+    'UPDATE seats SET id = id + 1',
+    'UPDATE seats SET id = 4 - id',
+    "UPDATE seats SET guest = 'same'; UPDATE seats SET id = id + 1",
+    "INSERT INTO seats VALUES (2, 'new'); DELETE FROM seats WHERE guest = 'bo'",
+    "INSERT INTO seats VALUES (2, 'new'); DELETE FROM seats WHERE guest = 'new'",
+    "UPDATE seats SET id = 2; UPDATE seats SET guest = 'Bo' WHERE guest = 'bo'; UPDATE seats SET id = ascii(guest) WHERE guest <> 'al'",
+    "INSERT INTO seats VALUES (7, 'new'); DELETE FROM seats WHERE id IN (1, 7)",
+  ])('keeps the live rows of a deferrable key, also after a restart: %s', async (statements) => {
+    await sql(`DROP TABLE IF EXISTS seats; CREATE TABLE seats (id int PRIMARY KEY DEFERRABLE INITIALLY DEFERRED, guest text);
+      ALTER TABLE seats REPLICA IDENTITY FULL; INSERT INTO seats VALUES (1, 'al'), (2, 'bo'), (3, 'cy')`)
+    const readToEnd = async (task: SourceTask) => {
+      const records: SourceRecord[] = []
+      while (summaryOf(records).at(-1) !== 'c 1000') records.push(...(await task.poll()).map(sourceRecord))
+      return records
+    }
+    const copyOf = (records: readonly SourceRecord[]) => {
+      const rows = new Map(records.map((record) => [(record.key as Row).id, eventOf(record)?.after]))
+      return [...rows.values()].flatMap((row) => (row ? [`${row.id}|${row.guest}`] : [])).sort()
+    }
+    const task = await start('seats')
+    await sql(`BEGIN; ${statements}; INSERT INTO seats VALUES (1000, 'last'); COMMIT`)
+    const expected = (await sql('SELECT * FROM seats')).sort()
+    const all = await readToEnd(task)
+    expect(copyOf(all)).toEqual(expected)
+    await stopAll()
+    const delivered = all.slice(0, Math.ceil((all.length + 3) / 2))
+    const rest = await readToEnd(await start('seats', {}, delivered.at(-1)!.sourceOffset))
+    expect(copyOf([...delivered, ...rest])).toEqual(expected)
+    await stopAll()
+    await expect.poll(() => slotValue('active'), { timeout: PATIENCE_MS }).toBe('f')
+    await slotValue('pg_drop_replication_slot(slot_name)')
   })
 
   it('applies the settings for keys, columns, masks, partitions and heartbeats', async () => {

@@ -40,6 +40,15 @@ export class TableBuilder {
     return this.#build(relation, await this.#catalog.columns(relation.oid), false)
   }
 
+  /** Whether two rows can have the same record key until the end of a statement or transaction. */
+  async hasDeferrableKey(oid: number, { key, definition }: CapturedTable): Promise<boolean> {
+    const names = key.indexes.map((index) => definition.columns[index]!.name)
+    const indexes = (await this.#catalog.uniqueIndexes(oid)).filter(({ columns, keyCount }) =>
+      columns.slice(0, keyCount).every((name) => names.includes(name)),
+    )
+    return indexes.length > 0 && indexes.every(({ isDeferrable }) => isDeferrable)
+  }
+
   /**
    * Builds a table as it is now, with the query that reads it. With `skipsUnused`, the query has NULL in place of the
    * columns that no record contains, so the user needs no permission to read them.

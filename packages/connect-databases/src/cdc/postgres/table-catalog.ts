@@ -28,6 +28,7 @@ export interface TableColumn {
 export interface UniqueIndex {
   readonly isPrimary: boolean
   readonly isReplicaIdentity: boolean
+  readonly isDeferrable: boolean
   /** The index's columns. Those after the first `keyCount` come from an INCLUDE clause. */
   readonly columns: readonly string[]
   readonly keyCount: number
@@ -42,7 +43,7 @@ const COLUMNS = `SELECT a.attname, a.atttypid, a.atttypmod, a.attnotnull, t.typn
   LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
   WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`
 
-const INDEXES = `SELECT i.indisprimary, i.indisreplident, i.indnkeyatts,
+const INDEXES = `SELECT i.indisprimary, i.indisreplident, i.indimmediate, i.indnkeyatts,
     (SELECT json_agg(a.attname ORDER BY k.position) FROM unnest(i.indkey::int2[]) WITH ORDINALITY k (number, position)
       JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = k.number)
   FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid
@@ -73,9 +74,11 @@ export class TableCatalog {
 
   /** Returns the unique indexes on plain columns, in the order in which Debezium considers them as the record key. */
   async uniqueIndexes(tableOid: number): Promise<UniqueIndex[]> {
-    return (await this.#client.rows(INDEXES, [tableOid])).map(([isPrimary, isReplicaIdentity, keyCount, columns]) => ({
+    const rows = await this.#client.rows(INDEXES, [tableOid])
+    return rows.map(([isPrimary, isReplicaIdentity, isImmediate, keyCount, columns]) => ({
       isPrimary: isPrimary === 't',
       isReplicaIdentity: isReplicaIdentity === 't',
+      isDeferrable: isImmediate !== 't',
       keyCount: Number(keyCount),
       columns: JSON.parse(columns!) as string[],
     }))

@@ -135,7 +135,15 @@ export class IncrementalSnapshot<Cell> {
     const rows = change === undefined ? [undefined] : [change.before, change.after].filter((row) => row !== undefined)
     for (const row of rows) {
       const identity = row && identify(table, chunk.identity, row)
-      if (identity !== undefined) chunk.rows.delete(identity)
+      const entry = identity === undefined ? undefined : chunk.rows.get(identity)
+      if (entry !== undefined && row === change!.after && row!.includes(undefined)) {
+        // An event that lacks the row's large values cannot replace the row, so the row gets the event's other values.
+        const merged = chunk.table.definition.columns.map(({ name }, index) => {
+          const cell = row![table.definition.columns.findIndex((column) => column.name === name)]
+          return cell === undefined ? entry.row[index] : cell
+        })
+        chunk.rows.set(identity!, { ...entry, row: merged })
+      } else if (identity !== undefined) chunk.rows.delete(identity)
       else {
         // It is not known which rows changed, so the chunk is read again.
         chunk.rows.clear()

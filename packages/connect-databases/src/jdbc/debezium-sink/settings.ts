@@ -2,7 +2,7 @@ import { type Original, originalSetting, type SettingProblems, type SettingsOf }
 import { z } from 'zod'
 import { choice, list, timeZone } from '../../sql/settings.ts'
 import { connectionSettings, urlProblems } from '../jdbc-database.ts'
-import type { SinkSettings } from '../sink/sink-settings.ts'
+import { type SinkSettings, sinkSettings } from '../sink/sink-settings.ts'
 
 // biome-ignore lint/suspicious/noTemplateCurlyInString: the settings have this placeholder
 const TOPIC = '${topic}'
@@ -42,6 +42,7 @@ export const debeziumSinkSettings = {
   'field.exclude.list': list().describe('The fields not to write, each as field or topic:field.'),
   'dialect.postgres.postgis.schema': z.string().min(1).default('public').describe('The schema of the PostGIS types.'),
   'batch.size': z.int32().min(0).default(500).describe('The maximum number of rows in one statement.'),
+  'unavailable.value.placeholder': sinkSettings['unavailable.value.placeholder'],
   'flush.max.retries': z
     .int32()
     .min(0)
@@ -134,6 +135,7 @@ export function toSinkSettings(settings: DebeziumSinkSettings): SinkSettings {
     'replace.null.with.default': false,
     'timestamp.fields.list': [],
     'timestamp.precision.mode': 'microseconds',
+    'unavailable.value.placeholder': settings['unavailable.value.placeholder'],
     'max.retries': settings['flush.max.retries'],
     'retry.backoff.ms': settings['flush.retry.delay.ms'],
   }

@@ -338,6 +338,49 @@ function sinkTests(kind: DatabaseKind): void {
     expect(await database.sql('SELECT * FROM toasted')).toEqual(['1|3|[1]|b'])
   })
 
+  it('never stores a placeholder as the value of a row that the table lacks', async () => {
+    const warnings: unknown[] = []
+    const logger = { ...sinkContext().logger, warn: (fields: unknown) => void warnings.push(fields) }
+    const task = await start({ ...keyed, 'insert.mode': 'upsert', 'unavailable.value.placeholder': 'gone' }, { logger })
+    const schema = schemas.struct({ id: schemas.int64(), n: schemas.int32(), body: schemas.string() })
+    const rows = [
+      { id: 1, n: 1, body: 'large' },
+      { id: 1, n: 1, body: 'gone' },
+      { id: 2, n: 1, body: 'gone' },
+    ]
+    const records = recordsOf('moved', schema, rows)
+    await task.put(records)
+    expect(warnings).toEqual([{ count: 1, topic: 'moved', partition: 2, offset: 2 }])
+    const headers = [{ key: '__debezium.oldkey', schema: schemas.int64(), value: 1 }]
+    await expect(task.put([{ ...records[2]!, headers }])).rejects.toThrow("column body: the row's key changed")
+    expect(await database.sql('SELECT * FROM moved')).toEqual(['1|1|large'])
+  })
+
+  it('inserts a placeholder only into a column for strings, and warns of it', async () => {
+    const warnings: unknown[] = []
+    const logger = { ...sinkContext().logger, warn: (fields: unknown) => void warnings.push(fields) }
+    const schema = schemas.struct({ id: schemas.int64(), body: schemas.string(), total: schemas.float64(optional) })
+    const body = '__debezium_unavailable_value'
+    const row = { id: 1, body, total: Buffer.from(body).readDoubleBE() }
+    await (await start({}, { logger })).put(recordsOf('audit', schema, [row]))
+    expect(await database.sql('SELECT * FROM audit')).toEqual([`1|${body}|NULL`])
+    expect(warnings).toEqual([{ table: 'audit', columns: ['body', 'total'] }])
+  })
+
+  it('makes a required column nullable when records no longer have it, if it may evolve the table', async () => {
+    const wide = schemas.struct({ id: schemas.int64(), name: schemas.string(), 'Old Note': schemas.string() })
+    const settings = { ...keyed, 'insert.mode': 'upsert' }
+    const task = await start({ ...settings, 'auto.evolve': 'true' })
+    await task.put(recordsOf('narrowed', wide, [{ id: 1, name: 'a', 'Old Note': 'x' }]))
+    const narrow = recordsOf('narrowed', item, [
+      { id: 2, name: 'b' },
+      { id: 1, name: 'c' },
+    ])
+    await expect((await start(settings)).put(narrow)).rejects.toThrow('Old Note')
+    await task.put(narrow)
+    expect(await database.sql('SELECT * FROM narrowed ORDER BY id')).toEqual(['1|c|x', '2|b|NULL'])
+  })
+
   it("applies Debezium's events under Debezium's class name and settings", async () => {
     const row = schemas.struct(
       {

@@ -1,4 +1,11 @@
-import { type ConnectSchema, type ConnectValue, DataError, type SinkRecord, schemas } from '@ottla/connect'
+import {
+  type ConnectSchema,
+  type ConnectValue,
+  DataError,
+  type SinkContext,
+  type SinkRecord,
+  schemas,
+} from '@ottla/connect'
 import {
   type Column,
   type ColumnType,
@@ -12,13 +19,13 @@ import {
 } from '../../sql/database.ts'
 import { kindOfField } from '../../sql/field-kind.ts'
 import { isTransient, SqlError } from '../../sql/sql-error.ts'
+import { placeholderBytes, placeholderTest } from '../../sql/unavailable-value.ts'
 import type { JdbcDatabase } from '../jdbc-database.ts'
 import { castFor, columnWriter, unsupported } from './column-writer.ts'
 import { fieldsOf, type RecordField } from './record-fields.ts'
 import type { SinkSettings } from './sink-settings.ts'
 import { type SinkVariant, TRUNCATION } from './sink-variant.ts'
 import { listedTimestampWriter } from './time-writer.ts'
-import { placeholderTest } from './unavailable-value.ts'
 import type { ColumnWriter } from './writer-target.ts'
 
 /** Describes how records with one key schema and value schema are written to one table. */
@@ -38,6 +45,11 @@ export interface RowPlan {
   rowOf(record: SinkRecord): SqlRow
 }
 
+type CellReader = (record: SinkRecord) => SqlValue
+
+/** The number of plans that are cached for different sets of unchanged columns. */
+const VARIANTS_MAX = 64
+
 /**
  * Creates a `RowPlan`, which describes how records are written to a table. The table is created or altered first, if
  * the settings allow that.
@@ -46,8 +58,10 @@ export class RowPlanner {
   readonly #settings: SinkSettings
   readonly #database: JdbcDatabase
   readonly #variant: SinkVariant
+  readonly #logger: SinkContext['logger']
 
-  constructor(settings: SinkSettings, database: JdbcDatabase, variant: SinkVariant) {
+  constructor(settings: SinkSettings, database: JdbcDatabase, variant: SinkVariant, logger: SinkContext['logger']) {
+    this.#logger = logger
     this.#variant = variant
     this.#settings = settings
     this.#database = database
@@ -75,10 +89,68 @@ export class RowPlanner {
       planFor: () => plan,
       rowOf: (one) => cells.map((cell) => cell(one)),
     }
-    return plan.operation === 'upsert' || plan.operation === 'update' ? keepingUnchanged(plan, fields) : plan
+    return isRemoval ? plan : this.#withPlaceholders(plan, fields, cells)
   }
 
-  #cellReader(field: RecordField, column: Column): (record: SinkRecord) => SqlValue {
+  /** Extends a plan, so that the placeholder for an unchanged value is neither converted nor stored as that value. */
+  #withPlaceholders(plan: RowPlan, fields: readonly RecordField[], cells: readonly CellReader[]): RowPlan {
+    const bytes = placeholderBytes(this.#settings['unavailable.value.placeholder'])
+    const tests = fields.flatMap(({ schema, isKey, read }, index) => {
+      const test = isKey ? undefined : placeholderTest(schema, bytes)
+      return test === undefined ? [] : [{ index, read, test }]
+    })
+    const variants = new Map<string, RowPlan>()
+    const planFor = (record: SinkRecord): RowPlan => {
+      let kept: number[] | undefined
+      for (const { index, read, test } of tests) if (test(read(record))) kept = [...(kept ?? []), index]
+      if (kept === undefined) return plan
+      if (plan.operation !== 'insert' && record.headers.some(({ key }) => key === '__debezium.oldkey')) {
+        throw new DataError(
+          `column ${plan.columns[kept[0]!]!.name}: the row's key changed, and the event has only the placeholder for its unchanged large (TOAST) value. In the source, set REPLICA IDENTITY FULL or add ReselectColumnsPostProcessor`,
+        )
+      }
+      const variant = variants.get(String(kept)) ?? this.#variantOf(plan, kept, cells)
+      if (variants.size < VARIANTS_MAX) variants.set(String(kept), variant)
+      return variant
+    }
+    return { ...plan, planFor }
+  }
+
+  #variantOf(plan: RowPlan, kept: readonly number[], cells: readonly CellReader[]): RowPlan {
+    const isInsert = plan.operation === 'insert'
+    // An inserted row has no value to keep. It shows the placeholder in the columns that can hold any string or bytes.
+    const isWritten = plan.columns.map(
+      ({ kind, typeName = 'text' }, index) =>
+        !kept.includes(index) ||
+        (isInsert && (kind === 'bytes' || (kind === 'string' && /^(text|varchar)$/.test(typeName)))),
+    )
+    const rowOf = (record: SinkRecord) => cells.map((cell, index) => (isWritten[index] ? cell(record) : null))
+    if (!isInsert) return { ...plan, operation: 'update', kept, rowOf }
+    const fields = { table: qualifiedName(plan.table), columns: kept.map((index) => plan.columns[index]!.name) }
+    this.#logger.warn(
+      fields,
+      'inserting rows without their unchanged large values; set REPLICA IDENTITY FULL in the source',
+    )
+    return { ...plan, rowOf }
+  }
+
+  /**
+   * Makes the columns nullable that a plan's records no longer have, if the sink manages the table. Returns whether it
+   * changed a column.
+   */
+  async allowMissingColumns({ table, columns }: RowPlan): Promise<boolean> {
+    if (!this.#settings['auto.create'] || !this.#settings['auto.evolve']) return false
+    const connection = await this.#database.connection()
+    const statements = await connection.planNullableColumns(table)
+    for (const { name } of columns) statements.delete(name)
+    for (const [column, sql] of statements) {
+      await connection.write([{ sql }])
+      this.#logger.warn({ table: qualifiedName(table), column }, 'removed NOT NULL from a column that records lack')
+    }
+    return statements.size > 0
+  }
+
+  #cellReader(field: RecordField, column: Column): CellReader {
     const write = inColumn(column.name, () => this.#writer(field, column))
     const fallback = this.#settings['replace.null.with.default'] ? (field.schema.default ?? null) : null
     // An upsert or delete with a null key would match no row, or make the database generate a key.
@@ -193,35 +265,6 @@ export class RowPlanner {
   #quoted(name: string): string {
     return this.#database.dialect.quote(this.#database.storedName(name))
   }
-}
-
-/** The number of plans that are cached for different sets of unchanged columns. */
-const VARIANTS_MAX = 64
-
-/** Extends a plan, so that Debezium's placeholder for an unchanged value does not overwrite that value. */
-function keepingUnchanged(plan: RowPlan, fields: readonly RecordField[]): RowPlan {
-  const tests = fields.flatMap(({ schema, isKey, read }, index) => {
-    const test = isKey ? undefined : placeholderTest(schema)
-    return test === undefined ? [] : [{ index, read, test }]
-  })
-  const variants = new Map<string, RowPlan>()
-  const planFor = (record: SinkRecord): RowPlan => {
-    let kept: number[] | undefined
-    for (const { index, read, test } of tests) if (test(read(record))) kept = [...(kept ?? []), index]
-    if (kept === undefined) return plan
-    const variant = variants.get(String(kept)) ?? variantOf(plan, kept)
-    if (variants.size < VARIANTS_MAX) variants.set(String(kept), variant)
-    return variant
-  }
-  return { ...plan, planFor }
-}
-
-function variantOf(plan: RowPlan, kept: readonly number[]): RowPlan {
-  // An upsert still sends the placeholder, in case the row is new. A JSON column accepts it only as a JSON string.
-  const isJson = (index: number) => kept.includes(index) && plan.columns[index]!.typeName?.startsWith('json')
-  const rowOf = (record: SinkRecord) =>
-    plan.rowOf(record).map((value, index) => (isJson(index) ? JSON.stringify(value) : value))
-  return { ...plan, kept, rowOf }
 }
 
 function inColumn<T>(name: string, work: () => T): T {

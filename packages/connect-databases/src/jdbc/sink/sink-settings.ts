@@ -1,6 +1,7 @@
 import { type Original, originalSetting, type SettingProblems, type SettingsOf } from '@ottla/connect'
 import { z } from 'zod'
 import { choice, list } from '../../sql/settings.ts'
+import { DEFAULT_PLACEHOLDER } from '../../sql/unavailable-value.ts'
 import { connectionSettings, otherConnectionSettings, urlProblems } from '../jdbc-database.ts'
 
 export const sinkSettings = {
@@ -38,6 +39,12 @@ export const sinkSettings = {
   'date.timezone': choice(['', 'UTC', 'DB_TIMEZONE'], '').describe(
     'The time zone for dates. They are never shifted, so DB_TIMEZONE is accepted only if db.timezone is UTC.',
   ),
+  'unavailable.value.placeholder': z
+    .string()
+    .default(DEFAULT_PLACEHOLDER)
+    .describe(
+      "The source connector's placeholder for a large value that an update did not change. Only Ottla has this setting.",
+    ),
   'max.retries': z.int32().min(0).default(10).describe('The number of times to retry a write before the task fails.'),
   'retry.backoff.ms': z.int32().min(0).default(3000).describe('The delay before a write is retried.'),
 }

@@ -25,6 +25,8 @@ interface KnownPlan {
 }
 
 const PLANS_PER_TOPIC_MAX = 32
+/** The error codes of PostgreSQL, MySQL and SQLite for a NOT NULL column that got no value. */
+const MISSING_VALUE = /^(23502|ER_NO_DEFAULT_FOR_FIELD|SQLITE_CONSTRAINT_NOTNULL)$/
 
 /**
  * Writes each `put` batch in one transaction. If the database rejects a row, the task writes the other rows and reports
@@ -51,7 +53,7 @@ export class JdbcSinkTask implements SinkTask {
     this.#settings = settings
     this.#context = context
     this.#database = new JdbcDatabase(settings, context, { mayCreate: settings['auto.create'] })
-    this.#planner = new RowPlanner(settings, this.#database, variant)
+    this.#planner = new RowPlanner(settings, this.#database, variant, context.logger)
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -154,18 +156,36 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   async #write(rows: readonly PlannedRow[], isPart = false): Promise<void> {
-    const statements = statementsOf(rows, this.#database.dialect, this.#settings['batch.size'])
+    const missing: PlannedRow[] = []
+    const statements = statementsOf(rows, this.#database.dialect, this.#settings['batch.size'], (row) =>
+      missing.push(row),
+    )
     if (statements.length === 0) return
     try {
       await (await this.#database.connection()).write(statements)
+      if (missing.length > 0) this.#warnOfMissingRows(missing)
       if (isPart) for (const { record } of rows) this.#settled.add(record)
     } catch (error) {
       if (!(error instanceof SqlError) || !this.#isFaultOfRow(error)) throw error
+      const lacksColumn = rows.length === 1 && MISSING_VALUE.test(error.code ?? '')
+      if (lacksColumn && (await this.#planner.allowMissingColumns(rows[0]!.plan))) return this.#write(rows, isPart)
       if (rows.length === 1) return this.#report(rows[0]!.record, rows[0]!.plan, await this.#explain(error, rows[0]!))
       const half = rows.length >> 1
       await this.#write(rows.slice(0, half), true)
       await this.#write(rows.slice(half), true)
     }
+  }
+
+  /**
+   * This is not an error: after a restart, an update can be repeated for a row that has since been deleted, and during an
+   * incremental snapshot it can precede its row.
+   */
+  #warnOfMissingRows(rows: readonly PlannedRow[]): void {
+    const { originalTopic: topic, originalPartition: partition, originalOffset: offset } = rows[0]!.record
+    this.#context.logger.warn(
+      { count: rows.length, topic, partition, offset },
+      'skipped updates of rows that the table does not have, because they lack unchanged large (TOAST) values',
+    )
   }
 
   /** Adds the column name to an error message. PostgreSQL omits it when a value does not fit its type or domain. */

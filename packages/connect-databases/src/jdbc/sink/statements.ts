@@ -25,14 +25,23 @@ const STATEMENT_LENGTH_MAX = 1_000_000
 const DELETED_MAX = 500
 
 /** Builds the statements that write these rows in order, with as many rows per statement as the limits allow. */
-export function statementsOf(rows: readonly PlannedRow[], dialect: Dialect, batchSize: number): Statement[] {
+export function statementsOf(
+  rows: readonly PlannedRow[],
+  dialect: Dialect,
+  batchSize: number,
+  onMissingRow: (row: PlannedRow) => void,
+): Statement[] {
   const statements: Statement[] = []
   for (let start = 0; start < rows.length; ) {
-    const { plan } = rows[start]!
+    const first = rows[start]!
+    const { plan } = first
     const end = runEnd(rows, start, dialect, batchSize)
     const run = rows.slice(start, end).map(({ values }) => values)
     // Skip an UPDATE that has no column to set.
-    if (plan.operation !== 'update' || changedColumns(plan).length > 0) statements.push(statementOf(plan, run, dialect))
+    if (plan.operation !== 'update' || changedColumns(plan).length > 0) {
+      const statement = statementOf(plan, run, dialect)
+      statements.push(plan.kept === undefined ? statement : { ...statement, onNoRows: () => onMissingRow(first) })
+    }
     start = end
   }
   return statements

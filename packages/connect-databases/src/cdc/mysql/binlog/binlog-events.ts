@@ -25,6 +25,12 @@ export const EventType = {
   annotateRows: 160,
   mariadbGtid: 162,
   compressedQuery: 165,
+  // The server has no such types. `CommittedEvents` creates them.
+  undoneRows: -1,
+  /** Begins the events of a prepared XA transaction, at the position of its commit. */
+  committedXa: -2,
+  /** Precedes the commit of an XA transaction whose events are not in the binlog. */
+  lostXa: -3,
 } as const
 
 export const HEADER_BYTES = 19
@@ -113,10 +119,13 @@ export interface Query {
   /** The statement, in the character set of the client that sent it. */
   readonly sql: Buffer
   readonly clientCollationId: number | undefined
+  /** The low 32 bits of the session's `sql_mode`. */
+  readonly sqlMode: number
 }
 
 /** The sizes of the status variables that a server writes before the character sets. */
 const STATUS_BYTES: Readonly<Record<number, number>> = { 0: 4, 1: 8, 3: 4 }
+const STATUS_SQL_MODE = 1
 const STATUS_CHARSETS = 4
 const STATUS_CATALOG = 6
 
@@ -131,18 +140,20 @@ export function parseQuery({ type, body }: BinlogEvent): Query {
   const status = new ByteCursor(cursor.view(statusLength))
   const database = cursor.string(databaseLength + 1).slice(0, -1)
   const sql = type === EventType.compressedQuery ? inflate(cursor) : cursor.rest()
-  return { threadId, database, sql, clientCollationId: findClientCollation(status) }
+  return { threadId, database, sql, ...parseStatus(status) }
 }
 
-function findClientCollation(status: ByteCursor): number | undefined {
+function parseStatus(status: ByteCursor): Pick<Query, 'clientCollationId' | 'sqlMode'> {
+  let sqlMode = 0
   while (!status.isAtEnd) {
     const code = status.byte()
-    if (code === STATUS_CHARSETS) return status.uint(2)
+    if (code === STATUS_CHARSETS) return { sqlMode, clientCollationId: status.uint(2) }
+    if (code === STATUS_SQL_MODE) sqlMode = status.bytes.readUInt32LE(status.position)
     const length = code === STATUS_CATALOG ? status.byte() : STATUS_BYTES[code]
     if (length === undefined) break
     status.skip(length)
   }
-  return undefined
+  return { sqlMode, clientCollationId: undefined }
 }
 
 /** Returns the GTID of a MySQL transaction, and the time of its commit on the original server if that is recorded. */

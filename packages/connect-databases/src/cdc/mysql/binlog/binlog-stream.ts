@@ -97,6 +97,10 @@ export class BinlogStream {
     return hasBytes
   }
 
+  close(): void {
+    this.#connection.close()
+  }
+
   /** Parses a packet, in which one status byte precedes the event. */
   #parse(packet: Buffer): BinlogEvent {
     const type = packet[5]!

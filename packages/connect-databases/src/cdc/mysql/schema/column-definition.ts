@@ -56,6 +56,22 @@ const NATIONAL_JDBC_TYPES = [-15, -9]
 /** Keywords that stand for a character set. */
 const CHARSET_WORDS: Readonly<Record<string, string>> = { ASCII: 'latin1', UNICODE: 'ucs2', BYTE: 'binary' }
 
+/** The types that only MariaDB's mode ORACLE has. A parenthesis means that the type has parameters. */
+const ORACLE_TYPES: Readonly<Record<string, string>> = {
+  'VARCHAR2(': 'VARCHAR',
+  'RAW(': 'VARBINARY',
+  'NUMBER(': 'DECIMAL',
+  NUMBER: 'DOUBLE',
+  CLOB: 'LONGTEXT',
+}
+/** The types that mean something else in one of MariaDB's modes. */
+const TRANSLATED_TYPES: Readonly<Record<string, string>> = {
+  'ORACLE DATE': 'DATETIME',
+  'ORACLE BLOB': 'LONGBLOB',
+  'MAXDB TIMESTAMP': 'DATETIME',
+  'MAXDB TIMESTAMP(': 'DATETIME',
+}
+
 type Draft = { -readonly [Name in keyof Column]: Column[Name] }
 
 /**
@@ -89,12 +105,7 @@ export function parseColumn(tokens: Tokens, previous?: Column): ColumnDefinition
 }
 
 function parseType(tokens: Tokens, name: string): Draft {
-  if (tokens.peek(1).key === '.') tokens.accept(tokens.peek().key, '.')
-  const words = [0, 1, 2].map((ahead) => tokens.peek(ahead).key)
-  while (words.length > 0 && !types.has(words.join(' '))) words.pop()
-  if (words.length === 0) throw new DdlError(`the column ${name} has the unknown type ${tokens.peek().text}`)
-  tokens.accept(...words)
-  const typeName = words.join(' ')
+  const typeName = parseTypeName(tokens, name)
   const column: Draft = { name, typeName, ...types.get(typeName)!, isOptional: true, isAutomatic: false }
   const parameters = tokens.accept('(') ? parseParameters(tokens) : []
   if (column.kind === 'enum' || column.kind === 'set') {
@@ -113,12 +124,37 @@ function parseType(tokens: Tokens, name: string): Draft {
   return column
 }
 
+/** MariaDB translates some types according to the SQL mode, or to a qualifier such as `oracle_schema.date`. */
+function parseTypeName(tokens: Tokens, column: string): string {
+  let dialect: string | undefined = tokens.mode.find((flag) => flag === 'ORACLE' || flag === 'MAXDB')
+  if (tokens.peek(1).key === '.') {
+    dialect = tokens
+      .name()
+      .toUpperCase()
+      .replace(/_SCHEMA$/, '')
+    tokens.next()
+  }
+  const words = [0, 1, 2].map((ahead) => tokens.peek(ahead).key)
+  const written = words[0] + (words[1] === '(' ? '(' : '')
+  const alias = TRANSLATED_TYPES[`${dialect} ${written}`] ?? ORACLE_TYPES[written]
+  if (alias !== undefined) {
+    tokens.next()
+    return alias
+  }
+  while (words.length > 0 && !types.has(words.join(' '))) words.pop()
+  if (words.length === 0) throw new DdlError(`the column ${column} has the unknown type ${tokens.peek().text}`)
+  tokens.accept(...words)
+  return words.join(' ')
+}
+
 function parseParameters(tokens: Tokens): string[] {
   const parameters: string[] = []
   do {
     const first = tokens.peek()
     tokens.skipItem()
-    parameters.push(quoteHexLiteral(tokens.textFrom(first)))
+    const text = tokens.textFrom(first)
+    // A column keeps its labels as literals of the default SQL mode.
+    parameters.push(quoteHexLiteral(tokens.hasBackslashEscapes ? text : text.replaceAll('\\', '\\\\')))
   } while (tokens.accept(','))
   tokens.expect(')')
   return parameters

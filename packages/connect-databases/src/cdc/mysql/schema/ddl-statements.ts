@@ -5,6 +5,7 @@ import type { TableId } from '../../events/table-selection.ts'
 import type { Catalog } from './catalog.ts'
 import { acceptCharset, charsetOfCollation } from './column-definition.ts'
 import { DdlError, Tokens } from './ddl-tokens.ts'
+import type { SqlMode } from './sql-mode.ts'
 import type { Table } from './table.ts'
 import { TableEditor } from './table-editor.ts'
 
@@ -36,12 +37,15 @@ const ACCOUNT_OBJECTS = ['USER', 'ROLE', 'PASSWORD', 'SERVER']
 const PROGRAM_OBJECTS = ['TRIGGER', 'PROCEDURE', 'FUNCTION', 'EVENT', 'PACKAGE']
 
 /** Applies one statement, which ran with `database` as its default database. */
-export function applyStatement(catalog: Catalog, sql: string, database: string): StatementEffect {
-  const effect = new Statement(catalog, new Tokens(sql), database).apply()
+export function applyStatement(catalog: Catalog, sql: string, database: string, mode: SqlMode = []): StatementEffect {
+  const effect = new Statement(catalog, new Tokens(sql, mode), database).apply()
   if (effect.failure !== undefined && sql.includes('\\')) {
-    // The history does not record whether the SQL mode had NO_BACKSLASH_ESCAPES.
-    const literal = new Statement(catalog, new Tokens(sql, false), database).apply()
-    if (literal.failure === undefined) return literal
+    // The mode is not always the one that parsed the statement: Debezium's history has none, and MariaDB logs the mode
+    // that SET STATEMENT has set.
+    const others = mode.filter((flag) => flag !== 'NO_BACKSLASH_ESCAPES')
+    const opposite: SqlMode = others.length < mode.length ? others : [...mode, 'NO_BACKSLASH_ESCAPES']
+    const retried = new Statement(catalog, new Tokens(sql, opposite), database).apply()
+    if (retried.failure === undefined) return retried
   }
   if (effect.failure?.id !== undefined) catalog.invalidate(effect.failure.id, effect.failure.error.message)
   return effect

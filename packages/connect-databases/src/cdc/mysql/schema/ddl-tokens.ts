@@ -1,9 +1,10 @@
 import { ConnectError } from '@ottla/connect'
+import type { SqlMode } from './sql-mode.ts'
 
 export class DdlError extends ConnectError {}
 
 export interface Token {
-  /** A `name` is in backticks. A `string` in double quotes is a name too if the SQL mode has ANSI_QUOTES. */
+  /** A `name` is in backticks, or in double quotes if the SQL mode has ANSI_QUOTES. */
   readonly type: 'word' | 'number' | 'name' | 'string' | 'symbol' | 'end'
   /** The token as it was written. */
   readonly text: string
@@ -30,24 +31,26 @@ const ESCAPES: Readonly<Record<string, string>> = {
 }
 
 /** Returns the content of a quoted string or name. */
-export function unquote(text: string): string {
+export function unquote(text: string, hasEscapes = true): string {
   const quote = text[0]!
-  const special = quote === '`' ? /``/g : new RegExp(`\\\\.|${quote}{2}`, 'gs')
+  const special = new RegExp(hasEscapes ? `\\\\.|${quote}{2}` : `${quote}{2}`, 'gs')
   return text.slice(1, -1).replace(special, (pair) => ESCAPES[pair[1]!] ?? pair[1]!)
 }
 
 /** Reads the tokens of one statement on demand, so that the body of a procedure or a long INSERT is never scanned. */
 export class Tokens {
   readonly sql: string
-  readonly #hasBackslashEscapes: boolean
+  readonly mode: SqlMode
+  readonly hasBackslashEscapes: boolean
   readonly #tokens: Token[] = []
   #index = 0
   #scanned = 0
   #isConditional = false
 
-  constructor(sql: string, hasBackslashEscapes = true) {
+  constructor(sql: string, mode: SqlMode = []) {
     this.sql = sql
-    this.#hasBackslashEscapes = hasBackslashEscapes
+    this.mode = mode
+    this.hasBackslashEscapes = !mode.includes('NO_BACKSLASH_ESCAPES')
   }
 
   peek(ahead = 0): Token {
@@ -96,7 +99,7 @@ export class Tokens {
     const { type, text } = this.peek()
     if (type === 'symbol') throw this.unexpected()
     this.next()
-    return type === 'name' || type === 'string' ? unquote(text) : text
+    return type === 'name' || type === 'string' ? unquote(text, type === 'string' && this.hasBackslashEscapes) : text
   }
 
   /** Skips one token, or everything up to the matching parenthesis. */
@@ -169,13 +172,14 @@ export class Tokens {
   }
 
   #scanQuoted(quote: string): Token['type'] {
+    const isName = quote === '`' || (quote === '"' && this.mode.includes('ANSI_QUOTES'))
     for (let at = this.#scanned + 1; at < this.sql.length; at += 1) {
       const character = this.sql[at]
-      if (character === '\\' && quote !== '`' && this.#hasBackslashEscapes) at += 1
+      if (character === '\\' && !isName && this.hasBackslashEscapes) at += 1
       else if (character === quote && this.sql[at + 1] === quote) at += 1
       else if (character === quote) {
         this.#scanned = at + 1
-        return quote === '`' ? 'name' : 'string'
+        return isName ? 'name' : 'string'
       }
     }
     throw new DdlError(`the quote at position ${this.#scanned} is not closed`)

@@ -5,6 +5,7 @@ import type { LogPosition } from '../server/server-state.ts'
 import type { Catalog } from './catalog.ts'
 import { applyStatement } from './ddl-statements.ts'
 import type { HistoryStore } from './history-store.ts'
+import type { SqlMode } from './sql-mode.ts'
 
 /** A record of the schema history, in Debezium's format. */
 export interface HistoryRecord {
@@ -13,6 +14,8 @@ export interface HistoryRecord {
   readonly ts_ms: number
   readonly databaseName: string
   readonly ddl: string
+  /** The flags that `ddl` needs to be parsed correctly, if any. Debezium neither writes nor reads this field. */
+  readonly sqlMode?: SqlMode
   /** Debezium's MySQL connector writes these descriptions, but rebuilds the tables from `ddl`, as this class does. */
   readonly tableChanges: readonly object[]
 }
@@ -42,7 +45,7 @@ export class SchemaHistory {
       hasRecords = true
       const isNew = this.#remember(record, position)
       if (isNew && offset !== undefined && precedes(position, offset))
-        applyStatement(catalog, record.ddl, record.databaseName ?? '')
+        applyStatement(catalog, record.ddl, record.databaseName ?? '', record.sqlMode)
     }
     return hasRecords
   }
