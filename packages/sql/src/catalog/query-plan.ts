@@ -42,7 +42,13 @@ export type Step =
   | { readonly kind: 'source'; readonly source: Source; readonly start?: StartPosition | undefined }
   // `read` builds rows from a record's key, value, headers and metadata. `fields` are positions in the source's full row.
   | { readonly kind: 'read'; readonly input: Step; readonly source: RowSource; readonly fields: readonly number[] }
-  | { readonly kind: 'filter'; readonly input: Step; readonly condition: BoundExpression }
+  | {
+      readonly kind: 'filter'
+      readonly input: Step
+      readonly condition: BoundExpression
+      /** True if the query has emitted rows of this table under another condition. */
+      readonly isReplaced?: boolean | undefined
+    }
   | { readonly kind: 'project'; readonly input: Step; readonly expressions: readonly BoundExpression[] }
   // `flatten` appends one result of each table function to a copy of the row.
   | { readonly kind: 'flatten'; readonly input: Step; readonly functions: readonly BoundTableFunction[] }
@@ -114,7 +120,7 @@ export type Step =
       readonly orderBy: readonly SortKey[]
       readonly count: number
     }
-  // `materialize` keeps a table in a store, so that pull queries can read it.
+  // `materialize` keeps a table in a store, so that pull queries can read it or later steps can retract its rows.
   | {
       readonly kind: 'materialize'
       readonly input: Step

@@ -17,7 +17,7 @@ import { forSingleKey } from '../plan/format-properties.ts'
 import { planCreateAs, planInsertInto, planSourceTable } from '../plan/persistent-query.ts'
 import { Properties, SINK_PROPERTIES, SOURCE_PROPERTIES } from '../plan/properties.ts'
 import { type PushPlan, planPushQuery } from '../plan/push-query.ts'
-import { checkQueryReplacement, checkSourceReplacement, keepStartPositions } from '../plan/replace.ts'
+import { checkQueryReplacement, checkSourceReplacement, continuePlan } from '../plan/replace.ts'
 import { defineSource, type PartDefinition, readDeclaredFormat, readTopic } from '../plan/source-definition.ts'
 import { formatName } from '../syntax/format-expression.ts'
 import type { Query } from '../syntax/query.ts'
@@ -232,7 +232,7 @@ function continueQuery({ id, isPaused, plan, settings: old }: PersistentQuery, n
     ...next,
     id,
     isPaused,
-    plan: keepStartPositions(plan, next.plan),
+    plan: continuePlan(plan, next.plan),
     settings: { ...old, ...Object.fromEntries(own) },
   }
 }

@@ -39,6 +39,9 @@ interface Entry {
   readonly category: FunctionCategory
 }
 
+/** The built-in functions that return the time or a random value if they are called without arguments. */
+const VOLATILE_NAMES = new Set(['RANDOM', 'UNIX_DATE', 'UNIX_TIMESTAMP', 'UUID'])
+
 const USER_CATEGORIES = { scalar: 'OTHER', aggregate: 'AGGREGATE', table: 'TABLE' } as const
 
 /** The functions that statements can call: the built-in ones and the operator's. Names are in any letter case. */
@@ -55,6 +58,12 @@ export class FunctionCatalog {
 
   kindOf(name: string): FunctionKind | undefined {
     return this.#entries.get(name.toUpperCase())?.definition.kind
+  }
+
+  /** Returns whether equal calls may have different results. A user's function may, because its code can change. */
+  isVolatile(name: string, argumentCount: number): boolean {
+    const definition = this.require(name)
+    return definition.path !== undefined || (argumentCount === 0 && VOLATILE_NAMES.has(definition.name))
   }
 
   /** Returns all functions, sorted by name. */

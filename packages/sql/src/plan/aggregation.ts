@@ -11,6 +11,7 @@ import { bindTyped, type Columns, findColumns } from './columns.ts'
 import type { Planning } from './planning.ts'
 import type { Relation, RelationColumn } from './relation.ts'
 import { checkKeyType, isKeyedBy } from './repartition.ts'
+import { storeVolatile } from './retractions.ts'
 import { planWindow } from './windows.ts'
 
 /** The bounds of the window that the query itself defines. They exist only after the aggregation. */
@@ -67,7 +68,9 @@ export function planAggregation(
 
   const fields: number[] = []
   const renumber = (index: number) => (fields.includes(index) ? fields.indexOf(index) : fields.push(index) - 1)
-  const aggregates = calls.map((call) => mapSlots(bindAggregate(call, columns.scope, functions), renumber))
+  const bound = calls.map((call) => bindAggregate(call, columns.scope, functions))
+  const stored = storeVolatile(input, [...keys, ...bound.flatMap(({ operands }) => operands)], planning)
+  const aggregates = bound.map((call) => mapSlots({ ...call, operands: call.operands.map(stored.resolve) }, renumber))
   const streamOnly = calls.find((_, index) => !aggregates[index]!.supportsTables)
   if (streamOnly !== undefined && input.type === 'TABLE' && planning.mode !== 'pull') {
     throw new SqlError(
@@ -91,9 +94,9 @@ export function planAggregation(
   const name = planning.nameStep('Aggregate')
   const step: Step = {
     kind: 'aggregate',
-    input: input.step,
+    input: stored.step,
     name,
-    groupBy: staysInPlace ? undefined : keys,
+    groupBy: staysInPlace ? undefined : keys.map(stored.resolve),
     key: { part },
     fields,
     aggregates,

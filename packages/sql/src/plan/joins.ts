@@ -10,6 +10,7 @@ import { type JoinCondition, matchKey, splitJoinCondition } from './join-conditi
 import type { Planning } from './planning.ts'
 import { type KeyColumn, type Relation, type RelationColumn, referenceTo } from './relation.ts'
 import { checkKeyType, isKeyColumn, isKeyedBy, isSameEncoding, repartition } from './repartition.ts'
+import { storeVolatile } from './retractions.ts'
 
 /** One side of a join with the expressions that it is joined on. */
 interface Side {
@@ -66,6 +67,8 @@ export function planJoin(
   const sides = isForeignKey
     ? partitionForForeignKey(name, left, right)
     : copartition(name, leftSide, rightSide, planning)
+  const foreignKey = isForeignKey ? leftSide.keys : undefined
+  const stored = storeVolatile({ ...left, step: sides.left, keyEncoding: sides.key }, foreignKey ?? [], planning)
   const keyWidth = generated.some((column) => column !== undefined) ? generated.length : 0
   const width = left.width + right.width
   let step: Step = {
@@ -73,11 +76,12 @@ export function planJoin(
     name,
     type: join.type,
     ...sides,
+    left: stored.step,
     leftWidth: left.width,
     rightWidth: right.width,
     keyWidth,
     within: join.within,
-    foreignKey: isForeignKey ? leftSide.keys : undefined,
+    foreignKey: foreignKey?.map(stored.resolve),
   }
   if (condition.others.length > 0)
     step = addCondition(step, join, right, bindCondition('ON', allOf(condition.others), columns.scope, functions))

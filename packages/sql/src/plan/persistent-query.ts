@@ -2,6 +2,7 @@ import type { PersistentQuery } from '../catalog/command.ts'
 import type { QueryPlan, Step } from '../catalog/query-plan.ts'
 import { type Column, formatColumns, type Source } from '../catalog/source.ts'
 import { allFieldsOf } from '../catalog/source-row.ts'
+import { hasUnreliableOldRows, skipRowSteps } from '../catalog/volatility.ts'
 import { SqlError } from '../errors.ts'
 import type { Format } from '../formats/record-part.ts'
 import { formatName } from '../syntax/format-expression.ts'
@@ -68,7 +69,7 @@ export function planCreateAs(
     isDerived: true,
     statement: text,
   }
-  const step = type === 'TABLE' ? materialize(result, columnsOf('value').length) : result.step
+  const step = type === 'TABLE' ? materialize(result, columnsOf('value').length, context) : result.step
   const plan: QueryPlan = { step, target, writesTopic: true, isRoutable: result.isPartitioned }
   return finish(
     createId(type === 'TABLE' ? 'CTAS' : 'CSAS', name, context),
@@ -91,11 +92,13 @@ function readSinkKeyFormat({ columns, leftmost }: Result, properties: Properties
   return property === undefined && leftmost.columns.some(({ role }) => role === 'key') ? { name: 'NONE' } : format
 }
 
-/** Stores the rows of a table for pull queries. An aggregate has a store already. */
-function materialize({ step, keyEncoding }: Result, width: number): Step {
-  let last = step
-  while (last.kind === 'project' || last.kind === 'filter') last = last.input
-  return last.kind === 'aggregate'
+/**
+ * Stores the rows of a table for pull queries. They can be computed from the store of an aggregate instead, unless that
+ * would return other values than the topic has. Windows are never stored twice, because this store does not expire.
+ */
+function materialize({ step, keyEncoding }: Result, width: number, { functions }: PlanContext): Step {
+  const last = skipRowSteps(step)
+  return last.kind === 'aggregate' && (last.window !== undefined || !hasUnreliableOldRows(step, functions))
     ? step
     : { kind: 'materialize', input: step, name: 'Result', key: keyEncoding, width }
 }

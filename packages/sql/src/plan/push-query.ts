@@ -1,10 +1,12 @@
 import { listSteps, type Step } from '../catalog/query-plan.ts'
 import type { Source } from '../catalog/source.ts'
+import { hasUnreliableOldRows } from '../catalog/volatility.ts'
 import type { Query } from '../syntax/query.ts'
 import type { Field } from '../types/sql-type.ts'
 import type { PlanContext } from './context.ts'
 import { Planning } from './planning.ts'
 import { planQuery } from './query.ts'
+import { storeVolatile } from './retractions.ts'
 
 /** The plan of a query that sends its results to a client as they arise. */
 export interface PushPlan {
@@ -30,7 +32,14 @@ const STATELESS_STEPS: readonly Step['kind'][] = ['source', 'read', 'filter', 'p
 
 export function planPushQuery(query: Query, context: PlanContext): PushPlan {
   const planning = new Planning(context, 'push')
-  const { step, columns, keyIndexes, keyWidth, type } = planQuery(query, { kind: 'client' }, planning)
+  const result = planQuery(query, { kind: 'client' }, planning)
+  const { columns, keyIndexes, keyWidth, type, keyEncoding } = result
+  // Without a store, a volatile filter must report a delete for every row that fails it.
+  const needsStore =
+    keyEncoding.window === undefined &&
+    result.step.kind === 'project' &&
+    hasUnreliableOldRows(result.step.input, context.functions)
+  const { step } = needsStore ? storeVolatile({ ...result, width: columns.length }, [], planning) : result
   const steps = listSteps(step)
   return {
     step,

@@ -9,6 +9,7 @@ import { bindTyped } from './columns.ts'
 import type { Planning } from './planning.ts'
 import type { KeyColumn, Relation } from './relation.ts'
 import { checkKeyType } from './repartition.ts'
+import { appendVolatile } from './retractions.ts'
 
 /** An update can change the rank of every row that is kept, and each of them is written again. */
 const MAX_RANK = 1000
@@ -69,16 +70,29 @@ export function planRanking(input: Relation, scope: Scope, qualify: Qualify, pla
   )
   if (count > 1 || key.length === 0)
     key.push({ type: BIGINT, equals: [ROW_NUMBER], selectors: [ROW_NUMBER], origin: 'rank' })
+  // The ranking stores the rows of a table itself.
+  const { step, width, resolve } = appendVolatile(
+    input,
+    [...partitionBy, ...orderBy.map((one) => one.expression)],
+    planning,
+  )
   const relation: Relation = {
     ...input,
-    step: { kind: 'rank', input: input.step, name: planning.nameStep('Rank'), partitionBy, orderBy, count },
+    step: {
+      kind: 'rank',
+      input: step,
+      name: planning.nameStep('Rank'),
+      partitionBy: partitionBy.map(resolve),
+      orderBy: orderBy.map((one) => ({ ...one, expression: resolve(one.expression) })),
+      count,
+    },
     type: 'TABLE',
-    width: input.width + 1,
+    width: width + 1,
     key,
     keyEncoding: {},
     isPartitioned: true,
   }
-  return [relation, (node) => (isRowNumber(node) ? { index: input.width, type: BIGINT } : scope(node))]
+  return [relation, (node) => (isRowNumber(node) ? { index: width, type: BIGINT } : scope(node))]
 }
 
 function isRowNumber(node: Expression): boolean {

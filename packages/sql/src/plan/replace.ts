@@ -1,4 +1,4 @@
-import { listSteps, type QueryPlan, type Step } from '../catalog/query-plan.ts'
+import { isTableStep, listSteps, type QueryPlan, type Step, type StepOf } from '../catalog/query-plan.ts'
 import { formatColumns, type Source } from '../catalog/source.ts'
 import { type Position, SqlError } from '../errors.ts'
 import { formatName } from '../syntax/format-expression.ts'
@@ -60,20 +60,43 @@ export function checkQueryReplacement(old: QueryPlan, next: QueryPlan, position:
   }
   if (describeState(old.step) !== describeState(next.step))
     throw reject('its sources, its key, its grouping or its aggregates would change.')
+  if (describeRetractions(old.step) !== describeRetractions(next.step))
+    throw reject(
+      'it aggregates a table, and would retract rows under another WHERE or other expressions than it added them with.',
+    )
 }
 
 /**
- * Returns the replacing plan with the start positions of the old one. `checkQueryReplacement` must have accepted the
- * pair, so both read the same sources in the same order. The filter of a new STARTING AT clause stays in place.
+ * Returns the replacing plan with the start positions and the stores of the old one. `checkQueryReplacement` must have
+ * accepted the pair, so both read the same sources in the same order. The filter of a new STARTING AT clause stays in place.
  */
-export function keepStartPositions(old: QueryPlan, next: QueryPlan): QueryPlan {
+export function continuePlan(old: QueryPlan, next: QueryPlan): QueryPlan {
+  const oldHaving = listSteps(old.step).find(isHaving)
   const starts = listSteps(old.step).flatMap((step) => (step.kind === 'source' ? [step.start] : []))
   const copy = (step: Step): Step => {
     if (step.kind === 'source') return { ...step, start: starts.shift() }
+    if (isHaving(step) && JSON.stringify(step.condition) !== JSON.stringify(oldHaving?.condition))
+      return { ...step, input: copy(step.input), isReplaced: true }
+    if (isHaving(step)) return { ...step, input: copy(step.input), isReplaced: oldHaving?.isReplaced }
     if (step.kind === 'join') return { ...step, left: copy(step.left), right: copy(step.right) }
     return step.kind === 'union' ? { ...step, inputs: step.inputs.map(copy) } : { ...step, input: copy(step.input) }
   }
-  return { ...next, step: copy(next.step) }
+  // A store that is new would lack the existing rows, and one that is left out could not be used again.
+  const input = copy(next.step.kind === 'materialize' ? next.step.input : next.step)
+  const width = next.target.columns.filter(({ role }) => role === 'value').length
+  return { ...next, step: old.step.kind === 'materialize' ? { ...old.step, input, width } : input }
+}
+
+function isHaving(step: Step): step is StepOf<'filter'> {
+  return step.kind === 'filter' && step.input.kind === 'aggregate'
+}
+
+/** Describes how the rows of a table reach an aggregate. A stored table has all columns, so its slots are stable. */
+function describeRetractions(last: Step): string {
+  const input = listSteps(last).find((step) => step.kind === 'aggregate')?.input
+  const describe = (step: Step) =>
+    step.kind === 'filter' ? step.condition : step.kind === 'project' ? step.expressions : step.kind
+  return input !== undefined && isTableStep(input) ? JSON.stringify(listSteps(input).map(describe)) : ''
 }
 
 /** Describes the steps on which stored state and output keys depend. Slots are named by their source fields, which are stable. */

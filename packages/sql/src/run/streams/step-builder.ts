@@ -6,6 +6,7 @@ import {
   type TimestampExtractor,
 } from '@ottla/streams'
 import { listSteps, type Step, type StepOf } from '../../catalog/query-plan.ts'
+import { hasUnreliableOldRows } from '../../catalog/volatility.ts'
 import { compileExpression, compilePredicate, compileProjection } from '../../expressions/compile.ts'
 import { MAX_COLUMNS } from '../../syntax/limits.ts'
 import type { Row } from '../../types/value.ts'
@@ -46,7 +47,8 @@ export class StepBuilder {
     return flow instanceof KStream ? flow : flow.toStream()
   }
 
-  build(step: Step): RowStream | RowTable {
+  /** `isStored` is true if a later step keeps the resulting rows of a table, and so knows which deletes are needed. */
+  build(step: Step, isStored = false): RowStream | RowTable {
     const environment = this.#environment
     switch (step.kind) {
       case 'source':
@@ -54,11 +56,15 @@ export class StepBuilder {
       case 'read':
         return this.#read(step)
       case 'filter': {
-        const [input, matches] = [this.build(step.input), compilePredicate(step.condition, environment)]
-        return input instanceof KStream ? input.filter((row) => row !== null && matches(row)) : input.filter(matches)
+        const [input, matches] = [this.build(step.input, isStored), compilePredicate(step.condition, environment)]
+        if (input instanceof KStream) return input.filter((row) => row !== null && matches(row))
+        // `filter` omits the delete if the old row fails the condition now, although it may have passed earlier.
+        return isStored || hasUnreliableOldRows(step, environment.functions)
+          ? (input.mapValues((row) => (matches(row) ? row : null)) as RowTable)
+          : input.filter(matches)
       }
       case 'project': {
-        const [input, project] = [this.build(step.input), compileProjection(step.expressions, environment)]
+        const [input, project] = [this.build(step.input, isStored), compileProjection(step.expressions, environment)]
         return input instanceof KStream
           ? input.mapValues((row): Row | null => (row === null ? null : project(row)))
           : input.mapValues<Row>(project)
@@ -79,8 +85,13 @@ export class StepBuilder {
         return this.stream(step.input)
       case 'toTable':
         return this.stream(step.input).toTable({ name: `${step.name}-update`, ...storeOf(step) })
-      case 'materialize':
-        return (this.build(step.input) as RowTable).mapValues((row) => row, storeOf(step))
+      case 'materialize': {
+        const input = this.build(step.input, true) as RowTable
+        // A filter with a store passes on only the deletes of rows that it has.
+        return endsWithFilter(step.input)
+          ? input.filter(() => true, storeOf(step))
+          : input.mapValues((row) => row, storeOf(step))
+      }
       case 'aggregate':
         return buildAggregate(step, this.build(step.input), environment)
       case 'join':
@@ -135,6 +146,10 @@ export class StepBuilder {
       return columns === undefined || ((isStrict || columns.length === 1) && columns.includes(null)) ? null : columns
     }
   }
+}
+
+function endsWithFilter(step: Step): boolean {
+  return step.kind === 'project' ? endsWithFilter(step.input) : step.kind === 'filter'
 }
 
 function storeOf({ name, key, width }: StepOf<'toTable' | 'materialize'>) {
