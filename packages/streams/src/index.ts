@@ -67,6 +67,7 @@ export type {
   FailureHandler,
   FailureResponse,
   TaskSettings,
+  UntimelyRecord,
 } from './runtime/settings.ts'
 export { fail, logAndContinue } from './runtime/settings.ts'
 export {

@@ -8,6 +8,7 @@ import { produceWorkload } from './workload/produce.ts'
 import { quorumWorkload } from './workload/quorum.ts'
 import { shareWorkload } from './workload/share.ts'
 import { sqlWorkload } from './workload/sql.ts'
+import { sqlWindowsWorkload } from './workload/sql-windows.ts'
 import { compactionWorkload, storageWorkload } from './workload/storage.ts'
 import { streamsWorkload } from './workload/streams.ts'
 import { tieredWorkload } from './workload/tiered.ts'
@@ -32,4 +33,5 @@ export const workloads: readonly Workload[] = [
   balanceModelWorkload,
   streamsWorkload,
   sqlWorkload,
+  sqlWindowsWorkload,
 ]

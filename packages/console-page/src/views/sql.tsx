@@ -101,7 +101,13 @@ export function SqlQuery() {
   )
 }
 
-function QueryDetails({ lag, errors, servers, statement, plan }: Query) {
+function QueryDetails({ lag, errors, servers, statement, plan, watermark, lateRecords }: Query) {
+  const { timestamp = null, heldBy } = watermark ?? {}
+  const note = heldBy ? `waits for ${heldBy.topic}-${heldBy.partition}` : ''
+  const times = [
+    ['Watermark', timestamp === null ? 'Unknown' : dateTime(timestamp), note],
+    ['Late records', exact(lateRecords)],
+  ] as const
   return (
     <>
       <Stats
@@ -109,6 +115,7 @@ function QueryDetails({ lag, errors, servers, statement, plan }: Query) {
           ['Lag', exact(lag), 'records'],
           ['Errors', exact(errors.length)],
           ['Servers', exact(servers.length)],
+          ...(watermark ? times : []),
         ]}
       />
       {errors.length > 0 && (

@@ -32,6 +32,11 @@ interface QueryDescription {
   readonly consumerGroupId: string | null
   readonly ksqlHostQueryStatus: Readonly<Record<string, string>>
   readonly queryErrors: readonly { readonly timestamp: number; readonly errorMessage: string }[]
+  readonly watermark?: {
+    readonly timestamp: number | null
+    readonly heldBy: { readonly topic: string; readonly partition: number } | null
+  }
+  readonly lateRecords?: number
   readonly tasksMetadata: readonly {
     readonly topicOffsets: readonly { readonly endOffset: number; readonly committedOffset: number }[]
   }[]
@@ -82,6 +87,8 @@ export const sqlReads = {
         group: query.consumerGroupId,
         servers: Object.entries(query.ksqlHostQueryStatus).map(([address, state]) => ({ address, state })),
         lag: sumLag(query),
+        watermark: query.watermark,
+        lateRecords: query.lateRecords,
         errors: query.queryErrors.map(({ timestamp, errorMessage }) => ({ atMs: timestamp, message: errorMessage })),
       }))
   }),

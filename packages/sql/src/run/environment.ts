@@ -4,4 +4,6 @@ import type { ExpressionEnvironment } from '../expressions/compile.ts'
 /** What a running query needs besides its plan. `onError` receives the entries of the processing log. */
 export interface RunEnvironment extends ExpressionEnvironment {
   readonly registry: RegistryClient | undefined
+  /** A result whose TIMESTAMP column is further ahead of `now` is skipped, because its topic would reject it. */
+  readonly maxTimestampAheadMs?: number | undefined
 }

@@ -15,6 +15,16 @@ export const sqlMetrics = defineMetrics({
     ['query'],
     'The records that a query could not read, evaluate or write.',
   ),
+  lateRecords: counter(
+    'ottla_sql_query_late_records_total',
+    ['query'],
+    'The rows that a query skipped because their window had closed.',
+  ),
+  watermark: gauge(
+    'ottla_sql_query_watermark_timestamp_seconds',
+    ['query', 'held_by'],
+    'The event time up to which a query may close windows, with the partition that it waits for, if any.',
+  ),
   pushQueries: gauge('ottla_sql_push_queries', [], 'The running push queries and PRINT statements.'),
   runningPullQueries: gauge('ottla_sql_pull_queries', [], 'The running pull queries.'),
   pullMemory: gauge(
@@ -57,6 +67,16 @@ export function observeService(
   observeQueries(sqlMetrics.rate, (runner) => runner.report().recordsPerSecond)
   observeQueries(sqlMetrics.restarts, (runner) => runner.restartCount)
   observeQueries(sqlMetrics.failedRecords, (runner) => runner.log.failedRecordCount)
+  observeQueries(sqlMetrics.lateRecords, (runner) => runner.log.lateRecordCount)
+  metrics.observeAll?.(sqlMetrics.watermark, () =>
+    runners().flatMap((runner) => {
+      const { id, watermark } = runner.report()
+      if (watermark === undefined) return []
+      const { timestamp, heldBy } = watermark
+      const labels = { query: id, held_by: heldBy === null ? '' : `${heldBy.topic}-${heldBy.partition}` }
+      return [{ labels, value: (timestamp ?? 0) / 1000 }]
+    }),
+  )
   observe(sqlMetrics.pushQueries, () => push.running.size)
   observe(sqlMetrics.runningPullQueries, () => pull.runningCount)
   observe(sqlMetrics.pullMemory, () => pull.memory.usedBytes)

@@ -311,6 +311,28 @@ describe('persistent queries', () => {
     await vi.waitFor(async () => expect(await leftoversOf('TALLY')).toEqual([]), PATIENCE)
   })
 
+  it('reports the watermark of a query, and diverts late rows and rows from the future', async () => {
+    succeeded(await client.admin.topics.create([{ name: 'late', partitions: 1 }]))
+    await sql.execute(`
+      CREATE STREAM beats (device STRING, at BIGINT) WITH (KAFKA_TOPIC='beats', VALUE_FORMAT='JSON', PARTITIONS=2, TIMESTAMP='at');
+      SET 'late.records.topic.name' = 'late'; SET 'commit.interval.ms' = '50'; SET 'watermark.idle.timeout.ms' = '600000';
+      CREATE TABLE pulse AS SELECT device, COUNT(*) n FROM beats WINDOW TUMBLING (SIZE 1 SECOND, GRACE PERIOD 0 SECONDS) GROUP BY device;`)
+    const beat = (partition: number, at: number) => ({ partition, value: JSON.stringify({ device: 'pump', at }) })
+    const expectQuery = (expected: object) =>
+      vi.waitFor(async () => {
+        const [{ sourceDescription }] = await sql.execute('DESCRIBE pulse EXTENDED;')
+        expect(sourceDescription.writeQueries[0]).toMatchObject(expected)
+      }, PATIENCE)
+    await client.produce('beats', [beat(0, 9000), beat(1, Date.now() + 7_200_000), beat(1, 5000)])
+    const watermark = { timestamp: 5000, heldBy: { topic: 'beats', partition: 1 } }
+    await expectQuery({ watermark, lateRecords: 0 })
+    await client.produce('beats', [beat(1, 1000)])
+    await expectQuery({ watermark, lateRecords: 1 })
+    const printed = await (await sql.send('/query', { ksql: "PRINT 'late' FROM BEGINNING LIMIT 2;" })).text()
+    expect(printed).toMatch(/"reason":"ahead".*\n.*"reason":"late","timestamp":1000,"key":\["pump"\]/)
+    await sql.execute('DROP TABLE pulse DELETE TOPIC;')
+  })
+
   it('logs a bad record and sends it to the dead-letter topic, or fails only the query that asks for that', async () => {
     succeeded(await client.admin.topics.create([{ name: 'dead' }]))
     const results = await sql.execute(`

@@ -131,7 +131,8 @@ export class GlobalStores {
       topology,
       nodes,
       host,
-      settings: settings.task,
+      // Restoring a global store does not check timestamps, so updating it must not either.
+      settings: { ...settings.task, maxTimestampAheadMs: undefined },
       globalStores: new Map(),
     })
     this.#opened = { task, state }

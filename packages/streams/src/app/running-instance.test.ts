@@ -603,6 +603,74 @@ describe('a backlog that is in time order in each partition', () => {
       await scene.until(() => count === COUNT)
     }))
 
+  /** Counts by value in windows of a second, and collects the final results as `start:count`. */
+  function finalCounts(results: string[]): Topology {
+    const builder = new StreamsBuilder()
+    builder
+      .stream(topic('in', text))
+      .groupBy((_key, value) => value, text)
+      .windowedBy(TimeWindows.ofSizeWithNoGrace(1000))
+      .emitStrategy('onWindowClose')
+      .count()
+      .toStream()
+      .foreach((count, { window }) => void results.push(`${window.startMs}:${count}`))
+    return builder.build()
+  }
+
+  const writeAt = ({ client }: Scene, partition: number, ...times: number[]) =>
+    client.produce(
+      'in',
+      times.map((timestampMs) => ({ key: 'k', value: 'shop', partition, timestampMs })),
+    )
+
+  test('holds windows open for a partition that is behind, until it is idle', () =>
+    Scene.run(async (scene) => {
+      const results: string[] = []
+      const options = { taskTimeAlignment: true, lateRecordTopic: 'dead', ...exactlyOnce }
+      const tasksOf = (app: KafkaStreams) => app.report().threads[0]!.tasks
+      let app = await scene.start('a', finalCounts(results), options)
+      // The later windows are many segments ahead of the watermark, and must survive the restart.
+      await writeAt(scene, 0, 100, 600_000, 7_200_000, 9_000_000)
+      await writeAt(scene, 1, 200)
+      await scene.until(() =>
+        tasksOf(app).some(({ watermark, heldBy }) => watermark === 200 && heldBy?.partition === 1),
+      )
+      await scene.world.sleep(1000)
+      app = await scene.start('a', finalCounts(results), options)
+      await writeAt(scene, 1, 300, 600_500)
+      await scene.until(() => results.length > 0)
+      expect(results).toEqual(['0:3'])
+      await scene.until(() => results.length === 3)
+      expect(results).toEqual(['0:3', '600000:2', '7200000:1'])
+      await writeAt(scene, 1, 700_000)
+      await scene.until(() => tasksOf(app).some(({ lateRecords }) => lateRecords === 1))
+      await scene.until(async () =>
+        (
+          await scene.client.admin.partitions.offsetsAt(
+            [0, 1].map((partition) => ({ topic: 'dead', partition })),
+            'latest',
+            'read-committed',
+          )
+        ).some((end) => end > 0),
+      )
+    }, 2))
+
+  test('skips a record that is too far ahead, and lets a nearer one close no window early', () =>
+    Scene.run(
+      async (scene) => {
+        const results: string[] = []
+        const skipped: string[] = []
+        const untimelyRecordHandler = ({ reason }: { reason: string }) => void skipped.push(reason)
+        await scene.start('a', finalCounts(results), { maxTimestampAheadMs: 3_600_000, untimelyRecordHandler })
+        const startMs = 1000 * Math.ceil(scene.client.clock.now() / 1000) + 2000
+        await writeAt(scene, 0, startMs, startMs + 7_200_000, startMs + 1_800_000, startMs + 1)
+        await scene.until(() => results.length > 0)
+        expect([results, skipped]).toEqual([[`${startMs}:2`], ['ahead']])
+      },
+      1,
+      { 'log.message.timestamp.after.max.ms': '86400000' },
+    ))
+
   test('rejects task.time.alignment if tasks may not wait', () => {
     const options = { applicationId: 'app', taskTimeAlignment: true, maxTaskIdleMs: -1 }
     expect(() => new KafkaStreams(copy(), options)).toThrow('set max.task.idle.ms to 0 or more')

@@ -42,7 +42,19 @@ export const settingTable = {
   ),
   'task.time.alignment': flag(
     false,
-    "Keeps the records of a thread's tasks in timestamp order across repartition topics, so that windows and joins do not skip a backlog as late.",
+    'Closes windows only when all upstream partitions have passed them, on any thread or instance, and keeps the records of a thread in timestamp order across repartition topics.',
+  ),
+  'watermark.idle.timeout.ms': whole(
+    10_000,
+    { min: 1 },
+    'With `task.time.alignment`, how long a fully processed partition without new records holds back the watermark.',
+  ),
+  'max.timestamp.ahead.ms': optionalWhole(
+    { min: 0 },
+    'Skips input records whose timestamp is further ahead of the wall clock, and keeps stream time from passing the wall clock. By default there is no limit.',
+  ),
+  'late.records.topic.name': optionalText(
+    'The topic that receives the records that were late or too far ahead. Same as `lateRecordTopic`.',
   ),
   'task.timeout.ms': whole(300_000, { min: 0 }, 'How long writes or commits may keep failing before the thread fails.'),
   'replication.factor': whole(

@@ -22,7 +22,9 @@ import { listenerNames } from './listeners.ts'
 import { settingTable } from './setting-table.ts'
 
 /** The options of a Streams application. Kafka's settings are accepted in camelCase or under their own names. */
-export interface StreamsOptions extends Partial<TaskSettings>, OptionsOf<typeof settingTable> {
+export interface StreamsOptions
+  extends Partial<Omit<TaskSettings, 'maxTimestampAheadMs'>>,
+    OptionsOf<typeof settingTable> {
   /** The id of the application: its group id, and the prefix of its internal topics. */
   readonly applicationId: string
   readonly bootstrapServers?: ClientOptions['bootstrapServers']
@@ -44,6 +46,8 @@ export interface AppSettings extends ConfigOf<typeof settingTable> {
   readonly applicationId: string
   readonly task: TaskSettings
   readonly isExactlyOnce: boolean
+  /** True if the progress of other tasks or the wall clock limits the stream time of tasks. */
+  readonly hasWatermarks: boolean
   readonly commitIntervalMs: number
   readonly host: HostInfo | undefined
   readonly clientTags: ReadonlyMap<string, string>
@@ -52,7 +56,12 @@ export interface AppSettings extends ConfigOf<typeof settingTable> {
   readonly producer: ProducerOptions
 }
 
-const taskOptionNames = [...Object.keys(defaultTaskSettings), 'deadLetterTopic']
+const taskOptionNames = [
+  ...Object.keys(defaultTaskSettings),
+  'deadLetterTopic',
+  'lateRecordTopic',
+  'untimelyRecordHandler',
+]
 const otherOptionNames = [
   ...['applicationId', 'bootstrapServers', 'connection', 'client', 'consumer', 'producer'],
   ...['topicConfig', 'clientTags', 'disk', ...taskOptionNames, ...listenerNames],
@@ -93,12 +102,15 @@ function parse(options: StreamsOptions): AppSettings {
   return {
     ...config,
     isExactlyOnce,
+    hasWatermarks: config.taskTimeAlignment || config.maxTimestampAheadMs !== undefined,
     commitIntervalMs,
     applicationId: options.applicationId,
     task: {
       ...defaultTaskSettings,
       cacheMaxBytes: config.statestoreCacheMaxBytes ?? defaultTaskSettings.cacheMaxBytes,
       deadLetterTopic: config.errorsDeadLetterQueueTopicName,
+      lateRecordTopic: config.lateRecordsTopicName,
+      maxTimestampAheadMs: config.maxTimestampAheadMs,
       ...Object.fromEntries(given),
     },
     host: parseEndpoint(config.applicationServer ?? ''),

@@ -14,6 +14,8 @@ interface Expiry {
   readonly clock: StreamClock
   /** The grace period. A window is closed once it has ended before the stream time minus this delay. */
   readonly closeDelayMs: number
+  /** How much older than the end of its window the timestamp of a result can be. */
+  readonly sizeMs: number
   /** True if windows that one record both closes and expires must be emitted too. */
   readonly emitsExpired: boolean
 }
@@ -65,20 +67,28 @@ export class FinalResults<K, A> {
   /**
    * Wraps an operator's record function so that closed windows are emitted before they expire from the store. `emit` is
    * throttled by wall-clock time, and a task that works through a backlog can advance stream time by hours in one emit
-   * interval.
+   * interval. Windows that the watermark closes are emitted without a record.
    */
-  beforeExpiry<V>(
+  attach<V>(
     process: (record: StreamRecord<K, V>) => MaybePromise<void>,
-    { store, clock, closeDelayMs, emitsExpired }: Expiry,
+    { store, clock, closeDelayMs, sizeMs, emitsExpired }: Expiry,
   ): (record: StreamRecord<K, V>) => MaybePromise<void> {
+    this.#context.onWatermark({
+      emitDue: () => this.#emitUntil(clock.time - closeDelayMs, []),
+      oldestHeld: () =>
+        Math.max(clock.time, clock.seen) < 0
+          ? Number.POSITIVE_INFINITY
+          : (this.#progress.get(this.#store) ?? -1) - sizeMs,
+    })
     if (this.#intervalMs === 0 && !emitsExpired) return process
     return (record) => {
-      if (!store.expiresSegment(clock.time, record.timestamp)) return process(record)
+      const next = clock.timeAfter(record.timestamp)
+      if (!store.expiresSegment(clock.time, next)) return process(record)
       // `emit` normally scans the store only once per emit interval. Allow another scan right after this record,
       // because the expiring store segment may also hold windows that only this record closes.
       this.#nextScanMs = 0
       // The record cannot belong to a window that it closes, so such a window is final already.
-      const streamTime = emitsExpired ? record.timestamp : clock.time
+      const streamTime = emitsExpired ? next : clock.time
       return whenReady(this.#emitUntil(streamTime - closeDelayMs, record.headers), () => process(record))
     }
   }

@@ -6,9 +6,23 @@ import type { RecordContext } from '../state/state-store.ts'
 /** The function with which an initialized operator processes one record. */
 export type Work<KIn, VIn> = (record: StreamRecord<KIn, VIn>) => MaybePromise<void>
 
-/** The largest timestamp that one operator has seen, or -1. It can lag behind the stream time of the task. */
+/** The stream time of one operator: the largest timestamp that it has seen, but at most the task's watermark. */
 export interface StreamClock {
+  /** It is -1 at first. */
   time: number
+  /** The largest timestamp that was passed to `advance`. After a restart, it is known only if it is later than `time`. */
+  readonly seen: number
+  /** Returns the time that `advance` would set. */
+  timeAfter(timestamp: number): number
+  advance(timestamp: number): void
+}
+
+/** An operator that keeps results until stream time has passed them. */
+export interface TimedOperator {
+  /** Emits the results that are due, after the watermark has advanced the operator's clock without a record. */
+  emitDue(): MaybePromise<void>
+  /** Returns the smallest timestamp that a result which is not yet emitted can have, or infinity. */
+  oldestHeld?(): number
 }
 
 /** The context of built-in operators, which extends that of user processors. */
@@ -22,6 +36,8 @@ export interface OperatorContext<K, V> extends ProcessorContext<K, V> {
    * `lowerBound` is used if the offsets were committed without this clock, for example by a Java instance.
    */
   streamClock(name: string, lowerBound?: number): StreamClock
+  /** Registers an operator that must act when the watermark advances. Call it after `streamClock`. */
+  onWatermark(operator: TimedOperator): void
   /** Returns a value that is created once per task and `owner`, for operators that share state. */
   shared<T>(owner: object, create: () => T): T
   /** Runs `act` once, at the next commit, after the caches have flushed. */

@@ -61,7 +61,7 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
       const process = (record: StreamRecord<K, V>) => {
         const { key, value, timestamp } = record
         if (key === null) return
-        clock.time = Math.max(clock.time, timestamp)
+        clock.advance(timestamp)
         const closeTime = clock.time - graceMs - gapMs
         const near = [...store.findSessions(key, timestamp - gapMs, timestamp + gapMs)]
         const startMs = Math.min(timestamp, ...near.map(([{ window }]) => window.startMs))
@@ -98,7 +98,7 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
         )
       }
       return isFinalOnly
-        ? results.beforeExpiry(process, { store, clock, closeDelayMs: graceMs + gapMs, emitsExpired })
+        ? results.attach(process, { store, clock, closeDelayMs: graceMs + gapMs, sizeMs: 0, emitsExpired })
         : process
     })
   }

@@ -39,6 +39,10 @@ export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     return this.#windows.graceMs
   }
 
+  protected override get sizeMs(): number {
+    return this.#windows.differenceMs
+  }
+
   protected override work(
     updates: WindowUpdates<K, V, A>,
     results: FinalResults<K, A> | undefined,
@@ -47,7 +51,7 @@ export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     const { differenceMs, graceMs } = this.#windows
     return (record) => {
       if (record.key === null || record.value === null) return
-      clock.time = Math.max(clock.time, record.timestamp)
+      clock.advance(record.timestamp)
       const closeTime = clock.time - graceMs
       const isLate = record.timestamp + 1 + differenceMs <= closeTime
       if (isLate) updates.context.dropLate(record.timestamp)

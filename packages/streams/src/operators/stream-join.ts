@@ -90,7 +90,7 @@ export function joiningSelf<K>(
     return (record) => {
       const { key, value, timestamp } = record
       if (key === null || value === null) return
-      clock.time = Math.max(clock.time, timestamp)
+      clock.advance(timestamp)
       const rights = [...store.fetch(key, timestamp - beforeMs, timestamp + afterMs)]
       const lefts = [...store.fetch(key, timestamp - afterMs, timestamp + beforeMs)]
       // The current record also matches itself. Insert that match among the others, at the position that it would have

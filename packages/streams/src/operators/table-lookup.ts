@@ -50,11 +50,12 @@ export function lookingUp<K, V, KT, VT, J>(options: TableLookupOptions<K, V, KT,
         buffer.delete(rowKey)
       }
     }
+    context.onWatermark({ emitDue: joinDue, oldestHeld: () => buffer.earliestTime })
     return (record) => {
       if (record.value === null || (record.key === null && !isLeft)) return
       // Records with a null key, and those older than the grace period, bypass the buffer.
       if (record.key === null || record.timestamp < clock.time - waiting.graceMs) return joined(record)
-      clock.time = Math.max(clock.time, record.timestamp)
+      clock.advance(record.timestamp)
       buffer.add(record)
       return joinDue()
     }

@@ -73,8 +73,9 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
           if (sent !== undefined) return sent.then(() => sendWhile(shouldContinue))
         }
       }
+      context.onWatermark({ emitDue: () => sendWhile(isDue) })
       return (record) => {
-        clock.time = Math.max(clock.time, record.timestamp)
+        clock.advance(record.timestamp)
         const time = isFinalOnly ? (record.key as Windowed<unknown>).window.endMs : record.timestamp
         buffer.put(time, record.key, record.value)
         return whenReady(sendWhile(isDue), () => {

@@ -37,6 +37,13 @@ export class UnmatchedEmitter<K> {
     this.#clock = context.streamClock(store)
     this.#awaited = context.streamClock(`${store}/awaited`)
     this.#throttle = context.shared(this.store, () => ({}))
+    context.onWatermark({
+      emitDue: () => this.#emit(this.#findAllClosed(), []),
+      oldestHeld: () => {
+        const [oldest] = this.store.all()
+        return oldest?.timestamp ?? Number.POSITIVE_INFINITY
+      },
+    })
     if (this.#awaited.time >= 0) return
     const [oldest] = this.store.all()
     this.#awaited.time = oldest?.timestamp ?? Number.MAX_SAFE_INTEGER
@@ -46,10 +53,10 @@ export class UnmatchedEmitter<K> {
     return this.#clock.time
   }
 
-  /** Advances the join's stream time. Returns whether this is the latest timestamp so far. */
+  /** Advances the join's stream time. Returns whether the timestamp is not behind it. */
   advanceTo(timestamp: number): boolean {
-    this.#clock.time = Math.max(this.#clock.time, timestamp)
-    return timestamp === this.#clock.time
+    this.#clock.advance(timestamp)
+    return timestamp >= this.#clock.time
   }
 
   add(key: K, timestamp: number, value: unknown): void {
@@ -65,8 +72,13 @@ export class UnmatchedEmitter<K> {
     const now = context.currentSystemTimeMs
     if (now < this.#throttle.nextScanMs) return
     this.#throttle.nextScanMs = now + context.emitIntervalMs
+    return this.#emit(this.#findClosed(), headers)
+  }
+
+  #emit(closed: readonly UnmatchedRecord<K, unknown>[], headers: Headers): MaybePromise<void> {
+    const context = this.#context
     let deletePrevious = () => {}
-    const sent = inOrder(this.#findClosed(), ({ isLeft, timestamp, read }) => {
+    const sent = inOrder(closed, ({ isLeft, timestamp, read }) => {
       const { key, values } = read()
       const sentAll = inOrder(values, ({ value, bytes }) => {
         const sentOne = context.runFor(
@@ -102,6 +114,16 @@ export class UnmatchedEmitter<K> {
         this.#awaited.time = this.store.newestTimestamp
         break
       }
+    }
+    return closed
+  }
+
+  /** Unlike `#findClosed`, it never reads the records that are ahead of the watermark, which can be a whole backlog. */
+  #findAllClosed(): UnmatchedRecord<K, unknown>[] {
+    const closed: UnmatchedRecord<K, unknown>[] = []
+    for (const record of this.store.all()) {
+      if (this.#isOpen(true, record.timestamp) && this.#isOpen(false, record.timestamp)) break
+      if (!this.#isOpen(record.isLeft, record.timestamp)) closed.push(record)
     }
     return closed
   }

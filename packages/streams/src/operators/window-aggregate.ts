@@ -72,12 +72,13 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
         clock,
       )
       return isFinalOnly
-        ? results.beforeExpiry(process, { store, clock, closeDelayMs: this.graceMs, emitsExpired })
+        ? results.attach(process, { store, clock, closeDelayMs: this.graceMs, sizeMs: this.sizeMs, emitsExpired })
         : process
     })
   }
 
   protected abstract get graceMs(): number
+  protected abstract get sizeMs(): number
 
   protected abstract work(
     updates: WindowUpdates<K, V, A>,
@@ -152,6 +153,10 @@ export class FixedWindowAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     return this.#windows.graceMs
   }
 
+  protected override get sizeMs(): number {
+    return this.#windows.sizeMs
+  }
+
   protected override work(
     updates: WindowUpdates<K, V, A>,
     results: FinalResults<K, A> | undefined,
@@ -160,7 +165,7 @@ export class FixedWindowAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     const windows = this.#windows
     return (record) => {
       if (record.key === null) return
-      clock.time = Math.max(clock.time, record.timestamp)
+      clock.advance(record.timestamp)
       const closeTime = clock.time - windows.graceMs
       const added = inOrder(windows.windowsFor(record.timestamp), (window) => {
         if (window.endMs > closeTime)

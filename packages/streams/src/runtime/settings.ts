@@ -40,6 +40,19 @@ export interface FailureDecision {
 /** Decides what happens after a record has failed. It must be synchronous. */
 export type FailureHandler = (failed: FailedRecord, error: unknown) => FailureResponse | FailureDecision
 
+/** A record that was skipped because of its timestamp. */
+export interface UntimelyRecord {
+  /** `late` if its window had closed, and `ahead` if it is more than `maxTimestampAheadMs` in the future. */
+  readonly reason: 'late' | 'ahead'
+  readonly message: string
+  readonly taskId: string
+  /** The name of the topology node that skipped the record. Key and value are as that node received them. */
+  readonly step: string
+  readonly key: unknown
+  readonly value: unknown
+  readonly timestamp: number
+}
+
 /** Settings for record processing, shared by `KafkaStreams` and `TopologyTestDriver`. */
 export interface TaskSettings {
   /** The total size of the record caches of all stores. 0 disables caching. Default: 10 MiB. */
@@ -56,6 +69,12 @@ export interface TaskSettings {
   readonly productionExceptionHandler: FailureHandler
   /** The topic that receives the input records of failures. */
   readonly deadLetterTopic?: string | undefined
+  /** Input records with a timestamp further ahead of the wall clock are skipped. By default there is no limit. */
+  readonly maxTimestampAheadMs?: number | undefined
+  /** The topic that receives the input records that were late or too far ahead. */
+  readonly lateRecordTopic?: string | undefined
+  /** Called for each such record. If it returns a string, `lateRecordTopic` gets that value instead of the input record. */
+  readonly untimelyRecordHandler?: ((record: UntimelyRecord) => string | undefined) | undefined
   /** How often, in wall-clock time, operators scan for closed windows and unmatched join records. Default: 1000. */
   readonly emitIntervalMs: number
 }

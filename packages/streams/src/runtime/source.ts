@@ -7,6 +7,7 @@ import { notSynchronous } from './synchronous.ts'
 import type { RecordToProcess } from './task-host.ts'
 import type { TaskWork } from './task-work.ts'
 import { failOnInvalidTimestamp } from './timestamps.ts'
+import { divertUntimely } from './untimely-records.ts'
 
 /** Deserializes the records of one input topic and extracts their timestamps. */
 export class Source {
@@ -19,6 +20,8 @@ export class Source {
   readonly #keyContext: SerdeContext
   readonly #valueContext: SerdeContext
   readonly #timestamps: TimestampExtractor
+  /** Timestamps up to this one are not too far ahead. The wall clock is read only for later ones. */
+  #acceptedUntil: number
 
   constructor(topic: string, { node, step }: { readonly node: SourceNode; readonly step: Step }, task: TaskWork) {
     this.step = step
@@ -28,6 +31,8 @@ export class Source {
     const internal = task.isInternalTopic(topic) && { isInternal: true }
     this.#keyContext = { topic, part: 'key', ...internal }
     this.#valueContext = { topic, part: 'value', ...internal }
+    // The records of a repartition topic were checked when they entered the application.
+    this.#acceptedUntil = internal || task.settings.maxTimestampAheadMs === undefined ? Number.POSITIVE_INFINITY : -1
     this.#timestamps = node.timestamps ?? task.settings.defaultTimestampExtractor
   }
 
@@ -80,7 +85,25 @@ export class Source {
       )
       return undefined
     }
+    const record = new StreamRecord(key, value, timestamp, bare.headers)
+    if (timestamp > this.#acceptedUntil && this.#skipIfAhead(bare, record)) return undefined
     if (timestamp > this.partitionTime) this.partitionTime = timestamp
-    return new StreamRecord(key, value, timestamp, bare.headers)
+    return record
+  }
+
+  #skipIfAhead(bare: RecordToProcess, { key, value, timestamp }: StreamRecord<unknown, unknown>): boolean {
+    const task = this.#task
+    const limitMs = task.settings.maxTimestampAheadMs!
+    this.#acceptedUntil = task.host.now() + limitMs
+    if (timestamp <= this.#acceptedUntil) return false
+    const message = `the record at ${bare.topic}-${bare.partition}, offset ${bare.offset}, has the timestamp ${timestamp}, which is more than max.timestamp.ahead.ms (${limitMs}) in the future`
+    task.droppedCount++
+    task.host.reportAhead?.(message)
+    divertUntimely(
+      task,
+      { reason: 'ahead', message, taskId: task.id, step: this.step.name, key, value, timestamp },
+      bare,
+    )
+    return true
   }
 }

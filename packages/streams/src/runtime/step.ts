@@ -1,11 +1,12 @@
 import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
-import type { OperatorContext, StreamClock } from '../operators/operator.ts'
+import type { OperatorContext, StreamClock, TimedOperator } from '../operators/operator.ts'
 import type { Cancellable, Processor, Schedule } from '../processor.ts'
 import type { RecordMetadata, StreamRecord } from '../record.ts'
 import type { RecordContext, StateStore } from '../state/state-store.ts'
 import { retrying } from './outages.ts'
 import type { TaskWork } from './task-work.ts'
+import { divertUntimely } from './untimely-records.ts'
 
 type AnyRecord = StreamRecord<unknown, unknown>
 
@@ -16,6 +17,8 @@ export class Step implements OperatorContext<unknown, unknown> {
   readonly stores = new Map<string, StateStore>()
   processedCount = 0
   #lateCount = 0
+  /** The value of `processedCount` at the last late record. */
+  #lastLate = -1
 
   protected readonly task: TaskWork
   protected readonly processor: Processor<unknown, unknown, unknown, unknown>
@@ -72,7 +75,7 @@ export class Step implements OperatorContext<unknown, unknown> {
   }
 
   get currentStreamTimeMs(): number {
-    return this.task.streamTime
+    return this.task.time.limit
   }
 
   get currentSystemTimeMs(): number {
@@ -104,8 +107,15 @@ export class Step implements OperatorContext<unknown, unknown> {
   dropLate(timestamp: number): void {
     const { task } = this
     task.droppedCount++
-    const { id: taskId, streamTime } = task
-    task.host.reportLate?.({ taskId, step: this.name, timestamp, streamTime, count: ++this.#lateCount })
+    const [taskId, step, streamTime] = [task.id, this.name, task.time.limit]
+    task.host.reportLate?.({ taskId, step, timestamp, streamTime, count: ++this.#lateCount })
+    // A record can be late for several hopping windows.
+    if (this.#lastLate === this.processedCount) return
+    this.#lastLate = this.processedCount
+    task.lateCount++
+    const { key, value } = task.current!
+    const message = `its window had closed: its timestamp is ${timestamp}, and the stream time is ${streamTime}`
+    divertUntimely(task, { reason: 'late', message, taskId, step, key, value, timestamp }, task.sourceRecord)
   }
 
   get recordContext(): RecordContext {
@@ -113,7 +123,11 @@ export class Step implements OperatorContext<unknown, unknown> {
   }
 
   streamClock(name: string, lowerBound = -1): StreamClock {
-    return this.task.streamClock(name, lowerBound)
+    return this.task.time.clock(name, lowerBound)
+  }
+
+  onWatermark(operator: TimedOperator): void {
+    this.task.time.addOperator(this.name, operator)
   }
 
   shared<T>(owner: object, create: () => T): T {

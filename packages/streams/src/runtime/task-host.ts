@@ -72,4 +72,6 @@ export interface TaskHost extends StoreHost {
   warn(message: string, error?: unknown): void
   /** Called for every late record. A replay can have millions, so the host must not log each one. */
   reportLate?(record: LateRecord): void
+  /** Like `reportLate`, for a record that is too far ahead of the wall clock. */
+  reportAhead?(reason: string): void
 }

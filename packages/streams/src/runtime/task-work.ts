@@ -1,8 +1,8 @@
 import type { MaybePromise } from '../maybe-promise.ts'
-import type { StreamClock } from '../operators/operator.ts'
 import type { Cancellable, Schedule } from '../processor.ts'
 import type { RecordMetadata, StreamRecord } from '../record.ts'
 import type { RecordContext, StateStore } from '../state/state-store.ts'
+import type { EventTime } from './event-time.ts'
 import type { TaskSettings } from './settings.ts'
 import type { RecordToProcess, SinkTopic, TaskHost } from './task-host.ts'
 
@@ -17,7 +17,7 @@ export interface TaskWork {
   readonly record: RecordContext
   readonly recordWithoutSource: RecordContext
   readonly metadata: RecordMetadata | undefined
-  readonly streamTime: number
+  readonly time: EventTime
   /** The serialized input record, or undefined in a punctuation. */
   readonly sourceRecord: RecordToProcess | undefined
   readonly sinkTopics: SinkTopic[]
@@ -27,10 +27,11 @@ export interface TaskWork {
   /** Callbacks that run once at the next commit, after the caches have flushed. */
   readonly beforeCommit: (() => MaybePromise<void>)[]
   droppedCount: number
+  /** The number of records that were skipped as late. */
+  lateCount: number
   isCommitRequested: boolean
   topicName(name: string): string
   isInternalTopic(fullName: string): boolean
-  streamClock(name: string, lowerBound: number): StreamClock
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void>
   waitFor(work: Promise<void>): void
   schedule(step: string, schedule: Schedule, punctuate: (timestamp: number) => MaybePromise<void>): Cancellable

@@ -2,12 +2,13 @@ import { TransientError } from '@ottla/platform'
 import { StateFailure } from '../disk/state-failure.ts'
 import { StreamsError } from '../errors.ts'
 import { inOrder, isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
-import { Operator, type StreamClock } from '../operators/operator.ts'
+import { Operator } from '../operators/operator.ts'
 import type { Cancellable, Schedule } from '../processor.ts'
 import { type RecordMetadata, StreamRecord } from '../record.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext } from '../state/state-store.ts'
 import { matchesWhole, type Topology } from '../topology/topology.ts'
 import type { SourceNode, TopologyNode } from '../topology/topology-node.ts'
+import { EventTime } from './event-time.ts'
 import { handleFailure } from './failures.ts'
 import { retrying } from './outages.ts'
 import { ProcessingFailure } from './processing-failure.ts'
@@ -28,10 +29,9 @@ export interface TaskParts {
   readonly settings: TaskSettings
   /** The global stores. The task does not update them, but every processor may read them. */
   readonly globalStores: ReadonlyMap<string, StateStore>
+  /** True if stream time waits for `advanceWatermark`. */
+  readonly hasWatermark?: boolean
 }
-
-/** The prefix of processor metadata entries that hold an operator's stream time. */
-export const CLOCK_PREFIX = 'time:'
 
 const noContext: RecordContext = { timestamp: -1, headers: [], metadata: undefined }
 
@@ -50,12 +50,12 @@ export class Task implements StoreContext, TaskWork {
   readonly processorMetadata = new Map<string, number>()
   readonly shared = new Map<object, unknown>()
   readonly beforeCommit: (() => MaybePromise<void>)[] = []
+  readonly time: EventTime
   droppedCount = 0
+  lateCount = 0
   punctuationCount = 0
   current: StreamRecord<unknown, unknown> | undefined
   metadata: RecordMetadata | undefined
-  /** The largest timestamp processed so far, or -1 before the first record. */
-  streamTime = -1
   isCommitRequested = false
   readonly #topology: Topology
   readonly #nodes: readonly TopologyNode[]
@@ -67,14 +67,14 @@ export class Task implements StoreContext, TaskWork {
   readonly #sourceOf = new Map<string, Source>()
   readonly #byStreamTime = new Punctuations()
   readonly #byWallClock = new Punctuations()
-  readonly #clocks = new Map<string, StreamClock>()
   /** True if caches and buffers must keep the input record's bytes, because a later failure may need them. */
   readonly #keepsSources: boolean
   #source: RecordToProcess | undefined
   #sourceBytes: RecordContext['sourceBytes']
   readonly #waitingFor: Promise<void>[] = []
 
-  constructor({ id, topology, nodes, host, settings, globalStores }: TaskParts) {
+  constructor({ id, topology, nodes, host, settings, globalStores, hasWatermark = false }: TaskParts) {
+    this.time = new EventTime(this.processorMetadata, hasWatermark)
     this.id = id
     this.host = host
     this.settings = settings
@@ -83,6 +83,7 @@ export class Task implements StoreContext, TaskWork {
     const { processingExceptionHandler, productionExceptionHandler, deadLetterTopic } = settings
     this.#keepsSources =
       deadLetterTopic !== undefined ||
+      settings.lateRecordTopic !== undefined ||
       [processingExceptionHandler, productionExceptionHandler].some((one) => one !== fail && one !== logAndContinue)
     this.#topology = topology
     this.#nodes = [...nodes]
@@ -99,6 +100,10 @@ export class Task implements StoreContext, TaskWork {
   init(): void {
     this.initStores()
     this.start()
+  }
+
+  get streamTime(): number {
+    return this.time.streamTime
   }
 
   get monotonicMs(): (() => number) | undefined {
@@ -129,7 +134,7 @@ export class Task implements StoreContext, TaskWork {
     this.sinkTopics.length = 0
     this.shared.clear()
     this.beforeCommit.length = 0
-    this.#clocks.clear()
+    this.time.stop()
     this.#byStreamTime.clear()
     this.#byWallClock.clear()
     for (const step of steps) step.close()
@@ -149,7 +154,7 @@ export class Task implements StoreContext, TaskWork {
     this.#source = bare
     this.#sourceBytes = undefined
     this.metadata = { topic: bare.topic, partition: bare.partition, offset: bare.offset }
-    if (record.timestamp > this.streamTime) this.streamTime = record.timestamp
+    if (record.timestamp > this.time.streamTime) this.time.streamTime = record.timestamp
     return this.#settled(source.step.process(record))
   }
 
@@ -172,8 +177,19 @@ export class Task implements StoreContext, TaskWork {
 
   /** Runs the stream-time punctuations that are due. */
   punctuateByStreamTime(): MaybePromise<void> {
-    if (this.#byStreamTime.size > 0 && this.streamTime >= 0)
-      return this.#settled(this.#byStreamTime.runDue(this.streamTime))
+    if (this.#byStreamTime.size > 0 && this.time.limit >= 0)
+      return this.#settled(this.#byStreamTime.runDue(this.time.limit))
+  }
+
+  /** Advances the watermark towards a time, and emits the results that are then due. It may take several calls. */
+  advanceWatermark(target: number): MaybePromise<void> {
+    const { time } = this
+    if (!time.isHeldBack) return time.raise(target)
+    // Cached updates are older than the new watermark, so they must reach later stores first.
+    const flush = () => (this.stores.size > 1 ? this.#flushStores(this.stores.size) : undefined)
+    const run = (step: string, act: () => MaybePromise<void>) =>
+      whenReady(this.#settled(this.#runWithoutRecord(step, Math.max(0, time.limit), act)), flush)
+    return whenReady(flush(), () => whenReady(time.advance(target, run), () => this.punctuateByStreamTime()))
   }
 
   punctuateByWallClock(): MaybePromise<void> {
@@ -188,21 +204,7 @@ export class Task implements StoreContext, TaskWork {
   /** Flushes caches and buffers before the offsets are committed. */
   flush(): MaybePromise<void> {
     this.isCommitRequested = false
-    return whenReady(this.#flushStores(this.stores.size), () => {
-      for (const [name, { time }] of this.#clocks) this.processorMetadata.set(name, time)
-    })
-  }
-
-  streamClock(name: string, lowerBound: number): StreamClock {
-    const key = CLOCK_PREFIX + name
-    // Without a committed value, the operator's stream time starts at `lowerBound`, capped at the task's stream time.
-    // The task's stream time is -1 after an offset reset, so old timestamps in the stores cannot close windows whose
-    // records are processed again.
-    const clock = this.#clocks.get(key) ?? {
-      time: this.processorMetadata.get(key) ?? Math.min(lowerBound, this.streamTime),
-    }
-    this.#clocks.set(key, clock)
-    return clock
+    return whenReady(this.#flushStores(this.stores.size), () => this.time.save())
   }
 
   close(): void {
@@ -218,21 +220,7 @@ export class Task implements StoreContext, TaskWork {
       throw new RangeError(`${step}: a punctuation every ${schedule.every} ms is not possible`)
     const run = (timestamp: number) => {
       this.punctuationCount++
-      // Any record that the punctuation forwards or stores gets the punctuation's timestamp.
-      this.current = new StreamRecord(null, null, timestamp)
-      this.metadata = undefined
-      this.#source = undefined
-      this.#sourceBytes = undefined
-      const done = () => {
-        this.current = undefined
-      }
-      try {
-        const work = punctuate(timestamp)
-        if (isPromise(work)) return work.catch((error: unknown) => this.failed(step, error)).finally(done)
-      } catch (error) {
-        this.failed(step, error)
-      }
-      done()
+      return this.#runWithoutRecord(step, timestamp, () => punctuate(timestamp))
     }
     return schedule.by === 'streamTime'
       ? this.#byStreamTime.add(schedule, schedule.startAt ?? 0, run)
@@ -319,6 +307,24 @@ export class Task implements StoreContext, TaskWork {
     this.#waitingFor.push(work)
   }
 
+  #runWithoutRecord(step: string, timestamp: number, act: () => MaybePromise<void>): MaybePromise<void> {
+    // Any record that the action forwards or stores gets this timestamp.
+    this.current = new StreamRecord(null, null, timestamp)
+    this.metadata = undefined
+    this.#source = undefined
+    this.#sourceBytes = undefined
+    const done = () => {
+      this.current = undefined
+    }
+    try {
+      const work = act()
+      if (isPromise(work)) return work.catch((error: unknown) => this.failed(step, error)).finally(done)
+    } catch (error) {
+      this.failed(step, error)
+    }
+    done()
+  }
+
   #settled(work: MaybePromise<void>): MaybePromise<void> {
     if (isPromise(work) || this.#waitingFor.length > 0) return this.#settleLater(work)
   }
@@ -346,7 +352,7 @@ export class Task implements StoreContext, TaskWork {
   #addStores(node: TopologyNode): void {
     for (const [name, { builder, users, sourceTopic }] of this.#topology.stores) {
       if (!users.has(node.name) || this.stores.has(name)) continue
-      this.stores.set(name, builder.build(this.host))
+      this.stores.set(name, builder.build(this.time.isLimited ? { ...this.host, expiry: this.time } : this.host))
       if (sourceTopic === undefined) this.#loggedTopics.set(name, this.changelogTopic(name))
     }
   }

@@ -100,6 +100,12 @@ export class JoinBuffer<K, V> implements StateStore {
     return undefined
   }
 
+  /** The timestamp of the oldest record, or infinity. */
+  get earliestTime(): number {
+    const [first] = this.#rows.rows.range({})
+    return first === undefined ? Number.POSITIVE_INFINITY : timeAt(first[0], PREFIX.length)
+  }
+
   delete(rowKey: RowKey): void {
     this.#rows.put(rowKey, null)
   }

@@ -1,4 +1,5 @@
 import type { Serde } from '@ottla/client'
+import type { ExpiryLimit } from './rows/expiring-rows.ts'
 import type { RowTable } from './rows/rows.ts'
 import type { StateStore } from './state-store.ts'
 
@@ -25,6 +26,8 @@ export interface StoreHost {
   readonly cacheMaxBytes: number
   /** Opens a `RowTable` on disk. Its name is that of the store, or `STORE/PART`. */
   persistentRows(table: string): RowTable
+  /** Set if the task has a watermark, which stores that expire by time must not pass. */
+  readonly expiry?: ExpiryLimit | undefined
 }
 
 /** Describes a state store, and creates one instance for each task that uses it. */

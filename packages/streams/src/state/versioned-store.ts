@@ -50,7 +50,7 @@ export function versionedKeyValueStore<K, V>(
     build: (host) => {
       const open = (part: string) =>
         options.isInMemory ? new MemoryRows() : host.persistentRows(`${name}/versions/${part}`)
-      return new VersionedStore(name, new Versions(historyMs, open), options)
+      return new VersionedStore(name, new Versions(historyMs, open, host.expiry), options)
     },
   }
 }

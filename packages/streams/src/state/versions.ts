@@ -1,5 +1,5 @@
 import { allocate, copyBytes, readInt64, writeInt64 } from '../bytes.ts'
-import { ExpiringRows } from './rows/expiring-rows.ts'
+import { ExpiringRows, type ExpiryLimit } from './rows/expiring-rows.ts'
 import type { RowKey, RowTable } from './rows/rows.ts'
 import { int32Bytes, LATEST, TIME_SIZE, timeAt, timeBytes } from './time-key.ts'
 
@@ -29,9 +29,9 @@ export class Versions {
   readonly #newest: RowTable
   readonly #older: ExpiringRows
 
-  constructor(historyMs: number, open: (part: string) => RowTable) {
+  constructor(historyMs: number, open: (part: string) => RowTable, expiry?: ExpiryLimit) {
     this.#newest = open(`${historyMs}/newest`)
-    this.#older = new ExpiringRows({ retentionMs: historyMs, timeOf: endOf, open })
+    this.#older = new ExpiringRows({ retentionMs: historyMs, timeOf: endOf, open, expiry })
   }
 
   newest(key: RowKey): Version | undefined {
@@ -84,7 +84,7 @@ export class Versions {
 
   #firstEndingAfter(key: RowKey, timestamp: number): Version | undefined {
     const newest = this.newest(key)
-    if (timestamp >= (newest?.timestamp ?? this.#older.latest)) return newest
+    if (timestamp >= (newest?.timestamp ?? this.#older.seen)) return newest
     const [first] = this.endingAfter(key, timestamp)
     return first
   }

@@ -108,7 +108,7 @@ function expiring<K, V, E>(
   const changelog = changelogOf(logging, { cleanupPolicy, retentionMs })
   const openRows = (host: StoreHost) => {
     const open = (part: string) => (isInMemory ? new MemoryRows() : host.persistentRows(`${name}/${form.name}/${part}`))
-    const times = new ExpiringRows({ retentionMs, timeOf, open })
+    const times = new ExpiringRows({ retentionMs, timeOf, open, expiry: host.expiry })
     const rows = new StoredRows({
       name,
       rows: times,

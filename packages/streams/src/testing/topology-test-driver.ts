@@ -161,7 +161,7 @@ export class TopologyTestDriver extends Queryable {
       }
     }
     await task.prepareStores()
-    task.streamTime = previous.streamTime
+    task.time.resume(previous.streamTime, undefined)
     for (const [name, value] of previous.processorMetadata) task.processorMetadata.set(name, value)
     task.start()
   }

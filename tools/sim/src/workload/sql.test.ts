@@ -3,8 +3,10 @@ import { checkCommands, type Outcome, type QueryModel, type Request } from '../c
 import { checkRows } from '../checkers/sql-results.ts'
 import { itRunsSeeds } from './seed-tests.ts'
 import { sqlWorkload } from './sql.ts'
+import { sqlWindowsWorkload } from './sql-windows.ts'
 
 describe('sql', () => itRunsSeeds(sqlWorkload, 1, 1))
+describe('sql-windows', () => itRunsSeeds(sqlWindowsWorkload, 1, 9))
 
 describe('the checkers of the sql workload', () => {
   const view = { kind: 'LARGE', name: 'V' } as const

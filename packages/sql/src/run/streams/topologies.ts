@@ -66,6 +66,7 @@ function withKeyCopy(rows: RowStream, target: Source): RowStream {
 function withTimestamps(rows: RowStream, target: Source, environment: RunEnvironment): RowStream {
   const readTimestamp = createTimestampReader(target, environment)
   if (readTimestamp === undefined) return rows
+  const limitMs = environment.maxTimestampAheadMs
   return rows.processValues<Row | null>(() => {
     let context: FixedKeyProcessorContext<RecordKey, Row | null>
     return {
@@ -74,7 +75,11 @@ function withTimestamps(rows: RowStream, target: Source, environment: RunEnviron
       },
       process(record) {
         const timestamp = readTimestamp(record.key, record.value, record.timestamp)
-        if (timestamp >= 0) return context.forward(record.withTimestamp(timestamp))
+        if (timestamp < 0) return
+        if (limitMs === undefined || timestamp <= environment.now() + limitMs)
+          return context.forward(record.withTimestamp(timestamp))
+        const problem = `is more than max.timestamp.ahead.ms (${limitMs}) in the future`
+        environment.onError(new Error(`Skipped a result: its time ${timestamp} ${problem}.`), record.value ?? [])
       },
     }
   })

@@ -12,6 +12,19 @@ export interface QueryFailure {
   readonly type: 'USER' | 'SYSTEM' | 'UNKNOWN'
 }
 
+/** The time up to which all tasks of a query may close windows, and the partition for which the slowest one waits. */
+export interface QueryWatermark {
+  /** Null if that partition has no processed record yet. */
+  readonly timestamp: number | null
+  readonly heldBy: { readonly topic: string; readonly partition: number } | null
+}
+
+/** Returns the earliest watermark. One that waits for no partition counts only if none does. */
+export function slowestWatermark(all: readonly (QueryWatermark | undefined)[]): QueryWatermark | undefined {
+  const known = all.filter((one) => one !== undefined).sort((a, b) => (a.timestamp ?? -1) - (b.timestamp ?? -1))
+  return known.find(({ heldBy }) => heldBy !== null) ?? known.findLast(({ timestamp }) => timestamp !== null)
+}
+
 /** The state of one persistent query on one server. */
 export interface QueryStatus {
   readonly id: string
@@ -32,6 +45,9 @@ export interface QueryStatus {
   readonly recordsPerSecond: number
   /** The records that the query has skipped or only partly evaluated since the server started. */
   readonly failedRecordCount: number
+  /** The rows that were skipped as late since the server started. A server of an earlier release does not report it. */
+  readonly lateRecordCount?: number
+  readonly watermark?: QueryWatermark | undefined
 }
 
 /** The rows of a table that a pull query needs from one server. */

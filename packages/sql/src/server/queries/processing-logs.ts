@@ -115,6 +115,7 @@ export class ProcessingLogs {
 /** The part of the processing log that belongs to one query. */
 export class QueryLog {
   failedRecordCount = 0
+  lateRecordCount = 0
   readonly #logs: ProcessingLogs
   readonly #queryId: string
 
@@ -139,7 +140,7 @@ export class QueryLog {
   processingError(error: unknown, row: Row): void {
     this.failedRecordCount++
     this.#logs.write(this.#queryId, 'recordProcessingError', error, () => ({
-      record: this.#logs.includesRows ? formatRow(row) : null,
+      record: this.#logs.includesRows ? formatJson(row).slice(0, ROW_LENGTH_MAX) : null,
     }))
   }
 
@@ -164,10 +165,16 @@ export function toRunEnvironment(
     functions,
     registry,
     settings: settings.forPlans,
+    maxTimestampAheadMs: maxTimestampAheadOf(settings),
     now: () => client.clock.now(),
     random: () => client.random.float(),
     onError: (error, row) => log.processingError(error, row),
   }
+}
+
+export function maxTimestampAheadOf(settings: SqlSettings): number | undefined {
+  const limitMs = settings.get('ksql.streams.max.timestamp.ahead.ms')
+  return limitMs < 0 ? undefined : limitMs
 }
 
 function listCauses(error: unknown): string[] {
@@ -182,11 +189,12 @@ function listCauses(error: unknown): string[] {
   return causes
 }
 
-function formatRow(row: Row): string {
+/** Formats data that contains SQL values. */
+export function formatJson(data: unknown): string {
   const toJson = (_name: string, value: unknown) => {
     if (value instanceof Map) return [...value]
     if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
     return typeof value === 'bigint' || value instanceof Decimal ? String(value) : value
   }
-  return JSON.stringify(row, toJson).slice(0, ROW_LENGTH_MAX)
+  return JSON.stringify(data, toJson)
 }

@@ -1,11 +1,13 @@
-import type { FailureHandler, KafkaStreamsOptions, Topology } from '@ottla/streams'
+import type { FailureHandler, KafkaStreamsOptions, Topology, UntimelyRecord } from '@ottla/streams'
 import type { PersistentQuery } from '../../catalog/command.ts'
 import { listSteps, type Step } from '../../catalog/query-plan.ts'
+import { keyColumnsOf, type RecordKey } from '../../run/record-key.ts'
+import type { Row } from '../../types/value.ts'
 import { formatHost } from '../cluster/peers.ts'
 import type { StartOffsets } from '../cluster/start-offsets.ts'
 import type { ServiceContext } from '../service-context.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
-import type { QueryLog } from './processing-logs.ts'
+import { formatJson, maxTimestampAheadOf, type QueryLog } from './processing-logs.ts'
 
 const COMMIT_INTERVAL_MS = 2000
 /** Records wake a query at once, so this only sets how often an idle query runs its timers. */
@@ -67,6 +69,13 @@ export function toStreamsOptions(
     log.productionError(error)
     return 'continue'
   }
+  const lateRecordTopic = isPersistent ? settings.get('ksql.streams.late.records.topic.name') : undefined
+  const untimelyRecordHandler = ({ reason, message, key, value, timestamp }: UntimelyRecord) => {
+    if (reason === 'late') log.lateRecordCount++
+    else log.processingError(new Error(`Skipped a record: ${message}.`), (value as Row | null) ?? [])
+    if (lateRecordTopic === undefined) return undefined
+    return formatJson({ reason, timestamp, key: keyColumnsOf(key as RecordKey), row: value })
+  }
   return {
     'poll.ms': POLL_MS,
     ...(isPersistent && { 'group.instance.id.from.state': true }),
@@ -89,6 +98,10 @@ export function toStreamsOptions(
       (processingGuarantee === 'at_least_once' ? COMMIT_INTERVAL_MS : undefined),
     statestoreCacheMaxBytes: settings.get('ksql.streams.statestore.cache.max.bytes'),
     maxTaskIdleMs,
+    lateRecordTopic,
+    untimelyRecordHandler,
+    maxTimestampAheadMs: maxTimestampAheadOf(settings),
+    watermarkIdleTimeoutMs: settings.get('ksql.streams.watermark.idle.timeout.ms'),
     taskTimeAlignment:
       settings.get('ksql.streams.task.time.alignment') && maxTaskIdleMs >= 0 && step !== undefined && hasWindow(step),
     replicationFactor: settings.get('ksql.streams.replication.factor'),

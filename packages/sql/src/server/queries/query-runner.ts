@@ -5,7 +5,7 @@ import { KafkaStreams, StreamsError, type Topology } from '@ottla/streams'
 import type { PersistentQuery } from '../../catalog/command.ts'
 import type { TableReader } from '../../run/streams/table-reader.ts'
 import { buildPersistentTopology } from '../../run/streams/topologies.ts'
-import type { QueryFailure, QueryStatus } from '../cluster/peers.ts'
+import { type QueryFailure, type QueryStatus, slowestWatermark } from '../cluster/peers.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { messageOf } from '../service-error.ts'
 import { type QueryLog, toRunEnvironment } from './processing-logs.ts'
@@ -94,6 +94,8 @@ export class QueryRunner {
       })),
       recordsPerSecond: tasks.reduce((sum, task) => sum + task.recordsPerSecond, 0),
       failedRecordCount: this.log.failedRecordCount,
+      lateRecordCount: this.log.lateRecordCount,
+      watermark: slowestWatermark(tasks.map(({ watermark, heldBy }) => ({ timestamp: watermark, heldBy }))),
     }
   }
 

@@ -273,7 +273,20 @@ export const querySettings = {
   ),
   'ksql.streams.task.time.alignment': flag(
     true,
-    'Keeps rows in time order while a query with a window repartitions them, so that it does not skip a backlog as late. `max.task.idle.ms=-1` turns it off too.',
+    'Closes a window only when all source partitions have passed it, so that backlogs and crashes do not make rows late. `max.task.idle.ms=-1` turns it off too.',
+  ),
+  'ksql.streams.watermark.idle.timeout.ms': whole(
+    10_000,
+    DURATION,
+    'How long a fully processed source partition without new records keeps windows from closing.',
+  ),
+  'ksql.streams.max.timestamp.ahead.ms': whole(
+    3_600_000,
+    { min: 0, or: -1 },
+    "A query logs and skips a record whose time is further ahead of the server's clock. Keep it at most as large as the brokers' `log.message.timestamp.after.max.ms`. With -1, no record is skipped, and records from the future close windows.",
+  ),
+  'ksql.streams.late.records.topic.name': optionalText(
+    'The topic that receives the rows that a persistent query skips as late or as too far ahead. It must exist, and the user must be allowed to write to it.',
   ),
   'ksql.streams.replication.factor': whole(
     -1,

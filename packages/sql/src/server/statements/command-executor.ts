@@ -20,6 +20,12 @@ import type { Entity } from './entity.ts'
 import type { Session } from './session.ts'
 import { TopicDeletions } from './topic-deletions.ts'
 
+/** The settings that name a topic to which a query writes the records that it skips. */
+const SIDE_TOPICS = [
+  ['ksql.streams.errors.dead.letter.queue.topic.name', 'dead-letter topic'],
+  ['ksql.streams.late.records.topic.name', 'topic for late records'],
+] as const
+
 interface Parts {
   readonly context: ServiceContext
   readonly commands: CommandStore
@@ -135,18 +141,16 @@ export class CommandExecutor {
     const { context } = this.#parts
     const query = queryOf(change)
     const built = query && buildQuery(context, query)
-    const deadLetterTopic = built?.application.settings.get('ksql.streams.errors.dead.letter.queue.topic.name')
-    if (deadLetterTopic !== undefined && (await describeTopic(context.client, deadLetterTopic)) === undefined) {
-      throw new SqlError('invalid-topic', `The dead-letter topic ${deadLetterTopic} does not exist.`)
-    }
-    if (deadLetterTopic !== undefined && inputTopicsOf(query!).includes(deadLetterTopic)) {
-      throw new SqlError(
-        'invalid-topic',
-        `The query reads ${deadLetterTopic}, so that cannot be its dead-letter topic.`,
-        {
+    for (const [setting, role] of SIDE_TOPICS) {
+      const topic = built?.application.settings.get(setting)
+      if (topic === undefined) continue
+      if ((await describeTopic(context.client, topic)) === undefined)
+        throw new SqlError('invalid-topic', `The ${role} ${topic} does not exist.`)
+      if (inputTopicsOf(query!).includes(topic)) {
+        throw new SqlError('invalid-topic', `The query reads ${topic}, so that cannot be its ${role}.`, {
           hint: 'It would read each bad record again without end.',
-        },
-      )
+        })
+      }
     }
     const schemas = effects.filter((effect) => effect.kind === 'registerSchema')
     const topics = effects.filter((effect) => effect.kind === 'createTopic')
@@ -178,10 +182,10 @@ export class CommandExecutor {
     const { permissions } = this.#parts.context
     const requireQuery = async (query: PersistentQuery, check: typeof checkOfNew) => {
       const { plan, settings } = query
-      const deadLetterTopic = settings['ksql.streams.errors.dead.letter.queue.topic.name']
       for (const topic of inputTopicsOf(query)) await permissions.require(caller, 'read', topic, check)
       if (plan.writesTopic) await permissions.require(caller, 'write', plan.target.topic, check)
-      if (deadLetterTopic !== undefined) await permissions.require(caller, 'write', deadLetterTopic, check)
+      for (const topic of SIDE_TOPICS.flatMap(([setting]) => settings[setting] ?? []))
+        await permissions.require(caller, 'write', topic, check)
     }
     const requireTopic = async (topic: string, check: typeof checkOfNew) => {
       if (!(await permissions[check](caller, 'write', topic))) await permissions.require(caller, 'read', topic, check)

@@ -5,7 +5,7 @@ import { explainPlan } from '../../plan/explain.ts'
 import type { PushPlan } from '../../plan/push-query.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
 import { describeTopic } from '../cluster/kafka-cluster.ts'
-import type { QueryState, QueryStatus } from '../cluster/peers.ts'
+import { type QueryState, type QueryStatus, slowestWatermark } from '../cluster/peers.ts'
 import type { ServerReport } from '../queries/persistent-queries.ts'
 import type { RunningPush } from '../queries/push-queries.ts'
 import { applicationIdOf } from '../queries/query-application.ts'
@@ -80,13 +80,14 @@ export class Descriptions {
       statusCount,
       queryType: 'PERSISTENT',
       state: combine(states),
+      ...this.#describeTime(query.id),
     }
   }
 
   /** Also describes a query that was planned for EXPLAIN and does not run. */
   describeQuery(query: PersistentQuery): object {
     const { id, plan } = query
-    const statuses = this.#servers.flatMap((server) => server.statuses?.filter((status) => status.id === id) ?? [])
+    const statuses = this.#statusesOf(id)
     const ksqlHostQueryStatus = this.#catalog.queries.get(id) === query ? this.#statesOf(id) : {}
     return {
       id,
@@ -104,6 +105,7 @@ export class Descriptions {
       tasksMetadata: statuses.flatMap(({ tasks }) =>
         tasks.filter(({ isActive }) => isActive).map(({ taskId, topicOffsets }) => ({ taskId, topicOffsets })),
       ),
+      ...this.#describeTime(id),
       consumerGroupId: applicationIdOf(this.#context.settings, id),
       state: combine(Object.values(ksqlHostQueryStatus)),
     }
@@ -143,6 +145,18 @@ export class Descriptions {
       consumerGroupId: null,
       state: id === '' ? null : 'RUNNING',
     }
+  }
+
+  #statusesOf(id: string): QueryStatus[] {
+    return this.#servers.flatMap((server) => server.statuses?.filter((status) => status.id === id) ?? [])
+  }
+
+  /** These fields are additions to ksqlDB's API, so only queries that have a watermark get them. */
+  #describeTime(id: string): object {
+    const statuses = this.#statusesOf(id)
+    const watermark = slowestWatermark(statuses.map((status) => status.watermark))
+    const lateRecords = statuses.reduce((sum, { lateRecordCount = 0 }) => sum + lateRecordCount, 0)
+    return watermark === undefined ? {} : { watermark, lateRecords }
   }
 
   #statesOf(id: string): Record<string, QueryState> {

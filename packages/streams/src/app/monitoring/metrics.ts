@@ -143,7 +143,7 @@ function storeMetrics(
   ]
 }
 
-function taskValues({ task, sensors, changelogs, role }: LocalTask): Values {
+function taskValues({ task, sensors, changelogs, role, watermark }: LocalTask): Values {
   const remaining = role === 'restoring' ? changelogs.map(({ offset, endOffset }) => endOffset - offset) : []
   const values: Values = {
     'cache-size-bytes-total': task.cacheRoom.usedBytes,
@@ -151,6 +151,7 @@ function taskValues({ task, sensors, changelogs, role }: LocalTask): Values {
     ...pick('restore', sensors.restore, ['rate', 'total']),
     ...pick('active-process', sensors.process, ['ratio']),
     ...pick('dropped-records', sensors.dropped, ['rate', 'total']),
+    ...(task.time.isLimited && { watermark: watermark ?? -1, 'late-records-total': task.lateCount }),
     ...pick('enforced-processing', sensors.enforced, ['rate', 'total']),
     ...pick('record-lateness', sensors.lateness, ['avg', 'max']),
   }

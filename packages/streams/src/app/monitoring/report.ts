@@ -52,6 +52,12 @@ export interface TaskReport {
   readonly id: string
   readonly role: LocalTask['role']
   readonly streamTime: number | null
+  /** The time up to which the task may close windows. Null if it has no watermark, or has not learnt it yet. */
+  readonly watermark: number | null
+  /** The partition for which the watermark waits, if any. */
+  readonly heldBy: { readonly topic: string; readonly partition: number } | null
+  /** The records that the task has skipped as late since it was opened. */
+  readonly lateRecords: number
   readonly recordsPerSecond: number
   readonly inputs: readonly InputReport[]
   readonly stores: readonly StoreLag[]
@@ -108,6 +114,9 @@ function taskReport(local: LocalTask): TaskReport {
     id: task.id,
     role,
     streamTime: role === 'active' && task.streamTime >= 0 ? task.streamTime : null,
+    watermark: local.watermark ?? null,
+    heldBy: (role === 'active' && local.heldBy) || null,
+    lateRecords: task.lateCount,
     recordsPerSecond: sensors.process.read().rate,
     inputs: assigned.plan.inputs.map((place, index) => {
       const { cursor, committedOffset = null, lag = null } = input?.partitions[index] ?? {}

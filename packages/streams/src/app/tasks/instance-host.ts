@@ -48,6 +48,11 @@ export function instanceHost(
     monotonicMs: () => client.clock.monotonicMs(),
     partitionCount: (topic) => client.metadata.topic(topic)?.partitions.length ?? loadPartitionCount(topic),
     warn: (message, error) => logger.warn({ error }, message),
+    reportAhead: (reason) =>
+      limited.warn(
+        { applicationId: settings.applicationId, reason },
+        'skipped a record whose timestamp is in the future',
+      ),
     reportLate: (record) =>
       limited.warn(
         { applicationId: settings.applicationId, ...record },

@@ -10,7 +10,7 @@ import type { TaskPlan } from '../topic-plan.ts'
 import type { Wakeup } from '../wakeup.ts'
 import { Changelog, canResume } from './changelog.ts'
 import { instanceHost, type TaskOutput } from './instance-host.ts'
-import { TaskInput } from './task-input.ts'
+import { resumeTask, TaskInput } from './task-input.ts'
 import { lookUpTaskStart, type TaskStart } from './task-start.ts'
 
 /** The state of the records that a thread has produced. */
@@ -57,6 +57,8 @@ export class LocalTask {
   input: TaskInput | undefined
   /** True if the local state does not match the changelogs and has to be wiped. */
   isStale = false
+  /** The partition for which the task's watermark waits. */
+  heldBy: TopicPartition | undefined
   readonly #parts: ThreadParts
   #lookup: AbortController | undefined
   #nextLookupMs = 0
@@ -75,7 +77,15 @@ export class LocalTask {
     this.#parts = parts
     this.#checkpointedMs = client.clock.monotonicMs()
     this.sensors = new TaskSensors(client.clock)
-    this.task = new Task({ id, topology, host, globalStores, nodes: subtopology.nodes, settings: settings.task })
+    this.task = new Task({
+      id,
+      topology,
+      host,
+      globalStores,
+      nodes: subtopology.nodes,
+      settings: settings.task,
+      hasWatermark: settings.hasWatermarks,
+    })
     this.task.initStores()
     this.changelogs = changelogs.map(
       (one) => new Changelog(one, this.task.stores.get(one.store)!, state?.offsetOf(one.store)),
@@ -85,6 +95,13 @@ export class LocalTask {
   get role(): 'active' | 'restoring' | 'standby' {
     if (!this.assigned.isActive) return 'standby'
     return this.input === undefined ? 'restoring' : 'active'
+  }
+
+  /** The time up to which a running task may close windows. Undefined if it has none, or no time is known. */
+  get watermark(): number | undefined {
+    const { time } = this.task
+    const value = this.heldBy === undefined ? time.limit : time.watermark
+    return this.input !== undefined && time.hasExpiringStores && value >= 0 ? value : undefined
   }
 
   get canActivate(): boolean {
@@ -192,11 +209,13 @@ export class LocalTask {
     this.#nextLookupMs = Number.POSITIVE_INFINITY
     this.#lookup = new AbortController()
     const { signal } = this.#lookup
+    // Committed offsets bound the restoration from an input topic, and their watermark bounds the expiry of entries.
+    const followsCommits = this.task.time.hasExpiringStores || plan.changelogs.some(({ isSource }) => isSource)
     const onFound = (start: TaskStart) => {
       if (signal.aborted) return
       this.#start = start
       this.#isFollowing = false
-      if (!isActive && plan.changelogs.some(({ isSource }) => isSource)) {
+      if (!isActive && followsCommits) {
         this.#nextLookupMs = clock.monotonicMs() + Math.max(instance.settings.commitIntervalMs, LOOKUP_INTERVAL_MS_MIN)
       }
       wakeup.wake()
@@ -208,7 +227,7 @@ export class LocalTask {
         instance.logger.warn({ taskId: plan.id, error }, 'could not look up offsets; retrying')
       else wakeup.fail(error)
     }
-    lookUpTaskStart(plan, { instance, group, isActive, signal }).then(onFound, onFailed)
+    lookUpTaskStart(plan, { instance, group, isActive, followsCommits, signal }).then(onFound, onFailed)
   }
 
   #follow(start: TaskStart): void {
@@ -217,6 +236,7 @@ export class LocalTask {
     this.#isFollowing = true
     this.isStale = this.changelogs.some((one) => !one.isReading && !canResume(one.checkpoint, start.boundsOf(one.plan)))
     if (this.isStale) return
+    resumeTask(this.task, this.assigned.plan, start)
     if (!this.assigned.isActive) void this.#prepareForQueries()
     for (const changelog of this.changelogs) {
       changelog.follow(changelogFeeds, start.boundsOf(changelog.plan), (event) =>

@@ -4,7 +4,7 @@
  */
 import { DecodeError, Reader, Writer } from '@ottla/protocol'
 import { readList, writeList } from '../../assignment/wire-lists.ts'
-import { CLOCK_PREFIX } from '../../runtime/task.ts'
+import { CLOCK_PREFIX } from '../../runtime/event-time.ts'
 
 const VERSION = 2
 
@@ -39,6 +39,14 @@ function encode({ partitionTime, processorMetadata }: OffsetMetadata): string {
     })
   }
   return Buffer.from(writer.finish()).toString('base64')
+}
+
+/** Combines the metadata of a task's inputs. Its `partitionTime` is the stream time of the task. */
+export function mergeOffsetMetadata(saved: readonly OffsetMetadata[]): OffsetMetadata {
+  const merged = new Map<string, number>()
+  for (const [name, value] of saved.flatMap(({ processorMetadata }) => [...processorMetadata]))
+    merged.set(name, Math.max(value, merged.get(name) ?? value))
+  return { partitionTime: Math.max(-1, ...saved.map(({ partitionTime }) => partitionTime)), processorMetadata: merged }
 }
 
 /** Decodes offset metadata. Metadata that other tools have committed is treated as empty. */

@@ -1,16 +1,32 @@
 import type { PartitionFeeds } from '@ottla/client/parts'
+import { WATERMARK_KEY } from '../../runtime/event-time.ts'
 import type { Task } from '../../runtime/task.ts'
 import type { InputOffset } from '../group/task-group.ts'
 import type { TaskPlan } from '../topic-plan.ts'
 import { FeedCursor } from './feed-cursor.ts'
 import { InputPartition } from './input-partition.ts'
-import { decodeOffsetMetadata, encodeOffsetMetadata } from './offset-metadata.ts'
+import {
+  decodeOffsetMetadata,
+  encodeOffsetMetadata,
+  mergeOffsetMetadata,
+  type OffsetMetadata,
+} from './offset-metadata.ts'
 import type { TaskStart } from './task-start.ts'
 
 export interface TaskInputParts {
   readonly plan: TaskPlan
   readonly start: TaskStart
   readonly feeds: PartitionFeeds
+}
+
+/** Sets a task's times and processor metadata to those of its last commit. Returns the metadata of each input. */
+export function resumeTask(task: Task, plan: TaskPlan, start: TaskStart): OffsetMetadata[] {
+  const saved = plan.inputs.map((input) => decodeOffsetMetadata(start.committedOf(input)?.metadata ?? ''))
+  const { partitionTime, processorMetadata } = mergeOffsetMetadata(saved)
+  task.time.resume(partitionTime, processorMetadata.get(WATERMARK_KEY))
+  task.processorMetadata.clear()
+  for (const [name, value] of processorMetadata) task.processorMetadata.set(name, value)
+  return saved
 }
 
 /** The input partitions of a running task, with their offsets. An `InputMerge` passes their records to the task. */
@@ -24,12 +40,7 @@ export class TaskInput {
   /** Starts the task with the stream time and processor metadata that its last owner committed. */
   constructor(task: Task, { plan, start, feeds }: TaskInputParts) {
     this.task = task
-    const saved = plan.inputs.map((input) => decodeOffsetMetadata(start.committedOf(input)?.metadata ?? ''))
-    task.streamTime = Math.max(-1, ...saved.map(({ partitionTime }) => partitionTime))
-    task.processorMetadata.clear()
-    for (const [name, value] of saved.flatMap(({ processorMetadata }) => [...processorMetadata])) {
-      task.processorMetadata.set(name, Math.max(value, task.processorMetadata.get(name) ?? value))
-    }
+    const saved = resumeTask(task, plan, start)
     task.start()
     this.partitions = plan.inputs.map((input, index) => {
       const offset = start.committedOf(input)?.offset
@@ -43,7 +54,10 @@ export class TaskInput {
   }
 
   get hasUncommitted(): boolean {
-    return this.partitions.some(({ cursor, committedOffset }) => (cursor.offset ?? committedOffset) !== committedOffset)
+    return (
+      this.task.time.hasUncommitted ||
+      this.partitions.some(({ cursor, committedOffset }) => (cursor.offset ?? committedOffset) !== committedOffset)
+    )
   }
 
   offsets(): InputOffset[] {
@@ -63,6 +77,7 @@ export class TaskInput {
   }
 
   markCommitted(offsets: readonly InputOffset[]): void {
+    this.task.time.hasUncommitted = false
     for (const { topic, offset } of offsets)
       this.partitions.find((one) => one.topic === topic)!.committedOffset = offset
   }

@@ -17,15 +17,17 @@ interface LookupParts {
   readonly instance: Instance
   readonly group: Pick<TaskGroup, 'committed'>
   readonly isActive: boolean
+  /** True if a standby needs the committed offsets too. */
+  readonly followsCommits: boolean
   readonly signal: AbortSignal
 }
 
 export async function lookUpTaskStart(
   plan: TaskPlan,
-  { instance, group, isActive, signal }: LookupParts,
+  { instance, group, isActive, followsCommits, signal }: LookupParts,
 ): Promise<TaskStart> {
   const { changelogs } = plan
-  const inputs = isActive || changelogs.some(({ isSource }) => isSource) ? plan.inputs : []
+  const inputs = isActive || followsCommits ? plan.inputs : []
   // The committed offsets are fetched first, so that the changelog end offsets cover all input before them.
   const committed = inputs.length === 0 ? undefined : await group.committed(inputs, signal)
   const isCommittedOnly = instance.settings.consumer.isolationLevel === 'read_committed'

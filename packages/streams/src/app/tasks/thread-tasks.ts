@@ -1,7 +1,9 @@
 import { nextTurn } from '@ottla/platform'
 import type { TaskId } from '../../assignment/task-id.ts'
+import type { MaybePromise } from '../../maybe-promise.ts'
 import type { ThreadSensors } from '../../metrics/sensors.ts'
 import type { ThreadAssignment } from '../group/task-group.ts'
+import { ThreadWatermarks } from '../watermarks/thread-watermarks.ts'
 import { InputMerge } from './input-merge.ts'
 import { type AssignedTask, LocalTask, type ThreadParts } from './local-task.ts'
 import { TaskAlignment, type TaskUnit } from './task-alignment.ts'
@@ -20,6 +22,7 @@ export class ThreadTasks {
   readonly #sensors: ThreadSensors
   readonly #onChange: () => void
   readonly #alignment: TaskAlignment | undefined
+  readonly #watermarks: ThreadWatermarks | undefined
   #assigned = new Map<TaskId, AssignedTask>()
   /** The running tasks, grouped for processing. Undefined after the tasks have changed. */
   #units: readonly TaskUnit[] | undefined
@@ -32,6 +35,7 @@ export class ThreadTasks {
       onChange()
     }
     const { settings, topology } = parts.instance
+    if (settings.hasWatermarks) this.#watermarks = new ThreadWatermarks(parts)
     if (settings.taskTimeAlignment && topology.internalTopics.size > 0)
       this.#alignment = new TaskAlignment(parts.instance, parts.writes)
   }
@@ -48,7 +52,7 @@ export class ThreadTasks {
   get needsOnlyInput(): boolean {
     for (const id of this.#assigned.keys()) {
       const local = this.open.get(id)
-      if (local?.input === undefined || local.task.hasClockWork) return false
+      if (local?.input === undefined || local.task.hasClockWork || local.task.time.isHeldBack) return false
       if (local.input.partitions.some(({ lag, head }) => lag !== 0 || head !== undefined)) return false
     }
     return true
@@ -114,6 +118,7 @@ export class ThreadTasks {
   }
 
   closeAll({ isCommitted }: { readonly isCommitted: boolean }): Promise<void> {
+    this.#watermarks?.close()
     return this.#close([...this.open.values()], isCommitted)
   }
 
@@ -150,6 +155,11 @@ export class ThreadTasks {
     }
     const counts = await allFinished(slices)
     return counts.reduce((sum, count) => sum + count, 0)
+  }
+
+  /** Advances the watermarks of the running tasks. Returns true if there is more to do at once. */
+  advanceWatermarks(): MaybePromise<boolean> {
+    return this.#watermarks?.advance(this.running) ?? false
   }
 
   async punctuate(): Promise<void> {
@@ -226,7 +236,9 @@ export class ThreadTasks {
     openTasks.add(id)
     try {
       if (planner.storesOf(subtopology).length > 0) state = await directory!.openTask(id)
-      this.open.set(id, new LocalTask(assigned, state, this.#parts))
+      const local = new LocalTask(assigned, state, this.#parts)
+      local.task.time.followsWatermark = this.#watermarks?.isFollowedBy(subtopology.id) === true
+      this.open.set(id, local)
     } catch (error) {
       await state?.close()
       openTasks.delete(id)

@@ -192,6 +192,7 @@ export class StreamThread {
       resigning = this.#parts.group.resign('max.poll.interval.ms has passed')
     })
     try {
+      if (settings.hasWatermarks && (await this.tasks.advanceWatermarks())) this.#parts.wakeup.wake()
       const count = await this.tasks.process()
       this.sensors.process.record(count, client.clock.monotonicMs() - startMs)
       if (count > 0) this.sensors.processRecords.record(1, count)

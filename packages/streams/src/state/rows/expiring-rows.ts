@@ -1,7 +1,23 @@
 import type { RowKey, RowRange, Rows, RowTable } from './rows.ts'
+import { type Segment, SharedSegment } from './shared-segment.ts'
+
+/** A store whose entries expire by stream time. */
+export interface Expirable {
+  /** Returns the end of the first time segment that ends after a time, or infinity. */
+  segmentEndAfter(time: number): number
+  /** Expires entries after the limit has advanced. */
+  expire(): void
+}
+
+/** Holds back the stream time of the stores of a task. */
+export interface ExpiryLimit {
+  readonly limit: number
+  addStore(store: Expirable): void
+}
 
 export interface ExpiringRowsOptions {
   readonly retentionMs: number
+  readonly expiry?: ExpiryLimit | undefined
   /** Returns the timestamp in a serialized key that determines when its entry expires. */
   readonly timeOf: (key: RowKey) => number
   /**
@@ -18,30 +34,42 @@ const SEGMENT_MS_MIN = 60_000
  * Binary key-value entries that expire by time, stored in time segments. Expired entries are hidden even before their
  * segment is dropped.
  */
-export class ExpiringRows implements Rows {
+export class ExpiringRows implements Rows, Expirable {
   readonly marks: Record<string, number>
   readonly #options: ExpiringRowsOptions
   readonly #segmentMs: number
-  /** The segments by number, oldest first. */
-  readonly #segments = new Map<number, RowTable>()
+  readonly #segments = new Map<number, Segment>()
+  /** The numbers of the segments in ascending order. */
+  readonly #order: number[] = []
+  /**
+   * The table of the segments that were far ahead of the stream time when they were created. A backlog can fill
+   * thousands of segments before the watermark passes them, which would be too many tables.
+   */
+  #ahead: RowTable | undefined
   #latest: number
-  #newestSegment: number
+  /** The largest time that was written, which is later than `#latest` while the limit holds that back. */
+  #seen: number
 
   constructor(options: ExpiringRowsOptions) {
     this.#options = options
     this.#segmentMs = Math.max(SEGMENT_MS_MIN, Math.floor(options.retentionMs / 2))
     this.marks = this.#open('marks').marks
     this.#latest = this.marks.latest ?? -1
-    this.#newestSegment = this.#segmentOf(this.#latest)
-    if (this.#latest < 0) return
-    const first = this.#segmentOf(Math.max(0, this.expiredBefore + 1))
-    for (let segment = first; segment <= this.#segmentOf(this.#latest); segment++) {
-      this.#segments.set(segment, this.#open(segment))
+    this.#seen = Math.max(this.#latest, this.marks.seen ?? -1)
+    options.expiry?.addStore(this)
+    if (this.marks.hasAhead !== undefined) {
+      this.#ahead = this.#open('ahead')
+      for (const segment of SharedSegment.list(this.#ahead)) this.#add(segment, new SharedSegment(this.#ahead, segment))
+    }
+    if (this.#seen < 0) return
+    const last = Math.min(this.#segmentOf(this.#seen), this.#segmentOf(this.#latest) + 1)
+    for (let segment = this.#segmentOf(Math.max(0, this.expiredBefore + 1)); segment <= last; segment++) {
+      if (!this.#segments.has(segment)) this.#add(segment, this.#open(segment))
     }
   }
 
   get size(): number {
-    let size = 0
+    let size = this.#ahead?.size ?? 0
     for (const rows of this.#segments.values()) size += rows.size
     return size
   }
@@ -56,11 +84,29 @@ export class ExpiringRows implements Rows {
     return this.#latest
   }
 
+  /** The largest time that was written. */
+  get seen(): number {
+    return this.#seen
+  }
+
   advanceTo(time: number): void {
+    if (time > this.#seen) {
+      this.#seen = time
+      if (this.#options.expiry !== undefined) this.marks.seen = time
+    }
+    this.expire()
+  }
+
+  expire(): void {
+    const time = Math.min(this.#seen, this.#options.expiry?.limit ?? this.#seen)
     if (time <= this.#latest) return
     this.#latest = time
     this.marks.latest = time
     this.#dropExpired()
+  }
+
+  segmentEndAfter(time: number): number {
+    return ((this.#order[this.#indexOf(this.#segmentOf(time))] ?? Number.POSITIVE_INFINITY) + 1) * this.#segmentMs
   }
 
   set(key: RowKey, value: Uint8Array): void {
@@ -74,13 +120,7 @@ export class ExpiringRows implements Rows {
     // An entry that has already expired is still stored if its time segment exists, because a session that expires
     // immediately still has a final result to emit.
     if (this.#hasExpired((segment + 1) * this.#segmentMs - 1)) return
-    let rows = this.#segments.get(segment)
-    if (rows === undefined) {
-      rows = this.#open(segment)
-      this.#segments.set(segment, rows)
-      if (segment < this.#newestSegment) this.#sortSegments()
-      else this.#newestSegment = segment
-    }
+    const rows = this.#segments.get(segment) ?? this.#add(segment, this.#create(segment))
     rows.set(key, value)
   }
 
@@ -126,14 +166,16 @@ export class ExpiringRows implements Rows {
 
   close(): void {
     for (const rows of this.#segments.values()) rows.close()
+    this.#ahead?.close()
     this.#segments.clear()
+    this.#order.length = 0
   }
 
   /**
    * Opens the `RowTable` of a time segment. Its name includes the retention, so after a change of the retention the
    * segments start empty and are restored from the changelog.
    */
-  #open(part: number | 'marks'): RowTable {
+  #open(part: number | 'marks' | 'ahead'): RowTable {
     return this.#options.open(`${this.#options.retentionMs}/${part}`)
   }
 
@@ -141,31 +183,44 @@ export class ExpiringRows implements Rows {
     return time <= this.#latest - this.#options.retentionMs
   }
 
-  #segmentsBetween(fromMs: number, toMs: number): RowTable[] {
-    const [first, last] = [this.#segmentOf(fromMs), this.#segmentOf(toMs)]
-    const found: RowTable[] = []
-    this.#segments.forEach((rows, segment) => {
-      if (segment >= first && segment <= last) found.push(rows)
-    })
-    return found
+  #segmentsBetween(fromMs: number, toMs: number): Segment[] {
+    const numbers = this.#order.slice(this.#indexOf(this.#segmentOf(fromMs)), this.#indexOf(this.#segmentOf(toMs) + 1))
+    return numbers.map((segment) => this.#segments.get(segment)!)
   }
 
   #segmentOf(time: number): number {
     return Math.floor(time / this.#segmentMs)
   }
 
-  #dropExpired(): void {
-    for (const [segment, rows] of this.#segments) {
-      if (!this.#hasExpired((segment + 1) * this.#segmentMs - 1)) return
-      rows.drop()
-      this.#segments.delete(segment)
+  /** Returns the position in `#order` of the first segment that is not before this one. */
+  #indexOf(segment: number): number {
+    let [low, high] = [0, this.#order.length]
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      if (this.#order[middle]! < segment) low = middle + 1
+      else high = middle
     }
+    return low
   }
 
-  /** Restores the segment order after a late record has created an older segment. */
-  #sortSegments(): void {
-    const sorted = [...this.#segments].sort(([a], [b]) => a - b)
-    this.#segments.clear()
-    for (const [segment, rows] of sorted) this.#segments.set(segment, rows)
+  #create(segment: number): Segment {
+    if (this.#options.expiry === undefined || segment <= this.#segmentOf(this.#latest) + 1) return this.#open(segment)
+    this.#ahead ??= this.#open('ahead')
+    this.marks.hasAhead = 1
+    return new SharedSegment(this.#ahead, segment)
+  }
+
+  #add(segment: number, rows: Segment): Segment {
+    this.#segments.set(segment, rows)
+    this.#order.splice(this.#indexOf(segment), 0, segment)
+    return rows
+  }
+
+  #dropExpired(): void {
+    while (this.#order.length > 0 && this.#hasExpired((this.#order[0]! + 1) * this.#segmentMs - 1)) {
+      const segment = this.#order.shift()!
+      this.#segments.get(segment)!.drop()
+      this.#segments.delete(segment)
+    }
   }
 }

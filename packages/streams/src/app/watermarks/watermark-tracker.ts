@@ -1,0 +1,125 @@
+import type { TopicPartition } from '@ottla/client'
+import { placeOf } from '@ottla/client/parts'
+import { HELD_PREFIX, WATERMARK_KEY } from '../../runtime/event-time.ts'
+import type { PartitionSample, ProgressSample } from './progress-sample.ts'
+import type { Lineage, TimePaths } from './time-graph.ts'
+
+/** The claim that later records are not older than `time`, apart from the disorder within their source partitions. */
+export interface Watermark {
+  readonly time: number
+  /** The partition that is furthest behind. Undefined if all sources are idle, or if nothing is known yet. */
+  readonly heldBy?: TopicPartition | undefined
+  /** Set if all sources are idle: their largest timestamp. */
+  readonly idleAt?: number | undefined
+}
+
+/** A watermark of a repartition topic, which holds for the records from the given offset of each partition. */
+interface Mark extends Watermark {
+  readonly offsets: readonly number[]
+}
+
+const UNKNOWN: Watermark = { time: -1 }
+/** With more marks of a topic, every second one is dropped, which only makes the watermark advance in larger steps. */
+const MARKS_MAX = 128
+/** A longer gap between two samples counts only as this much idle time, because producers may have been cut off too. */
+const GAP_MS_MAX = 3000
+
+/** Derives the watermarks of one subtopology's tasks from samples. See docs/internals/watermarks.md. */
+export class WatermarkTracker {
+  readonly paths: TimePaths
+  readonly #idleTimeoutMs: number
+  /** How long the end offset of each source partition has been unchanged. */
+  #silences = new Map<string, { readonly endOffset: number; readonly lengthMs: number }>()
+  #sources = new Map<string, Watermark>()
+  /** The marks of each repartition topic, oldest first. */
+  readonly #marks = new Map<string, Mark[]>()
+  #ownTopics: ReadonlySet<string> | undefined
+  #isOrdered = false
+  #sampledMs = 0
+
+  constructor(paths: TimePaths, idleTimeoutMs: number) {
+    this.paths = paths
+    this.#idleTimeoutMs = idleTimeoutMs
+  }
+
+  update(sample: ProgressSample): void {
+    const { own, writers } = this.paths
+    const inputs = sample.inputsOf([own, ...writers.values()].flat())
+    const sources = inputs.filter(({ topic }) => !writers.has(topic))
+    this.#updateSources(sources, sample.atMs)
+    for (const [topic, lineage] of writers) {
+      const feeders = sample.inputsOf(lineage).map((feeder) => this.#outputOf(feeder, lineage))
+      const partitions = inputs.filter((input) => input.topic === topic)
+      this.#addMark(topic, { ...slowestOf(feeders), offsets: partitions.map(({ endOffset }) => endOffset) }, partitions)
+    }
+    this.#ownTopics = new Set(sample.inputsOf(own).map(({ topic }) => topic))
+    this.#isOrdered = [...writers.values()].every((lineage) => sample.inputsOf(lineage).length === 1)
+  }
+
+  /** Returns the watermark of a task that has processed its inputs up to these offsets. */
+  watermarkAt(inputs: readonly (TopicPartition & { readonly offset: number })[]): Watermark {
+    const own = inputs.filter(({ topic }) => this.#ownTopics?.has(topic))
+    if (own.length === 0) return UNKNOWN
+    // Records that come from one partition on one path keep their order.
+    if (own.length === 1 && this.#isOrdered && !this.paths.isAwaited) return { time: Number.POSITIVE_INFINITY }
+    return slowestOf(own.map((input) => this.#inputAt(input, input.offset)))
+  }
+
+  #updateSources(sources: readonly PartitionSample[], atMs: number): void {
+    const elapsedMs = Math.min(atMs - this.#sampledMs, GAP_MS_MAX)
+    const hasGrown = (source: PartitionSample) => this.#silences.get(placeOf(source))?.endOffset !== source.endOffset
+    // After a pause of all producers, they may not resume at the same moment. So each gets the full timeout again.
+    const wasSilent = [...this.#silences.values()].every(({ lengthMs }) => lengthMs >= this.#idleTimeoutMs)
+    const hasResumed = wasSilent && sources.some(hasGrown)
+    this.#sampledMs = atMs
+    this.#silences = new Map(
+      sources.map((source) => {
+        const lengthMs = hasResumed || hasGrown(source) ? 0 : this.#silences.get(placeOf(source))!.lengthMs + elapsedMs
+        return [placeOf(source), { endOffset: source.endOffset, lengthMs }]
+      }),
+    )
+    // An idle partition counts as the newest one, rather than as infinite, so that the claim is limited to this sample.
+    const newest = sources.reduce((time, { partitionTime }) => Math.max(time, partitionTime), -1)
+    this.#sources = new Map(
+      sources.map(({ topic, partition, partitionTime: time, committedOffset, endOffset }) => {
+        const place = placeOf({ topic, partition })
+        const isIdle = committedOffset >= endOffset && this.#silences.get(place)!.lengthMs >= this.#idleTimeoutMs
+        return [place, isIdle ? { time: newest, idleAt: time } : { time, heldBy: { topic, partition } }]
+      }),
+    )
+  }
+
+  #inputAt({ topic, partition }: TopicPartition, offset: number): Watermark {
+    const marks = this.#marks.get(topic)
+    if (marks === undefined) return this.#sources.get(placeOf({ topic, partition })) ?? UNKNOWN
+    const passed = marks.findLast(({ offsets }) => offset >= offsets[partition]!) ?? UNKNOWN
+    const isBehind = passed.time < marks.at(-1)!.time
+    return isBehind ? { time: passed.time, heldBy: { topic, partition } } : passed
+  }
+
+  /** Returns the watermark of what a task will write because of one input partition, judging by its last commit. */
+  #outputOf(feeder: PartitionSample, lineage: Lineage): Watermark {
+    const { topic, partition, processorMetadata: metadata } = feeder
+    const input = this.#inputAt(feeder, feeder.committedOffset)
+    const held = Math.min(...lineage.map(({ name }) => metadata.get(HELD_PREFIX + name) ?? Number.POSITIVE_INFINITY))
+    // Windows that are still open when the task has caught up with its idle sources wait for new records.
+    const isSettled = input.idleAt !== undefined && (metadata.get(WATERMARK_KEY) ?? -1) >= input.idleAt
+    return isSettled || held >= input.time ? input : { time: held, heldBy: { topic, partition } }
+  }
+
+  #addMark(topic: string, mark: Mark, partitions: readonly PartitionSample[]): void {
+    const marks = [...(this.#marks.get(topic) ?? []), mark]
+    const isCommitted = ({ offsets }: Mark) => partitions.every((one) => one.committedOffset >= offsets[one.partition]!)
+    const needed = marks.slice(Math.max(0, marks.findLastIndex(isCommitted)))
+    this.#marks.set(topic, needed.length > MARKS_MAX ? needed.filter((_, index) => index % 2 === 0) : needed)
+  }
+}
+
+function slowestOf(watermarks: readonly Watermark[]): Watermark {
+  const { time, heldBy } = watermarks.reduce(
+    (slowest, one) => (one.time < slowest.time || (one.time === slowest.time && one.heldBy) ? one : slowest),
+    watermarks[0] ?? UNKNOWN,
+  )
+  const isIdle = watermarks.every(({ idleAt }) => idleAt !== undefined)
+  return { time, heldBy, idleAt: isIdle ? watermarks.reduce((max, one) => Math.max(max, one.idleAt!), -1) : undefined }
+}

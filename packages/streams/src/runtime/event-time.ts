@@ -1,0 +1,153 @@
+import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
+import type { StreamClock, TimedOperator } from '../operators/operator.ts'
+import type { Expirable, ExpiryLimit } from '../state/rows/expiring-rows.ts'
+
+/** The prefix of processor metadata entries that hold an operator's stream time. */
+export const CLOCK_PREFIX = 'time:'
+/** The processor metadata entry with the task's watermark. */
+export const WATERMARK_KEY = 'watermark:'
+/** The prefix of the entries with the smallest timestamp that a step may still emit for input that it has processed. */
+export const HELD_PREFIX = `${CLOCK_PREFIX}held:`
+
+class Clock implements StreamClock {
+  time: number
+  seen: number
+  limit: number
+
+  constructor(time: number, seen: number, limit: number) {
+    this.time = time
+    this.seen = seen
+    this.limit = limit
+  }
+
+  timeAfter(timestamp: number): number {
+    return Math.max(this.time, Math.min(timestamp, this.limit))
+  }
+
+  advance(timestamp: number): void {
+    if (timestamp > this.seen) this.seen = timestamp
+    this.time = this.timeAfter(timestamp)
+  }
+}
+
+/**
+ * The clocks of a task. The stream time of each operator and store is the largest timestamp that it has seen, but at
+ * most the task's watermark. See docs/internals/watermarks.md.
+ */
+export class EventTime implements ExpiryLimit {
+  /** The largest timestamp processed so far, or -1 before the first record. */
+  streamTime = -1
+  /** Infinite if the task has no watermark. */
+  watermark: number
+  /** True if the clocks advance to the watermark even without records, because a later task waits for the results. */
+  followsWatermark = false
+  /** True if the watermark has advanced a clock since the last commit. */
+  hasUncommitted = false
+  readonly isLimited: boolean
+  readonly #metadata: Map<string, number>
+  readonly #clocks = new Map<string, Clock>()
+  /** The clocks and operators in the order of the topology. */
+  readonly #timed: (Clock | { readonly step: string; readonly operator: TimedOperator })[] = []
+  readonly #stores: Expirable[] = []
+
+  constructor(metadata: Map<string, number>, isLimited: boolean) {
+    this.#metadata = metadata
+    this.isLimited = isLimited
+    this.watermark = isLimited ? -1 : Number.POSITIVE_INFINITY
+  }
+
+  /** The stream time that punctuations and stores see. After a crash, a restored store can be ahead of it. */
+  get limit(): number {
+    return Math.min(this.watermark, this.streamTime)
+  }
+
+  get hasExpiringStores(): boolean {
+    return this.#stores.length > 0
+  }
+
+  /** True if a larger watermark would advance a clock. */
+  get isHeldBack(): boolean {
+    const keepsTime = this.#timed.length > 0 || this.#stores.length > 0
+    return keepsTime && (this.followsWatermark || this.streamTime > this.watermark)
+  }
+
+  addStore(store: Expirable): void {
+    this.#stores.push(store)
+  }
+
+  addOperator(step: string, operator: TimedOperator): void {
+    this.#timed.push({ step, operator })
+  }
+
+  clock(name: string, lowerBound: number): StreamClock {
+    const key = CLOCK_PREFIX + name
+    const known = this.#clocks.get(key)
+    if (known !== undefined) return known
+    // Without a committed value, the operator's stream time starts at `lowerBound`, capped at the task's stream time.
+    // The task's stream time is -1 after an offset reset, so old timestamps in the stores cannot close windows whose
+    // records are processed again.
+    const time = this.#metadata.get(key) ?? Math.min(lowerBound, this.limit)
+    const seen = this.#metadata.get(`${key}/seen`) ?? (this.followsWatermark ? time : -1)
+    const clock = new Clock(time, seen, this.watermark)
+    this.#clocks.set(key, clock)
+    this.#timed.push(clock)
+    return clock
+  }
+
+  /** Continues from a commit. An instance without watermarks has let the clocks reach its stream time. */
+  resume(streamTime: number, watermark: number | undefined): void {
+    this.streamTime = streamTime
+    if (this.isLimited) this.watermark = watermark ?? streamTime
+  }
+
+  /**
+   * Moves the watermark towards `target`, but past at most one time segment of a store, which bounds the results of one
+   * call. `run` runs an operator and flushes the caches, so that its results arrive before later clocks advance.
+   */
+  advance(
+    target: number,
+    run: (step: string, act: () => MaybePromise<void>) => MaybePromise<void>,
+  ): MaybePromise<void> {
+    const next = Math.min(target, ...this.#stores.map((store) => store.segmentEndAfter(this.watermark)))
+    this.hasUncommitted = true
+    const emitted = inOrder(this.#timed, (timed) => {
+      if (!(timed instanceof Clock)) return run(timed.step, () => timed.operator.emitDue())
+      timed.limit = next
+      timed.time = timed.timeAfter(this.followsWatermark && timed.seen >= 0 ? next : timed.seen)
+    })
+    // The stores expire last, because the operators have read closed windows from them.
+    return whenReady(emitted, () => {
+      this.watermark = next
+      for (const store of this.#stores) store.expire()
+    })
+  }
+
+  /** Raises the watermark of a task that it does not hold back. */
+  raise(watermark: number): void {
+    this.watermark = watermark
+    for (const clock of this.#clocks.values()) clock.limit = watermark
+  }
+
+  /** Writes the clocks to the processor metadata. */
+  save(): void {
+    const metadata = this.#metadata
+    const setIf = (isSet: boolean, key: string, value: number) =>
+      isSet ? metadata.set(key, value) : metadata.delete(key)
+    for (const [key, { time, seen }] of this.#clocks) {
+      metadata.set(key, time)
+      setIf(seen > time, `${key}/seen`, seen)
+    }
+    setIf(this.isLimited, WATERMARK_KEY, Math.floor(this.followsWatermark ? this.watermark : this.limit))
+    for (const timed of this.#timed) {
+      if (timed instanceof Clock) continue
+      const oldest = (this.isLimited ? timed.operator.oldestHeld?.() : undefined) ?? Number.POSITIVE_INFINITY
+      setIf(oldest < Number.POSITIVE_INFINITY, HELD_PREFIX + timed.step, Math.max(-1, Math.floor(oldest)))
+    }
+  }
+
+  /** Forgets the operators, which a task that stops has closed. */
+  stop(): void {
+    this.#clocks.clear()
+    this.#timed.length = 0
+  }
+}
