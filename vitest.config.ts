@@ -1,11 +1,28 @@
-import { rmSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
 import { defineConfig, type Plugin } from 'vitest/config'
+import { suites } from './tools/workspace/src/tiers/suites.ts'
 
 const FILTER_THREAD = '/record-io/src/filter-thread.ts'
-const moduleCache = process.env.VITEST_MODULE_CACHE
+/** Set by `npm test` and `npm run test:all`, which compile the workspace first. */
+const isCompiled = Boolean(process.env.OTTLA_TEST_COMPILED)
+
+/**
+ * Loads the output of tsc in place of each source file. Node imports it directly, which saves transforming thousands of
+ * files. Test files are not compiled, so they still go through vitest.
+ */
+const compiledSources: Plugin = {
+  name: 'compiled sources',
+  enforce: 'pre',
+  async resolveId(id, importer, options) {
+    const source = await this.resolve(id, importer, { ...options, skipSelf: true })
+    if (source === null || source.id.endsWith('.test.ts')) return source
+    const compiled = source.id.replace(/^(.*\/(?:packages|apps|tools)\/[\w-]+)\/src\/(.*)\.ts$/, '$1/dist/$2.js')
+    return compiled !== source.id && existsSync(compiled) ? compiled : source
+  },
+}
 
 /**
  * Gives the filter's worker thread a JavaScript build. The thread loads its module by `import.meta.url`, and Node 20
@@ -13,10 +30,6 @@ const moduleCache = process.env.VITEST_MODULE_CACHE
  */
 const filterThread: Plugin = {
   name: 'filter thread',
-  // Do not cache the transformed module: it refers to a temporary file of this process.
-  configureVitest({ experimental_defineCacheKeyGenerator }) {
-    experimental_defineCacheKeyGenerator(({ id }) => (id.endsWith(FILTER_THREAD) ? false : undefined))
-  },
   async transform(code, id) {
     if (!id.endsWith(FILTER_THREAD)) return undefined
     const outfile = join(id, '../../node_modules/.cache', `filter-thread-${process.pid}.mjs`)
@@ -27,9 +40,13 @@ const filterThread: Plugin = {
 }
 
 export default defineConfig({
-  plugins: [filterThread],
-  resolve: { conditions: ['source'] },
-  ssr: { resolve: { conditions: ['source'], externalConditions: ['source'] } },
+  ...(isCompiled
+    ? { plugins: [compiledSources] }
+    : {
+        plugins: [filterThread],
+        resolve: { conditions: ['source'] },
+        ssr: { resolve: { conditions: ['source'], externalConditions: ['source'] } },
+      }),
   test: {
     include: [
       'packages/*/src/**/*.test.ts',
@@ -42,10 +59,13 @@ export default defineConfig({
     ],
     // Tests stop brokers on purpose, and clients without a logger then warn on stderr.
     onConsoleLog: (line) => !line.startsWith('@ottla/client:'),
-    // `npm test` runs vitest once for each member, and most of them import the same sources.
-    ...(moduleCache && { experimental: { fsModuleCache: true, fsModuleCachePath: moduleCache } }),
-    // The tests of tools/mutate run vitest on changed sources, which must not come from that cache.
-    env: { VITEST_MODULE_CACHE: '' },
+    tags: suites.map(({ name, description }) => ({ name, description })),
+    server: { deps: { external: [/\/dist\/.*\.js$/] } },
+    // The tests of tools/mutate run vitest on changed sources, which must not be replaced by their compiled files.
+    env: { OTTLA_TEST_COMPILED: '' },
+    // Simulated brokers allocate quickly, and most of their objects die in a young generation of this size.
+    execArgv: ['--max-semi-space-size=64'],
+    setupFiles: ['tools/workspace/src/compare-bytes.ts'],
     pool: 'forks',
     // Share processes between test files, because starting one and loading the broker takes longer than most files.
     isolate: false,

@@ -14,32 +14,32 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  slow-tests:
-    if: github.event_name != 'pull_request'
-    runs-on: ubuntu-latest
-    timeout-minutes: 120
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 20
-      - run: sudo env "PATH=$PATH" CI=true OTTLA_TEST_ALL=1 bash .ci/run
-
-  test:
+  both-tiers:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest]
         node: [20, 24]
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 60
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}
-      # .ci/run installs other clients and servers only as root. Without them, their tests are reported as skipped.
-      - if: runner.os == 'Linux'
-        run: sudo env "PATH=$PATH" CI=true bash .ci/run
-      - if: runner.os != 'Linux'
-        run: npm test
+      - uses: mamba-org/setup-micromamba@v2
+      # .ci/run installs Debian's packages only as root.
+      - run: sudo env "PATH=$PATH" CI=true bash .ci/run
+
+  first-tier-on-macos:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 24]
+    runs-on: macos-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm test

@@ -1,4 +1,4 @@
-// Create a topic, write to it, read it back. Start a broker first (`npm start` in the root), then:
+// Create a topic, write to it, read it back. Run `npm start` and `npm run setup` in the root, then:
 //   node examples/first-minute/first-minute.mjs [host:port]
 import { connect, keyAsString, succeeded, valueAsString } from '@ottla/client'
 

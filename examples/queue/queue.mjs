@@ -1,4 +1,4 @@
-// Three workers share one partition as a queue. Start a broker first (`npm start` in the root), then:
+// Three workers share one partition as a queue. Run `npm start` and `npm run setup` in the root, then:
 //   node examples/queue/queue.mjs [host:port]
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, json, succeeded, topic } from '@ottla/client'

@@ -1,9 +1,12 @@
-/** Installs the workspace, and builds the CLI and the named directories of `packages/`, so that an example can run. */
+/**
+ * `npm run setup`: installs the whole workspace, and builds the CLI, the client and the named directories of `packages/`,
+ * so that an example can run.
+ */
 import { join } from 'node:path'
-import { buildProgram, install, requireNode, root, run } from './workspace.mjs'
+import { bin, bundleProgram, install, requireNode, run } from './workspace.mjs'
 
 requireNode()
 await install()
-await buildProgram()
-const libraries = process.argv.slice(2).map((name) => join('packages', name))
-process.exitCode = await run(join(root, 'node_modules', '.bin', 'tsc'), ['-b', ...libraries])
+await bundleProgram()
+const libraries = ['client', ...process.argv.slice(2)].map((name) => join('packages', name))
+process.exitCode = await run(bin('tsc'), ['-b', ...libraries])

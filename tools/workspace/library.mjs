@@ -13,7 +13,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { dirname, join, posix } from 'node:path'
 import { build, transform } from 'esbuild'
 import { buildCachedLibrary } from './cached-library.mjs'
-import { root, run } from './workspace.mjs'
+import { bin, root, run } from './workspace.mjs'
 
 const folder = process.cwd()
 const dist = join(folder, 'dist')
@@ -28,7 +28,7 @@ const entries = Object.values(exports).filter((entry) => entry.source !== undefi
 const JAVA_COMPAT = '@ottla/java-compat'
 const javaCompatFolder = join(root, 'packages', 'java-compat')
 
-const typesCode = await run(join(root, 'node_modules', '.bin', 'tsc'), ['-b', folder])
+const typesCode = await run(bin('tsc'), ['-b', folder])
 if (typesCode !== 0) process.exit(typesCode)
 const written = new Set()
 

@@ -4,13 +4,13 @@
  */
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { buildProgram, install, isUpToDate, requireNode, root } from './workspace.mjs'
+import { bundleProgram, install, isUpToDate, requireNode, root } from './workspace.mjs'
 
 requireNode()
 const isFresh = !isUpToDate()
 if (isFresh) {
-  await install()
-  await buildProgram()
+  await install({ isForProgram: true })
+  await bundleProgram()
 }
 // Exclude installation time from the startup time that the broker reports.
 if (isFresh) performance.mark('ottla:launch')

@@ -22,7 +22,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
-const stateFolder = join(root, 'node_modules', '.cache', 'ottla')
+export const stateFolder = join(root, 'node_modules', '.cache', 'ottla')
 const program = join(root, 'apps', 'cli', 'dist', 'ottla.js')
 
 const FORWARDED = ['SIGINT', 'SIGTERM', 'SIGHUP']
@@ -81,7 +81,7 @@ export async function runQuietly(command, args, options = {}) {
   const descriptor = openSync(file, 'w')
   try {
     const code = await run(command, args, { stdio: ['ignore', descriptor, descriptor], ...options })
-    if (code !== 0) process.stdout.write(readFileSync(file))
+    if (code !== 0) process.stdout.write(`\n${readFileSync(file)}`)
     if (isInterrupted(code)) process.exit(code)
     return code
   } finally {
@@ -94,42 +94,57 @@ function isInterrupted(code) {
   return FORWARDED.some((signal) => code === SIGNALLED + constants.signals[signal])
 }
 
-/** Installs from the lock file, unless the manifests are unchanged and the tools are still installed. */
-export async function install() {
+/**
+ * Installs from the lock file, unless the manifests are unchanged and the packages are still installed.
+ *
+ * With `isForProgram`, a clone without the development tools gets only the root's dependencies, which are all that the
+ * `ottla` CLI is built from.
+ */
+export async function install({ isForProgram = false } = {}) {
   const files = ['pnpm-lock.yaml', 'pnpm-workspace.yaml', 'package.json', ...memberFiles('package.json')]
   const stamp = hashOf(files.map((file) => [file, readFileSync(join(root, file))]))
-  if (existsSync(join(root, 'node_modules', '.bin', 'tsc')) && readStamp('install') === stamp) return
-  console.error('Installing packages from the lock file ...')
-  const [command, ...args] = pnpmCommand()
-  const code = await runQuietly(command, [
-    ...args,
-    'install',
-    '--frozen-lockfile',
-    '--prefer-offline',
-    '--reporter=append-only',
-  ])
+  const isPartial = isForProgram && !existsSync(bin('tsc'))
+  const name = isPartial ? 'install-program' : 'install'
+  if (existsSync(bin(isPartial ? 'esbuild' : 'tsc')) && readStamp(name) === stamp) return
+  const flags = ['--frozen-lockfile', '--prefer-offline', '--reporter=append-only']
+  const code = await showProgress(
+    `Installing the packages of ${isPartial ? 'the ottla command' : 'the workspace'}`,
+    () => {
+      const [command, ...args] = pnpmCommand()
+      return runQuietly(command, [...args, 'install', ...flags, ...(isPartial ? ['--filter={.}'] : [])])
+    },
+  )
   if (code !== 0) giveUp(code, 'the packages could not be installed; see the output of pnpm above')
-  writeStamp('install', stamp)
+  writeStamp(name, stamp)
 }
 
 /** Bundles the `ottla` CLI if its sources have changed. */
-export async function bundleProgram(stamp = sourceStamp()) {
+export async function bundleProgram() {
+  const stamp = sourceStamp()
   if (existsSync(program) && readStamp('bundle') === stamp) return
-  console.error('Building ottla ...')
-  const code = await run(process.execPath, [join('apps', 'cli', 'build.mjs')])
+  const code = await showProgress('Building ottla', () =>
+    runQuietly(process.execPath, [join('apps', 'cli', 'build.mjs')]),
+  )
   if (code !== 0) giveUp(code, 'ottla could not be built; see the errors above')
   writeStamp('bundle', stamp)
 }
 
-/** Builds the `ottla` CLI and the client if their sources have changed. */
-export async function buildProgram() {
-  const stamp = sourceStamp()
-  if (existsSync(program) && readStamp('program') === stamp) return
-  await bundleProgram(stamp)
-  // The examples and users' own scripts import the client's compiled modules.
-  const types = await run(join(root, 'node_modules', '.bin', 'tsc'), ['-b', join('packages', 'client')])
-  if (types !== 0) giveUp(types, 'packages/client could not be built; see the errors above')
-  writeStamp('program', stamp)
+/** Prints the activity, and then a dot each second until it has finished. */
+async function showProgress(activity, start) {
+  const startedMs = performance.now()
+  process.stderr.write(`${activity} `)
+  const timer = setInterval(() => process.stderr.write('.'), 1000)
+  try {
+    return await start()
+  } finally {
+    clearInterval(timer)
+    process.stderr.write(` ${((performance.now() - startedMs) / 1000).toFixed(0)} s\n`)
+  }
+}
+
+/** Returns the path of a development tool. */
+export function bin(name) {
+  return join(root, 'node_modules', '.bin', name)
 }
 
 /** Exits without a stack trace, which would hide the failed command's output. Prints nothing after a signal. */
@@ -140,7 +155,7 @@ function giveUp(code, message) {
 
 /** Whether the installation and build are current. Costs only a few hundred `stat` calls. */
 export function isUpToDate() {
-  return existsSync(program) && readStamp('program') === sourceStamp()
+  return existsSync(program) && readStamp('bundle') === sourceStamp()
 }
 
 /** Returns a stamp of the names, sizes and modification times of the CLI's inputs and the lock file. */
@@ -182,11 +197,11 @@ function walk(folder, into) {
   for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
     const path = join(folder, entry.name)
     if (entry.isDirectory()) walk(path, into)
-    else into.push(path)
+    else if (!path.endsWith('.test.ts')) into.push(path)
   }
 }
 
-export function hashOf(entries) {
+function hashOf(entries) {
   const hash = createHash('sha256')
   for (const [name, content] of entries) hash.update(name).update('\0').update(content).update('\0')
   return hash.digest('hex')

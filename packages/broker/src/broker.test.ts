@@ -220,6 +220,7 @@ describe('Broker in the simulator', () => {
 
   it.each(Array.from({ length: 12 }, (_, seed) => seed))(
     'loses nothing acknowledged when it is killed (seed %i)',
+    { tags: 'slow' },
     async (seed) => {
       const world = new World(`kill ${seed}`)
       const simulated = await SimulatedBroker.prepare(world, { settings: { 'log.segment.bytes': '1048576' } })

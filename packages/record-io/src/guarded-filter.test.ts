@@ -24,7 +24,7 @@ it('returns a result for each record, also for concurrent calls, and counts the 
   expect(filter.failures).toEqual({ failedCount: 1, firstFailure: expect.stringContaining('t-0 at offset 3') })
 })
 
-it('terminates an uninterruptible built-in function without blocking other filters', async () => {
+it('terminates an uninterruptible built-in function without blocking other filters', { tags: 'slow' }, async () => {
   const [hostile, plain] = await Promise.all([compiled(ENDLESS_BUILT_IN), compiled('true')])
   const failing = hostile.test(records)
   expect(await Promise.race([failing, plain.test(records)])).toEqual([true, true, true])

@@ -77,7 +77,7 @@ function failingAfter(disk: Disk, count: number): Disk {
   })
 }
 
-it('can be repeated after an interruption at any step, in both directions', async () => {
+it('can be repeated after an interruption at any step, in both directions', { tags: 'slow' }, async () => {
   const cluster = new RecordedCluster('2.8.2')
   const { disk } = cluster.platform
   const migrate = (on: Disk) => planMigration({ ...cluster.request([1], on), controllers })

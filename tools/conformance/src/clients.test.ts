@@ -11,6 +11,7 @@ import { scenarios as allScenarios } from './scenarios/index.ts'
  */
 const columns = clientColumns.filter(({ isJava }) => !isJava)
 const scenarios = allScenarios.filter(({ needs }) => !needs.includes('console tools'))
+const retries: { client: string; scenario: string; reason: string }[] = []
 const conformance = new Conformance({
   columns,
   scenarios,
@@ -18,7 +19,7 @@ const conformance = new Conformance({
   parallel: 2,
   isRetried({ client, scenario, reason }, attempts) {
     const isRetried = isRetriedUnderLoad(reason, attempts)
-    if (isRetried) process.stderr.write(`${client}, ${scenario}: timed out under load, runs again: ${reason}\n`)
+    if (isRetried) retries.push({ client, scenario, reason })
     return isRetried
   },
 })
@@ -35,15 +36,15 @@ beforeAll(() => {
 afterAll(() => run, wholeRunMs)
 
 describe.each(columns.map(({ name }) => name))('%s', (client) => {
-  test.for(scenarios.map(({ name }) => name))('%s', { timeout: wholeRunMs }, async (scenario, { skip }) => {
+  test.for(scenarios.map(({ name }) => name))('%s', { timeout: wholeRunMs }, async (scenario, { annotate, skip }) => {
     const cell = await Promise.race([
       conformance.cell(scenario, client),
       run.then(() => conformance.cell(scenario, client)),
     ])
-    if (cell.verdict === 'not here') {
-      process.stderr.write(`${client}, ${scenario}: not tried: ${cell.reason}\n`)
-      skip(cell.reason)
+    for (const retry of retries) {
+      if (retry.client === client && retry.scenario === scenario) await annotate(retry.reason, 'retry')
     }
+    skip(cell.verdict === 'not here', `${cell.isClientLimit ? 'a limit of the client: ' : ''}${cell.reason}`)
     expect(cell.verdict === 'fail' ? cell.reason : '').toBe('')
   })
 })

@@ -9,6 +9,8 @@ import { type Company, isAble, Stage } from './stage.ts'
 
 export interface Verdict {
   readonly verdict: 'pass' | 'fail' | 'not here'
+  /** Whether the scenario was not tried because the client declares that it lacks a feature. */
+  readonly isClientLimit?: boolean
   /** The reason why the scenario failed or was skipped. */
   readonly reason: string
 }
@@ -99,7 +101,7 @@ export class Conformance {
 
   async #judge(scenario: Scenario, company: Company, shared: BrokerTarget): Promise<Verdict> {
     const lacking = scenario.needs.map((need) => company.client.lacks(need)).find((reason) => reason !== undefined)
-    if (lacking !== undefined) return { verdict: 'not here', reason: lacking }
+    if (lacking !== undefined) return { verdict: 'not here', reason: lacking, isClientLimit: true }
     const { broker } = this.#options
     const stage = new Stage(company, shared, 'bootstrap' in broker ? undefined : broker)
     try {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findMariadb, findPostgres } from '@ottla/connect-databases/testing'
-import { RUNS_SLOW_TESTS, runProgram, SLOW_TEST } from '@ottla/rig'
+import { runProgram } from '@ottla/rig'
 import { describe, expect, test } from 'vitest'
 import { runBatches } from './batches.ts'
 import { replayConnect } from './connect/replay.ts'
@@ -9,7 +9,7 @@ import { mariadb } from './debezium/mysql.ts'
 import { postgres } from './debezium/postgres.ts'
 import { replayDebezium } from './debezium/replay.ts'
 import { runGolden } from './golden.ts'
-import { isOverloaded } from './overload.ts'
+import { findReplayTimeout, isOverloaded } from './overload.ts'
 import { replayStreams } from './streams/replay.ts'
 
 const recording = (path: string) => join(import.meta.dirname, '../recordings', path)
@@ -47,10 +47,6 @@ const toolCommands = Array.from({ length: TOOL_GROUPS }, (_, group) => {
   return `tools tools --in-process --quick --setup ${setups.join(' ')}`
 })
 
-const slowCommands = ['acl-matrix security/acl-matrix.jsonl', ...toolCommands.slice(1)]
-/** The parts of the names of the PostgreSQL scenarios that always run. */
-const MAIN_SCENARIOS = 'basic,numbers,times,texts,keys,defaults,transactions,outbox,incremental'
-
 // These replays mostly wait, so they run concurrently, each in its own process.
 describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, () => {
   test.for([
@@ -63,36 +59,29 @@ describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, (
     'tls security/tls.jsonl',
     'quotas security/quotas.jsonl --quick',
     'metrics metrics/metrics-broker.jsonl',
-  ])('matches Kafka: conformance %s', async (command, { expect, skip }) => {
-    skip(!RUNS_SLOW_TESTS && slowCommands.includes(command), SLOW_TEST)
+  ])('matches Kafka: conformance %s', async (command, { annotate, expect }) => {
     const [name, path, ...flags] = command.split(' ')
     const args = [join(import.meta.dirname, '../bin/conformance.js'), name!, recording(path!), ...flags]
     const replay = () => runProgram(process.execPath, args, { timeoutMs: 600_000 })
     let result = await replay()
     // Recorded command lines and logins contain timeouts of a second or two, which an overloaded machine can exceed.
-    if (result.code !== 0 && isOverloaded()) {
-      console.warn(`Replaying again, because the machine is overloaded: ${command}\n${result.stdout}${result.stderr}`)
+    const timeout = result.code === 0 ? undefined : findReplayTimeout(String(result.stdout), result.stderr)
+    if (timeout !== undefined && isOverloaded()) {
+      await annotate(timeout, 'retry')
       result = await replay()
     }
     expect(result.code, `${result.stdout}${result.stderr}`).toBe(0)
   })
 
-  test.for([
-    { scenarios: 'the main scenarios', only: MAIN_SCENARIOS, count: 314 },
-    { scenarios: 'every scenario', only: '', count: 652 },
-  ])(
-    "the PostgreSQL CDC connector writes Debezium's bytes in $scenarios",
-    async ({ only, count }, { expect, skip }) => {
-      skip(findPostgres() === undefined, 'PostgreSQL is not installed')
-      skip(!RUNS_SLOW_TESTS && only === '', SLOW_TEST)
-      const results = [...(await replayDebezium(recording('debezium'), { databases: [postgres], only }))]
-      const problems = results.flatMap(([name, { notes, differences }]) =>
-        [...notes, ...differences].map((line) => `${name}: ${line}`),
-      )
-      expect(problems).toEqual([])
-      expect(results.reduce((sum, [, { equalCount }]) => sum + equalCount, 0)).toBe(count)
-    },
-  )
+  test("the PostgreSQL CDC connector writes Debezium's bytes in every scenario", async ({ expect, skip }) => {
+    skip(findPostgres() === undefined, 'PostgreSQL is not installed')
+    const results = [...(await replayDebezium(recording('debezium'), { databases: [postgres], only: '' }))]
+    const problems = results.flatMap(([name, { notes, differences }]) =>
+      [...notes, ...differences].map((line) => `${name}: ${line}`),
+    )
+    expect(problems).toEqual([])
+    expect(results.reduce((sum, [, { equalCount }]) => sum + equalCount, 0)).toBe(652)
+  })
 
   test("the MySQL CDC connector writes Debezium's bytes on MariaDB", async ({ expect, skip }) => {
     skip(findMariadb() === undefined, 'MariaDB is not installed')

@@ -51,8 +51,8 @@ let build: Promise<void> | undefined
 function upToDate(): Promise<void> {
   build ??= (async () => {
     const workspace = pathToFileURL(join(workspaceFolder(), 'tools/workspace/workspace.mjs')).href
-    const { buildProgram } = (await import(workspace)) as { buildProgram(): Promise<void> }
-    await buildProgram()
+    const { bundleProgram } = (await import(workspace)) as { bundleProgram(): Promise<void> }
+    await bundleProgram()
   })()
   return build
 }

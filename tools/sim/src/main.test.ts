@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { RUNS_SLOW_TESTS, SLOW_TEST } from '@ottla/rig'
 import { expect, it } from 'vitest'
 import { runSeed } from './swarm.ts'
 import { shareWorkload } from './workload/share.ts'
@@ -14,8 +13,7 @@ const SIM = join(import.meta.dirname, '..', 'bin', 'sim.js')
 // another seed. Both runs must have the same trace.
 it.for([tieredWorkload, shareWorkload, streamsWorkload])(
   'the command replays a $name seed exactly as it ran under the test runner',
-  async (workload, { skip }) => {
-    skip(!RUNS_SLOW_TESTS && workload !== tieredWorkload, SLOW_TEST)
+  async (workload) => {
     await runSeed(workload, 2)
     const { traceHash } = await runSeed(workload, 0)
     const { stdout } = await promisify(execFile)(process.execPath, [SIM, workload.name, '--seed', '0'])

@@ -1,8 +1,6 @@
-import { RUNS_SLOW_TESTS, SLOW_TEST } from '@ottla/rig'
 import { describe, expect, it } from 'vitest'
 import { failedSeeds } from './failed-seeds.ts'
 import { runSeed, runTwice, seedsBetween, swarm } from './swarm.ts'
-import { seedsToTest } from './workload/seed-tests.ts'
 import type { Workload } from './workload.ts'
 import { workloads } from './workloads.ts'
 
@@ -28,28 +26,17 @@ function workloadOf(step: (seed: number) => Promise<string>): Workload {
 }
 
 describe.each(workloads.map((workload) => [workload.name, workload] as const))('%s', (workloadName, workload) => {
-  it.each(seedsToTest(0, SEED_COUNTS[workloadName]! - 1))('seed %i', async (seed) => {
+  it.each([...seedsBetween(0, SEED_COUNTS[workloadName]! - 1)])('seed %i', async (seed) => {
     const { counts } = await runSeed(workload, seed)
     expect(counts.acknowledged).toBeGreaterThan(0)
   })
 
   const failed = failedSeeds().filter(({ workload: name }) => name === workload.name)
-  it.for(failed)('regression seed $seed: $remark', async ({ seed }, { skip }) => {
-    // A cluster seed costs as much as dozens of others, so only the latest ones always run.
-    skip(
-      !RUNS_SLOW_TESTS && workloadName === 'cluster' && !failed.slice(-2).some((one) => one.seed === seed),
-      SLOW_TEST,
-    )
-    skip(!RUNS_SLOW_TESTS && workloadName === 'sql', SLOW_TEST)
+  it.for(failed)('regression seed $seed: $remark', async ({ seed }) => {
     await runSeed(workload, seed)
   })
 
-  it('produces the same run for the same seed', async ({ skip }) => {
-    // These seeds are slow. The `tiered` workload has the faults of `cluster`.
-    skip(
-      !RUNS_SLOW_TESTS && ['cluster', 'share', 'balance', 'balance-model', 'streams', 'sql'].includes(workloadName),
-      SLOW_TEST,
-    )
+  it('produces the same run for the same seed', async () => {
     const { traceHash } = await runTwice(workload, 1)
     expect((await runSeed(workload, 2)).traceHash).not.toBe(traceHash)
   })

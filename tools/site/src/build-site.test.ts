@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { chromiumPath, launchBrowser, RUNS_SLOW_TESTS, SLOW_TEST, workspaceFolder } from '@ottla/rig'
+import { chromiumPath, launchBrowser, workspaceFolder } from '@ottla/rig'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { PUBLIC_MODULES } from './api/public-modules.ts'
 import { buildSite } from './build-site.ts'
@@ -186,14 +186,12 @@ describe('the real site', () => {
     return building
   }
 
-  test('builds without a dead link', async ({ skip }) => {
-    skip(!RUNS_SLOW_TESTS, SLOW_TEST)
+  test('builds without a dead link', async () => {
     await buildOnce()
     expect(findDeadLinks(out)).toEqual([])
   })
 
   test('can be searched with the keyboard, when it is opened from disk', async ({ skip }) => {
-    skip(!RUNS_SLOW_TESTS, SLOW_TEST)
     skip(chromiumPath() === undefined, 'Chromium is not installed')
     await buildOnce()
     const browser = await launchBrowser()

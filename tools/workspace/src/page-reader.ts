@@ -82,8 +82,10 @@ export class PageReader {
       await this.#run(`${TSC} --rewriteRelativeImportExtensions --rootDir src --outDir dist src/line-${line}.ts`)
       return `node dist/line-${line}.js`
     }
-    // The project's programs are on the PATH, so they need no npx, alias or path.
-    return code.replace(/^npx |^alias ottla=.*\n/gm, '').replaceAll('node apps/cli/bin/ottla.js', 'ottla')
+    // The project's programs are on the PATH, and are built, so they need no npx, alias, path or set-up.
+    return code
+      .replace(/^npx |^(alias ottla=|npm run setup\b).*\n/gm, '')
+      .replaceAll('node apps/cli/bin/ottla.js', 'ottla')
   }
 
   async #startBroker(block: CodeBlock, typed: string): Promise<ShellCommand> {

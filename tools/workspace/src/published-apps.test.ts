@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { adopt, freePort, freePorts, RUNS_SLOW_TESTS, runProgram, SLOW_TEST } from '@ottla/rig'
+import { adopt, freePort, freePorts, runProgram } from '@ottla/rig'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { npmInstall, packMember, RegistryUnreachable } from './published-package.ts'
 
@@ -64,7 +64,6 @@ async function call(url: string, body?: object, type = 'application/json'): Prom
 test('installs each app from one tarball and passes a record through them, configured only by environment variables', {
   timeout: 900_000,
 }, async ({ skip }) => {
-  skip(!RUNS_SLOW_TESTS, SLOW_TEST)
   const folder = mkdtempSync(join(tmpdir(), 'ottla-apps-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   const install = async (command: string) => {

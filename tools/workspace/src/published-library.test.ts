@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
-import { BrokerProcess, ottla, RUNS_SLOW_TESTS, runProgram, SLOW_TEST, workspaceFolder } from '@ottla/rig'
+import { BrokerProcess, ottla, runProgram, workspaceFolder } from '@ottla/rig'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { npmInstall, packWithDependencies, RegistryUnreachable } from './published-package.ts'
 
@@ -69,8 +69,7 @@ test.each([
   expect(await node(...args)).toEqual(everyCodec)
 })
 
-test('jest can use the client without flags', { timeout: 600_000 }, async ({ skip }) => {
-  skip(!RUNS_SLOW_TESTS, SLOW_TEST)
+test('jest can use the client without flags', { timeout: 600_000 }, async () => {
   await npmInstall(project, ['jest@30'])
   const jest = ['node_modules/jest/bin/jest.js', '--rootDir', '.', '--testMatch', '**/in-jest.cjs']
   const { code, stdout, stderr } = await node(...jest)
@@ -79,7 +78,6 @@ test('jest can use the client without flags', { timeout: 600_000 }, async ({ ski
 })
 
 test('Bun runs the same programs', async ({ skip }) => {
-  skip(!RUNS_SLOW_TESTS, SLOW_TEST)
   await npmInstall(project, ['bun@1'])
   const bun = join(project, 'node_modules/.bin/bun')
   const version = await run(bun, ['--version']).catch((error: Error) => ({ code: 1, stderr: error.message }))

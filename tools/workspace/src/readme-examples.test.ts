@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as zlib from 'node:zlib'
-import { adopt, ottla, RUNS_SLOW_TESTS, runProgram, SLOW_TEST, workspaceFolder } from '@ottla/rig'
+import { adopt, ottla, runProgram, workspaceFolder } from '@ottla/rig'
 import { parseCodeBlocks, readCodeBlocks, runMarkOf } from '@ottla/rig/code-blocks'
 import { startBroker } from '@ottla/testing'
 import { build } from 'esbuild'
@@ -153,7 +153,6 @@ describe('a reader who follows a page', { timeout: 900_000 }, () => {
   )
   const pages = [...new Set(blocks.filter(runMarkOf).map(({ page }) => page))]
   const TUTORIAL = 'docs/start/tutorial.md'
-  const ALWAYS_RUN = [TUTORIAL, 'docs/start/quickstart.md']
 
   beforeAll(async () => {
     await ottla().prepare({ folder: '', ports: [], settings: {} })
@@ -161,8 +160,7 @@ describe('a reader who follows a page', { timeout: 900_000 }, () => {
   })
 
   test.for(pages)('gets the output that %s shows', async (page, { skip }) => {
-    skip(!RUNS_SLOW_TESTS && !ALWAYS_RUN.includes(page), SLOW_TEST)
-    let steps = blocks.filter((block) => block.page === page && (RUNS_SLOW_TESTS || !block.marks.has('slow')))
+    let steps = blocks.filter((block) => block.page === page)
     const missing = []
     for (const program of ['kcat', 'curl']) {
       const others = steps.filter(({ code }) => !code.includes(`${program} `))
@@ -183,8 +181,7 @@ describe('a reader who follows a page', { timeout: 900_000 }, () => {
     skip(missing.length > 0, `the blocks that need ${missing.join(' or ')} did not run, because it is not installed`)
   })
 
-  test('can start the finished tutorial, stop it with Ctrl-C and start it again', async ({ skip }) => {
-    skip(!RUNS_SLOW_TESTS, SLOW_TEST)
+  test('can start the finished tutorial, stop it with Ctrl-C and start it again', async () => {
     await using project = await ReaderProject.create()
     project.copy('examples/tutorial', '.')
     expect(await project.start('tsc').ended).toBe(0)

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { adopt, BrokerProcess, ottla, RUNS_SLOW_TESTS, runProgram, SLOW_TEST, workspaceFolder } from '@ottla/rig'
+import { adopt, BrokerProcess, ottla, runProgram, workspaceFolder } from '@ottla/rig'
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { LocalRegistry } from './local-registry.ts'
 import { npmInstall, RegistryUnreachable } from './published-package.ts'
@@ -21,7 +21,7 @@ const timeout = 1_800_000
 /** Only the user `maintainer` may publish this package, so that a run by another user fails halfway. */
 const RESTRICTED = '@ottla/client'
 
-let reasonToSkip = RUNS_SLOW_TESTS ? undefined : SLOW_TEST
+let reasonToSkip: string | undefined
 let folder: string
 let registry: LocalRegistry
 let broker: BrokerProcess | undefined

@@ -168,7 +168,7 @@ it('makes and audits changes if they are allowed', async () => {
   expect((await call('delete_topic', { topic })).error).toContain('internal topic')
 })
 
-it('hides masked fields from reads, searches and filters, and offers no SQL', async () => {
+it('hides masked fields from reads, searches and filters, and offers no SQL', { tags: 'slow' }, async () => {
   const { call, callText, tools } = await openMcp({ mask: ['email', 'pay*:cardNumber'], allowChanges: true })
   const value = '{"id":9007199254740993,"card_number":"4111-1111"}'
   expect(await call('write_record', { topic: 'payments', value, valueFormat: 'schema' })).toMatchObject({ offset: 0 })

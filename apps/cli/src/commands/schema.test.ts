@@ -193,7 +193,7 @@ it('produces and consumes records with schemas, returning identical JSON', async
   }
 })
 
-it('prints readable Avro on request, and always filters on the readable form', async () => {
+it('prints readable Avro on request, and always filters on the readable form', { tags: 'slow' }, async () => {
   const schema = record(
     'Payment',
     { name: 'amount', type: { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 } },

@@ -35,40 +35,44 @@ async function play(seed: string, body: (stage: Stage) => Promise<void>, own = {
   })
 }
 
-test('offset and transaction commits take less than a simulated second during a rolling restart', () =>
-  play('rolling restart', async ({ world, cluster, client }) => {
-    const names = ['a', 'b', 'c']
-    const producers = names.map((transactionalId) => client.producer({ transactionalId }))
-    const offsets = [{ topic: 'orders', partition: 0, offset: 0 }]
-    const commitAll = () =>
-      Promise.all(
-        producers.map((producer, index) => producer.transaction((one) => one.sendOffsets(offsets, names[index]!))),
-      )
-    await commitAll()
-    for (const kind of ['group', 'transaction'] as const) {
-      const found = await Promise.all(names.map((name) => client.cluster.coordinator(kind, name)))
-      expect(found.map(({ nodeId }) => nodeId).sort()).toEqual(NODES)
-    }
-
-    let isOver = false
-    const restarts = (async () => {
-      for (const id of NODES) {
-        await cluster.node(id).stop()
-        await cluster.node(id).start()
-        await world.sleep(1_000)
-      }
-      isOver = true
-    })()
-    let longestMs = 0
-    while (!isOver) {
-      const startedMs = client.clock.monotonicMs()
+test(
+  'offset and transaction commits take less than a simulated second during a rolling restart',
+  { tags: 'slow' },
+  () =>
+    play('rolling restart', async ({ world, cluster, client }) => {
+      const names = ['a', 'b', 'c']
+      const producers = names.map((transactionalId) => client.producer({ transactionalId }))
+      const offsets = [{ topic: 'orders', partition: 0, offset: 0 }]
+      const commitAll = () =>
+        Promise.all(
+          producers.map((producer, index) => producer.transaction((one) => one.sendOffsets(offsets, names[index]!))),
+        )
       await commitAll()
-      longestMs = Math.max(longestMs, client.clock.monotonicMs() - startedMs)
-      await world.sleep(200)
-    }
-    await restarts
-    expect(longestMs).toBeLessThan(1_000)
-  }))
+      for (const kind of ['group', 'transaction'] as const) {
+        const found = await Promise.all(names.map((name) => client.cluster.coordinator(kind, name)))
+        expect(found.map(({ nodeId }) => nodeId).sort()).toEqual(NODES)
+      }
+
+      let isOver = false
+      const restarts = (async () => {
+        for (const id of NODES) {
+          await cluster.node(id).stop()
+          await cluster.node(id).start()
+          await world.sleep(1_000)
+        }
+        isOver = true
+      })()
+      let longestMs = 0
+      while (!isOver) {
+        const startedMs = client.clock.monotonicMs()
+        await commitAll()
+        longestMs = Math.max(longestMs, client.clock.monotonicMs() - startedMs)
+        await world.sleep(200)
+      }
+      await restarts
+      expect(longestMs).toBeLessThan(1_000)
+    }),
+)
 
 test('a joining member finds the new coordinator when the old one loses power', () =>
   play('power loss during a join', async ({ world, cluster, client }) => {

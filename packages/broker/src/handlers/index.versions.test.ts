@@ -152,7 +152,7 @@ it.each([
   ['a follower', 3, 9092],
   ['one controller', 1, 9093],
   ['the other controller', 2, 9093],
-])('encodes the responses of %s at every version', async (_role, id, port) => {
+])('encodes the responses of %s at every version', { tags: 'slow' }, async (_role, id, port) => {
   const { network, clock } = cluster.node(id).clientPlatform
   const failures: string[] = []
   const apis = await Promise.all(

@@ -57,7 +57,7 @@ async function withBroker(
 const filesOf = async ({ node, directory }: SimulatedBroker) =>
   (await node.platform.disk.list(directory)).map(({ name }) => name)
 
-it("merges a group's history from all brokers that coordinated it, across a restart", async () => {
+it("merges a group's history from all brokers that coordinated it, across a restart", { tags: 'slow' }, async () => {
   const world = new World('moving coordinator')
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1], brokerIds: [1, 2, 3], settings })
   await world.run(async () => {

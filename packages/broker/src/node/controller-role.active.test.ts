@@ -51,7 +51,9 @@ it('three controllers elect an active one, and another when it fails', async () 
   })
 })
 
-it("a controller failover only delays a broker's clients, even in the middle of a request", async () => {
+it("a controller failover only delays a broker's clients, even in the middle of a request", {
+  tags: 'slow',
+}, async () => {
   const world = new World('a controller dies at work')
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: CONTROLLERS, brokerIds: [4] })
   await world.run(async () => {

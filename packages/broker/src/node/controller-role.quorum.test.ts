@@ -88,7 +88,9 @@ const upgrade = (node: SimulatedBroker, validateOnly = false) =>
     }),
   )
 
-it('a standalone node adds a broker and a controller, and then hands over its controller role', async () => {
+it('a standalone node adds a broker and a controller, and then hands over its controller role', {
+  tags: 'slow',
+}, async () => {
   const world = new World('growing')
   const first = await SimulatedBroker.prepare(world, { name: 'node-1', features: new Map(), settings: eagerSnapshots })
   const broker = await newcomer(world, 2, 'broker')
@@ -166,7 +168,7 @@ it('a standalone node adds a broker and a controller, and then hands over its co
   })
 })
 
-it('a node that is new, far behind, or has a damaged snapshot gets one from the leader', async () => {
+it('a node that is new, far behind, or has a damaged snapshot gets one from the leader', { tags: 'slow' }, async () => {
   const world = new World('snapshots between nodes')
   const ids = { controllerIds: [1, 2, 3], brokerIds: [4, 5] }
   const cluster = await SimulatedCluster.prepare(world, { ...ids, settings: eagerSnapshots })

@@ -68,7 +68,7 @@ describe('responses', () => {
     expect(encodeResponse(messages.syncGroupApi, 5, 0, { assignment: new Uint8Array(100_000) }, 8_000)).toHaveLength(3)
   })
 
-  it('reject a DescribeConfigs for more than a million settings', async () => {
+  it('reject a DescribeConfigs for more than a million settings', { tags: 'slow' }, async () => {
     const resources = times(70_000, (index) => ({
       resourceType: 32,
       resourceName: `g${index}`,
@@ -90,7 +90,9 @@ describe('responses', () => {
     expect(values).toEqual(['604800000', '5000', '604800000'])
   })
 
-  it('reject an OffsetFetch that repeats one large offset until it exceeds the size limit', async () => {
+  it('reject an OffsetFetch that repeats one large offset until it exceeds the size limit', {
+    tags: 'slow',
+  }, async () => {
     const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: 'm'.repeat(4_000) }]
     await served.send(
       messages.offsetCommitApi,

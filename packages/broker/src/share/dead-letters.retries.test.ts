@@ -45,7 +45,9 @@ async function work(jobs: string[], worker: (client: Client, world: World, signa
 
 const options = { groupId: 'g', topics: 'jobs', value: string() }
 
-it('dead-letters no job during a 45 second outage, only the job that always fails, with its error', async () => {
+it('dead-letters no job during a 45 second outage, only the job that always fails, with its error', {
+  tags: 'slow',
+}, async () => {
   const done: unknown[] = []
   const letters = await work([...JOBS, 'poison'], async (client, world, signal) => {
     let isDown = true

@@ -53,6 +53,7 @@ async function workOff(options: { compressionType?: 'snappy'; trimTo?: number } 
 
 it.each([{}, { compressionType: 'snappy' }, { trimTo: 400 }] as const)(
   'delivers scattered records once, whole and in time, with few reads, and frees its memory: %j',
+  { tags: 'slow' },
   async (options) => {
     const take = vi.spyOn(PagePool.prototype, 'take')
     expect(await workOff(options)).toBeLessThan(COUNT / 20)
@@ -60,7 +61,7 @@ it.each([{}, { compressionType: 'snappy' }, { trimTo: 400 }] as const)(
   },
 )
 
-it('reads the records from the log if the prefetch memory is exhausted', async () => {
+it('reads the records from the log if the prefetch memory is exhausted', { tags: 'slow' }, async () => {
   vi.spyOn(PagePool.prototype, 'take').mockReturnValue(undefined)
   expect(await workOff()).toBeGreaterThan(COUNT / 2)
 })

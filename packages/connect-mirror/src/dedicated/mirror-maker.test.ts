@@ -156,7 +156,7 @@ test('replicates records unchanged, and picks up new topics, partitions and conf
     ])
   }))
 
-test('bidirectional replication creates no cycles, and replicates heartbeats', () =>
+test('bidirectional replication creates no cycles, and replicates heartbeats', { tags: 'slow' }, () =>
   twoClusters(async ({ world, a, b, start, eventually }) => {
     for (const client of [a, b]) await client.admin.createTopic({ name: 't' })
     await start('one', { 'b->a.enabled': 'true', 'emit.heartbeats.enabled': 'true', topics: '.*t' })
@@ -173,10 +173,12 @@ test('bidirectional replication creates no cycles, and replicates heartbeats', (
       'heartbeats',
       't',
     ])
-  }))
+  }),
+)
 
 test.each(['source', 'target'])(
   'groups continue in the target without a gap, with offset syncs in the %s',
+  { tags: 'slow' },
   (location) =>
     twoClusters(async ({ world, a, b, start, eventually }) => {
       await a.admin.createTopic({ name: 't' })
@@ -231,7 +233,7 @@ test.each([
       'exactly.once.support': 'requested',
     },
   ],
-])('%s: a killed node and an outage of the source lose no record', (mode, given) =>
+])('%s: a killed node and an outage of the source lose no record', { tags: 'slow' }, (mode, given) =>
   twoClusters(async ({ world, a, b, source, start, eventually }) => {
     await a.admin.createTopic({ name: 't', partitions: 2 })
     const settings = { ...given, 'tasks.max': '2', 'replication.policy.class': 'IdentityReplicationPolicy' }

@@ -40,35 +40,38 @@ async function harm({ world, broker }: SimulatedConnect, join: (name: string) =>
   await end()
 }
 
-test.each(seeds)('after random faults, each job runs once and each record has arrived: seed %i', (seed) =>
-  simulateConnect(async (simulated) => {
-    const isExactlyOnce = seed % 2 === 0
-    const flushed = new Set<unknown>()
-    const plugins = [countingSource().plugin, bufferingSink(flushed)]
-    const settings = {
-      ...clusterSettings('g'),
-      'session.timeout.ms': '6000',
-      'scheduled.rebalance.max.delay.ms': '2000',
-      'exactly.once.source.support': isExactlyOnce ? 'enabled' : 'disabled',
-    }
-    const workers = new Map<string, RunningWorker>()
-    const join = async (name: string) => workers.set(name, await simulated.start(name, plugins, settings))
-    for (const name of NAMES) await join(name)
-    const { herder } = workers.get('a')!
-    await herder.putConnector('x', { 'connector.class': 'Counting', 'tasks.max': '3', count: String(COUNT) })
-    await herder.putConnector('y', { 'connector.class': 'Buffering', 'tasks.max': '2', topics: 'x' })
-    for (let round = 0; round < 5; round += 1) await harm(simulated, join)
-    await simulated.eventually(async () => {
-      const running = [...workers].flatMap(([name, worker]) =>
-        [...worker.herder.supervisor.runs.keys()].map((job) => `${job} RUNNING ${name} null`),
-      )
-      const reported = [...workers.get('a')!.herder.parts.statuses.statuses].map(
-        ([job, { state, worker_id, trace }]) => `${job} ${state} ${worker_id} ${trace}`,
-      )
-      expect(reported.sort()).toEqual(running.sort())
-      expect([running.length, flushed.size]).toEqual([7, expected.length])
-      const written = await simulated.values('x')
-      expect((isExactlyOnce ? written : [...new Set(written)]).sort()).toEqual(expected)
-    })
-  }, seed),
+test.each(seeds)(
+  'after random faults, each job runs once and each record has arrived: seed %i',
+  { tags: 'slow' },
+  (seed) =>
+    simulateConnect(async (simulated) => {
+      const isExactlyOnce = seed % 2 === 0
+      const flushed = new Set<unknown>()
+      const plugins = [countingSource().plugin, bufferingSink(flushed)]
+      const settings = {
+        ...clusterSettings('g'),
+        'session.timeout.ms': '6000',
+        'scheduled.rebalance.max.delay.ms': '2000',
+        'exactly.once.source.support': isExactlyOnce ? 'enabled' : 'disabled',
+      }
+      const workers = new Map<string, RunningWorker>()
+      const join = async (name: string) => workers.set(name, await simulated.start(name, plugins, settings))
+      for (const name of NAMES) await join(name)
+      const { herder } = workers.get('a')!
+      await herder.putConnector('x', { 'connector.class': 'Counting', 'tasks.max': '3', count: String(COUNT) })
+      await herder.putConnector('y', { 'connector.class': 'Buffering', 'tasks.max': '2', topics: 'x' })
+      for (let round = 0; round < 5; round += 1) await harm(simulated, join)
+      await simulated.eventually(async () => {
+        const running = [...workers].flatMap(([name, worker]) =>
+          [...worker.herder.supervisor.runs.keys()].map((job) => `${job} RUNNING ${name} null`),
+        )
+        const reported = [...workers.get('a')!.herder.parts.statuses.statuses].map(
+          ([job, { state, worker_id, trace }]) => `${job} ${state} ${worker_id} ${trace}`,
+        )
+        expect(reported.sort()).toEqual(running.sort())
+        expect([running.length, flushed.size]).toEqual([7, expected.length])
+        const written = await simulated.values('x')
+        expect((isExactlyOnce ? written : [...new Set(written)]).sort()).toEqual(expected)
+      })
+    }, seed),
 )

@@ -112,7 +112,7 @@ const serverUrl = process.env.OTTLA_TEST_OPENSEARCH_URL ?? ''
 if (serverUrl === '')
   console.warn('skipped: the tests against a real OpenSearch or Elasticsearch need OTTLA_TEST_OPENSEARCH_URL')
 
-describe.skipIf(serverUrl === '')('with a real server', () => {
+describe.skipIf(serverUrl === '')('with a real server', { tags: 'databases' }, () => {
   let indexCount = 0
   function newIndex() {
     const topic = `ottla-test-${process.pid}-${++indexCount}`

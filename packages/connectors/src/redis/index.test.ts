@@ -95,7 +95,7 @@ const changes = (...pairs: [key: string, value: string | Buffer | null][]) =>
   pairs.map(([key, value], offset) => sinkRecord(offset, { key, value }))
 const history = changes(['a', '1'], ['b', '1'], ['c', null], ['a', Buffer.from('2')], ['b', null], ['c', 'Köln'])
 
-describe.skipIf(!hasRedis)('the Redis sink', () => {
+describe.skipIf(!hasRedis)('the Redis sink', { tags: 'databases' }, () => {
   test('stores the last value of each key in database 1, and deletes a key on a tombstone', async () => {
     const { cli, start } = await redisServer()
     await cli('-n', '1', 'set', 'b', 'old')

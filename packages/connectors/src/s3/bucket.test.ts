@@ -12,7 +12,7 @@ import { sinkRecord } from '../testing/sink-record.ts'
 import { s3Sink } from './index.ts'
 import { BYTES } from './settings.ts'
 
-describe.skipIf(!hasMinio)('the S3 sink (needs MinIO)', () => {
+describe.skipIf(!hasMinio)('the S3 sink (needs MinIO)', { tags: 'databases' }, () => {
   let minio: Minio
   let count = 0
 

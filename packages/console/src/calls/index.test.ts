@@ -324,7 +324,9 @@ it('decodes the records of __consumer_offsets', async () => {
   ])
 })
 
-it('shows, filters and rewrites Avro in its readable form, and exports its JSON encoding', async () => {
+it('shows, filters and rewrites Avro in its readable form, and exports its JSON encoding', {
+  tags: 'slow',
+}, async () => {
   await create('charges')
   const fields = [
     { name: 'amount', type: { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 } },

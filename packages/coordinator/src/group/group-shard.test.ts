@@ -235,6 +235,7 @@ describe('oversized state', () => {
 
   it(
     'of a group with 100,000 members is released when the sessions expire',
+    { tags: 'slow' },
     () =>
       scene(async (scene) => {
         const joins: Promise<unknown>[] = []
@@ -316,7 +317,7 @@ describe('members that make extreme requests or disappear', () => {
       expect(turns.mock.calls.filter(([name]) => name === 'resolve g').length).toBeGreaterThan(40)
     }))
 
-  it('offer a consumer group too many protocols to compare pairwise', () =>
+  it('offer a consumer group too many protocols to compare pairwise', { tags: 'slow' }, () =>
     scene(async (scene) => {
       const joining = { memberEpoch: 0, rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'], topicPartitions: [] }
       await scene.consumerHeartbeat({ ...joining, memberId: 'c' })
@@ -327,7 +328,8 @@ describe('members that make extreme requests or disappear', () => {
       expect(names([await join(offering(20_000, 'p'))])).toEqual(['NONE'])
       expect(names([await join(offering(400_000, 'q'))])).toEqual(['INCONSISTENT_GROUP_PROTOCOL'])
       expect(names([await join([...offering(1, 'q'), ...offering(1, 'p')])])).toEqual(['NONE'])
-    }))
+    }),
+  )
 
   it('give reasons of the maximum length, which a consumer group truncates in its log messages', () =>
     scene(async (scene) => {

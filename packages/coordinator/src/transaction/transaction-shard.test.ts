@@ -241,7 +241,7 @@ describe('timeouts', () => {
       expect(await on.begin({ expected: slow })).toMatchObject({ kind: 'done', producerId: 1000 })
     }))
 
-  it('do not apply to a two-phase commit transaction', () =>
+  it('do not apply to a two-phase commit transaction', { tags: 'slow' }, () =>
     scene(async (on) => {
       const producer = await on.producer({ timeoutMs: 'unlimited' })
       await on.add(producer)
@@ -249,7 +249,8 @@ describe('timeouts', () => {
       await on.world.sleep(30 * 24 * 3_600_000)
       expect(await on.state()).toBe('Ongoing')
       expect(await on.end(producer)).toMatchObject({ kind: 'done' })
-    }))
+    }),
+  )
 
   it('expire unused transactional ids', () =>
     scene(async (on) => {

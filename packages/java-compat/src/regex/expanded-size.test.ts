@@ -32,7 +32,7 @@ const expression = fc.letrec<{ whole: string; part: string }>((tie) => ({
 })).whole
 
 describe('expandedSize', () => {
-  it('is near the size of the program, for whatever RE2 compiles', () => {
+  it('is near the size of the program, for whatever RE2 compiles', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(expression, (pattern) => {
         const size = programSize(pattern)

@@ -278,7 +278,7 @@ describe('randomly corrupted files', () => {
     ['__cluster_metadata-0/quorum-state', undefined],
   ]
 
-  it.each(files)('finishes the dump of %s', async (file, decoder) => {
+  it.each(files)('finishes the dump of %s', { tags: 'slow' }, async (file, decoder) => {
     const random = new SeededRandom(11)
     const whole = readFileSync(join(data, file))
     const name = file.replace(/^.*\//, '')

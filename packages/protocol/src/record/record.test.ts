@@ -169,7 +169,7 @@ describe('hostile bytes', () => {
     expect(kindOf(() => batch!.recordCursor())).toBe('truncated')
   })
 
-  test('any corruption yields in-bounds records or a CorruptBatchError', () => {
+  test('any corruption yields in-bounds records or a CorruptBatchError', { tags: 'slow' }, () => {
     const builder = new RecordBatchBuilder()
     for (let index = 0; index < 20; index += 1) {
       builder.append(1_700_000_000_000 + index * 1_000, bytesOf(`key-${index}`), bytesOf('v'.repeat(index * 7)), [

@@ -88,7 +88,7 @@ it('chooses by partition, key, time and filter', async () => {
   expect(await keysOf(filter('value.n > 2 || key == "k1"'))).toEqual(['k1', 'k3', 'k4'])
 })
 
-it('ends a stream whose filter times out, and serves the next one', async () => {
+it('ends a stream whose filter times out, and serves the next one', { tags: 'slow' }, async () => {
   await topicWith('endless', 1, [null, 'x'])
   for (const expression of ['(() => { for (;;); })()', '"a".repeat(2e6).indexOf("a".repeat(1e6) + "b")']) {
     const failure = (await (await open('endless', `until=end&${filter(expression)}`)).until('failure')).at(-1)!

@@ -209,7 +209,7 @@ it('writes failed values to the dead letter topic without secrets, and lets them
   }
 })
 
-it('times out rules that never finish, and reports invalid ones', async () => {
+it('times out rules that never finish, and reports invalid ones', { tags: 'slow' }, async () => {
   const numbers = `[${Array.from({ length: 200 }, (_, index) => index).join()}]`
   const endless = `${`${numbers}.all(a, `.repeat(8)}true${')'.repeat(8)}`
   const cases = [

@@ -348,7 +348,7 @@ it.each([
   expect(findings.length === 0).toBe(isCompatible)
 })
 
-it('compares large unions that were reordered or changed throughout', () => {
+it('compares large unions that were reordered or changed throughout', { tags: 'slow' }, () => {
   const events = (more: object) =>
     Array.from({ length: 500 }, (_, n) => closed({ type: { ...string, const: `e${n}` }, ...more }))
   const before = { oneOf: events({}) }
@@ -359,7 +359,7 @@ it('compares large unions that were reordered or changed throughout', () => {
   ])
 })
 
-it('gives up on schemas that are too large or deep to compare', () => {
+it('gives up on schemas that are too large or deep to compare', { tags: 'slow' }, () => {
   const many = (keyword: string) => ({
     oneOf: Array.from({ length: 300 }, (_, n) => closed({ [keyword + n]: string })),
   })

@@ -261,7 +261,7 @@ describe('any text', () => {
     expect((await plan(text, shop)).last).toBeDefined(),
   )
 
-  test('gives a plan or a SqlError', async () => {
+  test('gives a plan or a SqlError', { tags: 'slow' }, async () => {
     const texts = fc
       .tuple(fc.constantFrom(...seeds), fc.array(edit, { minLength: 1, maxLength: 2 }))
       .map(([tokens, edits]) => edits.reduce(mutate, tokens).join(' '))

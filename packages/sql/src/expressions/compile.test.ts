@@ -240,7 +240,7 @@ describe('large expressions', () => {
     expect(evaluator.evaluate(`${'ABS('.repeat(190)}quantity${')'.repeat(190)}`, COLUMNS)).toBe('3')
   })
 
-  it('runs long lists and chains', () => {
+  it('runs long lists and chains', { tags: 'slow' }, () => {
     const numbers = Array.from({ length: 100_000 }, (_, index) => index)
     expect(evaluator.evaluate(`n IN (${numbers.join()})`, { N: '99999' })).toBe('true')
     const chain = numbers.slice(0, 3000).map((number) => `n = ${number}`)

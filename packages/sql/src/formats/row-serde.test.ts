@@ -189,7 +189,7 @@ describe('JSON', () => {
     fc.assert(property, { seed: 2, numRuns: 500 })
   })
 
-  test('the scanner returns what the general parser returns, or gives up', () => {
+  test('the scanner returns what the general parser returns, or gives up', { tags: 'slow' }, () => {
     const type = structType(fieldsOf({ ...scalarTypes, ...nestedTypes, SMALL: sql.decimalType(4, 2), id: INTEGER }))
     const shape = new JsonShape(type)
     const unusedShape = new JsonShape(type)

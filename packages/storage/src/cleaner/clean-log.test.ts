@@ -61,7 +61,9 @@ function roundOptions(platform: Platform, options: Partial<RoundOptions> = {}): 
 }
 
 describe('a cleaned log', () => {
-  test('yields the same final key values from any start offset, and preserves producer state', async () => {
+  test('yields the same final key values from any start offset, and preserves producer state', {
+    tags: 'slow',
+  }, async () => {
     const round = fc.record({
       mapKeys: fc.constantFrom(17, 100),
       afterMs: fc.constantFrom(0, 500, 1_500),

@@ -138,6 +138,7 @@ async function endAt(
 describe('a segment swap', () => {
   test.each(['kill', 'crash'] as const)(
     'leaves either the old or the new segments after a %s at any step',
+    { tags: 'slow' },
     async (ending) => {
       const steps = await stepsOf(swap, prepare)
       const outcomes = new Set<string>()
@@ -161,7 +162,7 @@ describe('a segment swap', () => {
     },
   )
 
-  test('survives a second crash during its recovery', async () => {
+  test('survives a second crash during its recovery', { tags: 'slow' }, async () => {
     const steps = await stepsOf(swap, prepare)
     for (let step = 0; step <= steps; step += 1) {
       for (let again = 0; again < 30; again += 1) {

@@ -252,35 +252,39 @@ describe('a partition', () => {
 })
 
 describe('a failure at any step of compaction', () => {
-  test.each(['kill', 'crash'] as const)('a %s leaves every key with its newest value', async (ending) => {
-    let isOverAtEnd = false
-    for (let step = 0; !isOverAtEnd; step += ending === 'kill' ? 3 : 1) {
-      const world = new World(`${ending} ${step}`)
-      const node = world.node('a')
-      const { log, cleaner } = await world.run(() => open(node))
-      await world.run(() => fill(log, 24))
-      log.setConfig({ ...log.config, segmentSizeBytes: 2_000 })
-      const before = await world.run(() => tableIn(log))
-      const { recoveryPoint, logEndOffset } = log
-      let isOver = false
-      void cleaner.cleanOnce().then(() => {
-        isOver = true
-      })
-      const startMs = world.nowMs
-      await world.until(() => isOver || world.nowMs - startMs >= step)
-      isOverAtEnd = isOver
-      node[ending]()
-      node.restart()
-      await world.run(async () => {
-        const after = await open(node, { wasCleanShutdown: false, recoveryPoint })
-        expect(after.log.logEndOffset).toBe(logEndOffset)
-        expect(await tableIn(after.log)).toEqual(before)
-        // The next cleaning round succeeds too.
-        await after.cleaner.cleanOnce()
-        expect(await tableIn(after.log)).toEqual(before)
-        expect(after.environment.failures).toEqual([])
-        expect(after.cleaner.isUncleanable(after.log.cleanable)).toBe(false)
-      })
-    }
-  })
+  test.each(['kill', 'crash'] as const)(
+    'a %s leaves every key with its newest value',
+    { tags: 'slow' },
+    async (ending) => {
+      let isOverAtEnd = false
+      for (let step = 0; !isOverAtEnd; step += ending === 'kill' ? 3 : 1) {
+        const world = new World(`${ending} ${step}`)
+        const node = world.node('a')
+        const { log, cleaner } = await world.run(() => open(node))
+        await world.run(() => fill(log, 24))
+        log.setConfig({ ...log.config, segmentSizeBytes: 2_000 })
+        const before = await world.run(() => tableIn(log))
+        const { recoveryPoint, logEndOffset } = log
+        let isOver = false
+        void cleaner.cleanOnce().then(() => {
+          isOver = true
+        })
+        const startMs = world.nowMs
+        await world.until(() => isOver || world.nowMs - startMs >= step)
+        isOverAtEnd = isOver
+        node[ending]()
+        node.restart()
+        await world.run(async () => {
+          const after = await open(node, { wasCleanShutdown: false, recoveryPoint })
+          expect(after.log.logEndOffset).toBe(logEndOffset)
+          expect(await tableIn(after.log)).toEqual(before)
+          // The next cleaning round succeeds too.
+          await after.cleaner.cleanOnce()
+          expect(await tableIn(after.log)).toEqual(before)
+          expect(after.environment.failures).toEqual([])
+          expect(after.cleaner.isUncleanable(after.log.cleanable)).toBe(false)
+        })
+      }
+    },
+  )
 })

@@ -445,7 +445,7 @@ test('an I/O error while opening a log is reported as a disk failure', () =>
  * the appends, including everything acknowledged before a kill or flushed before a machine crash. All derived state
  * must match the batches.
  */
-describe('random workloads', () => {
+describe('random workloads', { tags: 'slow' }, () => {
   test.each(Array.from({ length: 30 }, (_, index) => index))('seed %i', async (seed) => {
     const world = new World(seed)
     const node = world.node('a')

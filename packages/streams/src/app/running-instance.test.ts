@@ -553,20 +553,23 @@ describe('a backlog that is in time order in each partition', () => {
     ['two repartitioned streams', {}],
     ['a repartitioned stream and a keyed one', {}],
     ['a repartitioned stream and a keyed one', exactlyOnce],
-  ] as const)('loses nothing with task.time.alignment in a join of %s and a second window (%o)', (name, options) =>
-    Scene.run(async (scene) => {
-      for (const input of ['in', 'table', 'dead']) await writeBacklog(scene, input, { isKeyed: input === 'dead' })
-      const builder = new StreamsBuilder()
-      let count = 0
-      joins[name](builder)
-        .groupBy((_key, value) => `${Number(value) % 5}`, text)
-        .windowedBy(TimeWindows.ofSizeWithNoGrace(2000))
-        .count()
-        .toStream()
-        .foreach(() => void count++)
-      await scene.start('a', builder.build(), { ...options, ...aligned })
-      await scene.until(() => count === COUNT)
-    }, PARTITIONS),
+  ] as const)(
+    'loses nothing with task.time.alignment in a join of %s and a second window (%o)',
+    { tags: 'slow' },
+    (name, options) =>
+      Scene.run(async (scene) => {
+        for (const input of ['in', 'table', 'dead']) await writeBacklog(scene, input, { isKeyed: input === 'dead' })
+        const builder = new StreamsBuilder()
+        let count = 0
+        joins[name](builder)
+          .groupBy((_key, value) => `${Number(value) % 5}`, text)
+          .windowedBy(TimeWindows.ofSizeWithNoGrace(2000))
+          .count()
+          .toStream()
+          .foreach(() => void count++)
+        await scene.start('a', builder.build(), { ...options, ...aligned })
+        await scene.until(() => count === COUNT)
+      }, PARTITIONS),
   )
 
   test('loads the table of a join although its rows are newer than an aligned stream', () =>

@@ -55,33 +55,37 @@ const scenario = fc.record({
   isFiltered: fc.boolean(),
 })
 
-test.each(Object.keys(joins))('%s ends with the correct result, whichever updates the caches delay', async (name) => {
-  const join = joins[name]!
-  const property = fc.asyncProperty(scenario, async ({ changes, cached, cacheMaxBytes, isFiltered }) => {
-    const builder = new StreamsBuilder({ defaults: serdes })
-    const fits = (value: string) => !isFiltered || value !== '1b'
-    const [left, right] = ['left', 'right'].map((side) => {
-      const table = builder.table<string, string>(side, {
-        store: side,
-        isCached: (cached as readonly string[]).includes(side),
+test.each(Object.keys(joins))(
+  '%s ends with the correct result, whichever updates the caches delay',
+  { tags: 'slow' },
+  async (name) => {
+    const join = joins[name]!
+    const property = fc.asyncProperty(scenario, async ({ changes, cached, cacheMaxBytes, isFiltered }) => {
+      const builder = new StreamsBuilder({ defaults: serdes })
+      const fits = (value: string) => !isFiltered || value !== '1b'
+      const [left, right] = ['left', 'right'].map((side) => {
+        const table = builder.table<string, string>(side, {
+          store: side,
+          isCached: (cached as readonly string[]).includes(side),
+        })
+        return isFiltered ? table.filter(fits) : table
       })
-      return isFiltered ? table.filter(fits) : table
+      join.build(left!, right!).toStream().to('out')
+      const driver = new TopologyTestDriver(builder.build(), { cacheMaxBytes })
+      const rows: Record<string, Rows> = { left: new Map(), right: new Map() }
+      for (const [timestamp, { side, key, value, commit }] of changes.entries()) {
+        const bytes = { key: Buffer.from(key), value: value === null ? null : Buffer.from(value) }
+        await driver.pipe({ topic: side, ...bytes, timestamp, headers: [] }, { commit })
+        if (value !== null && fits(value)) rows[side]!.set(key, value)
+        else rows[side]!.delete(key)
+      }
+      await driver.commit()
+      const results = driver.createOutputTopic(topic('out', serdes)).readKeyValuesToMap()
+      const lookUp = (key: string | null) => rows.right!.get(key ?? '') ?? null
+      for (const key of ['1', '2']) {
+        expect(results.get(key) ?? null).toBe(join.expected(rows.left!.get(key) ?? null, lookUp, key))
+      }
     })
-    join.build(left!, right!).toStream().to('out')
-    const driver = new TopologyTestDriver(builder.build(), { cacheMaxBytes })
-    const rows: Record<string, Rows> = { left: new Map(), right: new Map() }
-    for (const [timestamp, { side, key, value, commit }] of changes.entries()) {
-      const bytes = { key: Buffer.from(key), value: value === null ? null : Buffer.from(value) }
-      await driver.pipe({ topic: side, ...bytes, timestamp, headers: [] }, { commit })
-      if (value !== null && fits(value)) rows[side]!.set(key, value)
-      else rows[side]!.delete(key)
-    }
-    await driver.commit()
-    const results = driver.createOutputTopic(topic('out', serdes)).readKeyValuesToMap()
-    const lookUp = (key: string | null) => rows.right!.get(key ?? '') ?? null
-    for (const key of ['1', '2']) {
-      expect(results.get(key) ?? null).toBe(join.expected(rows.left!.get(key) ?? null, lookUp, key))
-    }
-  })
-  await fc.assert(property, { seed: 5, numRuns: 300 })
-})
+    await fc.assert(property, { seed: 5, numRuns: 300 })
+  },
+)

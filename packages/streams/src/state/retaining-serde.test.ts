@@ -31,7 +31,9 @@ function open(retains) {
   return { store, context, seen, calls }
 }
 
-test('a store that retains values reads, logs and forwards the same as one that serializes them', () => {
+test('a store that retains values reads, logs and forwards the same as one that serializes them', {
+  tags: 'slow',
+}, () => {
   const kind = fc.constantFrom('put', 'put', 'put', 'put', 'get', 'get', 'getFlushed', 'delete', 'scan', 'flush')
   const steps = fc.array(fc.tuple(kind, fc.constantFrom('a', 'a', 'b', 'c', 'd'), fc.nat(999)), { size: 'large' })
   const run = (retains, all) => {

@@ -21,7 +21,7 @@ afterAll(async () => {
   rmSync(stateDir, { recursive: true, force: true })
 })
 
-test('workers share the tasks, answer calls, and all stop when one fails', async () => {
+test('workers share the tasks, answer calls, and all stop when one fails', { tags: 'slow' }, async () => {
   const bootstrapServers = broker.bootstrap
   const client = await connect({ bootstrapServers })
   const consumer = { groupInstanceId: 'machine', heartbeatIntervalMs: 200 }

@@ -104,7 +104,7 @@ describe('a directory', () => {
   })
 })
 
-describe.skipIf(!hasMinio)('S3 (needs MinIO)', () => {
+describe.skipIf(!hasMinio)('S3 (needs MinIO)', { tags: 'databases' }, () => {
   let minio: Minio
   const url = (bucket = 'cold') => `s3://${bucket}/cluster a?endpoint=${minio.endpoint}`
   const key = (secret = minio.secretAccessKey) => ({

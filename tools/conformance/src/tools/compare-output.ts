@@ -44,7 +44,10 @@ export function differenceOf(run: RecordedRun, printed: Printed, fill: (text: st
     !run.args.includes('--formatter') &&
     total(run.stderr) !== total(printed.stderr)
   ) {
-    return `${total(printed.stderr)}, not ${total(run.stderr)}`
+    // A consumer with a timeout ends normally if the timeout expires before its last record has arrived.
+    const countOf = (text: string) => Number(/\d+/.exec(total(text) ?? '')?.[0])
+    const hasTimedOut = run.args.includes('--timeout-ms') && countOf(printed.stderr) < countOf(run.stderr)
+    return `${hasTimedOut ? 'timed out: ' : ''}${total(printed.stderr)}, not ${total(run.stderr)}`
   }
   const isUnordered = UNORDERED.test(run.tool) || run.order?.includes('stdout') === true
   return linesDiffer(linesOf(fill(withoutTraces(run.stdout))), linesOf(printed.stdout), isUnordered)

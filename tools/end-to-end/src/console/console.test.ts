@@ -12,8 +12,6 @@ import {
   ottla,
   ottlaNode,
   RegistryProcess,
-  RUNS_SLOW_TESTS,
-  SLOW_TEST,
   ThreeNodes,
 } from '@ottla/rig'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -40,10 +38,7 @@ const HOUR_MS = 3600_000
 /** If set, the operator tests run against this Apache Kafka version. */
 const kafkaVersion = process.env.OTTLA_CONSOLE_TEST_KAFKA
 
-/** `npm test` runs a few everyday tasks. The API tests of `@ottla/console` cover the logic of the others. */
-const slowTest = test.skipIf(!RUNS_SLOW_TESTS)
-const slowTestOnOttla = test.skipIf(!RUNS_SLOW_TESTS || kafkaVersion)
-if (!RUNS_SLOW_TESTS) console.warn(`skipped most tests of the console, which are ${SLOW_TEST}`)
+const testOnOttla = test.skipIf(kafkaVersion)
 
 let folder: string
 
@@ -54,7 +49,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
   })
   afterAll(() => rmSync(folder, { recursive: true }))
 
-  slowTest('runs SQL, shows exact live results, and honours read-only mode and masks', async () => {
+  test('runs SQL, shows exact live results, and honours read-only mode and masks', async () => {
     const { broker, urlOf } = await launchWithConsole(['sql'])
     onTestFinished(() => broker.dispose())
     const run = async (text: string) => {
@@ -139,7 +134,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       }
       cluster = await (kafkaVersion
         ? launchBesideKafka(kafkaVersion, settings)
-        : launchWithConsole(RUNS_SLOW_TESTS ? ['schema-registry', 'connect'] : [], settings))
+        : launchWithConsole(['schema-registry', 'connect'], settings))
       client = await connect({ bootstrapServers: cluster.broker.bootstrap })
       await create('orders', 3)
       const timestampMs = Date.now() - 2 * HOUR_MS
@@ -254,43 +249,40 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       expect(await page.locator('body img, body script').count()).toBe(0)
     })
 
-    slowTest(
-      'creates a topic, writes, compares, copies, exports and imports messages, and deletes the topic',
-      async () => {
-        await open('/topics')
-        await done('Create topic', { name: 'drafts', settings: 'retention.ms=86400000' })
-        await submit('Write message', { key: 'a', value: '{"total":', valueFormat: 'json' })
-        await sees('The value is not valid JSON')
-        await press('Cancel')
-        await done('Write message', { key: 'a', value: '{"total":1,"paid":true}', headers: 'by=hand' })
-        await follow('0')
-        await press('Mark to compare')
-        await done('Edit and write', { value: '{"total":2,"paid":true}' })
-        await done('Copy to topic')
-        await expectRows('"total":1', '"total":2', '"total":1')
-        const [download] = await Promise.all([page.waitForEvent('download'), follow('Export CSV')])
-        const file = join(folder, download.suggestedFilename())
-        await download.saveAs(file)
-        expect(readFileSync(file, 'utf8').trim().split('\n')).toHaveLength(4)
-        await done('Import', { file })
-        await sees('Imported 3 messages')
-        await follow('4')
-        await follow('Compare with marked')
-        await page.locator('ins').waitFor()
-        expect(await page.locator('del, ins').allInnerTexts()).toEqual(['−   "total": 1,', '+   "total": 2,'])
-        await open('/topic?name=drafts&tab=settings&q=retention.ms')
-        await sees('1 d')
-        await press('Delete topic')
-        await dialog().getByLabel('Type its name').fill('drafts')
-        await dialog().locator('[type=submit]').click()
-        await page.waitForURL('**/topics')
-        await expect
-          .poll(async () => (await client.admin.listTopics()).map(({ name }) => name), WITHIN)
-          .not.toContain('drafts')
-      },
-    )
+    test('creates a topic, writes, compares, copies, exports and imports messages, and deletes the topic', async () => {
+      await open('/topics')
+      await done('Create topic', { name: 'drafts', settings: 'retention.ms=86400000' })
+      await submit('Write message', { key: 'a', value: '{"total":', valueFormat: 'json' })
+      await sees('The value is not valid JSON')
+      await press('Cancel')
+      await done('Write message', { key: 'a', value: '{"total":1,"paid":true}', headers: 'by=hand' })
+      await follow('0')
+      await press('Mark to compare')
+      await done('Edit and write', { value: '{"total":2,"paid":true}' })
+      await done('Copy to topic')
+      await expectRows('"total":1', '"total":2', '"total":1')
+      const [download] = await Promise.all([page.waitForEvent('download'), follow('Export CSV')])
+      const file = join(folder, download.suggestedFilename())
+      await download.saveAs(file)
+      expect(readFileSync(file, 'utf8').trim().split('\n')).toHaveLength(4)
+      await done('Import', { file })
+      await sees('Imported 3 messages')
+      await follow('4')
+      await follow('Compare with marked')
+      await page.locator('ins').waitFor()
+      expect(await page.locator('del, ins').allInnerTexts()).toEqual(['−   "total": 1,', '+   "total": 2,'])
+      await open('/topic?name=drafts&tab=settings&q=retention.ms')
+      await sees('1 d')
+      await press('Delete topic')
+      await dialog().getByLabel('Type its name').fill('drafts')
+      await dialog().locator('[type=submit]').click()
+      await page.waitForURL('**/topics')
+      await expect
+        .poll(async () => (await client.admin.listTopics()).map(({ name }) => name), WITHIN)
+        .not.toContain('drafts')
+    })
 
-    slowTest('writes and reads with schemas, and sees the diff between versions', async () => {
+    test('writes and reads with schemas, and sees the diff between versions', async () => {
       const fields = [{ name: 'id', type: 'int' }]
       const avro = (more: object[]) => ({
         schema: JSON.stringify({ type: 'record', name: 'A', fields: [...fields, ...more] }),
@@ -320,7 +312,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await expect.poll(() => textOf('ins'), WITHIN).toContain('"coupon"')
     })
 
-    slowTest('sees a binary key as a number, and keeps the key and line endings when editing a message', async () => {
+    test('sees a binary key as a number, and keeps the key and line endings when editing a message', async () => {
       await create('letters')
       const key = Buffer.from('0020000000000001', 'hex')
       await client.produce('letters', [{ key, value: 'Dear customer,\r\nyour order\r\n' }])
@@ -336,7 +328,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       expect(written).toEqual([[key, 'Dear customer,\r\nyour refund\r\n']])
     })
 
-    slowTest('aborts a hanging transaction, and sees its marker', async () => {
+    test('aborts a hanging transaction, and sees its marker', async () => {
       await create('payments')
       const batch = new RecordBatchBuilder({
         producerId: 4711,
@@ -364,7 +356,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await expectRows('4711')
     })
 
-    slowTest('sees the topology of a streams group', async () => {
+    test('sees the topology of a streams group', async () => {
       const subtopologies = [
         { subtopologyId: '0', sourceTopics: ['orders'], repartitionSinkTopics: ['totals-by-customer-repartition'] },
         {
@@ -389,7 +381,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       ])
     })
 
-    slowTestOnOttla('creates a connector, sees why it fails, and fixes it without seeing its secrets', async () => {
+    testOnOttla('creates a connector, sees why it fails, and fixes it without seeing its secrets', async () => {
       const config = {
         'connector.class': 'FileStreamSink',
         topics: 'orders',
@@ -432,7 +424,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       await expectRows('orders')
     })
 
-    slowTest('sets a quota, and sees every page fit a phone screen', async () => {
+    test('sets a quota, and sees every page fit a phone screen', async () => {
       await open('/access?tab=quotas')
       await done('Set quota', { name: 'batch', value: '2000000' })
       await expectRows('2 MB/s')
@@ -445,7 +437,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       }
     })
 
-    slowTestOnOttla('keeps chart history across a restart, and the open page reconnects', async () => {
+    testOnOttla('keeps chart history across a restart, and the open page reconnects', async () => {
       await open('/')
       await sees('Busiest topics')
       const timesOf = async () => {
@@ -463,7 +455,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
     })
   })
 
-  slowTestOnOttla('shows a stopped broker, its partitions, and a reassignment to another broker', async () => {
+  testOnOttla('shows a stopped broker, its partitions, and a reassignment to another broker', async () => {
     const nodes = await ThreeNodes.launch({ programOf: (node) => ottlaNode(node), settings: {} })
     onTestFinished(() => nodes.dispose())
     const served = await ConsoleProcess.start(nodes.bootstrap)
@@ -485,7 +477,7 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
     await sees('All replicas are in sync.')
   })
 
-  slowTestOnOttla("signs users in by password and by OIDC, and applies each user's permissions", async () => {
+  testOnOttla("signs users in by password and by OIDC, and applies each user's permissions", async () => {
     const provider = await startIdentityProvider('auditor')
     onTestFinished(provider.stop)
     const plain = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="a"'

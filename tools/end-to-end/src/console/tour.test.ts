@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Client, connect } from '@ottla/client'
-import { ConsoleProcess, freePort, ottlaNode, RUNS_SLOW_TESTS, SLOW_TEST, ThreeNodes } from '@ottla/rig'
+import { ConsoleProcess, freePort, ottlaNode, ThreeNodes } from '@ottla/rig'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { inspectView } from './accessibility.ts'
 import { launchWithConsole, postJson } from './broker-with-console.ts'
@@ -20,7 +20,7 @@ import {
   WITHIN,
 } from './browser-steps.ts'
 
-describe.skipIf(!hasBrowser || !RUNS_SLOW_TESTS)(`a tour of two clusters, with axe-core (${SLOW_TEST})`, () => {
+describe.skipIf(!hasBrowser)('a tour of two clusters, with axe-core', () => {
   useBrowser()
   let folder: string
   let shop: Awaited<ReturnType<typeof launchWithConsole>>

@@ -1,9 +1,8 @@
-import { RUNS_SLOW_TESTS } from '@ottla/rig'
 import { describe } from 'vitest'
 import { clusterWorkload } from './cluster.ts'
 import { itRunsSeeds } from './seed-tests.ts'
 
 describe('cluster', () => {
   // A seed takes a second or two.
-  for (let first = 0; first < (RUNS_SLOW_TESTS ? 68 : 4); first += 4) itRunsSeeds(clusterWorkload, first, first + 3)
+  for (let first = 0; first < 68; first += 4) itRunsSeeds(clusterWorkload, first, first + 3)
 })

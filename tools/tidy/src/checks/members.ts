@@ -26,7 +26,7 @@ function checkMember(tree: Tree, member: Member): Finding[] {
       findings.push({ file: `${member.path}/package.json`, message: `has no script '${script}'` })
     }
   }
-  // `npm test` would skip the tests of a package without this script.
+  // `pnpm turbo test` would skip the tests of a package without this script.
   const testScript = `node ${posix.relative(member.path, 'tools/workspace/test-package.mjs')}`
   const hasTests = [...tree.sources.keys()].some((path) => path.startsWith(`${member.path}/`) && isTest(path))
   if (hasTests && member.manifest.scripts?.test !== testScript) {

@@ -10,7 +10,7 @@ import {
 import type { Check } from '../finding.ts'
 import type { Tree } from '../tree.ts'
 
-const MARKS = [...RUN_MARKS, 'file', 'check', 'skip', 'broker', 'prints', 'slow']
+const MARKS = [...RUN_MARKS, 'file', 'check', 'skip', 'broker', 'prints']
 const RUNNABLE_LANGUAGES = ['sh', 'sql', 'ts']
 const HOW = 'see "Code in the docs" in CONTRIBUTING.md'
 

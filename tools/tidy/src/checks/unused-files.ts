@@ -38,7 +38,7 @@ export const unusedFiles: Check = {
 function isEntry(path: string, member: string | undefined): boolean {
   if (member === undefined) return true
   const inside = path.slice(member.length + 1)
-  if (path === 'packages/console-page/src/main.ts') return true
+  if (['packages/console-page/src/main.ts', 'tools/workspace/src/tiers/main.ts'].includes(path)) return true
   if (path.startsWith('apps/')) return /^src\/[\w-]*main\.ts$|^src\/tasks\.ts$/.test(inside)
   if (path.startsWith('tools/') || path.startsWith('examples/')) return /^src\/[\w-]+\.ts$/.test(inside)
   return false

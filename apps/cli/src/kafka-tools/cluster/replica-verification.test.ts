@@ -5,7 +5,9 @@ import { expect, it, vi } from 'vitest'
 import { ReplicaComparison } from './replica-comparison.ts'
 import { verifyReplicas } from './replica-verification.ts'
 
-it('reads all replicas to the end, and reports the lag of a replica whose broker has stopped', async () => {
+it('reads all replicas to the end, and reports the lag of a replica whose broker has stopped', {
+  tags: 'slow',
+}, async () => {
   await using kafka = await startCluster({ topics: { orders: 1, other: 1 }, timeout: '2m' })
   await using client = await connect({ bootstrapServers: kafka.brokers })
   await kafka.topic('orders').produce(['a', 'b'])

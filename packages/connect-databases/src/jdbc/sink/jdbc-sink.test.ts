@@ -40,7 +40,7 @@ function recordsOf(topic: string, schema: ConnectSchema | null, values: readonly
 }
 
 for (const kind of ['PostgreSQL', 'MariaDB', 'SQLite'] as const)
-  describe.skipIf(isMissing(kind))(kind, () => sinkTests(kind))
+  describe.skipIf(isMissing(kind))(kind, { tags: kind === 'SQLite' ? [] : ['databases'] }, () => sinkTests(kind))
 
 function sinkTests(kind: DatabaseKind): void {
   let database: TestDatabase

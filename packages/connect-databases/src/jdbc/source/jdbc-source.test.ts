@@ -33,7 +33,7 @@ async function poll(task: SourceTask): Promise<readonly SourceRecordInput[]> {
 }
 
 for (const kind of ['PostgreSQL', 'MariaDB', 'SQLite'] as const)
-  describe.skipIf(isMissing(kind))(kind, () => sourceTests(kind))
+  describe.skipIf(isMissing(kind))(kind, { tags: kind === 'SQLite' ? [] : ['databases'] }, () => sourceTests(kind))
 
 function sourceTests(kind: DatabaseKind): void {
   const serial = { PostgreSQL: 'bigserial', MariaDB: 'bigint AUTO_INCREMENT', SQLite: 'integer' }[kind]

@@ -49,7 +49,7 @@ describe('a member with a very large subscription', () => {
       expect(await scene.list()).toEqual([])
     }))
 
-  it('can subscribe to 50,000 topics if they fit into a batch', () =>
+  it('can subscribe to 50,000 topics if they fit into a batch', { tags: 'slow' }, () =>
     scene(async (scene) => {
       scene.log.batchesMax = 8_000_000
       const names = topicNames(50_000)
@@ -59,7 +59,8 @@ describe('a member with a very large subscription', () => {
       expect(await epochs(scene)).toBe('Stable 2 2')
       await scene.reload()
       expect(await epochs(scene)).toBe('Stable 2 2')
-    }))
+    }),
+  )
 
   it('counts a topic only once if it names it twice', () =>
     scene(async (scene) => {

@@ -21,39 +21,43 @@ function expectExclusive({ clients }: StreamsPlayer, members: ReadonlySet<string
 }
 
 describe('a streams group', () => {
-  it.each([1, 2, 3, 4, 5, 6, 7, 8])('never has two owners of a task, and converges (seed %i)', (seed) => {
-    const player = new StreamsPlayer(seed)
-    const { random } = player.scene.node.platform
-    const pick = <T>(among: readonly T[]) => among[random.integer(among.length)]!
-    const run = async (line: string) => (await player.perform(parseScenario(line)[0]!.commands[0]!)).join()
-    const caughtUp = `lag=${[0, 1, 2, 3, 4].map((partition) => `1_${partition}:0`).join()}`
-    return player.scene.run(async () => {
-      const members = new Set<string>()
-      await run('config topology=regrouped standbyReplicas=1')
-      for (const topic of ['t', 'through', 'log']) await run(`topic ${topic} 5`)
-      for (let step = 0; step < 300; step++) {
-        const name = pick(NAMES)
-        const join = `join ${name} process=${processOf(name)} ${pick(['', 'lag='])}`
-        const beat = `beat ${name} ${pick(['', '', '', 'lost=1', 'silent=1', caughtUp])}`
-        const rare = pick([`leave ${name}`, join, 'reload', `config standbyReplicas=${random.integer(3)}`])
-        const line = members.has(name) ? (random.integer(8) === 0 ? rare : beat) : join
-        const answer = await run(line)
-        if (line.startsWith('leave') || answer.includes('FENCED')) {
-          members.delete(name)
-          player.clients.get(name)!.tasks = new Map()
-          if (!line.startsWith('leave')) await run(`leave ${name}`)
-        } else if (line === join) members.add(name)
-        expectExclusive(player, members)
-      }
-      for (const name of NAMES) await run(`join ${name} process=${processOf(name)}`)
-      for (let round = 0; round < 12; round++) await run(`beat ${NAMES.join(' ')} ${caughtUp}`)
-      expect(await run('describe')).toMatch(/^group: Stable/)
-      const active = NAMES.map((name) =>
-        [...player.clients.get(name)!.tasks.values()].filter((role) => role === 'active'),
-      )
-      expect(active.map(({ length }) => length)).toEqual([2, 2, 2, 2, 2])
-    })
-  })
+  it.each([1, 2, 3, 4, 5, 6, 7, 8])(
+    'never has two owners of a task, and converges (seed %i)',
+    { tags: 'slow' },
+    (seed) => {
+      const player = new StreamsPlayer(seed)
+      const { random } = player.scene.node.platform
+      const pick = <T>(among: readonly T[]) => among[random.integer(among.length)]!
+      const run = async (line: string) => (await player.perform(parseScenario(line)[0]!.commands[0]!)).join()
+      const caughtUp = `lag=${[0, 1, 2, 3, 4].map((partition) => `1_${partition}:0`).join()}`
+      return player.scene.run(async () => {
+        const members = new Set<string>()
+        await run('config topology=regrouped standbyReplicas=1')
+        for (const topic of ['t', 'through', 'log']) await run(`topic ${topic} 5`)
+        for (let step = 0; step < 300; step++) {
+          const name = pick(NAMES)
+          const join = `join ${name} process=${processOf(name)} ${pick(['', 'lag='])}`
+          const beat = `beat ${name} ${pick(['', '', '', 'lost=1', 'silent=1', caughtUp])}`
+          const rare = pick([`leave ${name}`, join, 'reload', `config standbyReplicas=${random.integer(3)}`])
+          const line = members.has(name) ? (random.integer(8) === 0 ? rare : beat) : join
+          const answer = await run(line)
+          if (line.startsWith('leave') || answer.includes('FENCED')) {
+            members.delete(name)
+            player.clients.get(name)!.tasks = new Map()
+            if (!line.startsWith('leave')) await run(`leave ${name}`)
+          } else if (line === join) members.add(name)
+          expectExclusive(player, members)
+        }
+        for (const name of NAMES) await run(`join ${name} process=${processOf(name)}`)
+        for (let round = 0; round < 12; round++) await run(`beat ${NAMES.join(' ')} ${caughtUp}`)
+        expect(await run('describe')).toMatch(/^group: Stable/)
+        const active = NAMES.map((name) =>
+          [...player.clients.get(name)!.tasks.values()].filter((role) => role === 'active'),
+        )
+        expect(active.map(({ length }) => length)).toEqual([2, 2, 2, 2, 2])
+      })
+    },
+  )
 
   it('rejects a topology that does not fit into a batch, and stores nothing', () =>
     new GroupScene().run(async (scene) => {

@@ -1,0 +1,81 @@
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { workspaceFolder } from '@ottla/rig'
+import { expect, it, onTestFinished } from 'vitest'
+import { formatSummary } from './results.ts'
+import { suites } from './suites.ts'
+import { runTests, type TestRun } from './test-runner.ts'
+
+/** Runs the given test files in a temporary workspace, and returns the closing lines. */
+async function summarize(files: Record<string, string>, run: Partial<TestRun>): Promise<string[]> {
+  const root = mkdtempSync(join(tmpdir(), 'ottla-tiers-'))
+  // The inner vitest sets the exit code of this process if one of its tests fails.
+  const { exitCode } = process
+  onTestFinished(() => {
+    process.exitCode = exitCode
+    rmSync(root, { recursive: true })
+  })
+  mkdirSync(join(root, 'node_modules'))
+  symlinkSync(join(workspaceFolder(), 'node_modules/vitest'), join(root, 'node_modules/vitest'))
+  const config = { test: { globals: true, tags: suites.map(({ name }) => ({ name })) } }
+  for (const [file, text] of Object.entries({
+    ...files,
+    'vitest.config.mjs': `export default ${JSON.stringify(config)}`,
+  })) {
+    mkdirSync(dirname(join(root, file)), { recursive: true })
+    writeFileSync(join(root, file), text)
+  }
+  const results = await runTests({ root, rejectsSkips: false, reporters: [], print: () => {}, ...run })
+  return formatSummary([...results.values()], []).split('\n')
+}
+
+const members = ['packages/a']
+const oneFile = (text: string) => ({ 'packages/a/src/a.test.ts': text })
+
+it('runs every test in exactly one tier and suite', async () => {
+  const fails = (title: string, options = '{}') => `it('${title}', ${options}, () => { throw new Error('ran') })\n`
+  const files = {
+    ...oneFile(fails('plain') + fails('costly', "{ tags: 'slow' }") + fails('server', "{ tags: 'databases' }")),
+    'packages/a/src/b.slow.test.ts': fails('file'),
+    'tools/sim/src/c.test.ts': fails('seed'),
+  }
+  const titles = async (run: Partial<TestRun>) =>
+    (await summarize(files, { rejectsSkips: true, ...run }))
+      .slice(0, -1)
+      .map((line) => / > (\w+).*: ran$/.exec(line)?.[1])
+  expect(await titles({ members: [...members, 'tools/sim'] })).toEqual(['plain'])
+  expect((await titles({ suites: ['slow'] })).sort()).toEqual(['costly', 'file'])
+  expect((await titles({ suites: ['databases', 'sim'] })).sort()).toEqual(['seed', 'server'])
+})
+
+it('fails on a skip only if skips are rejected', async () => {
+  const files = oneFile("it('needs a server', ({ skip }) => skip('not installed'))")
+  expect(await summarize(files, { members })).toEqual(['0 passed, 0 failed, 1 skipped'])
+  expect(await summarize(files, { members, rejectsSkips: true })).toEqual([
+    'failed: packages/a/src/a.test.ts > needs a server: skipped in CI (not installed)',
+    '0 passed, 1 failed, 0 skipped',
+  ])
+})
+
+it('lists retries', async () => {
+  const files = oneFile("it('replays', ({ annotate }) => annotate('timed out', 'retry'))")
+  expect(await summarize(files, { members })).toEqual([
+    'retried: packages/a/src/a.test.ts > replays: timed out',
+    '1 passed, 0 failed, 0 skipped',
+  ])
+})
+
+it.each([
+  ['an import', "throw new Error('broken')", 'broken'],
+  ['a hook', "describe('a', () => { afterAll(() => { throw new Error('broken') }); it('b', () => {}) })", 'broken'],
+  [
+    'an unhandled rejection',
+    "it('a', () => { Promise.reject(new Error('broken')); return new Promise(setImmediate) })",
+    'broken',
+  ],
+  ['a tag that it cannot find', "const tags = ['slow']; it('a', { tags }, () => {})", 'no tier runs its tests'],
+])('fails because of %s', async (_cause, text, message) => {
+  const lines = await summarize(oneFile(text), { members })
+  expect(lines).toEqual([expect.stringContaining(message), expect.stringContaining(' 1 failed')])
+})
