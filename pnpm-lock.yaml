@@ -243,7 +243,7 @@ overrides:
   file-type: 21.3.4
   '@hono/node-server': 2.1.13
 
-pnpmfileChecksum: sha256-nEhHy1QKW9lf4NJtYIcHPaSIG5S6yciy/VSJfp6RnGE=
+pnpmfileChecksum: sha256-tfFHWlfEibposi5939lqFD4q6ULzdV8ACd3+Rofw18I=
 
 importers:
 

@@ -4,7 +4,7 @@
 #
 # Targets: broker, connect, schema-registry, rest-proxy, sql, console, and platform (all of them in one container; the default).
 
-# Any Debian image with Node.js 20.19 or later, and npm.
+# Any Debian image with Node.js 20.19 or later, and npm. Azure's packages support only Node.js 22 and later.
 ARG NODE_IMAGE=node:22-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build
@@ -12,12 +12,13 @@ WORKDIR /source
 COPY package.json ./
 RUN npm install --global "$(node -p "require('./package.json').packageManager")"
 COPY . .
-# Each app is packed as for a release, and then installed with only its own dependencies.
+# Each app is packed as for a release, and then installed with only its own dependencies. The broker also gets Azure's
+# packages, which tiered storage loads on demand.
 RUN pnpm install --frozen-lockfile --filter ottla --filter '{./apps/*}...' \
  && for app in broker connect-worker schema-registry rest-proxy sql-server console cli; do \
       pnpm --dir "apps/$app" pack --out "/packed/$app.tgz" || exit 1; \
     done \
- && npm install --prefix /installed/broker /packed/broker.tgz /packed/cli.tgz \
+ && npm install --prefix /installed/broker /packed/broker.tgz /packed/cli.tgz @azure/storage-blob@12 @azure/identity@4 \
  && for app in connect-worker schema-registry rest-proxy sql-server console; do \
       npm install --prefix "/installed/$app" "/packed/$app.tgz" || exit 1; \
     done

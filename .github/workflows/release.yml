@@ -1,4 +1,4 @@
-# docs/internals/releasing.md describes the variable and the secret that this workflow needs.
+# docs/internals/releasing.md describes the variable and the trusted publishers that this workflow needs.
 name: Release
 
 on:
@@ -15,13 +15,11 @@ jobs:
   test:
     uses: ./.github/workflows/ci.yml
 
-  publish:
+  # Packing is a separate job, so that the install scripts of dependencies cannot get a token for publishing.
+  pack:
     needs: test
     runs-on: ubuntu-latest
     timeout-minutes: 30
-    environment: release
-    env:
-      REGISTRY: ${{ vars.NPM_REGISTRY }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -29,17 +27,36 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 24
-      - name: Check the tag and the registry
+      - name: Check the tag
         run: |
           version=$(node --print "require('./package.json').version")
           [ "$GITHUB_REF_NAME" = "v$version" ] || { echo "The tag is $GITHUB_REF_NAME, but the version is $version."; exit 1; }
-          [ -n "$REGISTRY" ] || { echo 'Set the variable NPM_REGISTRY in the environment "release".'; exit 1; }
-      # Packing is a separate step, so that the install scripts of dependencies run without the token.
       - run: npm run release:pack
+      - uses: actions/upload-artifact@v4
+        with: { name: tarballs, path: dist/tarballs }
+
+  publish:
+    needs: pack
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    environment: release
+    permissions:
+      contents: read
+      # npm exchanges this job's identity for a short-lived token.
+      id-token: write
+    env:
+      REGISTRY: ${{ vars.NPM_REGISTRY }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      # Trusted publishing needs npm 11.5.1 or later, which comes with this Node.js.
       - uses: actions/setup-node@v4
         with:
           node-version: 24
-          registry-url: ${{ vars.NPM_REGISTRY }}
+      - uses: actions/download-artifact@v4
+        with: { name: tarballs, path: dist/tarballs }
+      - name: Check the registry
+        run: |
+          [ -n "$REGISTRY" ] || { echo 'Set the variable NPM_REGISTRY in the environment "release".'; exit 1; }
       - run: npm run release:publish -- --registry "$REGISTRY" --tarballs dist/tarballs
-        env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}

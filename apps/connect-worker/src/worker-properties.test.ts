@@ -36,3 +36,7 @@ it("reads the unprefixed variables of Debezium's image only in a container", () 
     listeners: 'http://127.0.0.1:8083',
   })
 })
+
+it('listens on an IPv6 address from rest.host.name', () => {
+  expect(complete({ CONNECT_REST_HOST_NAME: 'fd00::2' }).listeners).toBe('http://[fd00::2]:8083')
+})

@@ -3,6 +3,7 @@ import { defaultHost, type Environment, isContainer } from '@ottla/app-kit/envir
 import { addDefaults, splitList, takeOptions } from '@ottla/app-kit/given-settings'
 import { addJaasClientLogin } from '@ottla/app-kit/jaas-login'
 import { JAAS_PROPERTY, readSystemProperties } from '@ottla/app-kit/jvm-variables'
+import { bracketIpv6 } from '@ottla/app-kit/listen-address'
 import type { StartContext } from '@ottla/app-kit/serve-app'
 import { readTextFile } from '@ottla/app-kit/text-file'
 import type { Properties } from '@ottla/connect'
@@ -32,7 +33,10 @@ export function completeWorkerSettings({ settings, env, logger }: Omit<StartCont
     restHostName: 'string',
     restPort: 'string',
   })
-  addDefaults(settings, Object.entries({ ...defaultConverters, listeners: `http://${restHostName}:${restPort}` }))
+  addDefaults(
+    settings,
+    Object.entries({ ...defaultConverters, listeners: `http://${bracketIpv6(restHostName)}:${restPort}` }),
+  )
   if (!settings.has('group.id') && !settings.has('offset.storage.file.filename'))
     addDefaults(settings, Object.entries(defaultGroup))
   addJaasClientLogin(settings, ['', 'producer.', 'consumer.', 'admin.'], env)

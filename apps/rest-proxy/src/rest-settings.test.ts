@@ -58,3 +58,7 @@ it('does not start with a restriction that it would not enforce', () => {
   )
   expect(settingsOf({ 'authentication.method': 'NONE' }).ignored).toEqual([])
 })
+
+it('advertises an IPv6 address in brackets', () => {
+  expect(settingsOf({ 'host.name': 'fd00::2' }).server.advertisedUrl).toBe('http://[fd00::2]:8082')
+})

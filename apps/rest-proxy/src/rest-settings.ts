@@ -1,7 +1,7 @@
 import { ORIGINS_SETTING, parseOrigins } from '@ottla/app-kit/allowed-origins'
 import { type ClusterAccess, LOCAL_BROKER } from '@ottla/app-kit/cluster-access'
 import { callerRestrictions, KEYSTORE_SETTING, rejectRestrictions } from '@ottla/app-kit/confluent-settings'
-import { parseListenAddress } from '@ottla/app-kit/listen-address'
+import { bracketIpv6, parseListenAddress } from '@ottla/app-kit/listen-address'
 import { isRegistrySetting } from '@ottla/app-kit/registry-settings'
 import { UsageError } from '@ottla/app-kit/user-errors'
 import { settingsByOwner } from '@ottla/client'
@@ -132,7 +132,8 @@ function advertisedUrlOf(options: RestOptions, file: Settings, { listener, isHtt
   const scheme = isHttps || options.tlsCertificate !== undefined ? 'https' : 'http'
   const host = file.get('host.name')?.trim()
   const url =
-    options.advertise ?? (file.get('advertised.listeners')?.trim() || (host && `${scheme}://${host}:${listener.port}`))
+    options.advertise ??
+    (file.get('advertised.listeners')?.trim() || (host && `${scheme}://${bracketIpv6(host)}:${listener.port}`))
   if (!url) return undefined
   if (/^https?:\/\/[^,\s]+$/.test(url) && URL.canParse(url)) return url
   throw new UsageError(`the advertised address '${url}' is not one URL such as https://rest.example:8082`)

@@ -49,3 +49,7 @@ it("reads Confluent's settings file, including the Kafka credentials", () => {
 it('rejects an unsupported listeners value', () => {
   expect(() => read('listeners=http://:8081,https://:8082')).toThrow('is not one address such as http://0.0.0.0:8081')
 })
+
+it.each(['fd00::2', '[fd00::2]'])('advertises the IPv6 address %s in brackets', (host) => {
+  expect(read(`host.name=${host}`).advertise).toBe('[fd00::2]:8081')
+})

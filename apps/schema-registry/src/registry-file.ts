@@ -1,5 +1,5 @@
 import { ORIGINS_SETTING, parseOrigins } from '@ottla/app-kit/allowed-origins'
-import { parseListenAddress } from '@ottla/app-kit/listen-address'
+import { bracketIpv6, parseListenAddress } from '@ottla/app-kit/listen-address'
 import { UsageError } from '@ottla/app-kit/user-errors'
 import { type ClientOptions, settingsByOwner } from '@ottla/client'
 
@@ -53,7 +53,7 @@ export function parseRegistrySettings(entries: ReadonlyMap<string, string>, path
       replicationFactor: parseReplicationFactor(entries.get(REPLICATION_FACTOR)!),
     }),
     ...(group !== undefined && { group }),
-    ...(host !== undefined && { advertise: `${host}:${port}` }),
+    ...(host !== undefined && { advertise: `${bracketIpv6(host)}:${port}` }),
     ...(eligibility !== undefined && { isEligible: eligibility.trim() !== 'false' }),
     ...(allowOrigin.length > 0 && { allowOrigin }),
     // Confluent's registry expects a protocol prefix on each address, which the client does not accept.

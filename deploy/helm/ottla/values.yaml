@@ -30,7 +30,7 @@ brokers:
     requests: { cpu: 500m, memory: 1Gi }
   # Time to hand over leadership and flush the logs.
   terminationGracePeriodSeconds: 300
-  # How long a restarted node must stay in sync before the next one is restarted.
+  # How long a restarted node must stay in sync before it is ready, and the next one is restarted. Rounded up to 5.
   minReadySeconds: 10
   podAnnotations: {}
   podLabels: {}
@@ -40,7 +40,10 @@ brokers:
   affinity: {}
   # By default the pods prefer different machines, and with `rack.enabled` different zones.
   topologySpreadConstraints: []
+  # An existing service account, such as one with a role for the bucket of tiered storage.
+  serviceAccountName: ""
   env: []
+  envFrom: []
   volumes: []
   volumeMounts: []
 
@@ -64,7 +67,9 @@ controllers:
   tolerations: []
   affinity: {}
   topologySpreadConstraints: []
+  serviceAccountName: ""
   env: []
+  envFrom: []
   volumes: []
   volumeMounts: []
 

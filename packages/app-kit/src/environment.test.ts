@@ -21,3 +21,29 @@ it('skips JVM variables and the variables that Kubernetes injects for Services',
   }
   expect([...readVariables(env, 'KAFKA_').keys()]).toEqual(['sasl.kerberos.service.name', 'rest.port'])
 })
+
+it.each([
+  [
+    'a continued line',
+    'Module required \\\n    user="ann" \\\r\n  password="s";\n',
+    'Module required user="ann" password="s";',
+  ],
+  ['escapes', String.raw`RULE:^CN=(\\w+)$/$1/ caf\u00e9\n\:`, 'RULE:^CN=(\\w+)$/$1/ café\n:'],
+  ['an escaped backslash before a line break', 'a\\\\\nb', 'a\\\nb'],
+  ['a PEM block', '-----BEGIN-----\r\nMIIB\n# x=1\n-----END-----\n', '-----BEGIN-----\r\nMIIB\n# x=1\n-----END-----'],
+  ['leading separators', ' =:a', '=:a'],
+])('reads %s in a value as a properties file does', (_case, value, expected) => {
+  expect([...readVariables({ KAFKA_A: value }, 'KAFKA_')]).toEqual([['a', expected]])
+})
+
+it('names a variable with a malformed escape, but not its value', () => {
+  expect(() => readVariables({ KSQL_DIR: String.raw`C:\users` }, 'KSQL_')).toThrow(
+    String.raw`KSQL_DIR has a \u without four hex digits after it; write a backslash as \\`,
+  )
+})
+
+it("keeps the backslashes in Ottla's own variables", () => {
+  expect(readVariables({ OTTLA_CONSOLE_MASK: String.raw`card\d` }, 'OTTLA_CONSOLE_').get('mask')).toBe(
+    String.raw`card\d`,
+  )
+})

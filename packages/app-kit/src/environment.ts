@@ -1,3 +1,6 @@
+import { parseProperties } from '@ottla/platform'
+import { UsageError } from './user-errors.ts'
+
 export type Environment = Readonly<Record<string, string | undefined>>
 
 /** Matches JVM and log4j variables, which share the prefix of the settings but are not settings. */
@@ -15,10 +18,23 @@ export function readVariables(env: Environment, prefix: string, excluded?: RegEx
     const name = variable.slice(prefix.length).toLowerCase()
     settings.set(
       name.replace(/_{1,3}/g, ({ length }) => '._-'[length - 1]!),
-      value,
+      prefix.startsWith('OTTLA_') ? value : parseValue(variable, value),
     )
   }
   return settings
+}
+
+/**
+ * Applies the escapes and line continuations of a properties file, because the images that Ottla replaces copy their
+ * variables into one. Other line breaks would end the value there. Here they are kept, so that a value can be a PEM block.
+ */
+function parseValue(variable: string, value: string): string {
+  const oneEntry = value
+    .replace(/[\r\n]+$/, '')
+    .replace(/\\(?:\r\n|.)|[\r\n]/gs, (found) => ({ '\r': '\\r', '\n': '\\n' })[found] ?? found)
+  const { entries, malformed } = parseProperties(`value=${oneEntry}`)
+  if (malformed.length === 0) return entries.get('value')!
+  throw new UsageError(`${variable} has a \\u without four hex digits after it; write a backslash as \\\\`)
 }
 
 export function isJvmVariable(variable: string): boolean {

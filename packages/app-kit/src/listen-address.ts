@@ -17,7 +17,12 @@ export function parseListenSetting(name: string, text: string): Endpoint {
 
 /** Formats `host:port` for a message, with `*` for all addresses. */
 export function addressOf(host: string, port: number): string {
-  return `${host === '' ? '*' : host.includes(':') ? `[${host}]` : host}:${port}`
+  return `${host === '' ? '*' : bracketIpv6(host)}:${port}`
+}
+
+/** Puts an IPv6 address into brackets, so that a port can follow it. Other hosts are returned unchanged. */
+export function bracketIpv6(host: string): string {
+  return /^[^[]*:/.test(host) ? `[${host}]` : host
 }
 
 /** Returns the address at which a client on this machine can reach a listener. */

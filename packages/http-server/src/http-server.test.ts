@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
+import { networkInterfaces } from 'node:os'
 import { type LogFields, type Logger, NetworkError } from '@ottla/platform'
 import { NodeClock } from '@ottla/platform/node'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
@@ -110,4 +111,12 @@ it('completes in-flight requests before it stops, and closes stuck connections',
   answers[0]!({ text: 'done' })
   expect(await slow).toEqual([200, { text: 'done' }])
   await Promise.all([stopped, closed])
+})
+
+it('accepts both IPv4 and IPv6 on 0.0.0.0, as a Java server does', async () => {
+  const hasIpv6 = Object.values(networkInterfaces()).some((ones) => ones?.some(({ address }) => address === '::1'))
+  await start({ routes: (server) => server.get('/', () => ({})), listeners: [{ host: '0.0.0.0', port: 0 }] })
+  for (const host of hasIpv6 ? ['127.0.0.1', '[::1]'] : ['127.0.0.1']) {
+    expect(await ask(`http://${host}:${running[0]!.listeners[0]!.port}/`)).toEqual([200, {}])
+  }
 })

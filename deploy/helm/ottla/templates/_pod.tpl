@@ -25,8 +25,8 @@ metadata:
     checksum/settings: {{ toYaml .files | sha256sum | quote }}
     {{- with .values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
-  {{- if $readsRack }}
-  serviceAccountName: {{ $name }}-broker
+  {{- with .values.serviceAccountName | default (ternary (printf "%s-broker" $name) "" $readsRack) }}
+  serviceAccountName: {{ quote . }}
   {{- end }}
   automountServiceAccountToken: false
   {{- /* A Service named "kafka" would otherwise set KAFKA_PORT, which the apps read as a setting. */}}
@@ -68,6 +68,9 @@ spec:
         - { name: {{ $variable }}, value: {{ quote $value }} }
         {{- end }}
         {{- with .values.env }}{{ toYaml . | nindent 8 }}{{ end }}
+      {{- with .values.envFrom }}
+      envFrom: {{- toYaml . | nindent 8 }}
+      {{- end }}
       resources: {{- toYaml .values.resources | nindent 8 }}
       securityContext: {{- toYaml $all.securityContext | nindent 8 }}
       volumeMounts:
@@ -86,6 +89,9 @@ spec:
       args: [ottla-{{ .app }}, /run/ottla/app.properties]
       {{- with .values.env }}
       env: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .values.envFrom }}
+      envFrom: {{- toYaml . | nindent 8 }}
       {{- end }}
       ports:
         {{- range $port, $number := .ports }}
@@ -108,6 +114,8 @@ spec:
         periodSeconds: 5
         timeoutSeconds: 5
         failureThreshold: 2
+        {{- /* Some versions of Kubernetes ignore the minReadySeconds of a StatefulSet with the Parallel policy, so the probe waits instead. */}}
+        successThreshold: {{ add1 (div (add (.values.minReadySeconds | default 0 | int) 4) 5) }}
       resources: {{- toYaml .values.resources | nindent 8 }}
       securityContext: {{- toYaml $all.securityContext | nindent 8 }}
       volumeMounts:

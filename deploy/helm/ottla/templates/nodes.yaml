@@ -70,7 +70,6 @@ spec:
   # A cold start needs a majority of the controllers at once. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
   updateStrategy: { type: RollingUpdate }
-  minReadySeconds: {{ $values.minReadySeconds }}
   selector:
     matchLabels: {{- $selector | nindent 6 }}
   template: {{- include "ottla.pod" $workload | nindent 4 }}

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
+import { networkInterfaces } from 'node:os'
 import { describe, expect, it } from 'vitest'
 import type { Socket } from '../network.ts'
 import { describeNetwork, failureKindOf } from '../testing/index.ts'
@@ -36,6 +37,18 @@ describe('node network: names', () => {
     await new Promise<void>((resolve) => socket.setHandlers({ onData: () => undefined, onClose: () => resolve() }))
     await listener.close()
   })
+})
+
+it('accepts both IPv4 and IPv6 on 0.0.0.0, as Kafka does', async () => {
+  const hasIpv6 = Object.values(networkInterfaces()).some((ones) => ones?.some(({ address }) => address === '::1'))
+  const network = new NodeNetwork()
+  const listener = await network.listen({ host: '0.0.0.0', port: 0, onConnection: (socket) => socket.destroy() })
+  for (const host of hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1']) {
+    const socket = await network.connect({ host, port: listener.port, timeoutMs: 60_000 })
+    expect(socket.remote.host).toBe(host)
+    socket.destroy()
+  }
+  await listener.close()
 })
 
 /** Linux's table of IPv4 TCP connections. */

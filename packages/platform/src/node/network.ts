@@ -45,8 +45,8 @@ export class NodeNetwork implements Network {
       const onRefused = (error: Error) => reject(networkError('listen', { host, port }, error))
       server.once('error', onRefused)
       server.on('connection', (socket) => onConnection(new NodeSocket(socket, handshake)))
-      // Without a host, Node listens on every address of the machine, IPv6 or not.
-      server.listen({ port, backlog, ...(host === '' ? {} : { host }) }, () => {
+      // Without a host, Node listens on every address of the machine, IPv6 or not. Java does the same for 0.0.0.0.
+      server.listen({ port, backlog, ...(host === '' || host === '0.0.0.0' ? {} : { host }) }, () => {
         server.off('error', onRefused)
         server.on('error', (error) => {
           this.#options.logger?.warn({ host, port, error }, 'could not accept a connection')

@@ -44,6 +44,35 @@ describe.skipIf(!isInstalled('helm'))('the chart (needs helm)', () => {
     ])
   })
 
+  test('gives pods a service account and envFrom, and lets that account read the racks', async () => {
+    const manifests = await renderChart(
+      'separate',
+      'brokers.serviceAccountName=s3,brokers.envFrom[0].secretRef.name=keys,connect.enabled=true,connect.serviceAccountName=sink',
+    )
+    const envFrom = [{ secretRef: { name: 'keys' } }]
+    expect(findManifest(manifests, 'StatefulSet', 'ottla-broker').spec.template.spec).toMatchObject({
+      serviceAccountName: 's3',
+      initContainers: [{ envFrom }],
+      containers: [{ envFrom }],
+    })
+    expect(findManifest(manifests, 'Deployment', 'ottla-connect').spec.template.spec).toMatchObject({
+      serviceAccountName: 'sink',
+    })
+    expect(manifests.filter(({ kind }) => /^(ServiceAccount|ClusterRoleBinding)$/.test(kind))).toMatchObject([
+      { subjects: [{ name: 's3' }] },
+    ])
+  })
+
+  test.each([
+    [0, 1],
+    [10, 3],
+    [12, 4],
+  ])('turns minReadySeconds=%i into %i successful probes', async (seconds, successThreshold) => {
+    const manifests = await renderChart('combined', `brokers.minReadySeconds=${seconds}`)
+    const [container] = findManifest(manifests, 'StatefulSet', 'ottla-broker').spec.template.spec.containers
+    expect(container.readinessProbe).toMatchObject({ periodSeconds: 5, successThreshold })
+  })
+
   test.each([
     ['image.repository=', 'image.repository is required'],
     ['brokers.replicas=1', 'must not be greater than brokers.replicas'],
