@@ -11,6 +11,8 @@ export interface DiskLoad {
   readonly id: number
   readonly totalBytes: number
   loadBytes: number
+  /** The bytes that the broker gives up in this plan without getting a replica in return. */
+  shedBytes: number
 }
 
 export interface DiskTolerance {
@@ -27,7 +29,8 @@ const SMALL_CANDIDATES = 8
 
 /**
  * Evens out disk use by swapping a large replica on a fuller broker for a small replica on an emptier one. A swap
- * leaves the replica counts unchanged, so evening out the counts never undoes it. Returns whether anything was swapped.
+ * leaves the replica counts unchanged, so evening out the counts never undoes it. A broker that is too full to receive
+ * anything only gives up replicas, until it has room again. Returns whether anything was moved.
  */
 export function* swapForDisks<One extends Weighed>(
   cluster: PlannedCluster<One>,
@@ -36,7 +39,10 @@ export function* swapForDisks<One extends Weighed>(
 ): Steps<boolean> {
   const meanUse = sumOf(disks, 'loadBytes') / sumOf(disks, 'totalBytes')
   const stuck = new Set<DiskLoad>()
-  const isUnchanged = (one: One) => !cluster.changed.has(one)
+  const canMoveTo =
+    ({ id }: DiskLoad) =>
+    (one: One) =>
+      !cluster.changed.has(one) && (one.sizeBytes ?? 0) <= cluster.roomBytesOf(id)
   let swapCount = 0
   while (swapCount < SWAPS_MAX) {
     const ranked = disks.toSorted((a, b) => useOf(a) - useOf(b))
@@ -51,14 +57,15 @@ export function* swapForDisks<One extends Weighed>(
       const idealBytes = gap / (1 / fuller.totalBytes + 1 / emptier.totalBytes)
       if (2 * idealBytes < tolerance.bytes) continue
       yield
-      const roomBytes = cluster.roomBytesOf(emptier.id)
-      const large = listLarge(emptier.id).filter((one) => isUnchanged(one) && (one.sizeBytes ?? 0) <= roomBytes)
+      const large = listLarge(emptier.id).filter(canMoveTo(emptier))
       if (large.length === 0) continue
-      const small = cluster.listTransfers(emptier.id)(fuller.id).filter(isUnchanged)
+      const isTooFull = cluster.roomBytesOf(fuller.id) + fuller.shedBytes < 0
+      const small = isTooFull ? [undefined] : cluster.listTransfers(emptier.id)(fuller.id).filter(canMoveTo(fuller))
       const swap = chooseSwap(large, small, idealBytes)
       if (swap === undefined) continue
       cluster.transfer(swap.large, fuller.id, emptier.id)
-      cluster.transfer(swap.small, emptier.id, fuller.id)
+      if (swap.small === undefined) fuller.shedBytes += swap.large.sizeBytes ?? 0
+      else cluster.transfer(swap.small, emptier.id, fuller.id)
       fuller.loadBytes -= swap.movedBytes
       emptier.loadBytes += swap.movedBytes
       stuck.delete(fuller)
@@ -71,16 +78,18 @@ export function* swapForDisks<One extends Weighed>(
 
 /**
  * Chooses the pair whose sizes differ by closest to `idealBytes`, with the smallest possible second replica. A pair is
- * rejected if it would merely reverse the imbalance, or if it copies much data to correct little.
+ * rejected if it would merely reverse the imbalance, or if it copies much data to correct little. `undefined` among
+ * the `smalls` stands for getting nothing in return.
  */
-function chooseSwap<One extends Weighed>(larges: readonly One[], smalls: One[], idealBytes: number) {
-  smalls.sort((a, b) => a.averageBytes - b.averageBytes)
+function chooseSwap<One extends Weighed>(larges: readonly One[], smalls: (One | undefined)[], idealBytes: number) {
+  const bytesOf = (one: One | undefined) => one?.averageBytes ?? 0
+  smalls.sort((a, b) => bytesOf(a) - bytesOf(b))
   const stride = Math.ceil(smalls.length / SMALL_CANDIDATES)
   for (let index = 0; index < smalls.length; index += stride) {
-    const small = smalls[index]!
-    let best: { large: One; small: One; movedBytes: number } | undefined
+    const small = smalls[index]
+    let best: { large: One; small: One | undefined; movedBytes: number } | undefined
     for (const large of larges) {
-      const movedBytes = large.averageBytes - small.averageBytes
+      const movedBytes = large.averageBytes - bytesOf(small)
       if (movedBytes > 1.5 * idealBytes || movedBytes <= large.averageBytes / 4) continue
       if (best !== undefined && Math.abs(movedBytes - idealBytes) >= Math.abs(best.movedBytes - idealBytes)) continue
       best = { large, small, movedBytes }

@@ -100,7 +100,8 @@ function* evenOutDisks<One extends MovablePartition>(
   { partitions, targets, diskTolerance: fraction, diskToleranceBytes: bytes }: PlanRequest<One>,
 ): Steps<boolean> {
   const byId = new Map<number, DiskLoad>()
-  for (const { id, totalBytes = 0 } of targets) if (totalBytes > 0) byId.set(id, { id, totalBytes, loadBytes: 0 })
+  for (const { id, totalBytes = 0 } of targets)
+    if (totalBytes > 0) byId.set(id, { id, totalBytes, loadBytes: 0, shedBytes: 0 })
   yield* forEach(partitions, ({ replicas, averageBytes }) => {
     for (const id of replicas) {
       const disk = byId.get(id)
