@@ -158,6 +158,21 @@ it.each<[expected: string, change: (cluster: RecordedCluster) => unknown]>([
   expect(blockersOf(plan).join('\n')).toContain(expected)
 })
 
+it.each([
+  ['SASL_PLAINTEXT', 'User:ops', 'add User:admin to super.users'],
+  ['PLAINTEXT', 'User:admin', 'add User:ANONYMOUS to super.users'],
+  ['SSL', '', "add the brokers' principals to super.users"],
+])('reports brokers on %s that only an ACL allows, with super.users=%s', async (protocol, superUsers, expected) => {
+  const cluster = new RecordedCluster('3.6.0')
+  for (const settings of cluster.settings) {
+    const protocols = settings.get('listener.security.protocol.map')!
+    settings.set('listener.security.protocol.map', protocols.replace(/INTERNAL:\w+/, `INTERNAL:${protocol}`))
+    settings.set('super.users', superUsers)
+  }
+  const plan = await cluster.run(() => planMigration(cluster.request()))
+  expect(blockersOf(plan)).toContainEqual(expect.stringContaining(`obstacle broker 1: ${expected}`))
+})
+
 it('needs the controllers if brokers are elsewhere, and rejects directories that Ottla has used', async () => {
   const cluster = new RecordedCluster('3.6.0')
   await cluster.run(async () => {

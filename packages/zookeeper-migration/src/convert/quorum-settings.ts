@@ -10,6 +10,7 @@ import {
   type QuorumVoter,
   splitList,
 } from '@ottla/broker-config'
+import { parsePrincipals } from '@ottla/security/acl'
 import { type JaasLogin, parseJaasConfig, parseJaasFile } from '@ottla/security/server'
 import { type Findings, MigrationError } from '../findings.ts'
 import type { Settings } from './node-settings.ts'
@@ -73,8 +74,35 @@ export function addQuorum(request: QuorumRequest, findings: Findings): string {
       settings.set('listeners', `${settings.get('listeners')},${formatListener({ name, host, port: voter.port })}`)
     }
     copySecurity(link, links, `listener.name.${name.toLowerCase()}.`, request, findings)
+    if (links.length > 1 || request.brokerIds.size > 1) checkSuperUsers(link, links, request, findings)
   }
   return text
+}
+
+/**
+ * With ZooKeeper, an ACL is enough for a broker. Here the ACLs are in the metadata log, which a node can read only after a
+ * controller has allowed its requests, so the nodes must be super users.
+ */
+function checkSuperUsers({ node }: Link, links: readonly Link[], { resolve }: QuorumRequest, findings: Findings): void {
+  const settings = resolve(node.settings)
+  if (!settings.get('authorizer.class.name')?.trim()) return
+  const superUsers = parsePrincipals(settings.get('super.users') ?? '')
+  const principals = new Set(links.map(findPrincipal))
+  const missing = [...principals].filter((one) => one !== undefined && !superUsers.includes(one))
+  const subject = `broker ${node.nodeId}`
+  const reason = 'to super.users; without ZooKeeper, an ACL does not let a node join the cluster'
+  if (missing.length > 0) findings.obstacle(subject, `add ${missing.join(';')} ${reason}`)
+  if (!principals.has(undefined)) return
+  if (superUsers.length === 0) findings.obstacle(subject, `add the brokers' principals ${reason}`)
+  else findings.note(subject, `if the brokers' principals are not among ${superUsers.join(';')}, add them ${reason}`)
+}
+
+/** Returns undefined if the principal comes from a certificate, a ticket or a token. */
+function findPrincipal({ listener, mechanism, login }: Link): string | undefined {
+  if (listener.securityProtocol === 'PLAINTEXT') return 'User:ANONYMOUS'
+  const hasPassword = hasSasl(listener.securityProtocol) && /^(PLAIN$|SCRAM-)/.test(mechanism)
+  const username = hasPassword ? login?.options.get('username') : undefined
+  return username === undefined ? undefined : `User:${username}`
 }
 
 function findLink(node: Node, { jaas, hostName, resolve }: QuorumRequest): Link {
