@@ -1,8 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { networkInterfaces } from 'node:os'
 import type { Clock, Endpoint, Logger, TlsClientOptions, TlsIdentity } from '@ottla/platform'
-import { networkError } from '@ottla/platform/node'
+import { findWildcardAddress, networkError } from '@ottla/platform/node'
 import fastify, { type FastifyInstance } from 'fastify'
 import { createErrorHandler, discardBody, type ErrorFormat } from './error-response.ts'
 import { HttpError } from './http-error.ts'
@@ -191,15 +190,9 @@ function interceptRequests({ server }: FastifyInstance, intercept: NonNullable<H
 async function listen(server: FastifyInstance, { host, port }: Endpoint): Promise<number> {
   try {
     // Fastify would treat an empty host as localhost. As in Java, 0.0.0.0 covers IPv6 too.
-    await server.listen({ port, host: host === '' || host === '0.0.0.0' ? findWildcard() : host })
+    await server.listen({ port, host: host === '' || host === '0.0.0.0' ? findWildcardAddress() : host })
   } catch (error) {
     throw networkError('listen', { host, port }, error)
   }
   return (server.server.address() as AddressInfo).port
-}
-
-/** Returns the dual-stack address `::`, unless the machine has no IPv6 and so cannot bind it. */
-function findWildcard(): string {
-  const addresses = Object.values(networkInterfaces()).flat()
-  return addresses.some((address) => address?.family === 'IPv6') ? '::' : '0.0.0.0'
 }

@@ -10,7 +10,7 @@ test.for([
   {
     title: 'the lint rules that infer types find nothing',
     tool: 'biome',
-    args: ['lint', '--diagnostic-level=warn', '.'],
+    args: ['lint', '--config-path=biome.types.jsonc', '--diagnostic-level=warn', '.'],
   },
 ])('$title', { timeout }, async ({ tool, args }) => {
   const cwd = workspaceFolder()

@@ -16,10 +16,12 @@ export async function runFirstTier(
   const stateFile = join(workspace.stateFolder, 'first-tier.json')
   const files = hashFiles(root)
   const last = options.isFull || files === undefined ? undefined : readLastRun(stateFile)
-  const selection =
-    last && files
-      ? selectMembers(members, last, findChangedFiles(last.files, files), (some) => findAffected(workspace, some))
-      : { members, postponed: [] }
+  const changed = last && files ? findChangedFiles(last.files, files) : []
+  const selection = last
+    ? selectMembers(members, last, changed, (some) => findAffected(workspace, some))
+    : { members, postponed: [] }
+  // The rules of biome.json look at one file at a time. A change to that file selects all packages.
+  const linted = selection.members.length === members.length ? ['.'] : changed.filter((file) => file in files!)
 
   const step = async (name: string, command: string, args: readonly string[]) => {
     const code = await workspace.runQuietly(command, args)
@@ -33,8 +35,8 @@ export async function runFirstTier(
       rejectsSkips: options.rejectsSkips,
       print: console.log,
     }),
-    // The rules that infer types take most of Biome's time, and run in the second tier.
-    step('lint', bin('biome'), ['check', '--diagnostic-level=warn', '--skip=types', '.']),
+    linted.length > 0 &&
+      step('lint', bin('biome'), ['check', '--diagnostic-level=warn', '--no-errors-on-unmatched', ...linted]),
     step('layers', bin('turbo'), ['boundaries', '--no-color']),
     step('tidy', process.execPath, [join('tools', 'tidy', 'bin', 'tidy.js')]),
   ])

@@ -1,0 +1,50 @@
+import { join } from 'node:path'
+import { freePortRange, runProgram, workspaceFolder } from '@ottla/rig'
+import { describe, expect, test } from 'vitest'
+
+/** The directory from `npm run test:all -- --outside DIR`. Its recordings belong to other projects, or are too large to commit. */
+const directory = process.env.OTTLA_TEST_OUTSIDE ?? ''
+const timeout = 1_800_000
+
+describe.skipIf(directory === '')('recordings outside the repository (needs --outside DIR)', { timeout }, () => {
+  test.for([
+    {
+      command: 'sql sql',
+      last: [
+        '2120 of 2153 cases agree; 19 intended differences, 3 rejected for another cause, 11 differ, 0 crashed or hung',
+      ],
+    },
+    { command: 'converters formats', last: ['1559 of 1559 cases agree, 104 left out by a rule'] },
+    {
+      command: 'registry registry',
+      last: [
+        '137 of 137 agree in avro-compat-pairs.json',
+        '113 of 113 agree in json-schema-diffs-2020-12.jsonl',
+        '28 of 28 agree in json-schema-diffs-combined.jsonl',
+        '104 of 104 agree in json-schema-diffs.jsonl',
+        '54 of 54 agree in protobuf-diffs.jsonl',
+      ],
+    },
+    { command: 'tiered tiered', last: ['20 steps, 0 failed'] },
+    ...['9c55fcf', '535c6d43', 'ab21fa77'].map((release) => ({
+      command: `folder releases/${release}/killed.tar.gz releases/${release}/expected.jsonl`,
+      last: ['0 differences'],
+    })),
+  ])('conformance $command has its exact counts', async ({ command, last }) => {
+    const [name, ...paths] = command.split(' ')
+    const args = [
+      join(import.meta.dirname, '../bin/conformance.js'),
+      name!,
+      ...paths.map((path) => join(directory, path)),
+    ]
+    const { stdout, stderr } = await runProgram(process.execPath, args, { timeoutMs: timeout })
+    expect(String(stdout).trim().split('\n').slice(-last.length), `${stdout}${stderr}`).toEqual(last)
+  })
+
+  test('the programs, commands and stored state of earlier releases work', async () => {
+    const env = { ...process.env, PORT: String(await freePortRange(20)) }
+    const options = { cwd: workspaceFolder(), env, timeoutMs: timeout }
+    const { code, stdout, stderr } = await runProgram('bash', [join(directory, 'releases/check.sh')], options)
+    expect(code, `${stdout}${stderr}`).toBe(0)
+  })
+})
