@@ -1,5 +1,5 @@
 -- Sources. PARTITIONS creates a topic if it is missing.
-CREATE STREAM orders (id BIGINT, customer STRING, total DECIMAL(9, 2), placed TIMESTAMP)
+CREATE STREAM orders (id BIGINT, customer STRING, total DECIMAL(18, 2), placed TIMESTAMP)
   WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON', TIMESTAMP='placed', PARTITIONS=4);
 
 CREATE TABLE customers (id STRING PRIMARY KEY, country STRING)

@@ -60,7 +60,11 @@ export class JsonRecords {
   /** The codecs by schema id or GUID. `none` means that the registry does not have the schema. */
   readonly #codecs: Lookups<number | string, JsonCodec | 'none'>
 
-  constructor(registry: RegistryClient) {
+  readonly #hasDeclaredNames: boolean
+
+  /** With `hasDeclaredNames`, Protobuf's fields keep the names of the schema instead of their JSON names. */
+  constructor(registry: RegistryClient, { hasDeclaredNames = false } = {}) {
+    this.#hasDeclaredNames = hasDeclaredNames
     const { clock, failureTtlMs } = registry
     this.#registry = registry
     this.#codecs = new Lookups({ clock, failureTtlMs, countMax: SCHEMAS_MAX })
@@ -143,7 +147,8 @@ export class JsonRecords {
   }
 
   async #codecOf(schema: SchemaText, message?: string): Promise<JsonCodec> {
-    if (schema.schemaType === 'PROTOBUF') return protobufCodec(await compileProtobuf(schema, this.#registry), message)
+    if (schema.schemaType === 'PROTOBUF')
+      return protobufCodec(await compileProtobuf(schema, this.#registry), message, this.#hasDeclaredNames)
     if (message !== undefined) {
       throw new MessageTypeError(`only Protobuf has message types, and the schema is ${schema.schemaType ?? 'AVRO'}`)
     }

@@ -13,13 +13,14 @@ export class MessageTypeError extends TypeError {}
 /**
  * Creates a codec that reads any message of a .proto file as JSON, and writes the one named `message`, or the first.
  */
-export function protobufCodec(file: DescFile, message: string | undefined) {
+export function protobufCodec(file: DescFile, message: string | undefined, hasDeclaredNames = false) {
   if (message !== undefined) findMessage(file, message)
   let writer: ((text: string) => Uint8Array) | undefined
   return {
     hasPath: true,
     messageType: (path: MessagePath) => messageAt(file, path).typeName,
-    text: (data: Uint8Array, path: MessagePath) => protobufToJson(messageAt(file, path), data, { hasDefaults: true }),
+    text: (data: Uint8Array, path: MessagePath) =>
+      protobufToJson(messageAt(file, path), data, { hasDefaults: true, hasDeclaredNames }),
     data: (text: string) => {
       writer ??= writerOf(file, message)
       return writer(text)

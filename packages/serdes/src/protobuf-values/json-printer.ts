@@ -16,11 +16,13 @@ import { formatDuration, formatTimestamp, type Time } from './time-text.ts'
 export interface PrintOptions {
   /** Whether fields without presence are printed even if they have their zero value. */
   readonly hasDefaults: boolean
+  /** Prints the names of fields as the schema declares them, instead of in camel case. */
+  readonly hasDeclaredNames?: boolean | undefined
 }
 
 /** Converts an encoded message to Protobuf's canonical JSON, on one line. */
-export function protobufToJson(type: DescMessage, bytes: Uint8Array, { hasDefaults }: PrintOptions): string {
-  return new Printer(knownTypes(type.file), hasDefaults).message(type, literalReader.read(type, bytes), 0)
+export function protobufToJson(type: DescMessage, bytes: Uint8Array, options: PrintOptions): string {
+  return new Printer(knownTypes(type.file), options).message(type, literalReader.read(type, bytes), 0)
 }
 
 const layoutOf = cached((type: DescMessage) => ({
@@ -36,8 +38,10 @@ const enumNames = cached((type: DescEnum) => new Map(type.values.toReversed().ma
 class Printer {
   readonly #types: Registry
   readonly #hasDefaults: boolean
+  readonly #hasDeclaredNames: boolean
 
-  constructor(types: Registry, hasDefaults: boolean) {
+  constructor(types: Registry, { hasDefaults, hasDeclaredNames = false }: PrintOptions) {
+    this.#hasDeclaredNames = hasDeclaredNames
     this.#types = types
     this.#hasDefaults = hasDefaults
   }
@@ -58,7 +62,7 @@ class Printer {
         value = choice.case === localName ? choice.value : undefined
       }
       if (value === undefined || (!this.#hasDefaults && isDefault(field, value))) continue
-      members.push(label + this.#field(field, value, depth))
+      members.push((this.#hasDeclaredNames ? `"${field.name}":` : label) + this.#field(field, value, depth))
     }
     if (message.$unknown === undefined) return members
     for (const [extension, stored] of this.#extensionsIn(type, message.$unknown as UnknownField[])) {

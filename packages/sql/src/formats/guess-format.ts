@@ -82,7 +82,7 @@ export class FormatGuesser {
     const registry = this.#registry
     const id = bytes.length >= 5 && bytes[0] === 0 ? bytes.readInt32BE(1) : 0
     if (registry === undefined || id <= 0) return []
-    this.#records ??= new (await import('@ottla/serdes/schemas')).JsonRecords(registry)
+    this.#records ??= new (await import('@ottla/serdes/schemas')).JsonRecords(registry, { hasDeclaredNames: true })
     try {
       const text = await this.#records.read(bytes, { topic: this.#topic, part: this.#part }, headers, 'readable')
       if (text === undefined) return []

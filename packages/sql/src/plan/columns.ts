@@ -49,6 +49,9 @@ export class Columns {
       const hint = `Write ${matches.map((column) => formatExpression({ ...node, source: column.source })).join(' or ')}.`
       throw new SqlError('ambiguous-column', `Several sources have a column ${formatName(name)}.`, { position, hint })
     }
+    // The bounds of the query's own window may be qualified with any of its sources.
+    const bound = this.named(name).find((column) => column.role === 'window' && column.source === undefined)
+    if (bound !== undefined) return bound
     const names = this.all.filter((column) => source === undefined || column.source === source)
     const declared = names.filter(({ role }) => role !== 'system').map((column) => formatName(column.name))
     const hint =

@@ -48,6 +48,11 @@ export function planPullQuery(query: Query, context: PlanContext): PullPlan {
       { hint: PUSH_HINT },
     )
   }
+  if (query.limit !== undefined && readFlag(context.settings, 'ksql.query.pull.limit.clause.enabled') === false) {
+    throw new SqlError('invalid-limit', 'LIMIT in a pull query is disabled by ksql.query.pull.limit.clause.enabled.', {
+      position: query.position,
+    })
+  }
   const planning = new Planning(context, 'pull')
   const start = from.start && planStart(from.start, source, planning)
   const input = readInput(topicInput(source, start), aliasOf(from, 0), () => true, planning)

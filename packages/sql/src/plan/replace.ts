@@ -47,6 +47,7 @@ export function checkQueryReplacement(old: QueryPlan, next: QueryPlan, position:
       `The query of ${formatName(old.target.name)} cannot be replaced, because ${problem}`,
       { position, hint: HINT },
     )
+  if (isSameQuery(old, next)) return
   const steps = [...listSteps(old.step), ...listSteps(next.step)]
   if (steps.some((step) => step.kind === 'join' || (step.kind === 'aggregate' && step.window !== undefined)))
     throw reject('it has a join or a window.')
@@ -71,6 +72,7 @@ export function checkQueryReplacement(old: QueryPlan, next: QueryPlan, position:
  * accepted the pair, so both read the same sources in the same order. The filter of a new STARTING AT clause stays in place.
  */
 export function continuePlan(old: QueryPlan, next: QueryPlan): QueryPlan {
+  if (isSameQuery(old, next)) return { ...next, step: old.step }
   const oldHaving = listSteps(old.step).find(isHaving)
   const starts = listSteps(old.step).flatMap((step) => (step.kind === 'source' ? [step.start] : []))
   const copy = (step: Step): Step => {
@@ -85,6 +87,14 @@ export function continuePlan(old: QueryPlan, next: QueryPlan): QueryPlan {
   const input = copy(next.step.kind === 'materialize' ? next.step.input : next.step)
   const width = next.target.columns.filter(({ role }) => role === 'value').length
   return { ...next, step: old.step.kind === 'materialize' ? { ...old.step, input, width } : input }
+}
+
+/** Returns whether two plans have the same steps, so that a replacement changes only settings. */
+function isSameQuery(old: QueryPlan, next: QueryPlan): boolean {
+  // A source that was declared again, with the same columns, has only another statement.
+  const describe = ({ step }: QueryPlan) =>
+    JSON.stringify(step, (key, value) => (key === 'isReplaced' || key === 'statement' ? undefined : value))
+  return describe(old) === describe(next)
 }
 
 function isHaving(step: Step): step is StepOf<'filter'> {

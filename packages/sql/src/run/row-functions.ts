@@ -1,5 +1,6 @@
 import type { StepOf } from '../catalog/query-plan.ts'
 import { compileAggregate, compileTableFunction, type ExpressionEnvironment } from '../expressions/compile.ts'
+import { OverflowError } from '../types/evaluation-error.ts'
 import type { Row, Value } from '../types/value.ts'
 
 // The parts of steps that a Streams topology and an in-memory evaluation share.
@@ -28,9 +29,11 @@ export interface RowAggregator {
   result(key: Row, state: Row, windowStartMs: number | null, windowEndMs: number | null): Row
 }
 
+/** With `onOverflow`, a sum that does not fit in its type is reported and becomes null. Otherwise it throws. */
 export function compileAggregates(
   { aggregates, fields }: StepOf<'aggregate'>,
   environment: ExpressionEnvironment,
+  onOverflow?: ExpressionEnvironment['onError'],
 ): RowAggregator {
   const compiled = aggregates.map((aggregate) => compileAggregate(aggregate, environment))
   const count = compiled.length
@@ -46,7 +49,15 @@ export function compileAggregates(
     merge: (a, b) => compiled.map((aggregate, index) => aggregate.merge(a[index] as Value, b[index] as Value)),
     result(key, state, windowStartMs, windowEndMs) {
       const row = key.slice()
-      for (let index = 0; index < count; index++) row.push(compiled[index]!.result(state[index] as Value))
+      for (let index = 0; index < count; index++) {
+        try {
+          row.push(compiled[index]!.result(state[index] as Value))
+        } catch (error) {
+          if (onOverflow === undefined || !(error instanceof OverflowError)) throw error
+          onOverflow(error, key)
+          row.push(null)
+        }
+      }
       row.push(windowStartMs, windowEndMs)
       return row
     },

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { FormatGuesser } from '../formats/guess-format.ts'
 import { defineScalarFunction } from '../functions/user/define.ts'
 import { SqlTestDriver } from './sql-test-driver.ts'
 
@@ -85,4 +86,39 @@ test('keeps the start position and the overrides of a query that is replaced', a
     'ksql.streams.commit.interval.ms': '100',
     'ksql.streams.processing.guarantee': 'exactly_once_v2',
   })
+})
+
+const SALES = "CREATE STREAM sales (shop STRING, total DECIMAL(3, 1)) WITH (KAFKA_TOPIC='sales', VALUE_FORMAT='JSON');"
+
+test('keeps the other keys running while the sum of one overflows, and is exact again afterwards', async () => {
+  const sql = new SqlTestDriver()
+  await sql.execute(`${SALES} CREATE TABLE sums AS SELECT shop, SUM(total) total FROM sales GROUP BY shop;`)
+  await sql.insert('SALES', { SHOP: 'a', TOTAL: '90.0' }, { SHOP: 'a', TOTAL: '20.0' }, { SHOP: 'b', TOTAL: '1.5' })
+  expect(await sql.query('SELECT total FROM sums')).toEqual([{ TOTAL: null }, { TOTAL: '1.5' }])
+  expect(sql.processingLog[0]?.message).toContain('Numeric field overflow')
+  await sql.insert('SALES', { SHOP: 'a', TOTAL: '-30.0' })
+  expect(await sql.query("SELECT total FROM sums WHERE shop = 'a'")).toEqual([{ TOTAL: '80.0' }])
+})
+
+test('changes the settings of a windowed query that is replaced with itself', async () => {
+  const sql = new SqlTestDriver()
+  const table = (size: number) => `CREATE OR REPLACE TABLE hourly AS SELECT shop, s.WINDOWSTART since, COUNT(*) n
+    FROM sales s WINDOW TUMBLING (SIZE 1 HOUR, GRACE PERIOD ${size} HOURS) GROUP BY shop;`
+  await sql.execute(`${SALES} ${table(1)} SET 'ksql.fail.on.production.error' = 'false'; ${table(1)}`)
+  expect(sql.catalog.creatorOf('HOURLY')?.settings).toEqual({ 'ksql.fail.on.production.error': 'false' })
+  await expect(sql.execute(table(2))).rejects.toThrow('it has a join or a window')
+})
+
+test('rejects LIMIT in a pull query if the setting forbids it', async () => {
+  const sql = new SqlTestDriver({ settings: { 'ksql.query.pull.limit.clause.enabled': 'false' } })
+  await sql.execute(SALES)
+  await expect(sql.query('SELECT * FROM sales LIMIT 1')).rejects.toThrow('limit.clause.enabled')
+})
+
+test('writes Protobuf that PRINT shows with the names of its columns', async () => {
+  const sql = new SqlTestDriver()
+  await sql.execute(`CREATE STREAM visits (page_id INT) WITH (KAFKA_TOPIC='visits', VALUE_FORMAT='PROTOBUF');
+    INSERT INTO visits VALUES (7);`)
+  const [record] = sql.recordsOf('visits')
+  expect(await new FormatGuesser('visits', 'value', sql.registry).format(record!.value)).toBe('{"PAGE_ID":7}')
 })

@@ -1,6 +1,6 @@
 import { parseDecimal } from '@ottla/java-compat/decimal'
 import { Decimal } from './decimal.ts'
-import { divisionByZero, EvaluationError, quoteExcerpt } from './evaluation-error.ts'
+import { divisionByZero, EvaluationError, OverflowError, quoteExcerpt } from './evaluation-error.ts'
 import { formatType, type SqlType } from './sql-type.ts'
 
 export type DecimalType = Extract<SqlType, { kind: 'DECIMAL' }>
@@ -99,7 +99,7 @@ export function fitDecimal(value: Decimal, type: DecimalType, rounding?: Roundin
   }
   const limit = powerOfTen(type.precision)
   if (result.unscaled < limit && result.unscaled > -limit) return result
-  throw new EvaluationError(
+  throw new OverflowError(
     `Numeric field overflow: ${value} does not fit in ${formatType(type)}, which has ${type.precision - type.scale} digits before the point.`,
   )
 }

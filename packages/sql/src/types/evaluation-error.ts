@@ -13,3 +13,6 @@ export function quoteExcerpt(text: string): string {
 export function divisionByZero(): EvaluationError {
   return new EvaluationError('Division by zero.')
 }
+
+/** A DECIMAL has more digits than its type allows. */
+export class OverflowError extends EvaluationError {}

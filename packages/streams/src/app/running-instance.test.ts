@@ -674,6 +674,24 @@ describe('a backlog that is in time order in each partition', () => {
       { 'log.message.timestamp.after.max.ms': '86400000' },
     ))
 
+  test('keeps its windows when a source gets another partition, and reads that from its start', () =>
+    Scene.run(async (scene) => {
+      const results: string[] = []
+      const consumer = { autoOffsetReset: 'latest' } as const
+      await scene.start('a', finalCounts(results), {
+        taskTimeAlignment: true,
+        addedPartitionsFromStart: true,
+        consumer,
+      })
+      await scene.world.sleep(2000)
+      await writeAt(scene, 0, 100)
+      await scene.world.sleep(2000)
+      await scene.client.admin.topics.createPartitions([{ topic: 'in', count: 2 }])
+      await writeAt(scene, 1, 200, 5000)
+      await scene.until(() => results.length > 0)
+      expect(results).toEqual(['0:2'])
+    }))
+
   test('rejects task.time.alignment if tasks may not wait', () => {
     const options = { applicationId: 'app', taskTimeAlignment: true, maxTaskIdleMs: -1 }
     expect(() => new KafkaStreams(copy(), options)).toThrow('set max.task.idle.ms to 0 or more')

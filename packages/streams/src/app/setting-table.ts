@@ -56,6 +56,10 @@ export const settingTable = {
   'late.records.topic.name': optionalText(
     'The topic that receives the records that were late or too far ahead. Same as `lateRecordTopic`.',
   ),
+  'added.partitions.from.start': flag(
+    false,
+    'Reads a partition without a committed offset from its start, in spite of a reset to `latest`, if partition 0 of its topic has one. It requires that the offsets of all partitions are committed before the first start.',
+  ),
   'task.timeout.ms': whole(300_000, { min: 0 }, 'How long writes or commits may keep failing before the thread fails.'),
   'replication.factor': whole(
     -1,

@@ -17,7 +17,7 @@ import type { Disk } from '@ottla/platform'
 import { parseEndpoint } from '../assignment/endpoint.ts'
 import { StreamsError } from '../errors.ts'
 import type { HostInfo } from '../runtime/instance-view.ts'
-import { defaultTaskSettings, type TaskSettings } from '../runtime/settings.ts'
+import { defaultTaskSettings, optionalTaskSettings, type TaskSettings } from '../runtime/settings.ts'
 import { listenerNames } from './listeners.ts'
 import { settingTable } from './setting-table.ts'
 
@@ -56,12 +56,7 @@ export interface AppSettings extends ConfigOf<typeof settingTable> {
   readonly producer: ProducerOptions
 }
 
-const taskOptionNames = [
-  ...Object.keys(defaultTaskSettings),
-  'deadLetterTopic',
-  'lateRecordTopic',
-  'untimelyRecordHandler',
-]
+const taskOptionNames = [...Object.keys(defaultTaskSettings), ...optionalTaskSettings]
 const otherOptionNames = [
   ...['applicationId', 'bootstrapServers', 'connection', 'client', 'consumer', 'producer'],
   ...['topicConfig', 'clientTags', 'disk', ...taskOptionNames, ...listenerNames],

@@ -119,6 +119,9 @@ export class TopicPlanner {
     }
     for (const [topic, size] of this.fixedRepartitionSizes()) sizes.set(topic, size)
     const fixed = new Set(sizes.keys())
+    // A repartition topic keeps its size when partitions are added upstream, so that its keys stay with their state.
+    for (const [topic, size] of existing)
+      if (this.sources.isRepartition(topic) && !fixed.has(topic)) sizes.set(topic, size)
     this.#deriveRepartitionSizes(sizes)
     for (const group of this.#copartitionedTopics(sizes)) alignSizes([...group], sizes, fixed)
     return sizes

@@ -1,5 +1,6 @@
 import type { Serde } from '@ottla/client'
 import { type Duration, toMs } from '../duration.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import type { OffsetReset, StreamPartitioner, TimestampExtractor } from '../topology/topology-node.ts'
 
 /**
@@ -64,6 +65,17 @@ export interface Materialized<K, V> extends Serdes<K, V> {
   readonly history?: Duration | undefined
   /** How long windows are retained. Must be at least the window size plus the grace period. */
   readonly retention?: Duration | undefined
+}
+
+// biome-ignore format: The list is easier to read with several names on a line.
+const STEP_OPTIONS = [
+  'name', 'key', 'value', 'reset', 'timestamps', 'tombstones', 'partitioner', 'otherPartitioner', 'partitions', 'store',
+  'isInMemory', 'maxEntries', 'isCached', 'logging', 'history', 'retention', 'sendsAllDeletes',
+]
+
+/** Rejects misspelt options of a step that reads or writes a topic, or that has a table's store. */
+export function checkStepOptions(options: object): void {
+  rejectMisspelt('this step', options, STEP_OPTIONS)
 }
 
 /** Returns the node name from options, which many methods also accept as a plain string. */

@@ -8,10 +8,11 @@ import type { TableStore } from '../state/table-store.ts'
 import type { StoreFormat } from '../state/value-form.ts'
 import { versionedKeyValueStore } from '../state/versioned-store.ts'
 import type { Topology } from '../topology/topology.ts'
-import type { Materialized } from './options.ts'
+import { checkStepOptions, type Materialized } from './options.ts'
 
 /** Returns whether the user has set any store option. */
 export function isMaterialized(options: object): boolean {
+  checkStepOptions(options)
   const { store, key, value, isInMemory, isCached, logging, retention, maxEntries } = options as Materialized<
     never,
     never
@@ -28,6 +29,7 @@ export function historyOf({ history }: { readonly history?: Duration | undefined
 
 /** Returns the store name that the user chose, or generates one with the prefix. */
 export function storeNameOf(graph: Graph, prefix: string, options: { readonly store?: string | undefined }): string {
+  checkStepOptions(options)
   return options.store ?? graph.nameStore(prefix)
 }
 

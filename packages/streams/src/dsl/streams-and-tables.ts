@@ -31,6 +31,7 @@ import type { Windowed } from '../windowed.ts'
 import { type FixedWindows, type JoinWindows, SessionWindows, SlidingWindows } from '../windows.ts'
 import { joinByForeignKey, type TableJoined } from './foreign-key-joins.ts'
 import {
+  checkStepOptions,
   type EmitStrategy,
   type Materialized,
   type Named,
@@ -203,6 +204,7 @@ export class KStream<K, V> {
   /** Routes the stream through an internal topic, so that all records with the same key are in one partition. */
   repartition(options: Repartitioned<K, V> = {}): KStream<K, V> {
     const { graph, node } = this.part
+    checkStepOptions(options)
     const { key = this.part.key, value = this.part.value, partitions, partitioner } = options
     if (partitions !== undefined && !(Number.isInteger(partitions) && partitions > 0)) {
       throw new RangeError(`a topic cannot have ${partitions} partitions`)
@@ -222,6 +224,7 @@ export class KStream<K, V> {
   /** Writes each record to a topic, or to the topic that a function chooses for it. This is a terminal operation. */
   to(topic: string | Topic<K, V> | TopicNameExtractor<K, V>, options: Produced<K, V> = {}): void {
     const { graph, node } = this.part
+    checkStepOptions(options)
     const typed = typeof topic === 'object' ? topic : undefined
     const name = graph.nameStep('KSTREAM-SINK-', options.name)
     const target = typeof topic === 'object' ? topic.name : topic

@@ -3,12 +3,13 @@ import { StreamsError } from '../errors.ts'
 import { Graph, type Optimization } from '../graph/graph.ts'
 import { GraphNode } from '../graph/graph-node.ts'
 import { TableSource } from '../operators/table-source.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import type { Processor } from '../processor.ts'
 import { sourceSerde } from '../serde/source-serde.ts'
 import type { StateStore } from '../state/state-store.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 import type { DefaultSerdes, StoreDefaults, Topology } from '../topology/topology.ts'
-import type { Consumed, Materialized } from './options.ts'
+import { type Consumed, checkStepOptions, type Materialized } from './options.ts'
 import { historyOf, storeNameOf, tableStore } from './stores.ts'
 import { GlobalKTable, KStream, KTable } from './streams-and-tables.ts'
 
@@ -59,6 +60,12 @@ export class StreamsBuilder {
   readonly #options: BuilderOptions
 
   constructor(options: BuilderOptions = {}) {
+    rejectMisspelt('StreamsBuilder', options, [
+      'defaults',
+      'optimization',
+      'stores',
+      'ensureExplicitInternalResourceNaming',
+    ])
     this.#graph = new Graph(toOptimizations(options.optimization))
     this.#options = options
   }
@@ -211,6 +218,7 @@ function toRead<K, V>(
     value: Consumed<K, V>['value']
   } {
   if (typeof topics === 'object' && 'serialize' in (topics as object)) throw new TypeError('a serde is not a topic')
+  checkStepOptions(options)
   const typed = typeof topics === 'object' && 'key' in topics ? topics : undefined
   const names = typed !== undefined ? [typed.name] : topics instanceof RegExp ? topics : ([topics].flat() as string[])
   const inherited = <T>(serde: Serde<T> | undefined) =>

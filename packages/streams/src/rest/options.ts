@@ -32,7 +32,8 @@ export interface QueryServerOptions {
     | undefined
   /**
    * The origins of the web pages that may call the server, such as `https://app.example`, or `*` for all. If neither
-   * this nor `allowedHosts` is set, the server checks neither origins nor host names, and sends no CORS headers.
+   * this nor `allowedHosts` is set, the server checks origins and host names only on the loopback interface,
+   * and only for requests that do not come through a reverse proxy.
    */
   readonly allowedOrigins?: readonly string[] | undefined
   /**

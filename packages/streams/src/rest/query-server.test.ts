@@ -71,13 +71,22 @@ test('streams the changes of a key and reports why the stream ends', async () =>
   )
 })
 
-test('rejects other web pages and host names only if the application lists the allowed ones', async () => {
+test('rejects a misspelt option', async () => {
+  const options = { stores: ['last'], listener: { host: '127.0.0.1', port: 0 }, authorise: () => false }
+  await expect(QueryServer.start(driver, options)).rejects.toThrow('did you mean authorize?')
+  expect(() => new StreamsBuilder().table(input, { stor: 'last' } as object)).toThrow('did you mean store?')
+})
+
+test('rejects other web pages and host names, but those of a proxy only if the application lists the allowed ones', async () => {
   const statusOf = (headers: Record<string, string>) =>
     new Promise((resolve) => {
       const options = { ...server.listener, path: '/stores', headers: { authorization: 'secret', ...headers } }
       httpGet(options, (response) => resolve(response.resume().statusCode))
     })
   expect(await statusOf({ host: 'proxy.example', origin: 'https://proxy.example' })).toBe(200)
+  expect(await statusOf({ origin: 'https://proxy.example', 'x-forwarded-host': 'proxy.example' })).toBe(200)
+  expect(await statusOf({ origin: 'https://other.example' })).toBe(403)
+  expect(await statusOf({ host: `other.example:${server.listener.port}`, 'x-forwarded-for': '127.0.0.1' })).toBe(403)
   await server.close()
   server = await QueryServer.start(driver, {
     stores: ['last'],

@@ -1,11 +1,13 @@
+import type { IncomingMessage } from 'node:http'
 import { pipeline } from 'node:stream'
 import { inspect } from 'node:util'
-import { type FastifyInstance, HttpError, HttpServer, WebGuard } from '@ottla/http-server'
+import { type FastifyInstance, HttpError, HttpServer, isKnownHost, WebGuard } from '@ottla/http-server'
 import { type Call, HttpResponse, mountApi, openEventStream, type Route } from '@ottla/http-server/api'
 import { type Endpoint, isLoopback, type Logger } from '@ottla/platform'
 import { NodeClock, printLine } from '@ottla/platform/node'
 import type { KafkaStreams } from '../app/kafka-streams.ts'
 import { StreamsError } from '../errors.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import { QueryError } from '../query/query-error.ts'
 import { instanceView, type Queryable } from '../query/queryable.ts'
 import { metadataForStore } from '../query/streams-metadata.ts'
@@ -22,6 +24,17 @@ import { type PublishedStore, parseRequest } from './store-request.ts'
  * queries.
  */
 const CHANGE_STREAMS_MAX = 500
+
+const OPTION_NAMES = [
+  'stores',
+  'monitoring',
+  'listener',
+  'tls',
+  'authorize',
+  'allowedOrigins',
+  'allowedHosts',
+  'logger',
+]
 
 const errorLogger: Pick<Logger, 'error'> = {
   error: (fields, message) => printLine('error', `${message}: ${inspect(fields)}`),
@@ -54,6 +67,7 @@ export class QueryServer {
    * Starts serving an application's stores. Rejects if there is no address to listen on, or a store is not queryable.
    */
   static async start(app: Queryable, options: QueryServerOptions): Promise<QueryServer> {
+    rejectMisspelt('QueryServer', options, OPTION_NAMES)
     const view = app[instanceView]()
     const { listener = view.host, tls } = options
     if (listener === undefined) {
@@ -72,8 +86,13 @@ export class QueryServer {
       preflights: 'with-origin',
     })
     const routes = (http: FastifyInstance) => {
-      // The guard is optional, because a reverse proxy passes on host names and origins that the application does not know.
       if (options.allowedOrigins !== undefined || options.allowedHosts !== undefined) guard.protect(http)
+      else if (isLoopback(listener.host)) {
+        http.addHook('onRequest', ({ raw }, reply, done) => {
+          if (!isProxied(raw)) guard.admit(raw, reply.raw)
+          done()
+        })
+      }
       server.#addRoutes(http, monitored)
     }
     server.#http = await HttpServer.start({
@@ -159,6 +178,18 @@ export class QueryServer {
   }
 }
 
+/**
+ * Returns whether a request came through a reverse proxy, which passes on host names and origins that the application
+ * does not know. A browser that connects directly always names the server's port in `Host`. It can add forwarding headers
+ * only for a page of that same host, so those count only if the host is an address or `localhost`.
+ */
+function isProxied({ headers, socket }: IncomingMessage): boolean {
+  const { host = 'localhost' } = headers
+  const port = Number(/:(\d+)$/.exec(host)?.[1] ?? ('encrypted' in socket ? 443 : 80))
+  const isForwarded = Object.keys(headers).some((name) => /^(forwarded|x-forwarded-.*|x-real-ip|via)$/.test(name))
+  return port !== socket.localPort || (isForwarded && isKnownHost(host, new Set()))
+}
+
 function requireMonitored(app: Queryable): Monitored {
   if ('report' in app && 'metrics' in app) return app as Monitored
   throw new StreamsError('config', 'monitoring: only a KafkaStreams has a report and metrics')
@@ -176,6 +207,7 @@ function get(path: string, handle: Route['handle']): Route {
 }
 
 function publish({ topology, applicationId }: InstanceView, name: string, served: ServedStore): PublishedStore {
+  rejectMisspelt(`the served store ${name}`, served, ['parseKey', 'partitioner'])
   const entry = topology.stores.get(name)
   if (entry?.builder.queryable === undefined)
     throw new StreamsError('config', `the topology has no queryable store ${name}`)

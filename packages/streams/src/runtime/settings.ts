@@ -84,6 +84,8 @@ export const fail: FailureHandler = () => 'fail'
 /** The exception handler that logs a warning and skips the record. */
 export const logAndContinue: FailureHandler = () => 'continue'
 
+export const optionalTaskSettings = ['deadLetterTopic', 'lateRecordTopic', 'untimelyRecordHandler']
+
 export const defaultTaskSettings: TaskSettings = {
   cacheMaxBytes: 10 * 1024 * 1024,
   defaultTimestampExtractor: failOnInvalidTimestamp,

@@ -1,10 +1,11 @@
 import type { Topic } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
 import { inOrder, isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
+import { rejectMisspelt } from '../option-names.ts'
 import { instanceView, Queryable } from '../query/queryable.ts'
 import { GLOBAL_PARTITION } from '../query/state-query.ts'
 import type { InstanceView, LocalStore } from '../runtime/instance-view.ts'
-import { defaultTaskSettings, type TaskSettings } from '../runtime/settings.ts'
+import { defaultTaskSettings, optionalTaskSettings, type TaskSettings } from '../runtime/settings.ts'
 import { Task } from '../runtime/task.ts'
 import type { RecordToProcess, RecordToWrite } from '../runtime/task-host.ts'
 import { MemoryRows } from '../state/rows/memory-rows.ts'
@@ -67,6 +68,14 @@ export class TopologyTestDriver extends Queryable {
 
   constructor(topology: Topology, { applicationId = 'test', startMs = 0, ...settings }: TestDriverOptions = {}) {
     super()
+    const known = [
+      'applicationId',
+      'startMs',
+      'maxTimestampAheadMs',
+      ...Object.keys(defaultTaskSettings),
+      ...optionalTaskSettings,
+    ]
+    rejectMisspelt('TopologyTestDriver', settings, known)
     this.#topology = topology
     this.#now = startMs
     // As in Kafka's test driver, the emit interval is 0, because wall-clock time does not advance by itself.

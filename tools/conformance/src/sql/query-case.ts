@@ -15,7 +15,8 @@ export async function runQueryCase(sqlCase: SqlCase): Promise<CaseResult> {
   for (const topic of listInitialTopics(sqlCase)) await cluster.createTopic(topic)
   await registerSchemas(sqlCase, cluster.registry)
   const runner = new StatementRunner(cluster, {
-    settings: settingsOf(sqlCase),
+    // By default, Ottla keeps a query running if one key's sum overflows.
+    settings: { 'ksql.fail.on.sum.overflow': 'true', ...settingsOf(sqlCase) },
     functions: createCaseFunctions(),
     nowMs: Date.now(),
   })

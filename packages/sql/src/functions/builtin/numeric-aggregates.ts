@@ -29,7 +29,7 @@ export const NUMERIC_AGGREGATES = [
   ),
   aggregate(
     'SUM',
-    'Adds the values in their own type, so integers wrap around and a DECIMAL that overflows fails the query. The sum of no values is 0.',
+    'Adds the values in their own type, so integers wrap around. In a running query, a DECIMAL sum is null and logged while it does not fit. The sum of no values is 0.',
     onTables('value NUMBER', 'NUMBER', ({ resultType }) => createSum(resultType)),
   ),
   aggregate(
@@ -86,11 +86,11 @@ function createSum(type: SqlType): Sum {
     case 'BIGINT':
       return sumWith<Int64>(0, addBigints, subtractBigints)
     case 'DECIMAL':
-      return sumWith(
-        new Decimal(0n, type.scale),
-        (a, b) => fitDecimal(addDecimals(a, b), type),
-        (a, b) => fitDecimal(subtractDecimals(a, b), type),
-      )
+      // The state stays exact, so the result is right again when it is back in range.
+      return {
+        ...sumWith(new Decimal(0n, type.scale), addDecimals, subtractDecimals),
+        result: (sum) => fitDecimal(sum as Decimal, type),
+      }
     default:
       return sumWith(
         0,

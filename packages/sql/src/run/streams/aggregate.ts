@@ -2,6 +2,7 @@ import type { Serde } from '@ottla/client'
 import { type KGroupedStream, KStream, type KTable, SessionWindows, TimeWindows, Windowed } from '@ottla/streams'
 import type { StepOf } from '../../catalog/query-plan.ts'
 import { compileProjection } from '../../expressions/compile.ts'
+import { readFlag } from '../../plan/context.ts'
 import type { Row } from '../../types/value.ts'
 import type { RunEnvironment } from '../environment.ts'
 import { createKeySerde, type RecordKey } from '../record-key.ts'
@@ -25,7 +26,8 @@ export function buildAggregate(
   input: RowStream | RowTable,
   environment: RunEnvironment,
 ): RowTable {
-  const aggregator = compileAggregates(step, environment)
+  const isFatal = readFlag(environment.settings, 'ksql.fail.on.sum.overflow') === true
+  const aggregator = compileAggregates(step, environment, isFatal ? undefined : environment.onError)
   const key = createKeySerde(step.key) as Serde<Row>
   const serdes = { key, value: rowSerde }
   const store = { key, value: stateSerde, store: aggregateStoreOf(step) }

@@ -68,7 +68,7 @@ export function createTableReader({ step, target, isRoutable }: QueryPlan, envir
 function findStore(step: Step, environment: RunEnvironment): [StoredStep, (key: RecordKey, stored: Row) => Row | null] {
   if (step.kind === 'materialize' || step.kind === 'toTable') return [step, (_key, row) => row]
   if (step.kind === 'aggregate') {
-    const aggregator = compileAggregates(step, environment)
+    const aggregator = compileAggregates(step, environment, environment.onError)
     return [step, (key, state) => toAggregateRow(aggregator, key, state)]
   }
   if (step.kind !== 'filter' && step.kind !== 'project')

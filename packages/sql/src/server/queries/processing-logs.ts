@@ -186,7 +186,8 @@ function listCauses(error: unknown): string[] {
   ) {
     causes.push(messageOf(cause).slice(0, TEXT_LENGTH_MAX))
   }
-  return causes
+  // An error without a cause is its own root cause.
+  return causes.length > 0 ? causes : [messageOf(error).slice(0, TEXT_LENGTH_MAX)]
 }
 
 /** Formats data that contains SQL values. */

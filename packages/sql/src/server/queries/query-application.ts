@@ -78,7 +78,7 @@ export function toStreamsOptions(
   }
   return {
     'poll.ms': POLL_MS,
-    ...(isPersistent && { 'group.instance.id.from.state': true }),
+    ...(isPersistent && { 'group.instance.id.from.state': true, 'added.partitions.from.start': true }),
     ...kafka.streams,
     applicationId,
     client,

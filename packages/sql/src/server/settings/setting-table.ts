@@ -204,6 +204,10 @@ export const querySettings = {
     true,
     'Fails a query at a result that it cannot write, instead of skipping the result.',
   ),
+  'ksql.fail.on.sum.overflow': flag(
+    false,
+    "Fails a query when one key's DECIMAL sum does not fit in its type, as ksqlDB does, instead of logging it and emitting null.",
+  ),
   'ksql.functions.collect_list.limit': optionalWhole({ min: 0 }, 'The most elements that `COLLECT_LIST` keeps.'),
   'ksql.functions.collect_set.limit': optionalWhole({ min: 0 }, 'The most elements that `COLLECT_SET` keeps.'),
   'ksql.variable.substitution.enable': flag(true, 'Whether variables in statements are replaced.'),
@@ -229,6 +233,7 @@ export const querySettings = {
     true,
     'Whether a pull query may read a stream. If the server turns it off, a request cannot turn it on.',
   ),
+  'ksql.query.pull.limit.clause.enabled': flag(true, 'Whether a pull query may have a LIMIT.'),
   'ksql.query.pull.enable.standby.reads': flag(
     false,
     'Lets a pull query read a standby, which may lag, if the owner of a partition is not available.',
@@ -336,7 +341,6 @@ export const settingsWithoutEffect: ReadonlyMap<string, string> = new Map([
   ['ksql.sink.partitions', 'Use PARTITIONS in the WITH clause.'],
   ['ksql.sink.replicas', 'Use REPLICAS in the WITH clause.'],
   ['ksql.query.pull.interpreter.enabled', 'Expressions are always compiled.'],
-  ['ksql.query.pull.limit.clause.enabled', 'LIMIT is always allowed.'],
   ['ksql.query.push.v2.registry.installed', 'Push queries without state need no registry of readers.'],
   ['ksql.suppress.enabled', 'EMIT FINAL is always allowed.'],
   ['ksql.lambdas.enabled', 'Lambdas are always allowed.'],

@@ -29,7 +29,16 @@ export async function lookUpTaskStart(
   const { changelogs } = plan
   const inputs = isActive || followsCommits ? plan.inputs : []
   // The committed offsets are fetched first, so that the changelog end offsets cover all input before them.
-  const committed = inputs.length === 0 ? undefined : await group.committed(inputs, signal)
+  const committed = new Map(inputs.length === 0 ? [] : await group.committed(inputs, signal))
+  if (isActive && instance.settings.addedPartitionsFromStart) {
+    const { sources } = instance.planner
+    const unknown = inputs.filter((one) => !committed.has(placeOf(one)) && sources.resetOf(one.topic).kind === 'latest')
+    const firstOf = ({ topic }: TopicPartition) => ({ topic, partition: 0 })
+    const firsts = unknown.length === 0 ? undefined : await group.committed(unknown.map(firstOf), signal)
+    const added = unknown.filter((one) => firsts?.has(placeOf(firstOf(one))))
+    const offsetOf = await logBounds(instance, added, { signal, bound: 'start' })
+    for (const one of added) committed.set(placeOf(one), { offset: offsetOf(one), leaderEpoch: -1, metadata: '' })
+  }
   const isCommittedOnly = instance.settings.consumer.isolationLevel === 'read_committed'
   const [inputEndOf, startOf, endOf] = await Promise.all([
     logBounds(instance, isActive ? inputs : [], { signal, bound: isCommittedOnly ? 'stable-end' : 'end' }),
@@ -38,7 +47,7 @@ export async function lookUpTaskStart(
     // records can follow the open transaction of a crashed instance.
     logBounds(instance, changelogs, { signal, bound: 'end' }),
   ])
-  const committedOf = (input: TopicPartition) => committed?.get(placeOf(input))
+  const committedOf = (input: TopicPartition) => committed.get(placeOf(input))
   const boundsOf = (changelog: ChangelogPlan) => {
     const end = endOf(changelog)
     const endOffset = changelog.isSource ? Math.min(committedOf(changelog)?.offset ?? 0, end) : end
