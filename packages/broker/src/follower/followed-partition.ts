@@ -16,6 +16,10 @@ export class FollowedPartition {
   leaderHighWatermark = 0
   /** The number of consecutive errors. */
   failureCount = 0
+  /** Whether the origin of the log start offset that this leader began with has been checked. */
+  isStartChecked = false
+  /** That offset, if it is only the local start of a leader that knows nothing of the remote records. */
+  ignoredStartOffset: number | undefined
   #isOver = false
 
   constructor(partition: Partition) {
@@ -42,6 +46,12 @@ export class FollowedPartition {
    */
   get isOver(): boolean {
     return this.#isOver
+  }
+
+  /** Adopts the offsets in a fetch response, after `sizeBytes` of it were appended. */
+  adopt(response: { readonly highWatermark: number; readonly logStartOffset: number }, sizeBytes = 0): void {
+    const isIgnored = response.logStartOffset === this.ignoredStartOffset
+    this.partition.follow(isIgnored ? { ...response, logStartOffset: 0 } : response, sizeBytes)
   }
 
   end(): void {

@@ -280,3 +280,43 @@ it('does not block a role change on an unresponsive leader', () =>
     expect(fetcher.remove(followed)).toBeUndefined()
     expect(log.logEndOffset).toBe(3)
   }))
+
+/** The ListOffsets results of a leader without tiered storage, whose local log has the offsets from `start` to 30. */
+const withoutTiering = (start: number) => ({ [-1]: 30, [-2]: start, [-4]: start, [-5]: -1, [-6]: -1 })
+
+it.each([
+  ['ignores the start of a leader without tiered storage', {}, 0],
+  ['adopts the start of a leader that knows what it has to copy', { [-6]: 2 }, 2],
+  ['adopts the start of a leader that has copied segments', { [-5]: 29 }, 2],
+  ['adopts the start of a leader that has not loaded its remote metadata', { [-4]: 20 }, 2],
+])('%s, and follows a later DeleteRecords, in a tiered log', (_, offsets, expected) =>
+  withFetcher(async ({ world, leader, log, followed, fetcher }) => {
+    log.setConfig({ ...DEFAULT_LOG_CONFIG, isTiered: true })
+    leader.offsets = { ...withoutTiering(2), ...offsets }
+    leader.answers.push({ highWatermark: 4, logStartOffset: 2, records: batch(3, 1) })
+    fetcher.add(followed)
+    await world.sleep(1_000)
+    expect([log.retainedStartOffset, log.logEndOffset]).toEqual([expected, 4])
+    followed.adopt({ highWatermark: 4, logStartOffset: 3 })
+    expect(log.retainedStartOffset).toBe(3)
+  }),
+)
+
+it('keeps the remote part when it restarts at the local start of a leader without tiered storage', () =>
+  withFetcher(async ({ world, leader, log, followed, fetcher }) => {
+    log.setConfig({ ...DEFAULT_LOG_CONFIG, isTiered: true })
+    leader.offsets = withoutTiering(20)
+    leader.answers.push(refusal('OFFSET_OUT_OF_RANGE'), {
+      highWatermark: 21,
+      logStartOffset: 20,
+      records: batch(20, 1),
+    })
+    fetcher.add(followed)
+    await world.sleep(1_000)
+    expect(log).toMatchObject({
+      retainedStartOffset: 0,
+      logStartOffset: 20,
+      logEndOffset: 21,
+      areRemoteEpochsLost: true,
+    })
+  }))

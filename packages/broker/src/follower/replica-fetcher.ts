@@ -225,14 +225,57 @@ export class ReplicaFetcher {
     if (data.divergingEpoch.endOffset >= 0) {
       return this.#finishWork(followed, this.#truncate(followed, truncationOffset(followed.log, data.divergingEpoch)))
     }
+    if (this.#mustCheckStart(followed, data.logStartOffset)) {
+      const checkAndApply = async () => {
+        if (await this.#checkStart(followed, data.logStartOffset)) await this.#apply(followed, data, memory)
+      }
+      return this.#finishWork(followed, checkAndApply())
+    }
     if (data.records === null || data.records.length === 0) {
       const { servedStartOffset } = followed.log
-      followed.partition.follow(data)
+      followed.adopt(data)
       // Report the new log start offset, because a DeleteRecords request on the leader may be waiting for it.
       if (followed.log.servedStartOffset !== servedStartOffset) this.#session.moved(followed)
       return undefined
     }
     return this.#finishWork(followed, this.#append(followed, data, data.records, memory))
+  }
+
+  /** Within a leader epoch, only retention and DeleteRecords move the leader's start, so only the first is checked. */
+  #mustCheckStart(followed: FollowedPartition, leaderStart: number): boolean {
+    const { log } = followed
+    followed.isStartChecked ||= log.config.isTiered !== true || leaderStart <= log.retainedStartOffset
+    return !followed.isStartChecked
+  }
+
+  /**
+   * A leader that does not know of remote storage, such as an earlier release, reports its local start as the log start
+   * offset. If this replica adopted that, it would delete the remote records once it leads. Returns false if the
+   * partition is no longer being fetched.
+   */
+  async #checkStart(followed: FollowedPartition, leaderStart: number): Promise<boolean> {
+    const isTiering = await this.#isLeaderTiering(followed)
+    if (isTiering === undefined || followed.isOver) return false
+    followed.isStartChecked = true
+    if (isTiering || this.#options.remote?.()?.mayHaveRecordsBelow(followed.partition, leaderStart) === false)
+      return true
+    followed.ignoredStartOffset = leaderStart
+    const { topic, partition } = followed.partition
+    const facts = { topic, partition, leaderId: followed.leaderId, leaderStart }
+    this.#warningLogger.warn(facts, 'the leader does not use tiered storage, so its log start offset is ignored')
+    return true
+  }
+
+  /** Whether the leader shows any sign of a remote part. Returns `undefined` after an error, like `#leaderOffset`. */
+  async #isLeaderTiering(followed: FollowedPartition): Promise<boolean | undefined> {
+    for (const timestamp of [EARLIEST_PENDING_UPLOAD, LATEST_TIERED]) {
+      const offset = await this.#leaderOffset(followed, timestamp)
+      if (offset !== -1) return offset === undefined ? undefined : true
+    }
+    // A leader that is still loading its remote metadata knows neither offset, but it has two starts.
+    const localStart = await this.#leaderOffset(followed, EARLIEST_LOCAL)
+    const start = localStart === undefined ? undefined : await this.#leaderOffset(followed, EARLIEST)
+    return localStart === undefined || start === undefined ? undefined : start < localStart
   }
 
   async #finishWork(followed: FollowedPartition, work: Promise<void>): Promise<void> {
@@ -296,7 +339,7 @@ export class ReplicaFetcher {
     }
     this.#options.counters?.bytesIn.add(batches.length)
     if (partition.isBeingAdded) this.#options.counters?.reassignmentBytesIn.add(batches.length)
-    partition.follow(data, batches.length)
+    followed.adopt(data, batches.length)
     if (partition.isThrottledFollower) this.#chargeQuota(followed, data, batches.length)
   }
 
@@ -365,10 +408,16 @@ export class ReplicaFetcher {
     }
     const leaderStart = await this.#leaderOffset(followed, EARLIEST)
     if (leaderStart === undefined || followed.isOver || leaderStart <= log.logEndOffset) return
+    if (this.#mustCheckStart(followed, leaderStart) && !(await this.#checkStart(followed, leaderStart))) return
     const { topic, partition: index } = partition
     const facts = { topic, partition: index, offset: leaderStart, logEndOffset: log.logEndOffset }
     this.#options.logger.info(facts, "restarting a log at the leader's log start offset")
-    await this.#change(followed, () => log.truncateFullyAndStartAt(leaderStart))
+    const base = { startOffset: log.retainedStartOffset, endOffset: leaderStart, epochs: [] }
+    await this.#change(followed, () =>
+      leaderStart === followed.ignoredStartOffset
+        ? log.restartAfterRemote(base)
+        : log.truncateFullyAndStartAt(leaderStart),
+    )
   }
 
   /** Sends ListOffsets to the leader. On an error, schedules a retry of the partition and returns `undefined`. */
@@ -384,6 +433,8 @@ export class ReplicaFetcher {
     const answer = response.topics[0]?.partitions[0]
     const errorName = answer === undefined ? 'UNKNOWN_SERVER_ERROR' : errorNameOf(answer.errorCode)
     if (answer !== undefined && errorName === 'NONE') return answer.offset
+    // Only Kafka before 4.2 rejects this timestamp, and it does not run a tiered topic without tiered storage.
+    if (timestamp === EARLIEST_PENDING_UPLOAD && errorName === 'UNSUPPORTED_VERSION') return 0
     this.#retryLater(followed, errorName)
     return undefined
   }
@@ -428,3 +479,6 @@ const WARNING_INTERVAL_MS = 60_000
 /** Special timestamps of ListOffsets. */
 const LATEST = -1
 const EARLIEST = -2
+const EARLIEST_LOCAL = -4
+const LATEST_TIERED = -5
+const EARLIEST_PENDING_UPLOAD = -6

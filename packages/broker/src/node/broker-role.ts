@@ -269,6 +269,7 @@ export class BrokerRole {
       controller: this.#cluster.controller,
       brokerEpoch: () => this.brokerEpoch,
       replicas: this.#replicas,
+      logs: this.#logs,
       memory: this.#responses,
       codecs,
       objects,

@@ -25,4 +25,6 @@ export interface RemoteRecords {
   findFollowerBase(partition: Partition): Promise<RemoteBase>
   /** Returns the sizes, the copy lag and the errors of each tiered topic, for the partitions that this broker leads. */
   describeTopics(): TieringReport['topics']
+  /** Returns false if this broker has read a partition's remote metadata, and no segment begins below `offset`. */
+  mayHaveRecordsBelow(partition: Partition, offset: number): boolean
 }

@@ -1,10 +1,12 @@
 import { parseEpochs, type RemoteSegment } from '@ottla/tiered-storage'
+import { readPartitionInfo } from '@ottla/tiered-storage/recovery'
 import type { RemoteLog } from './remote-log.ts'
 import type { TieringContext } from './tiering-context.ts'
 
 /**
- * Restores the leader epochs of a log's remote part after its `leader-epoch-checkpoint` was lost. Without them no remote
- * segment would match the log, and its leader would delete them all. The metadata must be up to date.
+ * Restores the leader epochs of a log's remote part, after its `leader-epoch-checkpoint` was lost or a broker without
+ * tiered storage dropped them. Without them no remote segment would match the log, and its leader would delete them
+ * all. The metadata must be up to date.
  *
  * The epochs come from the segment that has the last offset before the local log. If an unclean election has left
  * several, the one with the newest epoch that is not newer than the local log has won.
@@ -20,8 +22,18 @@ export async function restoreLostEpochs({ storage, logger }: TieringContext, rem
     if (epoch <= epochMax && epoch >= (best?.epoch ?? 0)) best = { segment, epoch }
   }
   const epochs = best && parseEpochs(await storage.fetchIndex(best.segment, 'leaderEpoch'), best.segment.id)
-  if (!log.areRemoteEpochsLost) return
+  // The log start offset may have been lost with the epochs, and deleted records must stay deleted.
+  const saved = best && (await readPartitionInfo(storage, id))
+  if (!log.areRemoteEpochsLost || log.logStartOffset !== offset + 1) return
   log.restoreRemoteEpochs(epochs ?? [])
-  if (best !== undefined)
-    logger.warn({ ...id, segmentId: best.segment.id }, 'leader epochs restored from remote storage')
+  log.incrementLogStartOffset(Math.min(saved?.logStartOffset ?? 0, log.logStartOffset))
+  // A start inside a local segment is either that of DeleteRecords or the local start of another replica. The latter
+  // has whole remote segments before it, and no gap.
+  const [oldest] = remote.matching({})
+  const hasSegmentsBefore = oldest !== undefined && best !== undefined && oldest.segment.endOffset <= offset
+  if (log.logStartOffset > log.firstSegmentOffset && !hasSegmentsBefore) log.incrementLogStartOffset(log.logStartOffset)
+  if (best !== undefined && log.retainedStartOffset < log.logStartOffset) {
+    const fields = { ...id, segmentId: best.segment.id, logStartOffset: log.retainedStartOffset }
+    logger.warn(fields, 'leader epochs restored from remote storage')
+  }
 }

@@ -6,7 +6,7 @@ import { endsWithin, inTurns, type Platform, rateLimited } from '@ottla/platform
 import { KafkaError } from '@ottla/protocol'
 import { createTopicsRequest } from '@ottla/protocol/messages'
 import type { TieringReport } from '@ottla/protocol/records'
-import type { Codecs, RemoteBase, TimestampedOffset } from '@ottla/storage'
+import type { Codecs, LogManager, RemoteBase, TimestampedOffset } from '@ottla/storage'
 import { type ObjectStore, openRemoteStorage, type RemoteStorage, RemoteStorageError } from '@ottla/tiered-storage'
 import { OtherBrokers, type OtherBrokersOptions } from '../coordinator/other-brokers.ts'
 import type { LocalReplicas } from '../replica/local-replicas.ts'
@@ -37,6 +37,7 @@ export interface TieredStorageOptions extends Pick<OtherBrokersOptions, 'protect
   readonly controller: Pick<Controller, 'createTopics' | 'alterPartition'>
   readonly brokerEpoch: () => number
   readonly replicas: LocalReplicas
+  readonly logs: Pick<LogManager, 'requireFeature'>
   readonly memory: ReadMemory
   readonly codecs: Codecs
   /** A store that replaces the one in the settings. */
@@ -216,6 +217,12 @@ export class TieredStorage implements RemoteRecords {
     }
   }
 
+  mayHaveRecordsBelow(partition: Partition, offset: number): boolean {
+    const { metadata } = this.#context
+    const [oldest] = metadata.segmentsOf(partition)?.segments() ?? []
+    return !metadata.isLoaded(partition) || (oldest !== undefined && oldest.startOffset < offset)
+  }
+
   describeTopics(): TieringReport['topics'] {
     const { clock, meter, image } = this.#context
     const topics = new Map<string, TieringReport['topics'][number]>()
@@ -309,7 +316,11 @@ export class TieredStorage implements RemoteRecords {
     if (errors.size === 0) this.#failingSinceMs = undefined
     else this.#reportOutage({ partitions: [...errors.keys()].join(), error: [...errors.values()][0] })
     let isRestoring = false
-    await inTurns(clock, [...this.#options.replicas.partitions()], (partition) => {
+    const partitions = [...this.#options.replicas.partitions()]
+    if (partitions.some(({ log }) => log.config.tiering !== undefined)) {
+      await this.#options.logs.requireFeature('tiered-storage')
+    }
+    await inTurns(clock, partitions, (partition) => {
       const isRelevant = partition.log.config.tiering !== undefined || metadata.segmentsOf(partition) !== undefined
       if (!isRelevant || errors.has(metadata.numberOf(partition)) || !metadata.isLoaded(partition)) return
       const remote = this.#logOf(partition)

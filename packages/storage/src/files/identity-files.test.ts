@@ -70,3 +70,14 @@ test('a clean shutdown marker that a killed start removed does not come back aft
     })
   }
 })
+
+test('writes required features with a version that earlier releases reject, and rejects those of later releases', () => {
+  const properties = { ...parseMetaProperties(kafkas, 'p'), requiredFeatures: ['tiered-storage' as const] }
+  const text = formatMetaProperties(properties)
+  expect(text).toContain('ottla.required.features=tiered-storage\nversion=01\n')
+  expect(parseMetaProperties(text, 'p')).toEqual(properties)
+  expect(parseMetaProperties(text.replace('version=01', 'version=1'), 'p').requiredFeatures).toBeUndefined()
+  expect(() => parseMetaProperties(text.replace('tiered-storage', 'tiered-storage,diskless'), 'p')).toThrow(
+    'a later release has used the feature diskless',
+  )
+})

@@ -13,9 +13,19 @@ export interface MetaProperties {
   readonly nodeId: number
   /** The directory ID. It is missing if the directory was formatted before such IDs existed. */
   readonly directoryId: Uuid | undefined
+  /** The features that a release must know to open the directory. */
+  readonly requiredFeatures?: readonly DirectoryFeature[]
   /** Unknown keys, which are preserved. */
   readonly others: ReadonlyMap<string, string>
 }
+
+/** The kinds of state that some earlier release would misread. */
+const DIRECTORY_FEATURES = ['tiered-storage'] as const
+export type DirectoryFeature = (typeof DIRECTORY_FEATURES)[number]
+
+const REQUIRED_FEATURES = 'ottla.required.features'
+/** Kafka reads this as the number 1. The releases that do not know `REQUIRED_FEATURES` compare strings, and reject it. */
+const GUARDED_VERSION = '01'
 
 /**
  * The content of `meta.properties` is missing or corrupt. An unsupported version raises a plain `StorageError` instead.
@@ -44,7 +54,9 @@ export function formatMetaProperties(properties: MetaProperties): string {
   entries.set('cluster.id', properties.clusterId)
   if (properties.directoryId !== undefined) entries.set('directory.id', properties.directoryId)
   entries.set('node.id', String(properties.nodeId))
-  entries.set('version', '1')
+  const { requiredFeatures = [] } = properties
+  if (requiredFeatures.length > 0) entries.set(REQUIRED_FEATURES, requiredFeatures.join())
+  entries.set('version', requiredFeatures.length > 0 ? GUARDED_VERSION : '1')
   return formatProperties(entries)
 }
 
@@ -71,7 +83,10 @@ export function parseMetaProperties(text: string, path: string): MetaProperties 
       'version is 0, which Kafka writes in ZooKeeper mode. Convert the directory with ottla migrate from-zookeeper',
     )
   }
-  if (version !== '1') throw corrupt(path, `version is ${version}`)
+  if (version !== '1' && version !== GUARDED_VERSION) throw corrupt(path, `version is ${version}`)
+  const listed = take(entries, REQUIRED_FEATURES)?.split(',') ?? []
+  // With the plain version, any release may have used the directory since the list was written.
+  const requiredFeatures = version === GUARDED_VERSION ? listed.map((name) => parseFeature(name, path)) : []
   const clusterId = take(entries, 'cluster.id')
   if (clusterId === undefined || clusterId === '') throw new LostPropertiesError(path, 'cluster.id is missing')
   const nodeText = take(entries, 'node.id')
@@ -82,7 +97,14 @@ export function parseMetaProperties(text: string, path: string): MetaProperties 
   if (directoryId !== undefined && !UUID.test(directoryId)) {
     throw new LostPropertiesError(path, `directory.id is ${directoryId}`)
   }
-  return { clusterId, nodeId: Number(nodeText), directoryId, others: entries }
+  const properties = { clusterId, nodeId: Number(nodeText), directoryId, others: entries }
+  return requiredFeatures.length > 0 ? { ...properties, requiredFeatures } : properties
+}
+
+function parseFeature(name: string, path: string): DirectoryFeature {
+  const feature = DIRECTORY_FEATURES.find((known) => known === name)
+  if (feature !== undefined) return feature
+  throw corrupt(path, `a later release has used the feature ${name}, which this one would misread. Start that release`)
 }
 
 /** Reads the topic ID from `partition.metadata`. Returns undefined if the file is missing or corrupt. */

@@ -18,6 +18,7 @@ import {
   RECOVERY_POINT_CHECKPOINT,
 } from '../files/disk-layout.ts'
 import {
+  type DirectoryFeature,
   LostPropertiesError,
   type MetaProperties,
   metaPropertiesAdvice,
@@ -93,12 +94,12 @@ export async function claimDirectories(options: ClaimOptions): Promise<ClaimedDi
   for (const { path, properties } of found) {
     const id = properties?.directoryId ?? newUuid(random)
     try {
+      const claimed = { others: new Map<string, string>(), ...properties, clusterId, nodeId, directoryId: id }
       if (properties?.directoryId === undefined) {
         await makeDurableDirectory(disk, path)
-        const others = properties?.others ?? new Map<string, string>()
-        await writeMetaProperties(disk, path, { clusterId, nodeId, directoryId: id, others })
+        await writeMetaProperties(disk, path, claimed)
       }
-      states.set(path, await LogDirectoryState.open(options, path, id))
+      states.set(path, await LogDirectoryState.open(options, path, claimed))
     } catch (error) {
       fail(path, error)
     }
@@ -163,7 +164,7 @@ function checkOwner(
 /** A log's state at the last shutdown, according to its log directory's checkpoints. */
 export type CheckpointedLog = Pick<
   OpenLogOptions,
-  'wasCleanShutdown' | 'recoveryPoint' | 'logStartOffset' | 'isLogStartLost' | 'highWatermark'
+  'wasCleanShutdown' | 'recoveryPoint' | 'logStartOffset' | 'isLogStartLost' | 'isLogStartDoubted' | 'highWatermark'
 >
 
 /** The checkpointed state of a newly created log. */
@@ -193,13 +194,15 @@ export class LogDirectoryState {
   /** Whether the directory is closed to new logs. */
   isCordoned = false
   readonly #disk: Disk
+  /** Undefined if the directory could not be read. */
+  #properties: MetaProperties | undefined
   #syncing: Promise<void> | undefined
   #nextSync: Promise<void> | undefined
 
   static async open(
     { disk, logger }: Pick<ClaimOptions, 'disk' | 'logger'>,
     path: string,
-    id: Uuid,
+    properties: MetaProperties & { readonly directoryId: Uuid },
   ): Promise<LogDirectoryState> {
     const mark = await takeCleanShutdownMark(disk, path)
     const [recoveryPoints, logStartOffsets, highWatermarks] = await Promise.all([
@@ -209,7 +212,7 @@ export class LogDirectoryState {
     ])
     return new LogDirectoryState(
       disk,
-      { path, id, previousBrokerEpoch: mark?.brokerEpoch },
+      { path, id: properties.directoryId, properties, previousBrokerEpoch: mark?.brokerEpoch },
       { recoveryPoints, logStartOffsets, highWatermarks },
     )
   }
@@ -228,19 +231,22 @@ export class LogDirectoryState {
 
   private constructor(
     disk: Disk,
-    identity: { path: string; id: Uuid; previousBrokerEpoch: number | undefined },
+    identity: { path: string; id: Uuid; properties?: MetaProperties; previousBrokerEpoch: number | undefined },
     found: Readonly<Record<'recoveryPoints' | 'logStartOffsets' | 'highWatermarks', CheckpointContent>>,
   ) {
     this.#disk = disk
     this.path = identity.path
     this.id = identity.id
     this.previousBrokerEpoch = identity.previousBrokerEpoch
+    this.#properties = identity.properties
+    const isLogStartDoubted = !this.requires('tiered-storage')
     const { recoveryPoints, logStartOffsets, highWatermarks } = found
     this.checkpointed = (topic, partition) => ({
       wasCleanShutdown: this.wasCleanShutdown,
       recoveryPoint: offsetIn(recoveryPoints, topic, partition),
       logStartOffset: offsetIn(logStartOffsets, topic, partition),
       isLogStartLost: logStartOffsets === LOST_CHECKPOINT,
+      isLogStartDoubted,
       highWatermark: offsetIn(highWatermarks, topic, partition),
     })
     this.recoveryPoints = this.#checkpoint(
@@ -262,6 +268,22 @@ export class LogDirectoryState {
   /** The number of logs, including those being created, so that concurrent creations spread across directories. */
   get logCount(): number {
     return this.logs.size + this.logsBeingMade
+  }
+
+  /** Whether the directory is closed to the releases that do not know a feature. */
+  requires(feature: DirectoryFeature): boolean {
+    return this.#properties?.requiredFeatures?.includes(feature) === true
+  }
+
+  /** Closes the directory to the releases that do not know a feature. */
+  async require(feature: DirectoryFeature): Promise<void> {
+    assert(this.#properties !== undefined, 'only an online directory is written')
+    // The next start trusts the log start offsets, so none that an earlier release has written may be left.
+    await this.logStartOffsets.write()
+    const requiredFeatures = [...(this.#properties.requiredFeatures ?? []), feature]
+    const properties = { ...this.#properties, requiredFeatures }
+    await writeMetaProperties(this.#disk, this.path, properties)
+    this.#properties = properties
   }
 
   pathOf(name: string): string {

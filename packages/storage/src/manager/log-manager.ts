@@ -19,7 +19,7 @@ import type { LogConfig, StorageConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { storageErrorOf } from '../errors.ts'
 import { canMove, METADATA_TOPIC, partitionFolderName } from '../files/disk-layout.ts'
-import { readPartitionMetadata, writePartitionMetadata } from '../files/identity-files.ts'
+import { type DirectoryFeature, readPartitionMetadata, writePartitionMetadata } from '../files/identity-files.ts'
 import { OpenFiles } from '../files/open-files.ts'
 import { LoadedIndexes } from '../indexes/loaded-indexes.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
@@ -200,6 +200,17 @@ export class LogManager {
     await this.#openCleaner()
     startPeriodicTasks(this.#environment, this.#background)
     await this.#moves.resume(this.#opener.leftCopies)
+  }
+
+  /**
+   * Makes the releases that do not know a feature decline to start on these directories. Call it after `openLogs`, one
+   * call at a time. It never rejects: a directory that is full is left for the next call.
+   */
+  async requireFeature(feature: DirectoryFeature): Promise<void> {
+    for (const directory of this.#logs.directories) {
+      if (directory.failure !== undefined || directory.requires(feature) || this.#background.isStopped) continue
+      await this.#background.run(directory, directory.require(feature))
+    }
   }
 
   /** Applies a dynamic change to the log cleaner settings. */

@@ -185,7 +185,7 @@ export class LogFlusher {
 
   async #writeEpochs(): Promise<void> {
     const { epochs, environment, path } = this.#state
-    if (!epochs.isDirty || this.#state.areRemoteEpochsLost) return
+    if (!epochs.isDirty) return
     epochs.isDirty = false
     try {
       const text = formatEpochCheckpoint(epochs.entries)

@@ -44,8 +44,8 @@ export class LogState {
    */
   remoteStartOffset: number | undefined
   /**
-   * Whether the leader epoch checkpoint was lost, so that the epochs do not reach back to `remoteStartOffset`. Until
-   * they are restored the checkpoint is not rewritten, because the next start would take it for the log's real start.
+   * Whether the leader epochs do not reach back to `remoteStartOffset`, because their checkpoint was lost or a broker
+   * without tiered storage has dropped them. They must be restored from a remote segment.
    */
   areRemoteEpochsLost: boolean
   highWatermark: number

@@ -50,8 +50,9 @@ export interface OpenLogOptions {
   readonly recoveryPoint: number
   readonly logStartOffset: number
   readonly highWatermark: number
-  /** Whether the log start offset checkpoint was lost. `LoadOptions` documents this option and `isRotRefused`. */
+  /** Whether the log start offset checkpoint was lost. `LoadOptions` documents this option and the next two. */
   readonly isLogStartLost?: boolean
+  readonly isLogStartDoubted?: boolean
   readonly isRotRefused?: boolean
   /**
    * Makes the partition directory, its entries and its topic ID durable. If provided, an empty log defers that until
@@ -239,6 +240,8 @@ export class PartitionLog {
     this.#state.config = config
     // Turning tiering off gives up the remote records.
     if (wasTiered && config.isTiered !== true) this.incrementLogStartOffset(this.logStartOffset)
+    // Without a checkpoint entry, the next start would look for the records below the local log in remote storage.
+    if (!wasTiered && config.isTiered === true && this.logStartOffset > 0) void this.checkpointLogStart()
     // Flush to remove the unsynced-rolls marker file, which makes recovery treat offset gaps as lost data. The marker
     // must be gone before the cleaner creates such gaps.
     if (config.isCompacted && this.#state.unsyncedRolls.isSet) this.#flushInBackground()

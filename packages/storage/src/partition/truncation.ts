@@ -102,6 +102,7 @@ export interface RemoteBase {
   readonly startOffset: number
   /** The offset at which the local log begins. */
   readonly endOffset: number
+  /** The leader epochs of the remote records. If there are none, they count as lost and are restored later. */
   readonly epochs: readonly EpochEntry[]
   /** A valid producer snapshot at `endOffset`. */
   readonly producerSnapshot?: Uint8Array | undefined
@@ -127,7 +128,7 @@ export async function restartAfterRemote(state: LogState, base: RemoteBase): Pro
   state.highWatermark = endOffset
   state.indexedOffset = endOffset
   setEnd(state, endOffset)
-  state.areRemoteEpochsLost = false
+  state.areRemoteEpochsLost = startOffset < endOffset && base.epochs.length === 0
   epochs.takeOver(new LeaderEpochs(base.epochs))
   epochs.truncateFromEnd(endOffset)
   epochs.truncateFromStart(startOffset)

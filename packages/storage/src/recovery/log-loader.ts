@@ -34,6 +34,8 @@ export interface LoadOptions {
   readonly logStartOffset: number
   /** Whether the log start offset checkpoint was lost. The offset is then inferred from the leader epochs. */
   readonly isLogStartLost?: boolean
+  /** Whether a release without tiered storage may have written the checkpoint. */
+  readonly isLogStartDoubted?: boolean
   /** The checkpointed high watermark. Transactions whose markers are below it are complete. */
   readonly highWatermark: number
   /**
@@ -52,7 +54,7 @@ export interface LoadedLog {
   readonly logStartOffset: number
   /** The first offset that exists only in remote storage. See `LogState`. */
   readonly remoteStartOffset: number | undefined
-  /** Whether the leader epochs of the remote part were lost with their checkpoint. */
+  /** Whether the leader epochs of the remote part are missing. */
   readonly areRemoteEpochsLost: boolean
   readonly logEndOffset: number
   readonly recoveryPoint: number
@@ -125,7 +127,6 @@ class LogLoader {
     const { path } = this.#options
     await this.#readFolder()
     await this.#readEpochs()
-    const areRemoteEpochsLost = this.#areEpochsLost && this.#options.config.tiering !== undefined
     const checkpointedStart = await this.#findStart()
     this.#producers.advanceHighWatermark(this.#options.highWatermark)
     let logEndOffset = await this.#findEnd()
@@ -142,13 +143,9 @@ class LogLoader {
     if (this.#segments.length === 0) await this.#createFirst(logEndOffset)
     await this.#checkTransactionIndexes(logEndOffset)
     if (this.#areEpochsLost) await this.#rebuildEpochs()
-    const logStartOffset = Math.max(checkpointedStart, this.#segmentAt(0).baseOffset)
     this.#epochs.truncateFromEnd(logEndOffset)
-    const remoteStartOffset =
-      areRemoteEpochsLost && checkpointedStart < logStartOffset
-        ? checkpointedStart
-        : this.#findRemoteStart(checkpointedStart, logStartOffset)
-    this.#epochs.truncateFromStart(remoteStartOffset ?? logStartOffset)
+    const start = this.#findStarts(checkpointedStart)
+    this.#epochs.truncateFromStart(start.remoteStartOffset ?? start.logStartOffset)
     const snapshotOffset = await this.#removeStraySnapshots(logEndOffset)
     // Sync the directory, because a killed process may have left unsynced directory entries. If a power loss removed
     // the first segment but not a later one, the log would appear to start at that later segment.
@@ -162,9 +159,7 @@ class LogLoader {
       segments: this.#segments,
       producers: this.#producers,
       epochs: this.#epochs,
-      logStartOffset,
-      remoteStartOffset,
-      areRemoteEpochsLost: areRemoteEpochsLost && remoteStartOffset !== undefined,
+      ...start,
       logEndOffset,
       recoveryPoint: Math.min(this.#options.recoveryPoint, logEndOffset),
       indexedOffset: this.#segments.find((segment) => !segment.areIndexesWritten)?.baseOffset ?? logEndOffset,
@@ -261,20 +256,31 @@ class LogLoader {
   }
 
   /**
-   * Finds the first offset of a tiered log's records in remote storage. Kafka stores it in both the log start offset
-   * checkpoint and the leader epoch checkpoint, and either may be out of date.
+   * Finds the first local offset, and the first offset of a tiered log's records in remote storage. Kafka stores the
+   * latter in both the log start offset checkpoint and the leader epoch checkpoint, and either may be out of date.
+   *
+   * A release without tiered storage takes the local start for the log's start. It drops the earlier epochs and the
+   * checkpoint entry, or checkpoints its leader's local start. Nothing was deleted then, so such a start is not trusted.
    */
-  #findRemoteStart(checkpointedStart: number, logStartOffset: number): number | undefined {
-    const { config, path } = this.#options
-    const remoteStartOffset = Math.max(checkpointedStart, this.#epochs.entries[0]?.startOffset ?? logStartOffset)
-    if (config.isTiered !== true || remoteStartOffset >= logStartOffset) return undefined
+  #findStarts(checkpointed: number): Pick<LoadedLog, 'logStartOffset' | 'remoteStartOffset' | 'areRemoteEpochsLost'> {
+    const { config, path, isLogStartDoubted } = this.#options
+    const { baseOffset } = this.#segmentAt(0)
+    const localStart = Math.max(checkpointed, baseOffset)
+    const onlyLocal = { logStartOffset: localStart, remoteStartOffset: undefined, areRemoteEpochsLost: false }
+    if (config.isTiered !== true) return onlyLocal
+    const trusted = isLogStartDoubted === true && checkpointed > baseOffset ? 0 : checkpointed
+    if (trusted >= localStart) return onlyLocal
+    const epochsStart = this.#epochs.entries[0]?.startOffset ?? localStart
+    const areRemoteEpochsLost = epochsStart >= localStart || trusted < checkpointed
+    const logStartOffset = Math.max(localStart, epochsStart)
+    const remoteStartOffset = areRemoteEpochsLost ? trusted : Math.max(trusted, epochsStart)
     if (config.tiering === undefined) {
       this.#logger.warn(
         { path, remoteStartOffset, logStartOffset },
         'records in remote storage are kept but not served',
       )
     }
-    return remoteStartOffset
+    return { logStartOffset, remoteStartOffset, areRemoteEpochsLost }
   }
 
   /** Returns the log end offset, after truncating any invalid tail and loading the producer state. */

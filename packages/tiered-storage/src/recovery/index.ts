@@ -1,3 +1,3 @@
-export { planRestore, type RestorePlan } from './restore-plan.ts'
+export { planRestore, type RestorePlan, readPartitionInfo } from './restore-plan.ts'
 export { findStoredSegments, findStoredTopics, type StoredTopic } from './stored-topics.ts'
 export { type ClusterView, type Finding, type RemoteRange, type Verification, verifyRemoteStorage } from './verify.ts'

@@ -33,7 +33,7 @@ export async function planRestore(
   partition: TopicIdPartition,
   names: readonly SegmentName[],
 ): Promise<RestorePlan> {
-  const info = await readInfo(storage, partition)
+  const info = await readPartitionInfo(storage, partition)
   const { stored, damage } = await describeAll(storage, names)
   const lineage = await findLineage(storage, stored)
   const highestEpoch = Math.max(lineage.at(-1)?.epoch ?? -1, info?.leaderEpochs.at(-1)?.epoch ?? -1)
@@ -65,7 +65,8 @@ export async function planRestore(
   return { partition, info, startOffset, endOffset, epochs, highestEpoch, segments, gaps, damage }
 }
 
-async function readInfo(
+/** Reads the description that a partition's leader has saved, if there is one. */
+export async function readPartitionInfo(
   { objects, layout }: RemoteStorage,
   partition: TopicIdPartition,
 ): Promise<PartitionInfo | undefined> {

@@ -1,6 +1,7 @@
 import { tmpdir } from 'node:os'
 import { ottla } from '@ottla/rig'
 import { type Command, InvalidArgumentError, Option } from 'commander'
+import { goBackAndForward } from '../upgrade/going-back.ts'
 import { oldBuild } from '../upgrade/old-build.ts'
 import { upgradePlatform } from '../upgrade/platform.ts'
 import { type OldRelease, oldReleases, upgradeUnderLoad } from '../upgrade/rolling.ts'
@@ -51,6 +52,11 @@ export function addClusterCommands(program: Command, say: Say, setExitCode: (cod
         if (!tell(report, say)) setExitCode(1)
       }
     })
+
+  program
+    .command('going-back')
+    .description('take one node back to each earlier release and forward again, with and without a tiered topic')
+    .action(() => goBackAndForward(say))
 
   program
     .command('upgrade-platform')
