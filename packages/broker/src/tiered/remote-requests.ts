@@ -1,6 +1,7 @@
 import { windowsOf } from '@ottla/metadata/quota'
 import { type Counter, endsWithin, type Histogram } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
+import { BatchView } from '@ottla/protocol/record'
 import { type Codecs, type ReadOptions, ReadResult, type TimestampedOffset } from '@ottla/storage'
 import { RemoteStorageError } from '@ottla/tiered-storage'
 import { ListOffsetsTimestamp } from '../replica/local-replicas.ts'
@@ -8,6 +9,7 @@ import { FetchedRecords, failedFetch, type ReadMemory, withoutRecordsOf } from '
 import { readLimitOf } from '../replica/reader.ts'
 import type { FetchFromReplicas, FetchResult, ListOffset, PartitionId } from '../replica/replicas.ts'
 import { fetchedBytesOf } from '../replica/topic-meter.ts'
+import { LateReads } from './late-reads.ts'
 import type { RemoteLog } from './remote-log.ts'
 import { findEarliestPending, findLatestTiered, findMaxTimestamp, findTimestamp } from './remote-lookups.ts'
 import { MissingSegment, type ReadParts, type RemoteRead, readRemote } from './remote-reads.ts'
@@ -37,6 +39,7 @@ export class RemoteRequests {
   readonly #quota: TransferQuota
   /** The reads in flight. A consumer that retries after a timeout joins its earlier read instead of starting another. */
   readonly #reads = new Map<string, Promise<RemoteRead | ErrorName>>()
+  readonly #late: LateReads
   readonly #waiting = { RemoteFetch: 0, RemoteListOffsets: 0 }
   readonly #expiredFetches: Counter
   readonly #expiredLookups: Counter
@@ -50,6 +53,7 @@ export class RemoteRequests {
     this.#context = context
     this.#options = options
     this.#parts = { storage, codecs: options.codecs }
+    this.#late = new LateReads(clock)
     this.#pool = new TaskPool(() => config().remoteLogReaderThreads)
     this.#quota = new TransferQuota(
       clock,
@@ -149,6 +153,7 @@ export class RemoteRequests {
     let leftBytes = request.maxBytes
     let grantedBytes = 0
     let isFirst = true
+    let isAnswered = false
     for (const [index, asked] of request.partitions.entries()) {
       const remote = remotes.get(index)
       const limitBytes = Math.max(0, Math.min(asked.maxBytes, leftBytes))
@@ -159,8 +164,14 @@ export class RemoteRequests {
         isFirst &&= localBytes === 0
       } else if (limitBytes > 0) {
         const maxBytes = memory.grant(Math.min(limitBytes, READ_BYTES_MAX), false)
-        const read = this.#read(remote, { offset: asked.fetchOffset, maxBytes, minOneBatch: isFirst, upTo })
-        reads.push(read.then((outcome) => outcomes.set(index, { outcome, maxBytes })))
+        const { topicId, partition, leaderEpoch } = remote.partition
+        const key = `${topicId}/${partition}/${leaderEpoch}/${asked.fetchOffset}/${upTo}`
+        const read = this.#readOrJoin(key, remote, { offset: asked.fetchOffset, maxBytes, minOneBatch: isFirst, upTo })
+        const finish = (outcome: RemoteRead | ErrorName) => {
+          if (!isAnswered) outcomes.set(index, { outcome, maxBytes })
+          else if (typeof outcome !== 'string' && outcome.sizeBytes > 0) this.#late.keep(key, outcome)
+        }
+        reads.push(read.then(finish))
         grantedBytes += maxBytes
         leftBytes -= limitBytes
         isFirst = false
@@ -171,6 +182,7 @@ export class RemoteRequests {
       this.#waiting.RemoteFetch -= 1
       memory.releaseWhole(grantedBytes)
     })
+    isAnswered = true
     if (!isInTime) this.#expiredFetches.add(1)
     // Local records make room only for remote records that have arrived, so a failing store cannot displace them.
     leftBytes = request.maxBytes
@@ -188,9 +200,21 @@ export class RemoteRequests {
     }
   }
 
-  #read(remote: RemoteLog, options: ReadOptions): Promise<RemoteRead | ErrorName> {
-    const { topicId, partition, topic } = remote.id
-    const key = `${topicId}/${partition}/${options.offset}/${options.maxBytes}/${options.minOneBatch}/${options.upTo}`
+  /**
+   * Uses an earlier read of the same offset if its result fits. The size limits are not part of `key`, because they
+   * change from fetch to fetch as a consumer rotates its partitions.
+   */
+  async #readOrJoin(key: string, remote: RemoteLog, options: ReadOptions): Promise<RemoteRead | ErrorName> {
+    const earlier = this.#late.take(key) ?? (this.#reads.has(key) ? await this.#read(key, remote, options) : undefined)
+    if (earlier === undefined) return this.#read(key, remote, options)
+    if (typeof earlier === 'string') return earlier
+    const { sizeBytes, chunks } = earlier
+    const isOneBatch = sizeBytes > 0 && new BatchView(chunks[0]!).sizeBytes === sizeBytes
+    if (sizeBytes > 0 && (sizeBytes <= options.maxBytes || (options.minOneBatch && isOneBatch))) return earlier
+    return this.#read(`${key}/${options.maxBytes}/${options.minOneBatch}`, remote, options)
+  }
+
+  #read(key: string, remote: RemoteLog, options: ReadOptions): Promise<RemoteRead | ErrorName> {
     const known = this.#reads.get(key)
     if (known !== undefined) {
       // Neither fetch knows when the other's response is sent, so the buffer of a shared read is not reused.
@@ -200,7 +224,7 @@ export class RemoteRequests {
     }
     const { clock, meter } = this.#context
     const startedMs = clock.monotonicMs()
-    const counts = meter.of(topic)
+    const counts = meter.of(remote.id.topic)
     counts.fetchRequests += 1
     const read = this.#guarded(remote, async () => {
       if (options.offset < remote.log.servedStartOffset) throw new KafkaError('OFFSET_OUT_OF_RANGE')

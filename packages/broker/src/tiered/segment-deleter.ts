@@ -1,5 +1,5 @@
 import type { Uuid } from '@ottla/protocol'
-import { changeState, type RemoteSegment, type SegmentState } from '@ottla/tiered-storage'
+import { changeState, type RemoteSegment, RemoteStorageError, type SegmentState } from '@ottla/tiered-storage'
 import { logFailure, type TieringContext } from './tiering-context.ts'
 
 const MARKS_PER_BATCH = 500
@@ -17,6 +17,7 @@ interface Deletion {
   readonly finalMs: number
   /** Whether an earlier attempt has succeeded. */
   isCleared: boolean
+  failureCount: number
   /** The time at which a copy that was given up turned out to have finished. */
   sparedMs?: number
 }
@@ -117,7 +118,8 @@ export class SegmentDeleter {
     const { storage, brokerId } = this.#context
     const isForeignCopy = segment.state === 'copy-started' && segment.brokerId !== brokerId
     const mayAppearLate = isForeignCopy || (segment.state !== 'copy-finished' && storage.objects.isFileSystem !== true)
-    const deletion = { segment, finalMs: nowMs + (mayAppearLate ? SECOND_DELETE_MS : 0), isCleared: false }
+    const finalMs = nowMs + (mayAppearLate ? SECOND_DELETE_MS : 0)
+    const deletion = { segment, finalMs, isCleared: false, failureCount: 0 }
     this.#deletions.set(segment.id, deletion)
     return deletion
   }
@@ -146,15 +148,21 @@ export class SegmentDeleter {
   async #deleteMarked(deletions: readonly Deletion[], startedMs: number): Promise<void> {
     const { storage, meter, signal } = this.#context
     const errors: unknown[] = []
-    for (let at = 0; at < deletions.length; at += DELETES_TOGETHER) {
-      const some = deletions.slice(at, at + DELETES_TOGETHER)
+    const ordered = deletions.toSorted((one, other) => one.failureCount - other.failureCount)
+    for (let at = 0; at < ordered.length; at += DELETES_TOGETHER) {
+      const some = ordered.slice(at, at + DELETES_TOGETHER)
       const counts = meter.of(some[0]!.segment.partition.topic)
       counts.deleteRequests += some.length
       const outcomes = await Promise.allSettled(some.map(({ segment }) => storage.deleteSegment(segment, signal)))
       const cleared = some.filter((_, index) => outcomes[index]!.status === 'fulfilled')
       counts.deleteErrors += some.length - cleared.length
       for (const outcome of outcomes) if (outcome.status === 'rejected') errors.push(outcome.reason)
-      // One segment that cannot be deleted must not keep the others, but there is no point in trying all in an outage.
+      for (const deletion of some) if (!cleared.includes(deletion)) deletion.failureCount += 1
+      // Segments that cannot be deleted must not keep the others, so they come last next time. There is no point in
+      // trying all in an outage, nor in trying all those again that the store has rejected before.
+      const error = errors.at(-1)
+      const isRejected = error instanceof RemoteStorageError && error.kind !== 'unavailable'
+      if (cleared.length === 0 && isRejected && some[0]!.failureCount === 1) continue
       if (cleared.length === 0) break
       for (const deletion of cleared) deletion.isCleared = true
       const finished = cleared.filter(({ finalMs }) => finalMs <= startedMs)

@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream'
 import type { Clock } from '@ottla/platform'
 import { missingObject, RemoteStorageError } from '../errors.ts'
 import type { AzureConfig } from '../settings/tables.ts'
-import { callStore, describeFailure, readBody } from './http-calls.ts'
+import { callStore, describeFailure, download } from './http-calls.ts'
 import type { ByteRange, ObjectContent, ObjectEntry, ObjectStore } from './object-store.ts'
 import { PartUploads } from './part-uploads.ts'
 
@@ -86,14 +86,10 @@ export class AzureObjectStore implements ObjectStore {
   get(key: string, range?: ByteRange, signal?: AbortSignal): Promise<Uint8Array> {
     return this.#call('read', key, signal, async (options) => {
       try {
-        const response = await this.#container
-          .getBlockBlobClient(key)
-          .download(range?.position ?? 0, range?.sizeBytes, options)
-        return await readBody(response.readableStreamBody, {
-          clock: this.#clock,
-          key,
-          range,
-          declaredBytes: response.contentLength,
+        return await download({ clock: this.#clock, key, range }, options.abortSignal, async () => {
+          const blob = this.#container.getBlockBlobClient(key)
+          const response = await blob.download(range?.position ?? 0, range?.sizeBytes, options)
+          return { body: response.readableStreamBody, declaredBytes: response.contentLength }
         })
       } catch (error) {
         // The status 416 means that the range starts after the end of the object.

@@ -6,6 +6,7 @@ import { TURN_BYTES } from './request-bodies.ts'
 
 /** Only manifests and indexes are read as whole objects, and none of them comes near this size. */
 const WHOLE_OBJECT_BYTES_MAX = 256 * 1024 * 1024
+const BODY_ATTEMPTS = 3
 const TIMER_MS_MAX = 2 ** 31 - 1
 
 export interface CallOptions {
@@ -48,8 +49,26 @@ interface BodyOptions {
   readonly declaredBytes: number | undefined
 }
 
+/** Downloads an object or a range. The SDKs retry only until the headers have arrived, so this retries a cut body. */
+export async function download(
+  options: Omit<BodyOptions, 'declaredBytes'>,
+  signal: AbortSignal,
+  request: () => Promise<{ readonly body: Readable; readonly declaredBytes: number | undefined }>,
+): Promise<Uint8Array> {
+  for (let attempt = 1; ; attempt += 1) {
+    const { body, declaredBytes } = await request()
+    try {
+      const bytes = await readBody(body, { ...options, declaredBytes })
+      if (bytes.length >= (declaredBytes ?? 0)) return bytes
+      throw new Error(`the response ended after ${bytes.length} of ${declaredBytes} bytes`)
+    } catch (error) {
+      if (error instanceof RemoteStorageError || attempt === BODY_ATTEMPTS || signal.aborted) throw error
+    }
+  }
+}
+
 /** Reads a response body into one buffer. A server cannot make it allocate more than the caller asked for. */
-export async function readBody(body: Readable, { clock, key, range, declaredBytes }: BodyOptions): Promise<Uint8Array> {
+async function readBody(body: Readable, { clock, key, range, declaredBytes }: BodyOptions): Promise<Uint8Array> {
   const sizeBytes = declaredBytes ?? range?.sizeBytes
   if (sizeBytes === undefined || sizeBytes > (range?.sizeBytes ?? WHOLE_OBJECT_BYTES_MAX)) {
     body.destroy()

@@ -185,6 +185,34 @@ describe('an S3 server that misbehaves', () => {
         }),
     ))
 
+  it('gets the Content-MD5 that Object Lock requires', () =>
+    withServer(
+      async (request, response) => {
+        const digest = createHash('md5').update(Buffer.concat(await request.toArray()))
+        response.writeHead(request.headers['content-md5'] === digest.digest('base64') ? 200 : 400).end()
+      },
+      { 'storage.aws.checksum.check.enabled': 'true' },
+      ({ objects }) => expect(objects.put('key', randomBytes(MIB))).resolves.toBeUndefined(),
+    ))
+
+  it('counts as unavailable while the service of its credentials is down', async () => {
+    const server = createServer((_request, response) => response.writeHead(503).end()).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+    for (const name of ['ACCESS_KEY_ID', 'PROFILE', 'WEB_IDENTITY_TOKEN_FILE', 'CONTAINER_CREDENTIALS_RELATIVE_URI']) {
+      vi.stubEnv(`AWS_${name}`, undefined)
+    }
+    for (const name of ['SHARED_CREDENTIALS_FILE', 'CONFIG_FILE']) vi.stubEnv(`AWS_${name}`, join(directory, 'none'))
+    vi.stubEnv('AWS_CONTAINER_CREDENTIALS_FULL_URI', `${url}/credentials`)
+    try {
+      const { objects } = await open(`s3://cold?endpoint=${url}`)
+      const message = expect.stringContaining('no AWS credentials')
+      await expect(objects.get('key')).rejects.toMatchObject({ kind: 'unavailable', message })
+    } finally {
+      server.close().closeAllConnections()
+    }
+  })
+
   it('is asked again if it cuts a body', () => {
     let requestCount = 0
     return withServer(

@@ -16,14 +16,14 @@ export class RequestBodies {
   }
 
   /**
-   * Returns the SHA-256 in hexadecimal. Web Crypto would first copy the whole body on the main thread, and would then
+   * Returns a body's digest. Web Crypto would first copy the whole body on the main thread, and would then
    * occupy the threads on which logs are appended.
    */
-  hash(body: Uint8Array): Promise<string> {
+  hash(body: Uint8Array, algorithm = 'sha256', encoding: 'hex' | 'base64' = 'hex'): Promise<string> {
     return this.#hashing.run(async () => {
-      const hash = createHash('sha256')
+      const hash = createHash(algorithm)
       for await (const slice of this.#slices(body)) hash.update(slice)
-      return hash.digest('hex')
+      return hash.digest(encoding)
     })
   }
 

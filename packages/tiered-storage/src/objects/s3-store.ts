@@ -1,10 +1,10 @@
 import type { Readable } from 'node:stream'
-import type { GetObjectCommandOutput, S3ClientConfig, StorageClass } from '@aws-sdk/client-s3'
+import type { S3ClientConfig, StorageClass } from '@aws-sdk/client-s3'
 import { type Platform, parseProperties } from '@ottla/platform'
 import { environmentVariable } from '@ottla/platform/node'
 import { hasKind, missingObject, RemoteStorageError } from '../errors.ts'
 import type { S3Config } from '../settings/tables.ts'
-import { callStore, describeFailure, readBody } from './http-calls.ts'
+import { callStore, describeFailure, download } from './http-calls.ts'
 import type { ByteRange, ObjectContent, ObjectEntry, ObjectStore } from './object-store.ts'
 import { PartUploads } from './part-uploads.ts'
 import { RequestBodies, TURN_BYTES } from './request-bodies.ts'
@@ -14,7 +14,6 @@ type S3Platform = Pick<Platform, 'clock' | 'disk' | 'logger'>
 
 const CONNECT_TIMEOUT_MS = 5000
 const ABORT_TIMEOUT_MS = 3000
-const BODY_ATTEMPTS = 3
 /** The SDK asks again for credentials that expire within five minutes, so a credentials file is read once a minute. */
 const CREDENTIALS_FILE_VALID_MS = 6 * 60_000
 
@@ -58,11 +57,13 @@ export class S3ObjectStore implements ObjectStore {
       },
     })
     const bodies = new RequestBodies(platform.clock)
+    const sendsMd5 = config.storageS3LegacyMd5PluginEnabled === true || config.storageAwsChecksumCheckEnabled === true
     // The signer would hash a whole part at once. It takes the hash from this header if the request has it.
     this.#client.middlewareStack.add(
       (next) => async (call) => {
         const { body, headers } = call.request as { body?: unknown; headers: Record<string, string> }
         if (body instanceof Uint8Array) headers['x-amz-content-sha256'] = await bodies.hash(body)
+        if (body instanceof Uint8Array && sendsMd5) headers['content-md5'] = await bodies.hash(body, 'md5', 'base64')
         return next(call)
       },
       { step: 'build' },
@@ -125,19 +126,16 @@ export class S3ObjectStore implements ObjectStore {
     const { clock } = this.#platform
     const Range = range && `bytes=${range.position}-${range.position + range.sizeBytes - 1}`
     return this.#call('read', key, signal, async (options) => {
-      for (let attempt = 1; ; attempt += 1) {
-        let response: GetObjectCommandOutput | undefined
-        try {
+      try {
+        return await download({ clock, key, range }, options.abortSignal, async () => {
           const command = new sdk.GetObjectCommand({ Bucket: this.#bucket, Key: key, Range })
-          response = await this.#client.send(command, options)
-          return await readBody(response.Body as Readable, { clock, key, range, declaredBytes: response.ContentLength })
-        } catch (error) {
-          // The status 416 means that the range starts after the end of the object.
-          if (statusOf(error) === 416) return new Uint8Array(0)
-          // The SDK retries a request only until the response's headers have arrived.
-          const isBodyCut = response !== undefined && !(error instanceof RemoteStorageError)
-          if (!isBodyCut || attempt === BODY_ATTEMPTS || options.abortSignal.aborted) throw error
-        }
+          const { Body, ContentLength } = await this.#client.send(command, options)
+          return { body: Body as Readable, declaredBytes: ContentLength }
+        })
+      } catch (error) {
+        // The status 416 means that the range starts after the end of the object.
+        if (statusOf(error) === 416) return new Uint8Array(0)
+        throw error
       }
     })
   }
@@ -250,6 +248,7 @@ function statusOf(error: unknown): number | undefined {
 
 const PERMISSIONS =
   's3:PutObject, s3:GetObject, s3:DeleteObject, s3:ListBucket, s3:AbortMultipartUpload and s3:ListBucketMultipartUploads'
+const ENABLE_CHECKSUMS = 'Set rsm.config.storage.aws.checksum.check.enabled=true'
 const CHECK_REGION = 'Check the region and the endpoint'
 const ADVICE: Readonly<Record<string, string>> = {
   AccessDenied: `The broker needs ${PERMISSIONS}`,
@@ -260,7 +259,20 @@ const ADVICE: Readonly<Record<string, string>> = {
   PermanentRedirect: CHECK_REGION,
 }
 /** S3 reports these temporary conditions with a status below 500. */
-const TEMPORARY = ['RequestTimeout', 'OperationAborted', 'XAmzContentSHA256Mismatch', 'IncompleteBody']
+const TEMPORARY = ['RequestTimeout', 'OperationAborted', 'XAmzContentSHA256Mismatch', 'IncompleteBody', 'BadDigest']
+/** The same for STS, which issues the credentials of a role. */
+const TEMPORARY_AT_STS = ['Throttling', 'IDPCommunicationError', 'IDPCommunicationErrorException']
+const ROLE_VARIABLES = [
+  'CONTAINER_CREDENTIALS_FULL_URI',
+  'CONTAINER_CREDENTIALS_RELATIVE_URI',
+  'WEB_IDENTITY_TOKEN_FILE',
+]
+
+/** The SDK reports a credential service that is down like one that does not exist, so either may pass. */
+function hasCredentialService(): boolean {
+  const isMetadataOff = (environmentVariable('AWS_EC2_METADATA_DISABLED') || 'false') !== 'false'
+  return !isMetadataOff || ROLE_VARIABLES.some((name) => environmentVariable(`AWS_${name}`))
+}
 
 function translateError(
   cause: unknown,
@@ -272,15 +284,17 @@ function translateError(
     new RemoteStorageError(kind, `cannot ${action}: ${reason}`, { cause })
   if (name === 'CredentialsProviderError') {
     const advice = 'Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the machine or pod a role'
-    return failure('denied', `no AWS credentials were found (${describeFailure(cause)}). ${advice}`)
+    const kind = hasCredentialService() ? 'unavailable' : 'denied'
+    return failure(kind, `no AWS credentials were found (${describeFailure(cause)}). ${advice}`)
   }
   if (name === 'NoSuchBucket') return failure('settings', `the bucket ${bucket} does not exist. Create it first`)
   if (name === 'NoSuchKey' || name === 'NoSuchUpload') return missingObject(key, cause)
   if (status === undefined) return failure('unavailable', describeFailure(cause))
-  const advice = Object.hasOwn(ADVICE, name) ? `. ${ADVICE[name]}` : ''
+  const lockAdvice = /object lock/i.test(describeFailure(cause)) ? `. ${ENABLE_CHECKSUMS}` : ''
+  const advice = Object.hasOwn(ADVICE, name) ? `. ${ADVICE[name]}` : lockAdvice
   const reason = `the server responded with ${status} ${name} (${describeFailure(cause)})${advice}`
   if (status === 401 || status === 403) return failure('denied', reason)
   const isTemporary =
     status < 300 || (status >= 500 && status !== 501) || status === 408 || status === 429 || TEMPORARY.includes(name)
-  return failure(isTemporary ? 'unavailable' : 'settings', reason)
+  return failure(isTemporary || TEMPORARY_AT_STS.includes(name) ? 'unavailable' : 'settings', reason)
 }

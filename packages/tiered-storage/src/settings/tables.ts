@@ -179,11 +179,7 @@ export const s3Settings = {
     int64().min(1).default('60000'),
     'The time limit for one attempt, in milliseconds.',
   ),
-  'storage.s3.legacy.md5.plugin.enabled': declare(
-    boolean().unset(),
-    'No request that needs an MD5 checksum is sent.',
-    NO_EFFECT,
-  ),
+  'storage.s3.legacy.md5.plugin.enabled': declare(boolean().unset(), 'The same as storage.aws.checksum.check.enabled.'),
   'storage.aws.access.key.id': declare(
     password().unset(),
     "A static access key. Without it, the SDK's credential chain applies.",
@@ -211,8 +207,7 @@ export const s3Settings = {
   ),
   'storage.aws.checksum.check.enabled': declare(
     boolean().unset(),
-    'Uploads always carry a SHA-256, and batches are checked when read.',
-    NO_EFFECT,
+    'Whether uploads carry Content-MD5 besides their SHA-256. A bucket with Object Lock requires that.',
   ),
 }
 

@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest'
+import { range, TieredStage } from '../testing/tiered-stage.ts'
+
+it('a consumer gets a read that has finished between two of its fetches', () =>
+  TieredStage.play({ settings: { 'rsm.config.fetch.chunk.cache.size': '0' } }, async (stage) => {
+    await stage.write(8)
+    await stage.settle()
+    stage.bucket.fault = ({ operation }) => (operation === 'get' ? { delayMs: 3_000 } : undefined)
+    expect(await stage.fetchOffsets(0)).toEqual([])
+    await stage.world.sleep(20_000)
+    const [found] = await stage.fetch([0], { maxBytes: 50_000 })
+    expect(found!.batches.map(({ baseOffset }) => baseOffset)).toEqual(range(0, 5))
+  }))
+
+it('segments that cannot be deleted do not keep the rest of a deleted topic', () =>
+  TieredStage.play({}, async (stage) => {
+    await stage.write(63)
+    await stage.settle()
+    stage.bucket.fault = ({ operation, key }) =>
+      operation === 'delete' && Number(/\/(\d{20})-/.exec(key)?.[1]) < 45 ? { outcome: 'fail' } : undefined
+    await stage.deleteTopic()
+    await stage.settle()
+    expect(stage.stored).toEqual(range(0, 9).map((index) => index * 5))
+  }))
