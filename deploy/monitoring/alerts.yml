@@ -23,6 +23,13 @@ groups:
         annotations:
           summary: "Partitions have no leader. Clients cannot read or write them."
           runbook: docs/operate/runbooks.md#ottlaofflinepartitions
+      - alert: OttlaCommittedRecordsTruncated
+        expr: "kafka_log_truncated_committed_bytes > 0 or increase(kafka_log_committed_truncations_total[1h]) > 0"
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "A replica has dropped committed records, because its leader does not have them."
+          runbook: docs/operate/runbooks.md#ottlacommittedrecordstruncated
       - alert: OttlaUnderMinIsr
         expr: "kafka_server_under_min_isr_partitions > 0"
         for: 2m

@@ -159,6 +159,8 @@ const UNLISTED: readonly string[] = [
   'allow.insecure.listeners',
   'socket.sendfile.enable',
   'log.direct.write.max.bytes',
+  'log.truncated.retention.bytes',
+  'log.truncated.retention.ms',
   ...Object.keys(auditSettings),
   ...Object.keys(balancerSettings),
   ...Object.keys(topicPolicySettings),

@@ -38,7 +38,17 @@ const alerts: Readonly<Record<string, Alert>> = {
     summary: 'Partitions have no leader. Clients cannot read or write them.',
     steps: [
       'Find them with `ottla topics describe`, and start the brokers that hold their replicas.',
-      'If those brokers are lost permanently, an [unclean election](partitions.md) brings the partitions back, but may lose records.',
+      'If those brokers are lost permanently, an [unclean election](lost-records.md#unclean-elections) brings the partitions back, but may lose records. Run it with `--dry-run` first.',
+    ],
+  },
+  OttlaCommittedRecordsTruncated: {
+    query: 'kafka_log_truncated_committed_bytes > 0 or increase(kafka_log_committed_truncations_total[1h]) > 0',
+    during: '1m',
+    severity: 'warning',
+    summary: 'A replica has dropped committed records, because its leader does not have them.',
+    steps: [
+      '[Export the records](lost-records.md#records-that-were-set-aside) on that broker before they expire.',
+      'Delete the `.truncated` files when you no longer need them. That ends the alert.',
     ],
   },
   OttlaUnderMinIsr: {

@@ -2,7 +2,7 @@ import { balancerMetrics, controllerMetrics } from '@ottla/controller'
 import { loaderMetrics } from '@ottla/metadata/log'
 import { quotaMetrics } from '@ottla/metadata/quota'
 import type { MetricDefinition } from '@ottla/platform'
-import { flushMetrics } from '@ottla/storage'
+import { flushMetrics, truncationMetrics } from '@ottla/storage'
 import { auditMetrics } from '../src/audit/audit-metrics.ts'
 import { authenticationMetrics } from '../src/authentication/authentication-metrics.ts'
 import { shareMetrics } from '../src/coordinator/share-metrics.ts'
@@ -46,7 +46,14 @@ const SECTIONS: Readonly<Record<string, readonly Table[]>> = {
   ),
   'Controller and metadata loading': [controllerMetrics, loaderMetrics],
   'Balancer (only while it runs)': [balancerMetrics],
-  'Node and disks': [{ nodeStateMetric }, nodeMetrics, diskUsageMetrics, flushMetrics, processMetrics],
+  'Node and disks': [
+    { nodeStateMetric },
+    nodeMetrics,
+    diskUsageMetrics,
+    flushMetrics,
+    truncationMetrics,
+    processMetrics,
+  ],
 }
 
 export const allMetrics = definitionsOf(Object.values(SECTIONS).flat())

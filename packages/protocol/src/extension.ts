@@ -6,6 +6,11 @@ import { Writer } from './writer.ts'
 /** The tag of Ottla's protocol extensions: "ot" in ASCII. Kafka numbers its tags from 0 and skips unknown ones. */
 const EXTENSION_TAG = 0x6f74
 
+/** A heartbeat can carry two extensions, so the later one has the next tag. */
+function tagOf({ name }: { readonly name: string }): number {
+  return name === 'LogEndReport' ? EXTENSION_TAG + 1 : EXTENSION_TAG
+}
+
 /**
  * Encodes one of Ottla's protocol extensions as a tagged field, for a message's `unknownTags`. The message's version
  * must be flexible.
@@ -13,7 +18,7 @@ const EXTENSION_TAG = 0x6f74
 export function asExtension<T>(codec: MessageCodec<T>, value: MessageInput<T>): UnknownTag[] {
   const writer = new Writer()
   codec.write(writer, value, 0)
-  return [{ tag: EXTENSION_TAG, bytes: writer.finish() }]
+  return [{ tag: tagOf(codec), bytes: writer.finish() }]
 }
 
 /** Decodes the Ottla extension of a message, or returns `undefined` if it has none. Throws `DecodeError`. */
@@ -22,7 +27,7 @@ export function extensionIn<T>(
   { unknownTags }: { readonly unknownTags?: readonly UnknownTag[] | undefined },
   elementsMax = Number.POSITIVE_INFINITY,
 ): T | undefined {
-  const found = unknownTags?.find(({ tag }) => tag === EXTENSION_TAG)
+  const found = unknownTags?.find(({ tag }) => tag === tagOf(codec))
   if (found === undefined) return undefined
   const reader = new Reader(found.bytes)
   reader.elementsLeft = Math.min(reader.elementsLeft, elementsMax)

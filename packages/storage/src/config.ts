@@ -133,6 +133,9 @@ export interface StorageConfig {
   readonly writeAtOnceBytes: number
   /** `log.direct.write.max.bytes`: the largest write that may run on the main thread while the disk is fast. */
   readonly directWriteBytesMax?: number
+  /** `log.truncated.retention.bytes` and `.ms`: the limits on the records that truncations set aside in a directory. */
+  readonly truncatedRetentionBytes?: number
+  readonly truncatedRetentionMs?: number
   /**
    * The size limit of the cache of recently written batches, across all logs. `recentBytesPerLogMax` limits a single
    * log.
@@ -159,6 +162,8 @@ export const DEFAULT_STORAGE_CONFIG: StorageConfig = Object.freeze({
   openFilesMax: 20_000,
   writeAtOnceBytes: 64 * 1024,
   directWriteBytesMax: 2 * 1024 * 1024,
+  truncatedRetentionBytes: 10 * 1024 ** 3,
+  truncatedRetentionMs: 7 * 24 * 3_600_000,
   recentBytesMax: 32 * 1024 * 1024,
   recentBytesPerLogMax: 8 * 1024 * 1024,
   loadedIndexBytesMax: 16 * 1024 * 1024,

@@ -36,6 +36,8 @@ export interface LogEnvironment {
    * only if `work` does.
    */
   readonly whileCut: <T>(log: CleanableLog, endOffset: number, work: () => Promise<T>) => Promise<T>
+  /** Called after a truncation has set records aside, or has tried to. It resolves even on failure. */
+  readonly onTruncated?: (directory: string, isCommitted: boolean) => Promise<void>
   /** Schedules a delayed action. If the process ends first, the next startup does the equivalent cleanup. */
   readonly later: (delayMs: number, action: () => Promise<void>) => void
 }

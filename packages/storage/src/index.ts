@@ -34,6 +34,7 @@ export type { LogDirectory, LogDirectoryDescription } from './manager/directory-
 export { flushMetrics } from './manager/flush-metrics.ts'
 export type { CreateLogOptions } from './manager/log-creator.ts'
 export { LogManager, type LogManagerOptions } from './manager/log-manager.ts'
+export { truncationMetrics } from './manager/truncated-retention.ts'
 export type { ClosedSegment, SegmentContents } from './partition/closed-segments.ts'
 export type { FileRange } from './partition/file-range.ts'
 export { PartitionLog } from './partition/partition-log.ts'

@@ -36,14 +36,17 @@ Examples:
 
   confirmOptions(electOptions(accessOptions(partitions.command('elect'))))
     .description('Elect the preferred leader of the given partitions, or of all partitions.')
+    .option(
+      '--leader <id>',
+      'in an unclean election: elect this broker instead of the one with the best log',
+      integerAtLeast('--leader'),
+    )
     .addOption(outputOption())
-    .action(async (options: ElectOptions & ConfirmOptions) => {
-      const isUnclean = options.electionType === 'unclean'
-      const action = isUnclean
-        ? 'elect out-of-sync leaders and lose the records that they lack'
-        : 'elect the preferred leaders'
-      if (!(await isConfirmed({ ...options, yes: options.yes || !isUnclean }, action))) return
-      await (await import('../partitions/run-elect.ts')).elect(options)
+    .action(async (options: ElectOptions & ConfirmOptions & { leader?: number }) => {
+      const { elect, electUnclean } = await import('../partitions/run-elect.ts')
+      if (options.electionType === 'unclean') return electUnclean(options)
+      if (options.leader !== undefined) throw new UsageError('--leader needs --election-type unclean')
+      if (await isConfirmed({ ...options, yes: true }, 'elect the preferred leaders')) await elect(options)
     })
   return partitions
 }
@@ -84,7 +87,7 @@ export function electOptions(command: Command): Command {
   return command
     .option(
       '--election-type <type>',
-      'preferred: the first replica, if it is in sync; unclean: any live replica, which loses the records that it lacks',
+      'preferred: the first replica, if it is in sync; unclean: the live replica with the best log, which loses the records that it lacks',
       electionType,
     )
     .option('--topic <topic>', 'only this topic; requires --partition')

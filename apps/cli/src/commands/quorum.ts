@@ -1,9 +1,10 @@
 import { Command } from 'commander'
 import { accessOptions } from '../connection/cluster-access.ts'
-import { integerAtLeast } from '../flags/value-parsers.ts'
+import { collectValues, integerAtLeast } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import { type ConfirmOptions, confirmIfInteractive, confirmOptions } from '../prompts/confirm.ts'
 import type { AddOptions, DescribeOptions, QuorumActions, RemoveOptions } from '../quorum/run-quorum.ts'
+import type { RecoverOptions } from '../storage/recover-quorum.ts'
 
 /**
  * `ottla quorum`, which has the subcommands, flags and output of kafka-metadata-quorum. Connection flags may also come
@@ -46,6 +47,20 @@ export function quorumCommand(): Command {
       const options = command.optsWithGlobals<RemoveOptions & ConfirmOptions>()
       await confirmIfInteractive(options, `remove controller ${options.controllerId} from the voters`)
       await run((actions) => actions.remove(options))
+    })
+
+  confirmOptions(quorum.command('recover'))
+    .description('Prepare a stopped controller to restart a quorum whose majority has lost its disks.')
+    .requiredOption('-c, --config <file>', "the controller's server.properties")
+    .option(
+      '--from <directory>',
+      "another node's metadata directory, or a copy of it, to use if its log is newer; can be repeated",
+      collectValues,
+    )
+    .addOption(outputOption())
+    .action(async (options: RecoverOptions) => {
+      const { runStorage } = await import('../storage/storage-actions.ts')
+      await runStorage(async () => (await import('../storage/recover-quorum.ts')).recover(options))
     })
   return quorum
 }

@@ -40,6 +40,14 @@ Examples:
     .requiredOption(...CONFIG)
     .action(({ config, output }: Printing & { config: string }) => run(({ info }) => info(config, output)))
   storage
+    .command('truncated')
+    .description('List the committed records that truncations have set aside, or export them.')
+    .argument('<directory...>', "the broker's log directories")
+    .option('--export <id>', 'print the records of this truncation, for ottla produce --format json')
+    .action((directories: string[], options: Printing & { export?: string }) =>
+      run(({ truncated }) => truncated(directories, options)),
+    )
+  storage
     .command('version-mapping')
     .description('List the default feature levels of a release.')
     .option('-r, --release-version <version>', 'the release; defaults to the latest')

@@ -1,8 +1,11 @@
-import type { Client, TopicPartition } from '@ottla/client'
+import type { TopicPartition } from '@ottla/client'
 import { partitionName } from '@ottla/operations'
+import type { KafkaError } from '@ottla/protocol'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { InputError, UsageError } from '../errors/report.ts'
-import { type OutputFormat, printData } from '../output/format.ts'
+import { type OutputFormat, printData, printRows, tableOf } from '../output/format.ts'
+import { type ConfirmOptions, isConfirmed } from '../prompts/confirm.ts'
+import { CANDIDATE_COLUMNS, electBroker, previewElection } from './election-preview.ts'
 import { listIn, partitionIn, readJsonFile, rejectDuplicates } from './json-file.ts'
 
 /** The flags of kafka-leader-election. */
@@ -15,27 +18,55 @@ export interface ElectOptions extends ClusterAccess {
   readonly output?: OutputFormat
 }
 
-/** Runs `ottla partitions elect`, which defaults to a preferred election for all partitions. */
+/** Runs an election without asking, as kafka-leader-election does. The default is a preferred one for all partitions. */
 export async function elect(options: ElectOptions): Promise<void> {
-  const { electionType = 'preferred', topic, partition, allTopicPartitions, pathToJsonFile } = options
+  const { electionType = 'preferred', output } = options
+  const partitions = selectPartitions(options)
+  await withClient(options, async ({ admin }) =>
+    report(await admin.partitions.electLeaders(electionType, partitions), electionType, output),
+  )
+}
+
+/** Runs an unclean election, after showing what each replica holds and would lose. */
+export async function electUnclean(
+  options: ElectOptions & ConfirmOptions & { readonly leader?: number },
+): Promise<void> {
+  const { leader, dryRun, output = 'table' } = options
+  const partitions = selectPartitions(options)
+  await withClient(options, async (client) => {
+    const candidates = await previewElection(client, partitions, leader)
+    if (candidates === undefined) {
+      const limit =
+        'the controller, Apache Kafka or an earlier release, elects the first live replica whatever it holds'
+      if (leader !== undefined) throw new InputError(`--leader cannot be used: ${limit}`)
+      process.stderr.write(`warning: ${limit}\n`)
+    } else if (dryRun) printRows(candidates, CANDIDATE_COLUMNS, output)
+    else if (candidates.length > 0) process.stderr.write(tableOf(candidates, CANDIDATE_COLUMNS))
+    if (!(await isConfirmed(options, 'elect out-of-sync leaders and lose the records that they lack'))) return
+    const outcomes = await (leader === undefined
+      ? client.admin.partitions.electLeaders('unclean', partitions)
+      : electBroker(client, partitions, leader))
+    report(outcomes, 'unclean', output)
+  })
+}
+
+function selectPartitions(options: ElectOptions): TopicPartition[] | undefined {
+  const { topic, partition, allTopicPartitions, pathToJsonFile } = options
   if ([topic, allTopicPartitions, pathToJsonFile].filter((scope) => scope !== undefined).length > 1) {
     throw new UsageError('give only one of --topic, --all-topic-partitions and --path-to-json-file')
   }
   if ((topic === undefined) !== (partition === undefined))
     throw new UsageError('--topic and --partition must be used together')
   const named = topic === undefined ? undefined : [{ topic, partition: partition! }]
-  const partitions = pathToJsonFile === undefined ? named : partitionsIn(pathToJsonFile)
-  await withClient(options, (client) => electLeaders(client, electionType, partitions, options.output))
+  return pathToJsonFile === undefined ? named : partitionsIn(pathToJsonFile)
 }
 
-async function electLeaders(
-  { admin }: Client,
+function report(
+  outcomes: readonly (TopicPartition & { readonly error?: KafkaError | undefined })[],
   type: 'preferred' | 'unclean',
-  partitions: readonly TopicPartition[] | undefined,
   output: OutputFormat = 'table',
-): Promise<void> {
+): void {
   const say = (text: string) => output === 'table' && process.stdout.write(text)
-  const outcomes = await admin.partitions.electLeaders(type, partitions)
   const isNeedless = (one: (typeof outcomes)[number]) => one.error?.errorName === 'ELECTION_NOT_NEEDED'
   const names = (some: typeof outcomes) => some.map(partitionName).join(', ')
   const kind = type.toUpperCase()

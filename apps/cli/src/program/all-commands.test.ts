@@ -12,7 +12,7 @@ const commands = leavesOf(program()).filter(([name]) => !name.startsWith('kafka-
 const optionOf = (command: Command, long: string) => command.options.find((option) => option.long === long)
 
 /** Servers have no result to print, and the output of `completion` is for the shell. */
-const WITHOUT_RESULT = /( start| run| mirror)$|^(test-broker|console$|mcp$|rest$|completion)/
+const WITHOUT_RESULT = /( start| run| mirror)$|^(backup open|test-broker|console$|mcp$|rest$|completion)/
 
 it('prints the result of every command as a table, JSON, YAML or JSON lines', () => {
   const lacking = commands.filter(([name, command]) => {

@@ -199,6 +199,11 @@ export const commandList: readonly ListedCommand[] = [
     load: async () => (await import('../commands/storage.ts')).storageCommand,
   },
   {
+    name: 'backup',
+    summary: 'Check and read a backup of log directories.',
+    load: async () => (await import('../commands/backup.ts')).backupCommand,
+  },
+  {
     name: 'schema',
     summary: 'Register, check and compare schemas.',
     load: async () => (await import('../commands/schema.ts')).schemaCommand,

@@ -9,6 +9,7 @@ import { FormatError, newUuid } from '@ottla/storage/format'
 import { type OutputFormat, printData, printOutcome } from '../output/format.ts'
 import { printFeatureDependencies, printVersionMapping } from './features.ts'
 import { readStorageSettings } from './read-settings.ts'
+import { showTruncated } from './truncated.ts'
 
 /** The flags of `ottla storage format`. */
 export interface FormatOptions {
@@ -27,6 +28,7 @@ export interface FormatOptions {
 const actions = {
   format,
   info,
+  truncated: showTruncated,
   versions: printVersionMapping,
   dependencies: printFeatureDependencies,
   async uuid(output: OutputFormat) {

@@ -141,6 +141,16 @@ export const logSettings = {
     'read-only',
     'The largest append that may be written on the main thread while the disk is fast, which saves a hand-off to another thread. Set it to 0 if the storage can hang, as a network file system can. Apache Kafka does not have this setting.',
   ),
+  'log.truncated.retention.bytes': setting(
+    int64().min(0).default('10737418240'),
+    'read-only',
+    'How many bytes of committed records each log directory keeps after truncations have removed them from their logs, for example after an unclean election. With 0 they are deleted. Apache Kafka does not have this setting.',
+  ),
+  'log.truncated.retention.ms': setting(
+    int64().min(0).default('604800000'),
+    'read-only',
+    'How long committed records are kept after a truncation has removed them from their log. Apache Kafka does not have this setting.',
+  ),
   'num.recovery.threads.per.data.dir': setting(
     int32().min(1).default('2'),
     'cluster-wide',

@@ -327,7 +327,7 @@ export class ReplicaFetcher {
       // The follower's log ends in the middle of the first fetched batch, so truncate it to the start of that batch.
       // This happens if the log was truncated or restarted at such an offset: after DeleteRecords, the leader's log
       // start offset can be in the middle of a batch.
-      await this.#truncate(followed, new BatchView(batches).baseOffset)
+      await this.#change(followed, () => log.truncateTo(new BatchView(batches).baseOffset))
       if (followed.isOver) return
       appended = await this.#change(followed, () => log.appendAsFollower(batches, memory))
     }
@@ -368,13 +368,7 @@ export class ReplicaFetcher {
     const facts = { topic, partition: index, leaderId, leaderEpoch, offset, logEndOffset, highWatermark }
     if (offset < highWatermark) this.#options.logger.warn(facts, 'truncating committed records: the leader lacks them')
     else if (offset < logEndOffset) this.#options.logger.info(facts, 'truncating records that the leader does not have')
-    // The producer state at an offset in remote storage cannot be rebuilt locally. Such a follower starts again from
-    // nothing, and its leader then directs it to a remote segment that has the state.
-    const isRemote = offset < log.logStartOffset && log.servedStartOffset < log.logStartOffset
-    const lower = Math.min(offset, log.servedStartOffset)
-    await this.#change(followed, () =>
-      isRemote ? log.restartAfterRemote({ startOffset: lower, endOffset: lower, epochs: [] }) : log.truncateTo(offset),
-    )
+    await this.#change(followed, () => log.truncateDiverged(offset))
   }
 
   /** Handles OFFSET_MOVED_TO_TIERED_STORAGE: the follower skips the records that its leader has only remotely. */

@@ -400,6 +400,7 @@ export class BrokerRole {
       offlineDirectoryIds: () => this.#offlineDirectoryIds(),
       cordonedDirectoryIds: () => this.#cordonedDirectoryIds(),
       describeDirectories: () => this.#logs.describe(),
+      findLog: (topicId, partition) => this.#logs.get(topicId, partition),
       directoryFailureTimeoutMs: this.#config.logDirFailureTimeoutMs,
       onDirectoryUnheard: (id) => this.#onDirectoryReportTimeout(id),
       previousBrokerEpoch: this.#logs.previousBrokerEpoch ?? -1,

@@ -80,6 +80,8 @@ export function storageConfigOf(broker: BrokerConfig): StorageConfig {
     cleaner: broker.logCleanerEnable ? cleanerConfigOf(broker) : undefined,
     recoveryParallelism: broker.numRecoveryThreadsPerDataDir * LOGS_PER_RECOVERY_THREAD,
     directWriteBytesMax: broker.logDirectWriteMaxBytes,
+    truncatedRetentionBytes: broker.logTruncatedRetentionBytes,
+    truncatedRetentionMs: broker.logTruncatedRetentionMs,
     recoveryPointCheckpointMs: broker.logFlushOffsetCheckpointIntervalMs,
     logStartOffsetCheckpointMs: broker.logFlushStartOffsetCheckpointIntervalMs,
     highWatermarkCheckpointMs: broker.replicaHighWatermarkCheckpointIntervalMs,

@@ -34,7 +34,7 @@ import {
   unregisterBrokerApi,
   updateFeaturesApi,
 } from '@ottla/protocol/messages'
-import { type BalancerReport, balancerQuery, balancerReport } from '@ottla/protocol/records'
+import { type BalancerReport, balancerQuery, balancerReport, logEndReport } from '@ottla/protocol/records'
 import { createAcls, deleteAcls } from '../operations/acls.ts'
 import { alterPartition, alterPartitionIn } from '../operations/alter-partition.ts'
 import type { BrokerSessions } from '../operations/broker-sessions.ts'
@@ -53,6 +53,7 @@ import { electLeaders } from '../operations/elections.ts'
 import { updateFeatures } from '../operations/features.ts'
 import type { ControllerState, Outcome } from '../operations/operation.ts'
 import { createPartitions } from '../operations/partitions.ts'
+import { electUncleanLeaders } from '../operations/periodic-elections.ts'
 import { allocateProducerIds } from '../operations/producer-ids.ts'
 import { alterPartitionReassignments, listPartitionReassignments } from '../operations/reassignments.ts'
 import { alterUserScramCredentials } from '../operations/scram-credentials.ts'
@@ -205,10 +206,21 @@ function heartbeatInSession(
   { sessions, clock, balancer }: ControllerFacts,
 ): Outcome<BrokerHeartbeatResponse> {
   const { brokerId, brokerEpoch } = request
-  const outcome = brokerHeartbeat(state, request, {
+  const { image, replicaLogs } = state
+  // The report comes first, because unfencing the broker can elect it.
+  if (image.brokers.get(brokerId)?.epoch === brokerEpoch) {
+    replicaLogs?.record(brokerId, brokerEpoch, extensionIn(logEndReport, request))
+  }
+  let outcome = brokerHeartbeat(state, request, {
     lowestActiveOffset: sessions.lowestActiveOffset(state.image, brokerId),
     controlledShutdownOffset: sessions.controlledShutdownOffset(brokerId),
   })
+  if (replicaLogs?.isAwaited && outcome.records.length === 0) {
+    replicaLogs.isAwaited = false
+    const { records, response } = electUncleanLeaders(state)
+    replicaLogs.isAwaited ||= response.hasMore
+    outcome = { ...outcome, records }
+  }
   sessions.recordHeartbeat({ id: brokerId, epoch: brokerEpoch }, request.currentMetadataOffset, clock.monotonicMs())
   const wasShuttingDown = state.image.brokers.get(brokerId)?.inControlledShutdown ?? false
   if (request.wantShutDown && !wasShuttingDown && !outcome.response.shouldShutDown) {

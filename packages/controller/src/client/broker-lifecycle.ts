@@ -14,12 +14,15 @@ import {
   brokerHeartbeatRequest,
   brokerRegistrationRequest,
 } from '@ottla/protocol/messages'
-import { diskUseQuery, diskUseReport } from '@ottla/protocol/records'
+import { diskUseQuery, diskUseReport, logEndReport } from '@ottla/protocol/records'
 import { type Controller, NODE_CONTEXT } from '../api/controller.ts'
 import { buildDiskUseReport, type DescribedDirectories } from './disk-use-report.ts'
+import { buildLogEndReport, type FindLog } from './log-end-report.ts'
 
 export interface BrokerLifecycleOptions {
   readonly controller: Controller
+  /** Looks up a replica's log. Without it, unclean elections cannot compare this broker's logs. */
+  readonly findLog?: FindLog
   readonly metadata: MetadataPublisher
   readonly clock: Clock
   readonly logger: Logger
@@ -326,7 +329,10 @@ class Heartbeats implements BrokerLifecycle {
 
   beat({ wantShutDown = false, deadlineMs, unknownTags }: HeartbeatOptions = {}): Promise<BrokerHeartbeatResponse> {
     const { controller, metadata, clock, brokerId, heartbeatIntervalMs } = this.#options
-    const { offlineDirectoryIds, cordonedDirectoryIds } = this.#options
+    const { offlineDirectoryIds, cordonedDirectoryIds, findLog } = this.#options
+    // Even an empty report is sent. It tells the controller that this broker's reports are worth waiting for.
+    const logEnds = findLog && asExtension(logEndReport, buildLogEndReport(metadata.image, brokerId, findLog))
+    const tags = [...(unknownTags ?? []), ...(logEnds ?? [])]
     const knowsCordons = hasCordonedDirectories(metadata.image.features)
     return controller.brokerHeartbeat(
       brokerHeartbeatRequest.create({
@@ -337,7 +343,7 @@ class Heartbeats implements BrokerLifecycle {
         cordonedLogDirs: knowsCordons ? [...(cordonedDirectoryIds?.() ?? [])] : null,
         wantFence: this.#isFenced,
         wantShutDown,
-        ...(unknownTags && { unknownTags }),
+        ...(tags.length > 0 && { unknownTags: tags }),
       }),
       // A heartbeat is not retried past the heartbeat interval, because the next one carries the same information.
       { ...NODE_CONTEXT, deadlineMs: deadlineMs ?? clock.monotonicMs() + heartbeatIntervalMs },

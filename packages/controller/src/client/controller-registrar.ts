@@ -1,5 +1,5 @@
 import { hasControllerRegistration, type MetadataPublisher } from '@ottla/metadata'
-import { type Clock, type Logger, rateLimited, type Timer } from '@ottla/platform'
+import { backoffAfter, type Clock, type Logger, rateLimited, type Timer } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { type Controller, NODE_CONTEXT } from '../api/controller.ts'
 import { type ControllerRegistration, registrationRequest } from '../operations/brokers.ts'
@@ -14,6 +14,8 @@ export interface ControllerRegistrarOptions {
 }
 
 const RETRY_MS = 1_000
+/** The pauses between successful registrations, which are repeated only if another process has this node's id. */
+const DUPLICATE_BACKOFF = { backoffMs: 5_000, backoffMaxMs: 3_600_000 }
 const WARNING_INTERVAL_MS = 60_000
 
 /** Keeps this controller's endpoints registered in the cluster metadata (KIP-919). */
@@ -21,7 +23,9 @@ export class ControllerRegistrar {
   readonly #options: ControllerRegistrarOptions
   readonly #rateLimitedLogger: Logger
   readonly #unsubscribe: () => void
+  /** Whether a request is in flight, or the pause after one has not ended. */
   #isAsking = false
+  #registrationCount = 0
   #isStopped = false
   #timer: Timer | undefined
 
@@ -43,12 +47,22 @@ export class ControllerRegistrar {
     const { metadata, registration } = this.#options
     const { image } = metadata
     if (this.#isAsking || this.#isStopped || !hasControllerRegistration(image.features)) return
-    if (image.controllers.get(registration.controllerId)?.incarnationId === registration.incarnationId) return
+    const registered = image.controllers.get(registration.controllerId)
+    if (registered?.incarnationId === registration.incarnationId) return
+    if (this.#registrationCount > 1) {
+      const addresses = registered?.endpoints.map(({ host, port }) => `${host}:${port}`)
+      const fields = { nodeId: registration.controllerId, addresses }
+      this.#rateLimitedLogger.error(fields, 'another process keeps registering with this node.id; stop one of the two')
+    }
     this.#isAsking = true
     void this.#register().then((isDone) => {
-      this.#isAsking = false
-      // After a success no retry is needed: the image with the registration will arrive.
-      if (!isDone && !this.#isStopped) this.#timer = this.#options.clock.setTimer(RETRY_MS, () => this.#check())
+      if (this.#isStopped) return
+      if (isDone) this.#registrationCount += 1
+      const pauseMs = isDone ? backoffAfter(this.#registrationCount, DUPLICATE_BACKOFF) : RETRY_MS
+      this.#timer = this.#options.clock.setTimer(pauseMs, () => {
+        this.#isAsking = false
+        this.#check()
+      })
     })
   }
 

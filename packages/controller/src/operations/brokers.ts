@@ -254,7 +254,7 @@ function controlledShutdownRecords(state: ControllerState, broker: BrokerImage):
 function unfenceRecords(state: ControllerState, broker: BrokerImage): MetadataRecord[] {
   const unfenced = { ...broker, isFenced: false }
   const change = {
-    ...electionSettings(state.image, state.config),
+    ...electionSettings(state.image, state.config, state.replicaLogs),
     canLead: (id: number, directory: Uuid) =>
       canBrokerLead(id === broker.id ? unfenced : state.image.brokers.get(id), directory),
   }
@@ -267,7 +267,7 @@ function unfenceRecords(state: ControllerState, broker: BrokerImage): MetadataRe
 /** Returns the partition changes that remove a departing broker from its leaderships and ISRs. */
 function leaveRecords(state: ControllerState, id: number, how: 'leavingIsr' | 'uncleanShutdown'): MetadataRecord[] {
   const change = {
-    ...electionSettings(state.image, state.config),
+    ...electionSettings(state.image, state.config, state.replicaLogs),
     canLead: (other: number, directory: Uuid) =>
       other !== id && canBrokerLead(state.image.brokers.get(other), directory),
     [how]: id,
@@ -285,7 +285,7 @@ function directoriesOfflineRecords(
 ): MetadataRecord[] {
   const online = broker.directoryIds.filter((id) => !offline.includes(id))
   const change = {
-    ...electionSettings(state.image, state.config),
+    ...electionSettings(state.image, state.config, state.replicaLogs),
     leavingIsr: broker.id,
     canLead: (id: number, directory: Uuid) =>
       canBrokerLead(state.image.brokers.get(id), directory) && (id !== broker.id || isOnline(online, directory)),

@@ -176,7 +176,7 @@ function minInsyncReplicasRecords(state: ControllerState, records: readonly Meta
   for (const record of records) delta.replay(record)
   const image = delta.image(state.image)
   const change = {
-    ...electionSettings(image, state.configIn(image)),
+    ...electionSettings(image, state.configIn(image), state.replicaLogs),
     canLead: (id: number, directory: string) => canBrokerLead(image.brokers.get(id), directory),
   }
   return partitionChanges(image, change, (topic, index) => topic.partitions[index]!.eligibleLeaderReplicas.length > 0)

@@ -33,7 +33,7 @@ export function assignReplicasToDirs(
   const { image } = state
   const broker = registeredBroker(image, request.brokerId, request.brokerEpoch)
   const elections = {
-    ...electionSettings(image, state.config),
+    ...electionSettings(image, state.config, state.replicaLogs),
     canLead: (brokerId: number, directory: Uuid) => canBrokerLead(image.brokers.get(brokerId), directory),
   }
   const records: MetadataRecord[] = []
@@ -99,7 +99,7 @@ function assignment(
     partitionId,
     directories,
     ...(lastKnownElr.length < partition.lastKnownElr.length ? { lastKnownElr } : {}),
-    ...(isElected ? changedFields(topic.name, { ...partition, directories, lastKnownElr }, change) : {}),
+    ...(isElected ? changedFields(topic.name, { ...partition, directories, lastKnownElr }, change, partitionId) : {}),
   })
 }
 

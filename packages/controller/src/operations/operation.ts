@@ -3,6 +3,7 @@ import type { MetadataImage, MetadataRecord } from '@ottla/metadata'
 import type { Random } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import type { AclIndex } from './acl-index.ts'
+import type { ReplicaLogs } from './replica-logs.ts'
 
 /**
  * The state that a controller operation may read. An operation is a function of this state and its request, and makes
@@ -16,6 +17,8 @@ export interface ControllerState {
   readonly random: Random
   /** The index of ACLs by content, which is cached across operations. */
   readonly aclIndex: AclIndex
+  /** The brokers' reports of their logs. Without them, an unclean election takes the first live replica. */
+  readonly replicaLogs?: ReplicaLogs
   /** This node's config with the dynamic settings of `image` applied. */
   readonly config: BrokerConfig
   /** Returns this node's config for another image, such as the one that an operation is about to produce. */

@@ -14,6 +14,7 @@ import {
 } from '@ottla/metadata'
 import type { MessageInput, Uuid } from '@ottla/protocol'
 import type { PartitionChangeRecord } from '@ottla/protocol/records'
+import { compareLogs, isExtensionOf, liveReplicas, type ReplicaLog, type ReplicaLogs } from './replica-logs.ts'
 
 export const NO_LEADER = -1
 export const LeaderRecoveryState = { RECOVERED: 0, RECOVERING: 1 } as const
@@ -28,6 +29,9 @@ export interface Change {
   readonly canLead: (brokerId: number, directory: Uuid) => boolean
   readonly minInsyncReplicas: (topic: string) => number
   readonly isUncleanElectionAllowed: (topic: string) => boolean
+  readonly replicaLogs?: ReplicaLogs | undefined
+  /** Whether an unclean election goes ahead although live replicas have not reported their logs yet. */
+  readonly isImpatient?: boolean
   /** A broker to remove from the ISR of all its partitions. */
   readonly leavingIsr?: number
   /** A broker that may have lost unsynced records. It is removed from both the ISR and the ELR. */
@@ -56,13 +60,14 @@ export function canBrokerLead(broker: BrokerImage | undefined, directory: Uuid):
  *
  *   1. a member of the ISR, in replica order;
  *   2. an eligible leader replica (KIP-966), which has all records acknowledged with acks=all;
- *   3. the last known leader (with ELR), or any online replica if `unclean.leader.election.enable` is set. Records may
- *      be lost, so the partition is marked as recovering.
+ *   3. the last known leader (with ELR), or the online replica with the best log if `unclean.leader.election.enable` is
+ *      set. Records may be lost, so the partition is marked as recovering. The logs can be compared only once the
+ *      partition has no leader, so with several candidates it has none until they have reported.
  *
  * Without ELR, the last member of the ISR stays in it unless its disk was replaced: only it is known to have all records.
  */
 export function partitionChange(topic: TopicImage, index: number, change: Change): MetadataRecord | undefined {
-  const fields = changedFields(topic.name, topic.partitions[index]!, change)
+  const fields = changedFields(topic.name, topic.partitions[index]!, change, index)
   if (Object.keys(fields).length === 0) return undefined
   return metadataRecord('partitionChange', recordVersions.partition(change.image.features), {
     partitionId: index,
@@ -71,13 +76,19 @@ export function partitionChange(topic: TopicImage, index: number, change: Change
   })
 }
 
-/** Returns the PartitionChangeRecord fields that adapt a partition to `change`. Empty if nothing must change. */
+/**
+ * Returns the PartitionChangeRecord fields that adapt a partition to `change`. Empty if nothing must change. `index` is
+ * the partition's number, without which its replicas' logs are not compared.
+ */
 export function changedFields(
   topic: string,
   before: PartitionImage,
   change: Change,
+  index?: number,
 ): MessageInput<PartitionChangeRecord> {
-  const after = nextState(topic, before, change, isElrEnabled(change.image.features))
+  const logOf = (id: number) =>
+    (index === undefined ? undefined : change.replicaLogs?.find(change.image, topic, index, id)) ?? 'silent'
+  const after = nextState(topic, before, change, logOf)
   return {
     ...(sameIds(after.isr, before.isr) ? {} : { isr: [...after.isr] }),
     ...(after.leader === before.leader ? {} : { leader: after.leader }),
@@ -88,11 +99,16 @@ export function changedFields(
 }
 
 /** Returns lookups for the topic settings that affect leader elections. */
-export function electionSettings(image: MetadataImage, config: BrokerConfig): Omit<Change, 'canLead'> {
+export function electionSettings(
+  image: MetadataImage,
+  config: BrokerConfig,
+  replicaLogs?: ReplicaLogs,
+): Omit<Change, 'canLead'> {
   const settingsOf = (topic: string) =>
     resolveTopicConfig(config, image.configs.get(configKey(ConfigResourceType.TOPIC, topic)) ?? new Map()).config
   return {
     image,
+    replicaLogs,
     minInsyncReplicas: (topic) => settingsOf(topic).minInsyncReplicas,
     isUncleanElectionAllowed: (topic) => settingsOf(topic).uncleanLeaderElectionEnable,
   }
@@ -127,7 +143,13 @@ interface PartitionState {
   readonly lastKnownElr: readonly number[]
 }
 
-function nextState(topic: string, before: PartitionImage, change: Change, hasElr: boolean): PartitionState {
+function nextState(
+  topic: string,
+  before: PartitionImage,
+  change: Change,
+  logOf: (id: number) => ReplicaLog,
+): PartitionState {
+  const hasElr = isElrEnabled(change.image.features)
   const wanted = change.leaderIsr ?? before.isr
   const leaving = [change.leavingIsr, change.uncleanShutdown, change.emptied]
   const remaining = wanted.filter((id) => !leaving.includes(id))
@@ -141,7 +163,14 @@ function nextState(topic: string, before: PartitionImage, change: Change, hasElr
     isr.includes(before.leader) && canLead(before.leader)
       ? before.leader
       : before.replicas.find((id) => isr.includes(id) && canLead(id))
+  const byLog = (ids: readonly number[]) => ids.toSorted((one, other) => compareLogs(logOf(one), logOf(other)))
+  // The broker that is next in line may have come back without some or all of its records.
+  const findLonger = (id: number) =>
+    byLog(liveReplicas(before, change.canLead).filter((other) => isExtensionOf(logOf(other), logOf(id))))[0]
   if (isrLeader !== undefined) {
+    const log = before.leader === NO_LEADER && isr.length === 1 ? logOf(isrLeader) : 'silent'
+    const longer = typeof log === 'object' && log.logEndOffset === 0 ? findLonger(isrLeader) : undefined
+    if (longer !== undefined) return electedAlone(longer, LeaderRecoveryState.RECOVERING, [])
     return { ...clean, leader: isrLeader, lastKnownElr: isr.length > 0 ? [] : before.lastKnownElr }
   }
   const eligible = before.replicas.find((id) => elr.includes(id) && canLead(id))
@@ -150,12 +179,15 @@ function nextState(topic: string, before: PartitionImage, change: Change, hasElr
   const isLostToAll = isr.length === 0 && elr.length === 0
   const lastLeader = before.lastKnownElr.length === 1 ? before.lastKnownElr[0]! : NO_LEADER
   if (hasElr && isLostToAll && before.replicas.includes(lastLeader) && canLead(lastLeader)) {
-    return electedAlone(lastLeader, LeaderRecoveryState.RECOVERING, [])
+    return electedAlone(findLonger(lastLeader) ?? lastLeader, LeaderRecoveryState.RECOVERING, [])
   }
   if (change.isUncleanElectionAllowed(topic)) {
-    const anyReplica =
-      before.replicas.find((id) => id !== change.emptied && canLead(id)) ?? before.replicas.find(canLead)
-    if (anyReplica !== undefined) return electedAlone(anyReplica, LeaderRecoveryState.RECOVERING, [])
+    const live = liveReplicas(before, change.canLead)
+    const candidates = live.length > 1 ? live.filter((id) => id !== change.emptied) : live
+    const mustWait = candidates.length > 1 && !change.isImpatient && candidates.some((id) => logOf(id) === 'pending')
+    const [best] = byLog(candidates)
+    if (mustWait && change.replicaLogs !== undefined) change.replicaLogs.isAwaited = true
+    else if (best !== undefined) return electedAlone(best, LeaderRecoveryState.RECOVERING, [])
   }
   const lastKnownElr =
     hasElr && isr.length === 0 && before.leader !== NO_LEADER ? [before.leader] : hasElr ? before.lastKnownElr : []

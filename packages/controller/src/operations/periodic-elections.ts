@@ -47,11 +47,11 @@ export function* misplacedLeaders(
   }
 }
 
-/** Elects any live replica for leaderless partitions whose settings now allow an unclean election. */
+/** Elects the live replica with the best log for leaderless partitions whose settings now allow an unclean election. */
 export function electUncleanLeaders(state: ControllerState): Outcome<Elected> {
   const { image } = state
   const change = {
-    ...electionSettings(image, state.config),
+    ...electionSettings(image, state.config, state.replicaLogs),
     canLead: (id: number, directory: string) => canBrokerLead(image.brokers.get(id), directory),
   }
   const records = partitionChanges(image, change, (topic, index) => topic.partitions[index]!.leader === NO_LEADER)

@@ -43,6 +43,24 @@ export function checkKnownVoters({ voters, lastVoterIds }: FirstVoters, { nodeId
   throw new MetadataError('inconsistent', `${detail}: controller.quorum.voters has to name all of them`)
 }
 
+/**
+ * Throws if the settings are those of a single node, while the log has this node at another address among other voters.
+ * That is a copy of a node's directory, which would join the cluster of the original and compete with it.
+ */
+export function checkNotCopied(voters: readonly Voter[], endpoints: readonly Endpoint[], config: BrokerConfig): void {
+  const { nodeId, controllerQuorumVoters, controllerQuorumBootstrapServers } = config
+  const own = voters.find(({ id }) => id === nodeId)
+  const hasQuorumSettings = controllerQuorumVoters.length + controllerQuorumBootstrapServers.length > 0
+  if (own === undefined || voters.length === 1 || hasQuorumSettings) return
+  if (own.endpoints.some(({ host, port }) => endpoints.some((one) => one.host === host && one.port === port))) return
+  const addresses = own.endpoints.map(({ host, port }) => `${host}:${port}`).join(', ')
+  throw new MetadataError(
+    'inconsistent',
+    `this directory belongs to controller ${nodeId} at ${addresses}, one of ${voters.length} voters. To read a backup, ` +
+      'use "ottla backup open". To move the controller to a new address, set controller.quorum.bootstrap.servers',
+  )
+}
+
 /** Voters from the settings have no directory id. */
 const NO_DIRECTORY: Uuid = ZERO_UUID
 const UNKNOWN = { directoryId: NO_DIRECTORY, kraftVersions: { min: 0, max: 0 } }

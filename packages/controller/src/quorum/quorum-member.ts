@@ -23,7 +23,7 @@ import {
   type RaftConfig,
 } from '@ottla/raft'
 import { listSnapshots, removeSnapshotLeftovers, type SnapshotId, StorageError } from '@ottla/storage'
-import { checkKnownVoters, firstVoters } from './first-voters.ts'
+import { checkKnownVoters, checkNotCopied, firstVoters } from './first-voters.ts'
 import type { MetadataStorage } from './metadata-storage.ts'
 
 export interface QuorumMemberOptions {
@@ -78,6 +78,7 @@ export class QuorumMember implements MetadataQuorum {
     })
     if (driver.kraftVersion === 0) checkKnownVoters(known, config)
     else if (config.controllerQuorumVoters.length > 0) platform.logger.warn({}, IGNORED_VOTERS)
+    if (driver.kraftVersion > 0) checkNotCopied(driver.voters, options.endpoints, config)
     return new QuorumMember(driver, files, transport)
   }
 

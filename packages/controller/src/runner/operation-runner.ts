@@ -5,6 +5,7 @@ import { AssertionError, type Clock, type Logger, type Metrics, type Random } fr
 import { KafkaError } from '@ottla/protocol'
 import { AclIndex } from '../operations/acl-index.ts'
 import type { ControllerState, Operation } from '../operations/operation.ts'
+import { ReplicaLogs } from '../operations/replica-logs.ts'
 import { type ControllerMeter, controllerMeter, countElections } from './controller-metrics.ts'
 import { EffectiveConfig } from './effective-config.ts'
 import { OperationGroup } from './operation-group.ts'
@@ -47,6 +48,7 @@ export interface RunOptions {
  */
 export class OperationRunner {
   readonly #aclIndex = new AclIndex()
+  #replicaLogs = new ReplicaLogs()
   readonly #options: OperationRunnerOptions
   readonly #config: EffectiveConfig
   readonly #meter: ControllerMeter
@@ -67,6 +69,7 @@ export class OperationRunner {
   }
 
   becameLeader(epoch: number): void {
+    this.#replicaLogs = new ReplicaLogs()
     this.#epoch = epoch
   }
 
@@ -208,6 +211,7 @@ export class OperationRunner {
       nextOffset: image.offset + 1,
       random: this.#options.random,
       aclIndex: this.#aclIndex,
+      replicaLogs: this.#replicaLogs,
       config: this.#config.in(image),
       configIn: (other) => this.#config.in(other),
     }

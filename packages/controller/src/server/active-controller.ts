@@ -4,11 +4,13 @@ import type { MetadataLoader } from '@ottla/metadata/log'
 import { MutationQuotas, windowsOf } from '@ottla/metadata/quota'
 import type { Clock, Logger, MetricSeries, Metrics } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
+import { type ElectLeadersRequest, electLeadersApi } from '@ottla/protocol/messages'
 import type { Submit } from '../api/controller.ts'
 import type { ControllerFacts } from '../api/controller-apis.ts'
 import { BrokerSessions } from '../operations/broker-sessions.ts'
 import { type ControllerRegistration, fenceSilentBroker } from '../operations/brokers.ts'
 import { expiredTokenRemovals } from '../operations/delegation-tokens.ts'
+import { areLogsPending, ElectionType } from '../operations/elections.ts'
 import type { Operation } from '../operations/operation.ts'
 import {
   type Elected,
@@ -20,6 +22,8 @@ import {
 import { type ControllerMeter, controllerMeter, controllerMetrics } from '../runner/controller-metrics.ts'
 import type { OperationRunner } from '../runner/operation-runner.ts'
 import { BalancerSwitch } from './balancer-switch.ts'
+
+const REPORT_CHECK_MS = 100
 
 export interface ActiveControllerOptions {
   readonly runner: OperationRunner
@@ -98,7 +102,28 @@ export class ActiveController {
     this.#balancer = undefined
   }
 
-  readonly submit: Submit = ({ api, operation, whenUnknown }, request, context) => {
+  readonly submit: Submit = (row, request, context) => {
+    const isUnclean =
+      row.api.key === electLeadersApi.key && (request as ElectLeadersRequest).electionType === ElectionType.UNCLEAN
+    if (!isUnclean) return this.#run(row, request, context)
+    return this.#whenLogsReported(context.deadlineMs).then(() => this.#run(row, request, context))
+  }
+
+  /**
+   * Waits for the heartbeats that an unclean election needs. A broker that sends none is fenced meanwhile. The wait
+   * takes at most half of the request's time, and the election then compares the logs that are known.
+   */
+  async #whenLogsReported(deadlineMs = Number.POSITIVE_INFINITY): Promise<void> {
+    const { runner, clock, config } = this.#options
+    const nowMs = clock.monotonicMs()
+    const untilMs = nowMs + Math.min(config.brokerSessionTimeoutMs, (deadlineMs - nowMs) / 2)
+    const check: Operation<boolean> = (state) => ({ records: [], response: areLogsPending(state) })
+    while (clock.monotonicMs() < untilMs && (await runner.run('check log reports', check))) {
+      await clock.sleep(REPORT_CHECK_MS)
+    }
+  }
+
+  readonly #run: Submit = ({ api, operation, whenUnknown }, request, context) => {
     const { apiVersion, principal, deadlineMs, asksOn } = context
     const { runner, clusterId, registration, clock } = this.#options
     return runner.run(

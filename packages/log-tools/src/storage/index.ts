@@ -1,4 +1,7 @@
+export { type Backup, copyBackup, readBackup, verifyBackup } from './backup.ts'
 export { type FormatContext, type FormatRequest, formatStorage } from './format.ts'
 export { readDirectoryId, type StorageInfo, storageInfo } from './info.ts'
+export { type QuorumRecovery, recoverQuorum } from './recover-quorum.ts'
 export { type ControllerEndpoint, type Machine, type StorageSettings, storageSettings } from './settings.ts'
 export { StorageToolError } from './storage-tool-error.ts'
+export { exportTruncation, listTruncations } from './truncated-records.ts'

@@ -10,6 +10,8 @@ export interface StorageSettings {
   readonly isController: boolean
   /** Whether `controller.quorum.voters` is set. */
   readonly hasStaticVoters: boolean
+  /** The entries of `controller.quorum.voters`. */
+  readonly staticVoters?: readonly { readonly id: number; readonly host: string; readonly port: number }[]
   /** The endpoint of this node's controller listener, if one is configured. */
   readonly controllerEndpoint: ControllerEndpoint | undefined
 }
@@ -47,6 +49,10 @@ export function storageSettings(
     nodeId: nodeIdOf(entries),
     isController: roles.includes('controller'),
     hasStaticVoters: listOf(entries.get('controller.quorum.voters') ?? '').length > 0,
+    staticVoters: listOf(entries.get('controller.quorum.voters') ?? '').flatMap((voter) => {
+      const [, id, host, port] = /^(\d+)@\[?(.*?)\]?:(\d+)$/.exec(voter) ?? []
+      return host === undefined ? [] : { id: Number(id), host, port: Number(port) }
+    }),
     controllerEndpoint: controllerEndpointOf(entries, hostname),
   }
 }

@@ -84,7 +84,7 @@ function encodeVoters(voters: readonly InitialVoter[], nowMs: number): Uint8Arra
   return bytes
 }
 
-function memberOf({ nodeId, directoryId, listenerName, host, port }: InitialVoter) {
+export function memberOf({ nodeId, directoryId, listenerName, host, port }: InitialVoter) {
   return {
     voterId: nodeId,
     voterDirectoryId: directoryId,

@@ -118,6 +118,56 @@ export const diskUseReport = record({
   ],
 })
 
+export const logEndReport = record({
+  name: 'LogEndReport',
+  about: "Ottla only, in a BrokerHeartbeat request: the broker's replicas of the partitions that have no leader.",
+  ...extension,
+  fields: [
+    field('logs', '[]ReportedLog', '0+', [
+      field('topicId', 'uuid', '0+'),
+      field('partition', 'int32', '0+'),
+      // The partition's leader epoch in the broker's metadata. The log does not change while that stays the same.
+      field('currentLeaderEpoch', 'int32', '0+'),
+      // The leader epoch of the last record, or -1.
+      field('lastEpoch', 'int32', '0+'),
+      // Both are -1 if the log is not open.
+      field('logEndOffset', 'int64', '0+'),
+      field('highWatermark', 'int64', '0+'),
+    ]),
+  ],
+})
+
+export const electionOptions = record({
+  name: 'ElectionOptions',
+  about: 'Ottla only, in an unclean ElectLeaders request.',
+  ...extension,
+  fields: [
+    // The replica to elect instead of the one with the best log.
+    field('leaderId', 'int32', '0+', { default: -1 }),
+    // Asks for the candidates. A request that names no partitions elects none, on any controller.
+    field('wantsCandidates', 'bool', '0+'),
+  ],
+})
+
+export const electionCandidates = record({
+  name: 'ElectionCandidates',
+  about: 'Ottla only, in an ElectLeaders response: the replicas of all partitions that have no leader.',
+  ...extension,
+  fields: [
+    field('replicas', '[]CandidateReplica', '0+', [
+      field('topic', 'string', '0+', { entity: 'topicName' }),
+      field('partition', 'int32', '0+'),
+      field('brokerId', 'int32', '0+'),
+      field('canLead', 'bool', '0+'),
+      field('isChosen', 'bool', '0+'),
+      // All three are -1 if the broker has not reported the log.
+      field('lastEpoch', 'int32', '0+', { default: -1 }),
+      field('logEndOffset', 'int64', '0+', { default: -1 }),
+      field('highWatermark', 'int64', '0+', { default: -1 }),
+    ]),
+  ],
+})
+
 export const balancerQuery = record({
   name: 'BalancerQuery',
   about: 'Ottla only, in a ListPartitionReassignments request: asks for the state of the balancer.',

@@ -206,6 +206,23 @@ const diskUseReportFields: StructFields = [
   { name: 'usableBytes', from: 0, to: 0 },
   { name: 'topics', from: 0, to: 0, fields: diskUseReportSizedTopicFields },
 ]
+const electionCandidatesCandidateReplicaFields: StructFields = [
+  { name: 'topic', from: 0, to: 0 },
+  { name: 'partition', from: 0, to: 0 },
+  { name: 'brokerId', from: 0, to: 0 },
+  { name: 'canLead', from: 0, to: 0 },
+  { name: 'isChosen', from: 0, to: 0 },
+  { name: 'lastEpoch', from: 0, to: 0 },
+  { name: 'logEndOffset', from: 0, to: 0 },
+  { name: 'highWatermark', from: 0, to: 0 },
+]
+const electionCandidatesFields: StructFields = [
+  { name: 'replicas', from: 0, to: 0, fields: electionCandidatesCandidateReplicaFields },
+]
+const electionOptionsFields: StructFields = [
+  { name: 'leaderId', from: 0, to: 0 },
+  { name: 'wantsCandidates', from: 0, to: 0 },
+]
 const lagHistoryAnswerLagLineFields: StructFields = [
   { name: 'points', from: 0, to: 0 },
 ]
@@ -217,6 +234,17 @@ const lagHistoryQueryFields: StructFields = [
   { name: 'groupIds', from: 0, to: 0 },
   { name: 'seconds', from: 0, to: 0 },
   { name: 'points', from: 0, to: 0 },
+]
+const logEndReportReportedLogFields: StructFields = [
+  { name: 'topicId', from: 0, to: 0 },
+  { name: 'partition', from: 0, to: 0 },
+  { name: 'currentLeaderEpoch', from: 0, to: 0 },
+  { name: 'lastEpoch', from: 0, to: 0 },
+  { name: 'logEndOffset', from: 0, to: 0 },
+  { name: 'highWatermark', from: 0, to: 0 },
+]
+const logEndReportFields: StructFields = [
+  { name: 'logs', from: 0, to: 0, fields: logEndReportReportedLogFields },
 ]
 const settingTimeFields: StructFields = [
   { name: 'timeMs', from: 0, to: 0 },
@@ -881,8 +909,11 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   DeliveryLimitQuery: deliveryLimitQueryFields,
   DiskUseQuery: diskUseQueryFields,
   DiskUseReport: diskUseReportFields,
+  ElectionCandidates: electionCandidatesFields,
+  ElectionOptions: electionOptionsFields,
   LagHistoryAnswer: lagHistoryAnswerFields,
   LagHistoryQuery: lagHistoryQueryFields,
+  LogEndReport: logEndReportFields,
   SettingTime: settingTimeFields,
   SettingTimeQuery: settingTimeQueryFields,
   TieringQuery: tieringQueryFields,

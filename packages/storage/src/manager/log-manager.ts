@@ -34,6 +34,7 @@ import { type KnownLogs, LogOpener } from './log-opener.ts'
 import { LogRemover } from './log-remover.ts'
 import { NodeLogs } from './node-logs.ts'
 import { startPeriodicTasks } from './periodic-tasks.ts'
+import { TruncatedRetention } from './truncated-retention.ts'
 
 export interface LogManagerOptions {
   readonly disk: Disk
@@ -80,6 +81,7 @@ export class LogManager {
   readonly #creator: LogCreator
   readonly #moves: LogMoves
   readonly #remover: LogRemover
+  readonly #truncated: TruncatedRetention
   #cleaner: NodeCleaner | undefined
   /** Checkpoints must not be written until this is set, or they would drop the logs that are not open yet. */
   #areLogsOpen = false
@@ -104,6 +106,7 @@ export class LogManager {
   ) {
     const { clock, logger } = options
     this.#options = options
+    this.#truncated = new TruncatedRetention(options.metrics)
     this.clusterId = claimed.clusterId
     this.nodeId = options.nodeId
     this.isNewlyFormatted = claimed.isNewlyFormatted
@@ -199,6 +202,9 @@ export class LogManager {
     this.#areLogsOpen = true
     await this.#openCleaner()
     startPeriodicTasks(this.#environment, this.#background)
+    const { retentionCheckMs, initialTaskDelayMs } = this.#environment.config
+    const expire = ({ path }: LogDirectory) => this.#truncated.apply(this.#environment, path)
+    this.#background.every(retentionCheckMs, expire, initialTaskDelayMs)
     await this.#moves.resume(this.#opener.leftCopies)
   }
 
@@ -349,6 +355,10 @@ export class LogManager {
       },
       onRecoveryPointMoved: (path) => this.#writeRecoveryPoints(logs.directoryAt(path)),
       whileCut: (log, endOffset, work) => this.#whileCut(log, endOffset, work),
+      onTruncated: (path, isCommitted) => {
+        if (isCommitted) this.#truncated.countCommittedTruncation()
+        return background.run(logs.directoryAt(path), this.#truncated.apply(this.#environment, path))
+      },
       later: (delayMs, action) => background.later(delayMs, action),
     }
   }

@@ -1,3 +1,4 @@
+import { DiskError } from '@ottla/platform'
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { beforeAll, expect, it } from 'vitest'
@@ -558,4 +559,34 @@ it('restarts the copy if a power loss removed a segment from its middle', async 
     },
     { limitMs: 604_800_000 },
   )
+})
+
+it.each(['/a', '/b'])('does not undo a truncation when %s has failed at the end of a move', async (failing) => {
+  const world = new World(1)
+  const node = world.node('n')
+  await world.run(async () => {
+    const { disk } = node.platform
+    const rename = disk.rename.bind(disk)
+    const syncDirectory = disk.syncDirectory.bind(disk)
+    const broken = (path: string) => Promise.reject(new DiskError('io', { operation: 'write', path }))
+    // The log in the failing directory keeps its name, because it can no longer be renamed.
+    disk.rename = (from, to) => (from === `${failing}/t-0` ? broken(from) : rename(from, to))
+    disk.syncDirectory = async (path) =>
+      path === '/b' && failing === '/b' && (await disk.stat('/b/t-0')) ? broken(path) : syncDirectory(path)
+    const manager = await started(node)
+    const log = await logIn(manager, '/a')
+    for (let index = 0; index < 10; index += 1) await log.append(testBatch(10), fromClient)
+    await manager.moveLog(id, '/b')
+    await world.sleep(5_000)
+    await log.truncateTo(30)
+    await manager.shutdown({ brokerEpoch: 1 })
+    for (const _ of ['repaired', 'once more']) {
+      node.kill()
+      node.restart()
+      const again = await started(node)
+      expect(again.get(testTopicId, 0)?.logEndOffset).toBe(30)
+      expect(foldersIn(node, failing)).toEqual(['t-0.HEX-stray'])
+      await again.shutdown({ brokerEpoch: 1 })
+    }
+  })
 })

@@ -22,6 +22,8 @@ export interface MoveActions {
   readonly onSwitched: (from: { readonly directory: string; readonly path: string }) => void
   /** Marks the old partition directory for deletion. Appends resume only after this has finished. Never rejects. */
   readonly letGo: (fromDirectory: string, oldPath: string) => Promise<void>
+  /** Records that the target has a stale copy under the log's name. Never rejects. */
+  readonly abandonCopy: () => Promise<void>
 }
 
 /**
@@ -185,8 +187,9 @@ export class LogMove {
     } catch (error) {
       logger.warn(
         { path, error: storageErrorOf(error, `rename ${path}`) },
-        'copy of a log was not deleted and may return after a restart',
+        'copy of a log was not deleted, and is set aside at the next start',
       )
+      await this.#actions.abandonCopy()
     }
   }
 

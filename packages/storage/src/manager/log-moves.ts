@@ -10,6 +10,7 @@ import type { LogDirectoryState } from './log-directory.ts'
 import { LogMove } from './log-move.ts'
 import type { LeftCopy } from './log-opener.ts'
 import type { NodeLogs } from './node-logs.ts'
+import { supersededMarkerName, writeSupersededMarker } from './superseded-logs.ts'
 
 export interface LogMovesOptions {
   readonly environment: LogEnvironment
@@ -131,6 +132,7 @@ export class LogMoves {
         if (target.failure !== undefined) log.takeOffline(target.failure)
       },
       letGo: (from, oldPath) => this.#letGo(log, this.#logs.directoryAt(from), oldPath),
+      abandonCopy: () => this.#markSuperseded(log, target),
     })
     this.#moves.set(log, move)
     void move.done.then((isMoved) => {
@@ -151,12 +153,21 @@ export class LogMoves {
       for (const each of [to.logStartOffsets, to.highWatermarks, to.recoveryPoints]) await each.write()
     }
     await this.#background.run(to, checkpoints())
+    let isRenamed = false
     const rename = async () => {
       await disk.rename(oldPath, path)
       await from.syncNames()
+      isRenamed = true
       const remove = () => this.#background.run(from, disk.remove(path))
       this.#background.after(log.config.fileDeleteDelayMs, remove)
     }
     if (from.failure === undefined) await this.#background.run(from, rename())
+    if (!isRenamed) await this.#markSuperseded(log, from)
+  }
+
+  #markSuperseded(log: PartitionLog, directory: LogDirectoryState): Promise<void> {
+    const first = this.#logs.directories[0]!
+    const name = supersededMarkerName(directory, log)
+    return this.#background.run(first, writeSupersededMarker(this.#environment.disk, first, name))
   }
 }

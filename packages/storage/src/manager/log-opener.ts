@@ -19,6 +19,7 @@ import { PartitionLog } from '../partition/partition-log.ts'
 import type { BackgroundWork } from './background-work.ts'
 import { type CheckpointedLog, type LogDirectoryState, NEW_LOG } from './log-directory.ts'
 import type { NodeLogs } from './node-logs.ts'
+import { listSupersededMarkers, supersededMarkerName } from './superseded-logs.ts'
 
 const PROGRESS_INTERVAL_MS = 1_000
 
@@ -91,6 +92,7 @@ export class LogOpener {
     const unclean = directories.filter(({ wasCleanShutdown, failure }) => !wasCleanShutdown && failure === undefined)
     const timer = this.#logProgress(progress)
     try {
+      await this.#setSupersededAside()
       await Promise.all(directories.map((directory) => this.#openDirectory(directory, known, progress)))
     } finally {
       timer.cancel()
@@ -151,6 +153,42 @@ export class LogOpener {
       // Never truncate the metadata log at corruption, because all other logs depend on its records.
       isRotRefused: topic === METADATA_TOPIC,
     })
+  }
+
+  /** Renames the logs that a move has left in a directory that failed, once that directory is online again. */
+  async #setSupersededAside(): Promise<void> {
+    const { disk, random, logger } = this.#environment
+    const { directories } = this.#logs
+    const first = directories[0]!
+    if (directories.length === 1) return
+    const markers = await listSupersededMarkers(disk, first).catch((error: unknown) => {
+      throw storageErrorOf(error, `list ${first.path}`)
+    })
+    const setAside = async (directory: LogDirectoryState, own: readonly string[]) => {
+      for (const { name, kind } of await disk.list(directory.path)) {
+        const folder = classifyFolder(name)
+        if (kind !== 'directory' || folder.kind !== 'partition') continue
+        const topicId = await readPartitionMetadata(disk, directory.pathOf(name))
+        if (topicId === undefined || !own.includes(supersededMarkerName(directory, { ...folder, topicId }))) continue
+        // Kafka or an earlier release may have run since, and may have kept this log as the only one.
+        let hasOther = false
+        for (const other of directories.filter((each) => each !== directory)) {
+          hasOther ||= other.failure !== undefined || (await disk.stat(other.pathOf(name))) !== undefined
+        }
+        if (!hasOther) continue
+        const path = directory.pathOf(strayFolderName(folder.topic, folder.partition, random))
+        await disk.rename(directory.pathOf(name), path)
+        logger.warn({ path }, 'log was left over from a move and was set aside')
+      }
+      await directory.syncNames()
+      for (const marker of own) await disk.remove(first.pathOf(marker))
+      await first.syncNames()
+    }
+    for (const directory of directories) {
+      const own = markers.filter((name) => name.startsWith(`${directory.id}.`))
+      if (own.length > 0 && directory.failure === undefined)
+        await this.#background.run(directory, setAside(directory, own))
+    }
   }
 
   /** Logs progress every second, so that an operator can see why a startup after a crash is slow. */

@@ -32,6 +32,7 @@ import { LogWriter } from './log-writer.ts'
 import type { ReadOptions, ReadResult, TimestampedOffset } from './read.ts'
 import { removeSegmentsBelowStart } from './segment-removal.ts'
 import { findMaxTimestamp, findTimestamp } from './time-lookup.ts'
+import { TruncatedRecords } from './truncated-records.ts'
 import { lowerRecoveryPoint, type RemoteBase, restartAfterRemote, restartAt, truncateTo } from './truncation.ts'
 
 export interface OpenLogOptions {
@@ -80,6 +81,8 @@ export class PartitionLog {
   readonly #appendQueue = new AppendQueue((validated, options, resolve) => this.#admit(validated, options, resolve))
   #closing: Promise<void> | undefined
   #cleanable: CleanableLog | undefined
+  /** After a crash, the records below this offset may be committed although the high watermark is lower. */
+  #uncertainEndOffset: number
   /** The number of truncations. If it changes, records that were read earlier may no longer be in the log. */
   cutCount = 0
   /**
@@ -107,6 +110,7 @@ export class PartitionLog {
     this.topicId = options.topicId
     this.#environment = environment
     this.#state = state
+    this.#uncertainEndOffset = options.wasCleanShutdown ? 0 : state.logEndOffset
     this.#flusher = new LogFlusher(state)
     this.#reader = new LogReader(state)
     this.#writer = new LogWriter(state, {
@@ -433,11 +437,46 @@ export class PartitionLog {
    * occurred before anything changed; then the call can be retried.
    */
   truncateTo(offset: number): Promise<void> {
-    return this.#cut(offset, async (state) => {
-      if (offset >= state.logEndOffset) state.epochs.truncateFromEnd(offset)
-      else if (offset < state.segments.first.baseOffset) await restartAt(state, offset)
-      else await truncateTo(state, offset)
+    return this.#cut(offset, (state) => cutAt(state, offset))
+  }
+
+  /**
+   * Truncates a follower's log to the offset at which it differs from its leader's, and sets the removed records aside
+   * if they were committed, or may have been. Rejects like `truncateTo`.
+   */
+  async truncateDiverged(offset: number): Promise<void> {
+    const { clock, logger, config, onTruncated } = this.#environment
+    const { topic, partition, logStartOffset, servedStartOffset, highWatermark, logEndOffset } = this
+    const firstRemoved = Math.max(offset, servedStartOffset)
+    const isCommitted = firstRemoved < highWatermark
+    const isWanted =
+      (isCommitted || firstRemoved < this.#uncertainEndOffset) && (config.truncatedRetentionBytes ?? 0) > 0
+    // The producer state at an offset in remote storage cannot be rebuilt locally. Such a follower starts again from
+    // nothing, and its leader then directs it to a remote segment that has the state.
+    const isRemote = offset < logStartOffset && servedStartOffset < logStartOffset
+    const lower = Math.min(offset, servedStartOffset)
+    let aside: TruncatedRecords | undefined
+    await this.#cut(isRemote ? lower : offset, (state) => {
+      aside = isWanted ? new TruncatedRecords(state, { topic, partition, timeMs: clock.now(), isCommitted }) : undefined
+      const base = { startOffset: lower, endOffset: lower, epochs: [] }
+      return isRemote ? restartAfterRemote(state, base, aside) : cutAt(state, offset, aside)
     })
+    this.#uncertainEndOffset = Math.min(this.#uncertainEndOffset, offset)
+    if (aside !== undefined) {
+      const { directory } = this
+      const facts = {
+        topic,
+        partition,
+        offset,
+        logEndOffset,
+        directory,
+        files: aside.files,
+        lostBytes: aside.lostBytes,
+      }
+      if (isCommitted) logger.warn(facts, 'committed records were set aside; export them with ottla storage truncated')
+      else logger.info(facts, 'records that may have been committed before a crash were set aside')
+    }
+    if (isCommitted || isWanted) await onTruncated?.(this.directory, isCommitted)
   }
 
   /** Removes all records and restarts the log at `offset`, typically the leader's log start offset. */
@@ -732,6 +771,12 @@ export class PartitionLog {
     }
     return storageErrorOf(error, `look up in ${this.#state.path}`)
   }
+}
+
+async function cutAt(state: LogState, offset: number, aside?: TruncatedRecords): Promise<void> {
+  if (offset >= state.logEndOffset) state.epochs.truncateFromEnd(offset)
+  else if (offset < state.segments.first.baseOffset) await restartAt(state, offset, aside)
+  else await truncateTo(state, offset, aside)
 }
 
 function damageOf(records: Uint8Array): string | undefined {

@@ -9,6 +9,7 @@ import { randomJitterMs, Segment } from '../segment/segment.ts'
 import { sizeBelow } from './log-layout.ts'
 import type { LogState } from './log-state.ts'
 import { removeFiles } from './segment-removal.ts'
+import type { TruncatedRecords } from './truncated-records.ts'
 
 /**
  * Log truncation, for a follower that has diverged from its leader. `truncateTo` and `restartAt` run within
@@ -36,17 +37,18 @@ export async function lowerRecoveryPoint(state: LogState, offset: number): Promi
 }
 
 /** Removes the records at and after `offset`. A batch that contains `offset` is removed entirely. */
-export async function truncateTo(state: LogState, offset: number): Promise<void> {
+export async function truncateTo(state: LogState, offset: number, aside?: TruncatedRecords): Promise<void> {
   const { segments, producers, environment, epochs } = state
   const index = segments.indexFor(offset)
   const holding = segments.get(index)
   const hasTransactions = holding.hasTransactions
   const sizeBytes = await sizeBelow(holding, offset)
+  await aside?.copyTail(holding, sizeBytes, offset)
   const isStartLowered = offset < state.logStartOffset
   if (isStartLowered) state.keepStart(state.logStartOffset)
   setEnd(state, offset)
   epochs.truncateFromEnd(offset)
-  for (const segment of segments.removeFrom(index + 1).reverse()) await removeSegment(state, segment)
+  for (const segment of segments.removeFrom(index + 1).reverse()) await removeSegment(state, segment, aside)
   await holding.truncateTo(sizeBytes)
   for (const kind of ['index', 'timeindex', 'txnindex'] as const) {
     await environment.disk.remove(joinPath(state.path, segmentFileName(holding.baseOffset, kind)))
@@ -67,7 +69,7 @@ export async function truncateTo(state: LogState, offset: number): Promise<void>
 }
 
 /** Removes all records and restarts the log at any `offset`. */
-export async function restartAt(state: LogState, offset: number): Promise<void> {
+export async function restartAt(state: LogState, offset: number, aside?: TruncatedRecords): Promise<void> {
   const { segments, producers, environment, epochs } = state
   const old = [...segments]
   const isStartLowered = offset < state.logStartOffset
@@ -86,7 +88,7 @@ export async function restartAt(state: LogState, offset: number): Promise<void> 
   setEnd(state, offset)
   epochs.truncateFromEnd(keepsRemotePart ? offset : 0)
   if (!keepsRemotePart) state.remoteStartOffset = undefined
-  for (const segment of old.reverse()) await removeSegment(state, segment)
+  for (const segment of old.reverse()) await removeSegment(state, segment, aside)
   await removeSnapshotsAbove(state, -1)
   await replacement.create(preallocatedBytes(state.config))
   producers.clear()
@@ -115,7 +117,7 @@ export interface RemoteBase {
  * durable. After a crash before that, the log is a prefix of the old one, or is empty at the log start offset. It never
  * starts at `endOffset` without its remote part, which it would delete if it became the leader.
  */
-export async function restartAfterRemote(state: LogState, base: RemoteBase): Promise<void> {
+export async function restartAfterRemote(state: LogState, base: RemoteBase, aside?: TruncatedRecords): Promise<void> {
   const { segments, producers, environment, epochs, path } = state
   const { startOffset, endOffset, producerSnapshot } = base
   const old = [...segments]
@@ -136,7 +138,7 @@ export async function restartAfterRemote(state: LogState, base: RemoteBase): Pro
   producers.clear()
   producers.load((producerSnapshot && decodeProducerSnapshot(producerSnapshot)) ?? [])
   producers.advanceHighWatermark(endOffset)
-  for (const segment of old.reverse()) await removeSegment(state, segment)
+  for (const segment of old.reverse()) await removeSegment(state, segment, aside)
   await removeSnapshotsAbove(state, -1)
   await environment.onLogStartMoved(state.directory)
   if (producerSnapshot !== undefined) {
@@ -163,9 +165,10 @@ function setEnd(state: LogState, offset: number): void {
   state.recent.clear()
 }
 
-async function removeSegment(state: LogState, segment: Segment): Promise<void> {
+async function removeSegment(state: LogState, segment: Segment, aside?: TruncatedRecords): Promise<void> {
   segment.leave()
   await segment.close()
+  await aside?.takeSegment(segment)
   await removeFiles(state, segment.baseOffset)
 }
 

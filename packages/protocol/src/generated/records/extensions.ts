@@ -524,6 +524,188 @@ function createDiskUseReportSizedTopic(value: MessageInput<DiskUseReportSizedTop
   return created
 }
 
+/** Ottla only, in an ElectLeaders response: the replicas of all partitions that have no leader. */
+export interface ElectionCandidates {
+  replicas: ElectionCandidatesCandidateReplica[]
+  unknownTags?: UnknownTag[]
+}
+
+export interface ElectionCandidatesCandidateReplica {
+  topic: string
+  partition: number
+  brokerId: number
+  canLead: boolean
+  isChosen: boolean
+  /** Default -1. */
+  lastEpoch: number
+  /** Default -1. int64. */
+  logEndOffset: number
+  /** Default -1. int64. */
+  highWatermark: number
+  unknownTags?: UnknownTag[]
+}
+
+export const electionCandidates: MessageCodec<ElectionCandidates> = {
+  name: 'ElectionCandidates',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readElectionCandidates,
+  write: writeElectionCandidates,
+  create: createElectionCandidates,
+}
+
+function readElectionCandidates(reader: Reader, version: number): ElectionCandidates {
+  checkVersion('ElectionCandidates', version, 0, 0)
+  const replicas: ElectionCandidatesCandidateReplica[] = new Array(reader.compactArrayLength(32))
+  for (let at = 0; at < replicas.length; at++) {
+    replicas[at] = readElectionCandidatesCandidateReplica(reader, version)
+  }
+  const unknownTags = reader.unknownTags()
+  const value: ElectionCandidates = { replicas }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function readElectionCandidatesCandidateReplica(reader: Reader, _version: number): ElectionCandidatesCandidateReplica {
+  const topic = reader.compactString()
+  const partition = reader.int32()
+  const brokerId = reader.int32()
+  const canLead = reader.bool()
+  const isChosen = reader.bool()
+  const lastEpoch = reader.int32()
+  const logEndOffset = reader.int64()
+  const highWatermark = reader.int64()
+  const unknownTags = reader.unknownTags()
+  const value: ElectionCandidatesCandidateReplica = {
+    topic,
+    partition,
+    brokerId,
+    canLead,
+    isChosen,
+    lastEpoch,
+    logEndOffset,
+    highWatermark,
+  }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeElectionCandidates(writer: Writer, value: MessageInput<ElectionCandidates>, version: number): void {
+  checkVersion('ElectionCandidates', version, 0, 0)
+  const { replicas = [], unknownTags } = value
+  writer.compactArrayLength(replicas.length)
+  for (const item of replicas) writeElectionCandidatesCandidateReplica(writer, item, version)
+  writer.unknownTags(unknownTags)
+}
+
+function writeElectionCandidatesCandidateReplica(
+  writer: Writer,
+  value: MessageInput<ElectionCandidatesCandidateReplica>,
+  _version: number,
+): void {
+  const {
+    topic = '',
+    partition = 0,
+    brokerId = 0,
+    canLead = false,
+    isChosen = false,
+    lastEpoch = -1,
+    logEndOffset = -1,
+    highWatermark = -1,
+    unknownTags,
+  } = value
+  writer.compactString(topic)
+  writer.int32(partition)
+  writer.int32(brokerId)
+  writer.bool(canLead)
+  writer.bool(isChosen)
+  writer.int32(lastEpoch)
+  writer.int64(logEndOffset)
+  writer.int64(highWatermark)
+  writer.unknownTags(unknownTags)
+}
+
+function createElectionCandidates(value: MessageInput<ElectionCandidates> = {}): ElectionCandidates {
+  const { replicas = [], unknownTags } = value
+  const created: ElectionCandidates = {
+    replicas: replicas.map((item) => createElectionCandidatesCandidateReplica(item)),
+  }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+function createElectionCandidatesCandidateReplica(
+  value: MessageInput<ElectionCandidatesCandidateReplica> = {},
+): ElectionCandidatesCandidateReplica {
+  const {
+    topic = '',
+    partition = 0,
+    brokerId = 0,
+    canLead = false,
+    isChosen = false,
+    lastEpoch = -1,
+    logEndOffset = -1,
+    highWatermark = -1,
+    unknownTags,
+  } = value
+  const created: ElectionCandidatesCandidateReplica = {
+    topic,
+    partition,
+    brokerId,
+    canLead,
+    isChosen,
+    lastEpoch,
+    logEndOffset,
+    highWatermark,
+  }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+/** Ottla only, in an unclean ElectLeaders request. */
+export interface ElectionOptions {
+  /** Default -1. */
+  leaderId: number
+  wantsCandidates: boolean
+  unknownTags?: UnknownTag[]
+}
+
+export const electionOptions: MessageCodec<ElectionOptions> = {
+  name: 'ElectionOptions',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readElectionOptions,
+  write: writeElectionOptions,
+  create: createElectionOptions,
+}
+
+function readElectionOptions(reader: Reader, version: number): ElectionOptions {
+  checkVersion('ElectionOptions', version, 0, 0)
+  const leaderId = reader.int32()
+  const wantsCandidates = reader.bool()
+  const unknownTags = reader.unknownTags()
+  const value: ElectionOptions = { leaderId, wantsCandidates }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeElectionOptions(writer: Writer, value: MessageInput<ElectionOptions>, version: number): void {
+  checkVersion('ElectionOptions', version, 0, 0)
+  const { leaderId = -1, wantsCandidates = false, unknownTags } = value
+  writer.int32(leaderId)
+  writer.bool(wantsCandidates)
+  writer.unknownTags(unknownTags)
+}
+
+function createElectionOptions(value: MessageInput<ElectionOptions> = {}): ElectionOptions {
+  const { leaderId = -1, wantsCandidates = false, unknownTags } = value
+  const created: ElectionOptions = { leaderId, wantsCandidates }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
 /** Ottla only, in a DescribeGroups response: one lag series for each group of the query. */
 export interface LagHistoryAnswer {
   /** int16. */
@@ -652,6 +834,126 @@ function writeLagHistoryQuery(writer: Writer, value: MessageInput<LagHistoryQuer
 function createLagHistoryQuery(value: MessageInput<LagHistoryQuery> = {}): LagHistoryQuery {
   const { groupIds = [], seconds = 0, points = 0, unknownTags } = value
   const created: LagHistoryQuery = { groupIds: groupIds === null ? null : groupIds.slice(), seconds, points }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+/** Ottla only, in a BrokerHeartbeat request: the broker's replicas of the partitions that have no leader. */
+export interface LogEndReport {
+  logs: LogEndReportReportedLog[]
+  unknownTags?: UnknownTag[]
+}
+
+export interface LogEndReportReportedLog {
+  topicId: Uuid
+  partition: number
+  currentLeaderEpoch: number
+  lastEpoch: number
+  /** int64. */
+  logEndOffset: number
+  /** int64. */
+  highWatermark: number
+  unknownTags?: UnknownTag[]
+}
+
+export const logEndReport: MessageCodec<LogEndReport> = {
+  name: 'LogEndReport',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readLogEndReport,
+  write: writeLogEndReport,
+  create: createLogEndReport,
+}
+
+function readLogEndReport(reader: Reader, version: number): LogEndReport {
+  checkVersion('LogEndReport', version, 0, 0)
+  const logs: LogEndReportReportedLog[] = new Array(reader.compactArrayLength(45))
+  for (let at = 0; at < logs.length; at++) {
+    logs[at] = readLogEndReportReportedLog(reader, version)
+  }
+  const unknownTags = reader.unknownTags()
+  const value: LogEndReport = { logs }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function readLogEndReportReportedLog(reader: Reader, _version: number): LogEndReportReportedLog {
+  const topicId = reader.uuid()
+  const partition = reader.int32()
+  const currentLeaderEpoch = reader.int32()
+  const lastEpoch = reader.int32()
+  const logEndOffset = reader.int64()
+  const highWatermark = reader.int64()
+  const unknownTags = reader.unknownTags()
+  const value: LogEndReportReportedLog = {
+    topicId,
+    partition,
+    currentLeaderEpoch,
+    lastEpoch,
+    logEndOffset,
+    highWatermark,
+  }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeLogEndReport(writer: Writer, value: MessageInput<LogEndReport>, version: number): void {
+  checkVersion('LogEndReport', version, 0, 0)
+  const { logs = [], unknownTags } = value
+  writer.compactArrayLength(logs.length)
+  for (const item of logs) writeLogEndReportReportedLog(writer, item, version)
+  writer.unknownTags(unknownTags)
+}
+
+function writeLogEndReportReportedLog(
+  writer: Writer,
+  value: MessageInput<LogEndReportReportedLog>,
+  _version: number,
+): void {
+  const {
+    topicId = ZERO_UUID,
+    partition = 0,
+    currentLeaderEpoch = 0,
+    lastEpoch = 0,
+    logEndOffset = 0,
+    highWatermark = 0,
+    unknownTags,
+  } = value
+  writer.uuid(topicId)
+  writer.int32(partition)
+  writer.int32(currentLeaderEpoch)
+  writer.int32(lastEpoch)
+  writer.int64(logEndOffset)
+  writer.int64(highWatermark)
+  writer.unknownTags(unknownTags)
+}
+
+function createLogEndReport(value: MessageInput<LogEndReport> = {}): LogEndReport {
+  const { logs = [], unknownTags } = value
+  const created: LogEndReport = { logs: logs.map((item) => createLogEndReportReportedLog(item)) }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+function createLogEndReportReportedLog(value: MessageInput<LogEndReportReportedLog> = {}): LogEndReportReportedLog {
+  const {
+    topicId = ZERO_UUID,
+    partition = 0,
+    currentLeaderEpoch = 0,
+    lastEpoch = 0,
+    logEndOffset = 0,
+    highWatermark = 0,
+    unknownTags,
+  } = value
+  const created: LogEndReportReportedLog = {
+    topicId,
+    partition,
+    currentLeaderEpoch,
+    lastEpoch,
+    logEndOffset,
+    highWatermark,
+  }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created
 }
