@@ -65,6 +65,83 @@ groups:
         annotations:
           summary: "A disk has less than 10% free space. Writes fail when it is full."
           runbook: docs/operate/runbooks.md#ottladiskalmostfull
+      - alert: OttlaWritesFail
+        expr: 'rate(kafka_network_request_errors_total{request="Produce", error="KAFKA_STORAGE_ERROR"}[2m]) > 0'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A broker rejects writes because it cannot store them, usually because a disk is full."
+          runbook: docs/operate/runbooks.md#ottlawritesfail
+      - alert: OttlaWritesRejected
+        expr: "sum by (job, topic) (rate(kafka_server_failed_produce_requests_total[5m])) > 0"
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Writes to a topic keep failing, and no leader change explains it."
+          runbook: docs/operate/runbooks.md#ottlawritesrejected
+      - alert: OttlaTieredCopyFails
+        expr: "rate(kafka_server_remote_copy_errors_total[10m]) > 0"
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Segments cannot be copied to remote storage. They stay on the local disk, which fills up."
+          runbook: docs/operate/runbooks.md#ottlatieredcopyfails
+      - alert: OttlaTieredCopyBehind
+        expr: "min_over_time(kafka_server_remote_copy_lag_segments[30m]) > 0 and deriv(kafka_server_remote_copy_lag_bytes[30m]) > 0"
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "Segments close faster than they are copied to remote storage."
+          runbook: docs/operate/runbooks.md#ottlatieredcopybehind
+      - alert: OttlaTieredReadsFail
+        expr: "rate(kafka_server_remote_fetch_errors_total[5m]) > 0"
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "Consumers cannot read records that are only in remote storage."
+          runbook: docs/operate/runbooks.md#ottlatieredreadsfail
+      - alert: OttlaTieredDeletesFail
+        expr: "rate(kafka_server_remote_delete_errors_total[30m]) > 0"
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "Remote segments cannot be deleted, so the store keeps records beyond their retention."
+          runbook: docs/operate/runbooks.md#ottlatiereddeletesfail
+      - alert: OttlaTieredMetadataUnread
+        expr: "kafka_log_remote_metadata_unread_partitions > 0"
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "A broker cannot read the list of remote segments, which copies and remote reads need."
+          runbook: docs/operate/runbooks.md#ottlatieredmetadataunread
+      - alert: OttlaBalancerBlocked
+        expr: "ottla_balancer_blocked_partitions > 0"
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Replicas cannot leave a drained or dead broker."
+          runbook: docs/operate/runbooks.md#ottlabalancerblocked
+      - alert: OttlaBalancerMovesTimeOut
+        expr: 'increase(ottla_balancer_moves_total{outcome="timed-out"}[1h]) > 0'
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "The balancer has cancelled a move that did not finish in time."
+          runbook: docs/operate/runbooks.md#ottlabalancermovestimeout
+      - alert: OttlaBrokerDead
+        expr: "ottla_balancer_dead_brokers > 0"
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A broker has been down for so long that the balancer treats it as dead."
+          runbook: docs/operate/runbooks.md#ottlabrokerdead
+      - alert: OttlaBrokerDrained
+        expr: "ottla_balancer_drained_brokers > 0 and ottla_balancer_moves_in_flight == 0"
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "A broker is running, but gets no replicas because it is drained."
+          runbook: docs/operate/runbooks.md#ottlabrokerdrained
       - alert: OttlaBrokerOverloaded
         expr: "rate(kafka_server_request_handler_idle_seconds_total[5m]) < 0.1"
         for: 10m

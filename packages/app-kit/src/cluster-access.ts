@@ -7,6 +7,8 @@ export interface ClusterAccess {
   /** `null` if the user gave no address. */
   readonly bootstrapServer: string | null
   readonly commandConfig?: string
+  /** The command's own client options, which the settings file overrides. */
+  readonly clientDefaults?: ClientOptions
 }
 
 export const LOCAL_BROKER = '127.0.0.1:9092'
@@ -26,12 +28,18 @@ export async function withClient<T>(
 }
 
 export function clientOptionsOf(
-  { bootstrapServer, commandConfig }: ClusterAccess,
+  { bootstrapServer, commandConfig, clientDefaults }: ClusterAccess,
   clientId = 'ottla-cli',
 ): ClientOptions {
   const settings = commandConfig === undefined ? {} : connectionSettings(commandConfig)
   const { 'bootstrap.servers': servers = LOCAL_BROKER, ...others } = settings
-  return { 'client.id': clientId, logger: false, ...others, bootstrapServers: bootstrapServer ?? servers }
+  return {
+    'client.id': clientId,
+    logger: false,
+    ...clientDefaults,
+    ...others,
+    bootstrapServers: bootstrapServer ?? servers,
+  }
 }
 
 /** Whether a setting of a profile is for the schema registry, Connect or the SQL server rather than the Kafka client. */

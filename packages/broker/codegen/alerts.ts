@@ -98,6 +98,112 @@ const alerts: Readonly<Record<string, Alert>> = {
       'Add space, move partitions with `ottla partitions reassign`, or lower their retention, which deletes records.',
     ],
   },
+  OttlaWritesFail: {
+    query: 'rate(kafka_network_request_errors_total{request="Produce", error="KAFKA_STORAGE_ERROR"}[2m]) > 0',
+    during: '1m',
+    severity: 'critical',
+    summary: 'A broker rejects writes because it cannot store them, usually because a disk is full.',
+    steps: [
+      '`ottla cluster health` names the log directory and the cause. The probes still pass, because the broker serves reads.',
+      'If the disk is full, add space, or find the largest topics with `ottla log-dirs --by topic` and lower their retention, which deletes records. Writes resume without a restart.',
+      'If the directory has failed, follow [the disk failure procedure](disk-failure.md).',
+    ],
+  },
+  OttlaWritesRejected: {
+    query: 'sum by (job, topic) (rate(kafka_server_failed_produce_requests_total[5m])) > 0',
+    during: '10m',
+    severity: 'warning',
+    summary: 'Writes to a topic keep failing, and no leader change explains it.',
+    steps: [
+      'Find the error with `rate(kafka_network_request_errors_total{request="Produce"}[5m])`, and look it up in [the list of errors](../reference/errors.md).',
+      'If `ottla cluster health` finds nothing, check the log of the producer. Its records may be too large or invalid.',
+    ],
+  },
+  OttlaTieredCopyFails: {
+    query: 'rate(kafka_server_remote_copy_errors_total[10m]) > 0',
+    during: '15m',
+    severity: 'warning',
+    summary: 'Segments cannot be copied to remote storage. They stay on the local disk, which fills up.',
+    steps: [
+      '`ottla tiered status` shows the last error of the store.',
+      'Restore the credentials, the permissions or the network. Copying resumes by itself.',
+    ],
+  },
+  OttlaTieredCopyBehind: {
+    query:
+      'min_over_time(kafka_server_remote_copy_lag_segments[30m]) > 0 and deriv(kafka_server_remote_copy_lag_bytes[30m]) > 0',
+    during: '30m',
+    severity: 'warning',
+    summary: 'Segments close faster than they are copied to remote storage.',
+    steps: [
+      'Check `ottla tiered status` for errors, and the free space with `ottla log-dirs`.',
+      'Compare `kafka_server_remote_copy_quota_bytes_per_second` with `remote.log.manager.copy.max.bytes.per.second`, and raise the limit if it is reached.',
+    ],
+  },
+  OttlaTieredReadsFail: {
+    query: 'rate(kafka_server_remote_fetch_errors_total[5m]) > 0',
+    during: '10m',
+    severity: 'critical',
+    summary: 'Consumers cannot read records that are only in remote storage.',
+    steps: [
+      '`ottla tiered status` shows the last error of the store.',
+      'If objects are missing, find them with `ottla tiered verify`, and look for a lifecycle rule that deletes them.',
+    ],
+  },
+  OttlaTieredDeletesFail: {
+    query: 'rate(kafka_server_remote_delete_errors_total[30m]) > 0',
+    during: '1h',
+    severity: 'warning',
+    summary: 'Remote segments cannot be deleted, so the store keeps records beyond their retention.',
+    steps: [
+      '`ottla tiered status` shows the last error of the store. Check the permission to delete, and locks on the objects.',
+    ],
+  },
+  OttlaTieredMetadataUnread: {
+    query: 'kafka_log_remote_metadata_unread_partitions > 0',
+    during: '10m',
+    severity: 'critical',
+    summary: 'A broker cannot read the list of remote segments, which copies and remote reads need.',
+    steps: [
+      'Find the partitions without a leader with `ottla topics describe __remote_log_metadata`, and start their brokers.',
+    ],
+  },
+  OttlaBalancerBlocked: {
+    query: 'ottla_balancer_blocked_partitions > 0',
+    during: '15m',
+    severity: 'warning',
+    summary: 'Replicas cannot leave a drained or dead broker.',
+    steps: [
+      '`ottla cluster balancer` names the obstacle. Usually the cluster needs another broker, or more disk space, in the same rack.',
+    ],
+  },
+  OttlaBalancerMovesTimeOut: {
+    query: 'increase(ottla_balancer_moves_total{outcome="timed-out"}[1h]) > 0',
+    during: '0m',
+    severity: 'warning',
+    summary: 'The balancer has cancelled a move that did not finish in time.',
+    steps: [
+      'Raise [the throttle](balancer.md#speed) above the rate at which producers write to the partition.',
+      'Pause and resume the balancer to try again at once.',
+    ],
+  },
+  OttlaBrokerDead: {
+    query: 'ottla_balancer_dead_brokers > 0',
+    during: '5m',
+    severity: 'warning',
+    summary: 'A broker has been down for so long that the balancer treats it as dead.',
+    steps: ['`ottla cluster balancer` names it. Start it, or remove it with `ottla cluster decommission ID`.'],
+  },
+  OttlaBrokerDrained: {
+    query: 'ottla_balancer_drained_brokers > 0 and ottla_balancer_moves_in_flight == 0',
+    during: '1h',
+    severity: 'warning',
+    summary: 'A broker is running, but gets no replicas because it is drained.',
+    steps: [
+      '`ottla cluster balancer` names it. If it is back for good, as after scaling down and up, run `ottla cluster drain ID --cancel`.',
+      'Otherwise remove it with `ottla cluster decommission ID`.',
+    ],
+  },
   OttlaBrokerOverloaded: {
     query: 'rate(kafka_server_request_handler_idle_seconds_total[5m]) < 0.1',
     during: '10m',
@@ -186,18 +292,20 @@ const alerts: Readonly<Record<string, Alert>> = {
   },
 }
 
-/**
- * Generates the Prometheus alert rules in `deploy/monitoring/alerts.yml`. Strings are quoted as JSON, which is valid
- * YAML.
- */
+/** Quotes a YAML string as the formatter does, which avoids escapes. */
+function quoted(text: string): string {
+  return text.includes('"') ? `'${text.replaceAll("'", "''")}'` : JSON.stringify(text)
+}
+
+/** Generates the Prometheus alert rules in `deploy/monitoring/alerts.yml`. */
 export function alertRules(): string {
   const rules = Object.entries(alerts).flatMap(([name, { query, during, severity, summary }]) => [
     `      - alert: ${name}`,
-    `        expr: ${JSON.stringify(checked(query))}`,
+    `        expr: ${quoted(checked(query))}`,
     `        for: ${during}`,
     `        labels: { severity: ${severity} }`,
     '        annotations:',
-    `          summary: ${JSON.stringify(summary)}`,
+    `          summary: ${quoted(summary)}`,
     `          runbook: docs/operate/runbooks.md#${name.toLowerCase()}`,
   ])
   return [

@@ -5,7 +5,7 @@ const TARGET_LABELS = ['job', 'instance', 'broker']
 
 /** Returns the PromQL query unchanged. Throws if it names a metric or label that the broker does not have. */
 export function checked(query: string): string {
-  const known = new Set([...TARGET_LABELS, ...(query.match(/\bkafka_\w+/g) ?? []).flatMap(labelsOf)])
+  const known = new Set([...TARGET_LABELS, ...(query.match(/\b(?:kafka|ottla)_\w+/g) ?? []).flatMap(labelsOf)])
   const selected = query.match(/\w+(?=[=!][~=]?")/g) ?? []
   const grouped = [...query.matchAll(/\b(?:by|on) \(([^)]*)\)/g)].flatMap(([, list]) => list!.split(', '))
   const unknown = [...selected, ...grouped].find((label) => !known.has(label))

@@ -18,6 +18,7 @@ export {
   replayDeadLetters,
   summarizeDeadLetters,
 } from './dead-letters/replay.ts'
+export { isOutage, listAtCoordinators, type OnGap, orGap, requireLeader } from './gaps.ts'
 export { deleteGroupOffsets, type OffsetDeletion } from './groups/delete-offsets.ts'
 export { findGroups, type GroupFilter, groupsOfType } from './groups/find-groups.ts'
 export { type OffsetRow, offsetRows } from './groups/offset-rows.ts'
@@ -34,12 +35,21 @@ export {
 export { findShareGroup, type ShareGroup, shareGroup, shareOffsets } from './groups/share-groups.ts'
 export { inputTopicsOf, internalTopicsOf, type StreamsGroup, streamsGroup } from './groups/streams-groups.ts'
 export type { TopicScope } from './groups/topic-scope.ts'
+export {
+  checkControllers,
+  checkHealth,
+  checkStorage,
+  type HealthFinding,
+  type HealthStatus,
+  healthStatus,
+} from './health.ts'
 export { comparePartitions, compareText, groupByTopic, partitionName, sortPartitions } from './partition-order.ts'
 export {
   checkDrain,
   describeBalancer,
   enableBalancer,
   endDrain,
+  findDrainedBrokers,
   pauseBalancer,
   startDrain,
 } from './reassignment/balancer.ts'
@@ -84,6 +94,7 @@ export { parsePrincipal, parseTypedPrincipal } from './security/principal.ts'
 export { findTieredTopics, sumLocalBytes, sumTiering } from './tiering.ts'
 export {
   describeTopic,
+  describeTopics,
   estimateRecords,
   findTopic,
   findTopics,

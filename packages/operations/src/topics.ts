@@ -1,5 +1,7 @@
 import { type Admin, type Client, succeeded, type TopicMetadata, type TopicPartition } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
+import { findOffsets, type OnGap } from './gaps.ts'
+import { partitionName } from './partition-order.ts'
 
 export interface TopicFilter {
   readonly pattern?: RegExp | undefined
@@ -30,8 +32,8 @@ export function topicPartitions(topics: readonly TopicMetadata[]): TopicPartitio
 
 /** Returns a topic's metadata with the offsets of each partition and its setting overrides. */
 export async function describeTopic(client: Client, topic: TopicMetadata) {
-  const [[described], partitions] = await Promise.all([
-    client.admin.configs.describe([{ type: 'topic', name: topic.name }]).then(succeeded),
+  const [overrides, partitions] = await Promise.all([
+    describeOverrides(client, topic),
     Promise.all(
       topic.partitions.map(async (partition) => ({
         ...partition,
@@ -39,13 +41,30 @@ export async function describeTopic(client: Client, topic: TopicMetadata) {
       })),
     ),
   ])
+  return { ...overrides, partitions }
+}
+
+/** Like `describeTopic`, but offsets that an outage makes unavailable are `null`. */
+export async function describeTopics(client: Client, topics: readonly TopicMetadata[], onGap: OnGap) {
+  const overrides = await Promise.all(topics.map((topic) => describeOverrides(client, topic)))
+  const [starts, ends] = await findOffsets(client, topicPartitions(topics), ['earliest', 'latest'], onGap)
+  return topics.map(({ name: topic, partitions }, index) => ({
+    ...overrides[index]!,
+    partitions: partitions.map((one) => {
+      const name = partitionName({ topic, partition: one.partition })
+      return { ...one, earliest: starts!.get(name) ?? null, latest: ends!.get(name) ?? null }
+    }),
+  }))
+}
+
+async function describeOverrides({ admin }: Client, topic: TopicMetadata) {
+  const [described] = succeeded(await admin.configs.describe([{ type: 'topic', name: topic.name }]))
   const changed = described!.settings.filter(({ source }) => source === 'topic')
   return {
     name: topic.name,
     id: topic.id ?? null,
     isInternal: topic.isInternal,
     configs: Object.fromEntries(changed.map(({ name, value }) => [name, value])),
-    partitions,
   }
 }
 

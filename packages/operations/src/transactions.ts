@@ -1,5 +1,7 @@
 import type { Client, PartitionName } from '@ottla/client'
 import { InputError } from '@ottla/record-io'
+import { type OnGap, orGap, withLeaders } from './gaps.ts'
+import { sortPartitions } from './partition-order.ts'
 
 /**
  * Returns the producer whose open transaction starts at this offset, in the form that `admin.transactions.abort` takes.
@@ -21,11 +23,15 @@ export interface TransactionSearch {
   readonly partition?: number
 }
 
-/** Finds open transactions that are unknown to their coordinator and whose producer has not written for `idleMs`. */
+/**
+ * Finds open transactions that are unknown to their coordinator and whose producer has not written for `idleMs`. With
+ * `onGap`, it skips the partitions that an outage makes unavailable.
+ */
 export async function findHangingTransactions(
   client: Client,
   { brokerId, topic, partition }: TransactionSearch,
   idleMs: number,
+  onGap?: OnGap,
 ) {
   const topics = topic === undefined ? await client.admin.topics.list() : await client.admin.topics.metadata([topic])
   const names = topics.flatMap(({ name, partitions }) =>
@@ -35,5 +41,19 @@ export async function findHangingTransactions(
       .map((one) => ({ topic: name, partition: one.partition })),
   )
   if (partition !== undefined && names.length === 0) throw new InputError(`there is no ${topic}-${partition}`)
-  return client.admin.transactions.hanging(names, idleMs, brokerId)
+  const search = (partitions: readonly PartitionName[]) =>
+    client.admin.transactions.hanging(partitions, idleMs, brokerId)
+  if (onGap === undefined) return search(names)
+  const byLeader = new Map<number | undefined, PartitionName[]>()
+  for (const name of withLeaders(client, names, 'the producers', onGap)) {
+    const leader = client.metadata.snapshot.partition(name.topic, name.partition)?.leader
+    if (byLeader.has(leader)) byLeader.get(leader)!.push(name)
+    else byLeader.set(leader, [name])
+  }
+  const found = await Promise.all(
+    [...byLeader].map(([id, led]) =>
+      orGap(`the transactions in the partitions that broker ${id} leads`, search(led), onGap),
+    ),
+  )
+  return sortPartitions(found.flatMap((hanging) => hanging ?? []))
 }

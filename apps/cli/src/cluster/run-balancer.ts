@@ -1,15 +1,23 @@
 import type { BalancerStatus } from '@ottla/client'
-import { describeBalancer, enableBalancer, pauseBalancer } from '@ottla/operations'
+import { describeBalancer, enableBalancer, isOutage, pauseBalancer } from '@ottla/operations'
 import { withClient } from '../connection/cluster-access.ts'
+import { impatient } from '../connection/partial-results.ts'
+import { InputError } from '../errors/user-errors.ts'
 import { bytesText, counted, listed, secondsText } from '../output/amounts.ts'
 import { printData, tableOf } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
 import { printNotice } from '../output/status-line.ts'
-import type { ClusterOptions } from './run-cluster.ts'
+import { type ClusterOptions, formatDrained } from './run-cluster.ts'
 
 export function showBalancer(options: ClusterOptions): Promise<void> {
-  return withClient(options, async (client) => {
-    const status = await describeBalancer(client)
+  return withClient(impatient(options), async (client) => {
+    const status = await describeBalancer(client).catch((error: unknown) => {
+      if (!isOutage(error)) throw error
+      throw new InputError(
+        `the state of the balancer is unknown, because no active controller responds: ${error.message}`,
+        { cause: error },
+      )
+    })
     printData(status, options.output)
     if (options.output === 'table') process.stdout.write(formatStatus(status))
   })
@@ -42,7 +50,11 @@ function formatStatus({ state, moves, plannedCount, drains, deadBrokers, obstacl
   const counts = state === 'moving' ? `, ${counted(moves.length, 'move')} in flight, ${plannedCount} more planned` : ''
   const lines = [
     `balancer: ${state}${counts}`,
-    ...drains.map((drain) => `draining broker ${drain.brokerId}: ${formatRemainder(drain)}`),
+    ...drains.map((drain) =>
+      drain.replicaCount === 0
+        ? formatDrained(drain.brokerId)
+        : `draining broker ${drain.brokerId}: ${formatRemainder(drain)}`,
+    ),
     ...(deadBrokers.length > 0 ? [`dead: ${listed('broker', deadBrokers)}`] : []),
     ...obstacles,
   ]

@@ -1,6 +1,8 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
-import { unhealthyPartitions } from '@ottla/operations'
+import type { Client } from '@ottla/client'
+import { checkHealth, findDrainedBrokers } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { impatient } from '../connection/partial-results.ts'
 import { InputError } from '../errors/user-errors.ts'
 import { counted } from '../output/amounts.ts'
 import { type OutputFormat, printData, printRows, tableOf } from '../output/format.ts'
@@ -13,7 +15,7 @@ export interface ClusterOptions extends ClusterAccess {
 }
 
 export function describeCluster(options: ClusterOptions): Promise<void> {
-  return withClient(options, async (client) => {
+  return withClient(impatient(options), async (client) => {
     const topics = await client.admin.topics.list()
     const partitions = topics.flatMap((topic) => topic.partitions)
     const { clusterId } = client.metadata
@@ -27,6 +29,7 @@ export function describeCluster(options: ClusterOptions): Promise<void> {
         leaders: partitions.filter(({ leader }) => leader === id).length,
         replicas: partitions.filter(({ replicas }) => replicas.includes(id)).length,
       }))
+    await printDrained(client)
     printData({ clusterId, topics: topics.length, partitions: partitions.length, brokers }, options.output)
     if (options.output !== 'table') return
     const sizes = [
@@ -39,14 +42,30 @@ export function describeCluster(options: ClusterOptions): Promise<void> {
   })
 }
 
-export function checkHealth(options: ClusterOptions): Promise<void> {
-  return withClient(options, async (client) => {
-    const rows = unhealthyPartitions(await client.admin.topics.list())
-    if (rows.length > 0) process.exitCode = exitCode.failed
-    if (rows.length > 0 || options.output !== 'table') {
-      printRows(rows, ['topic', 'partition', 'problem', 'leader', 'replicas', 'isr'], options.output)
-    } else process.stdout.write('healthy: every partition has a leader and all its replicas in sync\n')
+export function showHealth(options: ClusterOptions): Promise<void> {
+  return withClient(impatient(options), async (client) => {
+    await printDrained(client)
+    const { status, findings, partitions } = await checkHealth(client)
+    if (status !== 'healthy') process.exitCode = exitCode.failed
+    // One list, with the fields of a partition in every row, so that a script that tests for rows misses no problem.
+    const noPartition = { topic: null, partition: null, leader: null, replicas: [], isr: [] }
+    printData([...findings.map((finding) => ({ ...noPartition, ...finding })), ...partitions], options.output)
+    if (options.output !== 'table') return
+    for (const { problem, detail } of findings) process.stdout.write(`${problem}: ${printable(detail)}\n`)
+    if (partitions.length > 0)
+      printRows(partitions, ['topic', 'partition', 'problem', 'leader', 'replicas', 'isr'], 'table')
+    if (status === 'healthy')
+      process.stdout.write('healthy: every partition has a leader and all its replicas in sync\n')
   })
+}
+
+/** A drain outlives its broker, so a broker that returns under the same id would stay empty unnoticed. */
+async function printDrained(client: Client): Promise<void> {
+  for (const id of await findDrainedBrokers(client)) printNotice(formatDrained(id))
+}
+
+export function formatDrained(id: number): string {
+  return `broker ${id} is drained, and gets no replicas until you run 'ottla cluster drain ${id} --cancel'`
 }
 
 export function unregisterBroker(id: number, options: ClusterOptions & ConfirmOptions): Promise<void> {

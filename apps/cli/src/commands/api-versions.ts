@@ -6,6 +6,7 @@ import { apiVersionsApi } from '@ottla/protocol/messages'
 import { Command } from 'commander'
 import { brokerOption, chosenBrokers } from '../cluster/broker-option.ts'
 import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { impatient } from '../connection/partial-results.ts'
 import { explain } from '../errors/report.ts'
 import { type OutputFormat, outputOption, printRows } from '../output/format.ts'
 import { printNotice } from '../output/status-line.ts'
@@ -21,7 +22,7 @@ export function apiVersionsCommand(): Command {
     .description('Show the API versions that the brokers support. Brokers with the same versions share a row.')
     .addOption(brokerOption())
     .addOption(outputOption())
-    .action((options: ApiVersionsOptions) => withClient(options, (client) => printVersions(client, options)))
+    .action((options: ApiVersionsOptions) => withClient(impatient(options), (client) => printVersions(client, options)))
 }
 
 async function printVersions(client: Client, { broker, output }: ApiVersionsOptions): Promise<void> {

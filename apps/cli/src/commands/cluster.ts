@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import { holdBalancer, showBalancer, switchBalancer } from '../cluster/run-balancer.ts'
-import { checkHealth, describeCluster, unregisterBroker } from '../cluster/run-cluster.ts'
+import { describeCluster, showHealth, unregisterBroker } from '../cluster/run-cluster.ts'
 import { decommissionBroker, drainBroker } from '../cluster/run-drain.ts'
 import { accessOptions } from '../connection/cluster-access.ts'
 import { integerAtLeast } from '../flags/value-parsers.ts'
@@ -16,7 +16,10 @@ export function clusterCommand(): Command {
     accessOptions(cluster.command(name, { isDefault }).description(description)).addOption(outputOption())
 
   add('describe', 'Show the cluster id and the brokers with their partition counts.', true).action(describeCluster)
-  add('health', 'List offline and under-replicated partitions; exits with 1 if there are any.').action(checkHealth)
+  add(
+    'health',
+    'Check the controllers, brokers, disks and partitions; exits with 1 unless all are known to be healthy.',
+  ).action(showHealth)
   rejectUnknownCommands(cluster)
   addBalancer(cluster)
   confirmOptions(add('drain', 'Move all replicas away from a broker, and show the progress. Repeat it to resume.'))

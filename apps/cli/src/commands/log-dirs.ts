@@ -4,6 +4,7 @@ import { topicPartitions } from '@ottla/operations'
 import { Command, Option } from 'commander'
 import { brokerOption, chosenBrokers } from '../cluster/broker-option.ts'
 import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { impatient } from '../connection/partial-results.ts'
 import { explain } from '../errors/report.ts'
 import { collectValues } from '../flags/value-parsers.ts'
 import { bytesText } from '../output/amounts.ts'
@@ -34,7 +35,7 @@ export function logDirsCommand(): Command {
     )
     .addOption(outputOption())
     .action((options: LogDirsOptions) =>
-      withClient(options, async (client) =>
+      withClient(impatient(options), async (client) =>
         printSized(rowsOf[options.by](await directoriesOf(client, options)), options.output),
       ),
     )

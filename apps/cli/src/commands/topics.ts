@@ -1,8 +1,9 @@
 import { type ConfigChange, succeeded } from '@ottla/client'
-import { describeTopic, estimateRecords, findTopic, findTopics, isUnknownTopic } from '@ottla/operations'
+import { describeTopics, estimateRecords, findTopic, findTopics, isUnknownTopic } from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
 import { Command } from 'commander'
 import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { impatient, reportGap } from '../connection/partial-results.ts'
 import { UsageError } from '../errors/report.ts'
 import { TOPIC_OPTION, withTopicArgument, withTopicArguments } from '../flags/topic-argument.ts'
 import { collectValues, integerAtLeast, settings } from '../flags/value-parsers.ts'
@@ -102,7 +103,7 @@ async function create(
 }
 
 async function list(options: Common & { excludeInternal?: boolean }): Promise<void> {
-  await withClient(options, async (client) => {
+  await withClient(impatient(options), async (client) => {
     const rows = (await findTopics(client.admin, options)).map(({ name, id, partitions, isInternal }) => ({
       name,
       partitions: partitions.length,
@@ -116,9 +117,9 @@ async function list(options: Common & { excludeInternal?: boolean }): Promise<vo
 
 async function describe(named: string[], options: Common & { topic?: string[] }): Promise<void> {
   const names = [...new Set([...named, ...(options.topic ?? [])])]
-  await withClient(options, async (client) => {
+  await withClient(impatient(options), async (client) => {
     const topics = names.length === 0 ? await client.admin.topics.list() : await client.admin.topics.metadata(names)
-    const described = await Promise.all(topics.map((topic) => describeTopic(client, topic)))
+    const described = await describeTopics(client, topics, reportGap)
     if (options.output !== 'table') {
       printData(described, options.output)
       return

@@ -1,7 +1,8 @@
 import type { PartitionName } from '@ottla/client'
-import { findHangingTransactions, transactionProducerAt } from '@ottla/operations'
+import { findHangingTransactions, listAtCoordinators, requireLeader, transactionProducerAt } from '@ottla/operations'
 import { Command } from 'commander'
 import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { impatient, reportGap } from '../connection/partial-results.ts'
 import { UsageError } from '../errors/report.ts'
 import { type AmountParsers, integerAtLeast, WITH_UNITS } from '../flags/value-parsers.ts'
 import { type OutputFormat, outputOption, printData, printRows } from '../output/format.ts'
@@ -79,11 +80,14 @@ function printerOf({ print }: Common): typeof printRows {
 
 async function list(options: Common & { durationFilter?: number; transactionalIdPattern?: string }): Promise<void> {
   const { durationFilter: durationMs, transactionalIdPattern: pattern } = options
-  await withClient(options, async (client) => {
-    const found = await client.admin.transactions.list({
-      ...(durationMs !== undefined && durationMs >= 0 && { durationMs }),
-      ...(pattern !== undefined && { pattern }),
-    })
+  await withClient(impatient(options), async (client) => {
+    const listAt = (brokerId: number) =>
+      client.admin.transactions.list({
+        brokerIds: [brokerId],
+        ...(durationMs !== undefined && durationMs >= 0 && { durationMs }),
+        ...(pattern !== undefined && { pattern }),
+      })
+    const found = await listAtCoordinators(client.admin, 'transactions', listAt, reportGap)
     const rows = found.map(({ transactionalId, coordinatorId: coordinator, producerId, state: transactionState }) => ({
       transactionalId,
       coordinator,
@@ -128,7 +132,8 @@ async function describe(options: Common & { transactionalId: string }): Promise<
 }
 
 async function describeProducers(options: Common & PartitionName & { brokerId?: number }): Promise<void> {
-  await withClient(options, async (client) => {
+  await withClient(impatient(options), async (client) => {
+    await requireLeader(client, options)
     const rows = (await client.admin.transactions.producers(options, options.brokerId)).map((producer) => ({
       producerId: producer.producerId,
       producerEpoch: producer.producerEpoch,
@@ -166,6 +171,7 @@ async function abort(
     )
   }
   await withClient(options, async (client) => {
+    await requireLeader(client, options)
     const producer = isNamed
       ? { producerId, producerEpoch, coordinatorEpoch }
       : await transactionProducerAt(client, { topic, partition }, startOffset!)
@@ -186,8 +192,8 @@ async function findHanging(
   if (partition !== undefined && topic === undefined) {
     throw new UsageError('transactions find-hanging: --partition needs --topic')
   }
-  await withClient(options, async (client) => {
-    const found = await findHangingTransactions(client, options, maxTransactionTimeout * MINUTE_MS)
+  await withClient(impatient(options), async (client) => {
+    const found = await findHangingTransactions(client, options, maxTransactionTimeout * MINUTE_MS, reportGap)
     const nowMs = client.clock.now()
     const rows = found.map((one) => ({
       topic: one.topic,

@@ -11,6 +11,7 @@ import {
   type SettingChanges,
   type StoredQuota,
 } from '@ottla/operations'
+import { impatient, reportGap } from '../connection/partial-results.ts'
 import { InputError, UsageError } from '../errors/report.ts'
 import { assignments } from '../flags/value-parsers.ts'
 import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
@@ -31,10 +32,15 @@ const DEFAULT_NAME = '<default>'
 
 export function describeConfigs(names: readonly string[], options: ConfigsOptions): Promise<void> {
   const [named] = entityOf(options.entityFlags).map(resourceOf)
-  return withAdmin(options, async (admin) => {
+  return withAdmin(impatient(options), async (admin) => {
     if (named !== undefined) await checkResource(admin, named, options)
     const resources = named === undefined ? await allResources(admin) : [named]
-    const found = await describeSettings(admin, resources, options.all === true || names.length > 0)
+    const found = await describeSettings(
+      admin,
+      resources,
+      options.all === true || names.length > 0,
+      named ? undefined : reportGap,
+    )
     const rows = resources
       .flatMap(({ type, name: entity }, index) =>
         found[index]!.map(({ name, value, source, isSensitive, synonyms }) => ({
@@ -127,7 +133,9 @@ function changeConfigs(changes: SettingChanges, options: ConfigsOptions): Promis
 
 async function allResources(admin: Admin): Promise<ConfigResource[]> {
   const types = ['broker', 'topic', 'group', 'client-metrics'] as const
-  const ofEach = types.map(async (type) => (await resourceNames(admin, type)).map((name) => ({ type, name })))
+  const ofEach = types.map(async (type) =>
+    (await resourceNames(admin, type, reportGap)).map((name) => ({ type, name })),
+  )
   return (await Promise.all(ofEach)).flat()
 }
 

@@ -1,6 +1,7 @@
 import type { Client, GroupDescription } from '@ottla/client'
-import { findShareGroup, type OffsetRow, offsetRows, streamsGroup } from '@ottla/operations'
+import { findShareGroup, type OffsetRow, type OnGap, offsetRows, orGap, streamsGroup } from '@ottla/operations'
 import { withClient } from '../connection/cluster-access.ts'
+import { impatient, reportGap } from '../connection/partial-results.ts'
 import { UsageError } from '../errors/report.ts'
 import { render } from '../output/format.ts'
 import { assignmentText, type Column, coordinatorText, tableOf } from './group-table.ts'
@@ -21,11 +22,12 @@ export async function describeGroups(options: DescribeOptions): Promise<void> {
   if ([members, state, offsets].filter(Boolean).length > 1) {
     throw new UsageError('groups describe: give one of --offsets, --members and --state')
   }
-  await withClient(options, async (client) => {
-    const groupIds = await chosenGroups(client, 'describe', options)
-    const tables = await Promise.all(
-      groupIds.map((groupId) => tableOfGroup(client, groupId, { members, state, verbose })),
+  await withClient(impatient(options), async (client) => {
+    const groupIds = await chosenGroups(client, 'describe', options, reportGap)
+    const described = await Promise.all(
+      groupIds.map((id) => orGap(`group ${id}`, tableOfGroup(client, id, { members, state, verbose }), reportGap)),
     )
+    const tables = described.filter((table) => table !== undefined)
     if (output !== 'table') {
       process.stdout.write(
         `${render(
@@ -45,12 +47,12 @@ export async function describeGroups(options: DescribeOptions): Promise<void> {
 /** Returns the table for a group of any type, and a notice about its state if one applies. */
 async function tableOfGroup(client: Client, groupId: string, view: Parameters<typeof groupTables>[2]) {
   const share = await findShareGroup(client, groupId)
-  if (share !== undefined) return shareTable(client, share, view)
+  if (share !== undefined) return shareTable(client, share, view, reportGap)
   const group = await client.admin.groups.describe(groupId)
   if (group.type === 'Streams' && view.members) {
     return { ...streamsMemberTable(await streamsGroup(client, groupId), view.verbose), notice: noticeOf(group) }
   }
-  return { ...(await groupTables(client, [group], view))[0]!, notice: noticeOf(group) }
+  return { ...(await groupTables(client, [group], view, reportGap))[0]!, notice: noticeOf(group) }
 }
 
 /** Returns one table per group, showing its members, its state or, by default, its offsets. */
@@ -58,10 +60,13 @@ export async function groupTables(
   client: Client,
   groups: readonly GroupDescription[],
   { members, state, verbose }: Readonly<Record<'members' | 'state' | 'verbose', boolean>>,
+  onGap: OnGap,
 ) {
   if (members) return groups.map((group) => memberTable(group, verbose))
   if (state) return groups.map((group) => tableOf(stateRows(client, group), stateColumns(verbose)))
-  return Promise.all(groups.map(async (group) => tableOf(await offsetRows(client, group), offsetColumns(verbose))))
+  return Promise.all(
+    groups.map(async (group) => tableOf(await offsetRows(client, group, onGap), offsetColumns(verbose))),
+  )
 }
 
 export function noticeOf({ groupId, state, type }: GroupDescription): string | undefined {

@@ -1,6 +1,7 @@
 import type { GroupListing } from '@ottla/client'
 import { findGroups } from '@ottla/operations'
 import { withClient } from '../connection/cluster-access.ts'
+import { impatient, reportGap } from '../connection/partial-results.ts'
 import { UsageError } from '../errors/report.ts'
 import { printData } from '../output/format.ts'
 import { type Column, kafkaTable } from './group-table.ts'
@@ -35,9 +36,9 @@ export const TYPES = ['Classic', 'Consumer', 'Share', 'Streams']
 export async function listGroups(options: ListOptions): Promise<void> {
   const states = namesIn('--state', options.state, STATES)
   const types = namesIn('--type', options.type, TYPES)
-  await withClient(options, async (client) => {
+  await withClient(impatient(options), async (client) => {
     const { protocol, consumer: consumersOnly } = options
-    const found = await findGroups(client.admin, { states, types, protocol, consumersOnly })
+    const found = await findGroups(client.admin, { states, types, protocol, consumersOnly }, reportGap)
     if (options.output !== 'table') {
       const rows = found.map(({ groupId, type, protocolType, state }) => ({
         group: groupId,

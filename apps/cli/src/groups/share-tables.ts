@@ -1,5 +1,5 @@
 import type { Client } from '@ottla/client'
-import { comparePartitions, type ShareGroup, shareOffsets } from '@ottla/operations'
+import { comparePartitions, type OnGap, type ShareGroup, shareOffsets } from '@ottla/operations'
 import { assignmentText, column, coordinatorText, tableOf } from './group-table.ts'
 
 /** Returns a share group's members, state or, by default, offsets, with the columns of `kafka-share-groups`. */
@@ -7,18 +7,19 @@ export async function shareTable(
   client: Client,
   group: ShareGroup,
   { members, state, verbose }: Readonly<Record<'members' | 'state' | 'verbose', boolean>>,
+  onGap?: OnGap,
 ) {
   const isEmpty = group.members.length === 0
   const notice = isEmpty && (members || state) ? `Share group '${group.groupId}' has no active members.` : undefined
   if (members) return { ...memberTable(group, verbose), notice }
   if (state) return { ...stateTable(client, group, verbose), notice }
-  const table = await offsetTable(client, group, verbose)
+  const table = await offsetTable(client, group, verbose, onGap)
   const hasNone = table.rows.length === 0
   return { ...table, notice: hasNone ? `Share group '${group.groupId}' has no offset information.` : undefined }
 }
 
-async function offsetTable(client: Client, { groupId }: ShareGroup, isVerbose: boolean) {
-  const rows = (await shareOffsets(client, groupId)).sort(comparePartitions).map((one) => ({
+async function offsetTable(client: Client, { groupId }: ShareGroup, isVerbose: boolean, onGap?: OnGap) {
+  const rows = (await shareOffsets(client, groupId, onGap)).sort(comparePartitions).map((one) => ({
     group: groupId,
     topic: one.topic,
     partition: one.partition,

@@ -1,5 +1,12 @@
 import type { Client, GroupMember, TopicMetadata, TopicPartition } from '@ottla/client'
-import { findShareGroup, partitionName, shareOffsets, unhealthyPartitions } from '@ottla/operations'
+import {
+  checkControllers,
+  findGroups,
+  findShareGroup,
+  partitionName,
+  shareOffsets,
+  unhealthyPartitions,
+} from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
 
 export interface GroupSample {
@@ -19,6 +26,8 @@ export interface ClusterSample {
   readonly atMs: number
   readonly brokers: number
   readonly unhealthy: number
+  /** Whether the cluster's controllers or coordinators did not respond, so that parts of the sample are stale or missing. */
+  readonly hasGaps?: boolean
   readonly topics: readonly TopicMetadata[]
   readonly starts: ReadonlyMap<string, number>
   readonly ends: ReadonlyMap<string, number>
@@ -35,7 +44,16 @@ export async function sampleCluster(
   isWhole: boolean,
 ): Promise<ClusterSample> {
   // Committed offsets are fetched before log end offsets, so that lag is never negative.
-  const [groups, topics] = await Promise.all([sampleGroups(client, named), client.admin.topics.list()])
+  let hasGaps = false
+  const onGap = () => {
+    hasGaps = true
+  }
+  const [groups, topics, findings] = await Promise.all([
+    sampleGroups(client, named, onGap),
+    client.admin.topics.list(),
+    isWhole ? checkControllers(client, [...client.metadata.brokers.keys()]) : [],
+  ])
+  hasGaps ||= findings.some(({ problem }) => problem === 'no controller')
   const read = new Set(
     groups.flatMap(({ offsets, members }) =>
       [...offsets, ...members.flatMap((one) => one.assignment)].map(({ topic }) => topic),
@@ -52,12 +70,21 @@ export async function sampleCluster(
   }
   const [starts, ends] = await Promise.all([offsetsAt('earliest'), offsetsAt('latest')])
   const unhealthy = unhealthyPartitions(topics).length
-  return { atMs: performance.now(), brokers: client.metadata.brokers.size, unhealthy, topics, starts, ends, groups }
+  return {
+    atMs: performance.now(),
+    brokers: client.metadata.brokers.size,
+    unhealthy,
+    hasGaps,
+    topics,
+    starts,
+    ends,
+    groups,
+  }
 }
 
-async function sampleGroups(client: Client, named: readonly string[]): Promise<GroupSample[]> {
+async function sampleGroups(client: Client, named: readonly string[], onGap: () => void): Promise<GroupSample[]> {
   const { groups } = client.admin
-  const listed = named.length > 0 ? [] : await groups.list()
+  const listed = named.length > 0 ? [] : await findGroups(client.admin, {}, onGap)
   const ofConsumers = listed.filter(({ protocolType }) => ['', 'consumer', 'streams', 'share'].includes(protocolType))
   const ids = [...new Set([...named, ...ofConsumers.map(({ groupId }) => groupId)])]
   const [described, committed] = await Promise.all([

@@ -48,8 +48,8 @@ export function runTop(options: LiveOptions): Promise<void> {
       // Up to half of the screen is reserved for the groups.
       const room = Math.max(height - 5 - Math.min(groups.length, Math.floor(height / 2) - 2), 1)
       const more = topics.length > room ? [`and ${counted(topics.length - room, 'quieter topic')}`] : []
-      const health =
-        now.unhealthy === 0 ? 'all in sync' : `${counted(now.unhealthy, 'partition')} OFFLINE OR UNDER-REPLICATED`
+      const inSync = now.hasGaps ? 'HEALTH UNKNOWN' : 'all in sync'
+      const health = now.unhealthy === 0 ? inSync : `${counted(now.unhealthy, 'partition')} OFFLINE OR UNDER-REPLICATED`
       return {
         title: [
           counted(now.brokers, 'broker'),
@@ -58,7 +58,13 @@ export function runTop(options: LiveOptions): Promise<void> {
           health,
         ].join(', '),
         lines: ['', ...topicLines(topics.slice(0, room), rates), ...more, '', ...groupLines(groups, lags)],
-        data: { brokers: now.brokers, unhealthyPartitions: now.unhealthy, topics, groups },
+        data: {
+          brokers: now.brokers,
+          unhealthyPartitions: now.unhealthy,
+          ...(now.hasGaps && { hasGaps: true }),
+          topics,
+          groups,
+        },
       }
     },
   )
@@ -75,7 +81,7 @@ export function watchGroups(named: readonly string[], options: LiveOptions): Pro
       lags.record(groups.map(({ group, lag }) => [group, lag]))
       const details = named.length === 0 ? [] : groups.flatMap((group) => ['', ...partitionLines(group)])
       return {
-        title: counted(groups.length, 'group'),
+        title: `${counted(groups.length, 'group')}${now.hasGaps ? ', OTHERS UNKNOWN' : ''}`,
         lines: ['', ...groupLines(groups, lags), ...details],
         data: { groups },
       }

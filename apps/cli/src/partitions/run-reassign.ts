@@ -2,6 +2,7 @@ import type { Admin } from '@ottla/client'
 import { type PlannedPartition, partitionName, sortPartitions } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { withAnyAdmin } from '../connection/controller-access.ts'
+import { impatient } from '../connection/partial-results.ts'
 import { InputError, UsageError } from '../errors/report.ts'
 import type { OutputFormat } from '../output/format.ts'
 import { cancelMoves } from './cancel-moves.ts'
@@ -125,7 +126,7 @@ function flagOf(name: string): string {
 }
 
 async function list(options: ReassignOptions): Promise<void> {
-  return withAnyAdmin(options, printMoves)
+  return withAnyAdmin(impatient(options), printMoves)
 }
 
 async function printMoves(admin: Admin): Promise<void> {

@@ -1,6 +1,7 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import { findTieredTopics, sumLocalBytes, sumTiering } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { impatient } from '../connection/partial-results.ts'
 import { explain, InputError } from '../errors/report.ts'
 import { bytesText } from '../output/amounts.ts'
 import { type OutputFormat, printData, printRows } from '../output/format.ts'
@@ -13,7 +14,7 @@ export interface StatusOptions extends ClusterAccess {
 }
 
 export async function showStatus(options: StatusOptions): Promise<void> {
-  const [topics, brokers] = await withClient(options, ({ admin }) =>
+  const [topics, brokers] = await withClient(impatient(options), ({ admin }) =>
     Promise.all([findTieredTopics(admin), admin.logDirs.describe()]),
   )
   const untiered = options.topic?.find((name) => !topics.some((topic) => topic.name === name))

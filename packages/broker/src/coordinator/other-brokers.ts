@@ -55,8 +55,11 @@ export class OtherBrokers {
     const name = config().interBrokerListenerName
     const broker = image().brokers.get(brokerId)
     const endpoint = broker === undefined ? undefined : endpointOf(broker, name)
-    if (broker === undefined || endpoint === undefined)
-      throw new KafkaError('BROKER_NOT_AVAILABLE', `broker ${brokerId} has no listener ${name}`)
+    if (broker === undefined || endpoint === undefined) {
+      // Callers pass the leader of a partition, which is -1 if there is none.
+      const absence = brokerId < 0 ? 'the partition has no leader' : `broker ${brokerId} is not registered`
+      throw new KafkaError('BROKER_NOT_AVAILABLE', broker ? `broker ${brokerId} has no listener ${name}` : absence)
+    }
     try {
       return await new Promise((resolve, reject) => {
         const pending: PendingRequest = { broker, reject }

@@ -1,7 +1,7 @@
 import { hasCordonedDirectories, type MetadataImage } from '@ottla/metadata'
 import { asExtension, errorCodes, extensionIn } from '@ottla/protocol'
 import { type DescribeLogDirsRequest, type DescribeLogDirsResponse, describeLogDirsApi } from '@ottla/protocol/messages'
-import { tieringQuery, tieringReport } from '@ottla/protocol/records'
+import { tieringQuery, tieringReport, writeFailureReport } from '@ottla/protocol/records'
 import type { LogDirDescription, PartitionId } from '../replica/replicas.ts'
 import { defineHandler } from '../server/handler.ts'
 
@@ -13,7 +13,8 @@ export const handler = defineHandler<DescribeLogDirsRequest, DescribeLogDirsResp
     const { metadata, replicas } = context.access.cluster('DESCRIBE')
     const reportsCordons = hasCordonedDirectories(metadata.image.features)
     const directories = await replicas.describeLogDirs(wantedPartitions(request, metadata.image))
-    const topics = extensionIn(tieringQuery, request) && replicas.describeTiering()
+    const query = extensionIn(tieringQuery, request)
+    const topics = query && replicas.describeTiering()
     return {
       ...(topics && { unknownTags: asExtension(tieringReport, { topics }) }),
       results: directories.map((directory) => ({
@@ -23,6 +24,10 @@ export const handler = defineHandler<DescribeLogDirsRequest, DescribeLogDirsResp
         totalBytes: directory.totalBytes,
         usableBytes: directory.usableBytes,
         isCordoned: reportsCordons && directory.isCordoned,
+        ...(query &&
+          directory.writeFailure && {
+            unknownTags: asExtension(writeFailureReport, { message: directory.writeFailure }),
+          }),
       })),
     }
   },

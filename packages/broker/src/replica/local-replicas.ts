@@ -289,6 +289,7 @@ export class LocalReplicas implements Replicas {
       totalBytes,
       usableBytes,
       isCordoned,
+      writeFailure: logs.map((log) => this.get(log.topicId, log.partition)?.writeFailure).find(Boolean),
       partitions: logs
         .filter(({ topicId, partition }) => wanted === undefined || wanted.has(`${topicId}/${partition}`))
         .map(({ topicId, partition, sizeBytes, offsetLag, isFuture }) => ({

@@ -10,6 +10,9 @@ import { ProduceWaits } from './produce-waits.ts'
 import type { DeleteRecordsResult, ProduceResult } from './replicas.ts'
 import { isThrottled } from './replication-quota.ts'
 
+/** How long a failed write is reported. After that, it no longer says anything about the disk. */
+const WRITE_FAILURE_MS = 300_000
+
 /**
  * How long a leader that has resigned waits before it starts to follow or tries to resign again. The time is longer
  * than producers need to find the new leader. It also limits retries if the controller rejects the resignation.
@@ -69,6 +72,7 @@ export class Partition {
   /** The leader state, or `undefined` if this replica is not the leader. */
   #leading: LeaderState | undefined
   #isGone = false
+  #failedWrite: { readonly message: string; readonly atMs: number; readonly logEndOffset: number } | undefined
   #awaitsRestore = false
   /** Fetches that wait for the high watermark or the last stable offset to advance. */
   readonly #consumers = new Set<PartitionWatcher>()
@@ -230,7 +234,11 @@ export class Partition {
     const { leaderEpoch } = this.#image
     const sizeBytes = records.length
     return this.log.append(records, { leaderEpoch, origin, memory, raisesEpoch, guard }).then((result) => {
-      if (result.errorName === 'KAFKA_STORAGE_ERROR') this.#resign()
+      if (result.errorName === 'KAFKA_STORAGE_ERROR') {
+        const message = result.errorMessage ?? result.errorName
+        this.#failedWrite = { message, atMs: this.#clock.monotonicMs(), logEndOffset: this.log.logEndOffset }
+        this.#resign()
+      }
       if (result.errorName !== 'NONE') return result
       if (!result.isDuplicate) this.#onAppended(result.lastOffset, sizeBytes)
       return acks === -1 ? this.#whenReplicated(result, timeoutMs) : result
@@ -478,6 +486,13 @@ export class Partition {
   /** The number of in-sync replicas above the minimum for acks=all, or `undefined` on a follower. */
   get spareReplicas(): number | undefined {
     return this.#leading?.spareReplicas(this.#settings.minInsyncReplicas)
+  }
+
+  /** The reason that a recent write failed, unless the log has grown since then. */
+  get writeFailure(): string | undefined {
+    const failed = this.#failedWrite
+    if (failed === undefined || this.log.logEndOffset > failed.logEndOffset) return undefined
+    return this.#clock.monotonicMs() - failed.atMs < WRITE_FAILURE_MS ? failed.message : undefined
   }
 
   get #hasEnoughReplicas(): boolean {

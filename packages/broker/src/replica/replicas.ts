@@ -191,6 +191,8 @@ export interface LogDirDescription {
   readonly totalBytes: number
   readonly usableBytes: number
   readonly isCordoned: boolean
+  /** The reason that writes to one of the directory's partitions fail although it is online, such as a full disk. */
+  readonly writeFailure?: string | undefined
   readonly partitions: readonly (PartitionId & {
     readonly sizeBytes: number
     readonly offsetLag: number

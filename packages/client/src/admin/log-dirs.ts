@@ -1,6 +1,6 @@
 import { asExtension, extensionIn, KafkaError } from '@ottla/protocol'
 import { alterReplicaLogDirsApi, type DescribeLogDirsResponse, describeLogDirsApi } from '@ottla/protocol/messages'
-import { tieringQuery, tieringReport } from '@ottla/protocol/records'
+import { tieringQuery, tieringReport, writeFailureReport } from '@ottla/protocol/records'
 import { byTopic, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import type { Router } from '../routing.ts'
 import { askEach } from './ask-each.ts'
@@ -19,6 +19,8 @@ export interface LogDirectory {
   readonly usableBytes: number | undefined
   /** Whether the directory is excluded from receiving new partitions (KIP-1066). */
   readonly isCordoned: boolean
+  /** The reason that recent writes failed although the directory is online, such as a full disk. Only Ottla reports it. */
+  readonly writeFailure?: string
   readonly replicas: readonly StoredReplica[]
 }
 
@@ -137,7 +139,9 @@ export class LogDirAdmin {
 
 function directoryOf(result: DescribeLogDirsResponse['results'][number]): LogDirectory {
   const { logDir, totalBytes, usableBytes, isCordoned } = result
+  const failure = extensionIn(writeFailureReport, result)
   return {
+    ...(failure && { writeFailure: failure.message }),
     path: logDir,
     isCordoned,
     error: KafkaError.fromCode(result.errorCode, logDir),

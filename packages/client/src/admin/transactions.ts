@@ -24,6 +24,8 @@ export interface ListedTransaction {
 
 /** The filter of `admin.transactions.list`. */
 export interface TransactionsFilter {
+  /** Asks only these brokers, each for what it coordinates. Defaults to all brokers. */
+  readonly brokerIds?: readonly number[]
   /** Only transactions in one of these states, such as `Ongoing`. */
   readonly states?: readonly string[]
   /** Only the transactions of these producer ids. */
@@ -77,7 +79,7 @@ export class TransactionAdmin {
   /** Lists the transactional ids of all coordinators. */
   async list(filter: TransactionsFilter = {}): Promise<ListedTransaction[]> {
     const { states = [], producerIds = [], durationMs, pattern } = filter
-    const asked = (await fetchBrokerIds(this.#router)).map((brokerId) =>
+    const asked = (filter.brokerIds ?? (await fetchBrokerIds(this.#router))).map((brokerId) =>
       this.#router.retrying(async () => {
         const connection = await this.#router.connectionTo(brokerId)
         const response = await connection.send(listTransactionsApi, {

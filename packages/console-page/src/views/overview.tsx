@@ -10,6 +10,8 @@ import { groupColumns } from './groups.tsx'
 import { topicColumns } from './topics.tsx'
 
 const ALERTS_MAX = 5
+/** The findings that have an alert of their own, or a warning above every view. */
+const SHOWN_ELSEWHERE = ['no controller', 'broker unreachable', 'disk failed']
 const topicsShown = topicColumns.filter(({ title }) => ['Topic', '', 'In', 'Size'].includes(title))
 const groupsShown = groupColumns.filter(({ title }) => ['Group', '', 'Lag', 'Behind'].includes(title))
 
@@ -94,7 +96,7 @@ function ConnectorAlerts() {
   )
 }
 
-function Alerts({ down: notUp, silent, offline, underReplicated, badDisks }: ResultOf<'overview'>) {
+function Alerts({ down: notUp, silent, offline, underReplicated, badDisks, findings }: ResultOf<'overview'>) {
   // Silent brokers are reported above every view.
   const down = notUp.filter((id) => !silent.includes(id))
   const partitions = <a href={href('/replication')}>Show partitions</a>
@@ -102,6 +104,16 @@ function Alerts({ down: notUp, silent, offline, underReplicated, badDisks }: Res
   const are = (count: number) => (count === 1 ? 'is' : 'are')
   return (
     <>
+      {findings
+        .filter(({ problem }) => !SHOWN_ELSEWHERE.includes(problem))
+        .slice(0, ALERTS_MAX)
+        .map(({ problem, detail }) => (
+          <Problem
+            key={detail}
+            text={`${detail[0]!.toUpperCase()}${detail.slice(1)}.`}
+            isMild={problem === 'unknown'}
+          />
+        ))}
       {down.length > 0 && (
         <Problem text={`${down.length === 1 ? 'Broker' : 'Brokers'} ${down.join(', ')} ${are(down.length)} down.`}>
           {brokers}

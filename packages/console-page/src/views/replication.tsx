@@ -94,9 +94,10 @@ function Balancer() {
     state === 'moving' ? `, with ${counted(moves.length, 'move')} in flight and ${exact(plannedCount)} planned` : ''
   const sentences = [
     `The balancer is ${state === 'balanced' ? 'on, and the cluster is balanced' : state}${counts}.`,
-    ...drains.map(
-      ({ brokerId, replicaCount }) =>
-        `Broker ${brokerId} is being drained${replicaCount < 0 ? '' : `, with ${counted(replicaCount, 'replica')} left`}.`,
+    ...drains.map(({ brokerId, replicaCount }) =>
+      replicaCount === 0
+        ? `Broker ${brokerId} is drained, and gets no replicas until the drain is cancelled.`
+        : `Broker ${brokerId} is being drained${replicaCount < 0 ? '' : `, with ${counted(replicaCount, 'replica')} left`}.`,
     ),
     ...deadBrokers.map((id) => `Broker ${id} is dead.`),
   ]
@@ -151,7 +152,9 @@ export function Replication() {
           columns={unhealthyColumns}
           keyOf={(row) => `${row.topic}/${row.partition}`}
           search="Search topics"
-          empty="All replicas are in sync."
+          empty={
+            unhealthy.data?.isStale ? 'Unknown, because no active controller responds.' : 'All replicas are in sync.'
+          }
         />
       </Section>
     </>

@@ -2,7 +2,7 @@ import type { ResultOf } from '@ottla/console/api'
 import { param, topicHref } from '../address.ts'
 import { dateTime, duration, exact } from '../parts/figures.ts'
 import { Action } from '../parts/form.tsx'
-import { Heading, Loaded, Name, Section, Status } from '../parts/layout.tsx'
+import { Heading, Loaded, Name, Problem, Section, Status } from '../parts/layout.tsx'
 import { type Column, List, listParams, Table } from '../parts/table.tsx'
 import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
@@ -70,6 +70,7 @@ const hangingColumns: readonly Column<ResultOf<'hanging'>[number]>[] = [
 ]
 
 export function Transactions() {
+  const transactions = useRead('transactions', listParams())
   return (
     <>
       <Heading title="Transactions" />
@@ -86,8 +87,9 @@ export function Transactions() {
         </Loaded>
       </Section>
       <Section title="Transactional producers">
+        <Problem text={transactions.data?.gaps.join(' ') || undefined} isMild />
         <List
-          reading={useRead('transactions', listParams())}
+          reading={transactions}
           columns={columns}
           keyOf={(row) => row.transactionalId}
           search="Search transactions"

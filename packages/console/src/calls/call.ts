@@ -4,7 +4,7 @@ import type { Audit } from '../access/audit.ts'
 import type { Session } from '../access/session.ts'
 import type { Masks } from '../messages/masks.ts'
 import type { ClusterWatch } from '../watch/cluster-watch.ts'
-import type { Sample } from '../watch/sample.ts'
+import { hasController, type Sample } from '../watch/sample.ts'
 
 /** The context of an API call. Its client is logged in as the requesting user. */
 export interface CallContext extends Session {
@@ -93,4 +93,10 @@ export async function sampled<T>(
   const found = find(sample)
   if (found === undefined) throw new HttpError(404, `There is no ${what}, or you may not see it`)
   return [found, sample]
+}
+
+/** Fails at once if no controller is active. A broker would hold the request, and those after it, until its timeout. */
+export async function requireController(watch: CallContext['watch']): Promise<void> {
+  if (!hasController(await watch.current()))
+    throw new HttpError(503, 'This is unknown, because no active controller responds')
 }

@@ -1,9 +1,9 @@
 import { type ConfigSetting, succeeded } from '@ottla/client'
-import { expandUnits, HIDDEN_SECRET, isSecretSetting } from '@ottla/operations'
+import { expandUnits, HIDDEN_SECRET, healthStatus, isSecretSetting } from '@ottla/operations'
 import { z } from 'zod'
 import type { SilentBroker } from '../watch/broker-probe.ts'
-import { isUnhealthy, largestOf, type Sample, sumOf } from '../watch/sample.ts'
-import { call, listing, name, pageOf, whole } from './call.ts'
+import { hasController, isUnhealthy, largestOf, type Sample, sumOf } from '../watch/sample.ts'
+import { call, listing, name, pageOf, requireController, whole } from './call.ts'
 import { withLagTrends } from './charts.ts'
 import { groupRow } from './groups.ts'
 import { topicRow, withTopicTrend } from './topics.ts'
@@ -40,8 +40,17 @@ function brokerRows(sample: Sample, silent: readonly SilentBroker[]) {
       })
       const address = broker && `${broker.host}:${broker.port}`
       const isListed = broker?.isFenced === false
+      const isUnreachable = sample.findings.some(({ problem, node }) => problem === 'broker unreachable' && node === id)
       const isSilent = isListed && silent.some((one) => one.id === id)
-      return { id, address, rack: broker?.rack, isUp: isListed && !isSilent, isSilent, ...count, disks }
+      return {
+        id,
+        address,
+        rack: broker?.rack,
+        isUp: isListed && !isSilent && !isUnreachable,
+        isSilent,
+        ...count,
+        disks,
+      }
     })
 }
 
@@ -76,10 +85,13 @@ export const clusterReads = {
     const brokers = brokerRows(sample, context.watch.silentBrokers)
     const busiest = [...topics].sort((a, b) => b.rate - a.rate || b.records - a.records).slice(0, TOP_ROWS)
     const furthest = [...groups].sort((a, b) => b.lag - a.lag).slice(0, TOP_ROWS)
+    const isStale = context.watch.failure !== undefined || context.watch.silentBrokers.length > 0
     const isFull = ({ totalBytes = 0, usableBytes = 0 }) => usableBytes < totalBytes / 10
     return {
       clusterId: sample.clusterId,
       sampledAtMs: sample.atMs,
+      health: isStale ? 'unknown' : healthStatus(sample.findings, unhealthy.length),
+      findings: sample.findings,
       brokers: brokers.length,
       down: brokers.filter(({ isUp }) => !isUp).map(({ id }) => id),
       silent: brokers.filter(({ isSilent }) => isSilent).map(({ id }) => id),
@@ -105,7 +117,8 @@ export const clusterReads = {
 
   brokers: call({}, async ({ watch }) => brokerRows(await watch.current(), watch.silentBrokers)),
 
-  quorum: call({}, async ({ client }) => {
+  quorum: call({}, async ({ client, watch }) => {
+    await requireController(watch)
     const { leaderId, highWatermark, voters, observers } = await client.admin.quorum.describe()
     return [...voters, ...observers].map(({ id, logEndOffset }, index) => ({
       id,
@@ -115,13 +128,15 @@ export const clusterReads = {
   }),
 
   unhealthy: call(listing, async ({ watch }, query) => {
-    const all = allPartitions(await watch.current())
+    const sample = await watch.current()
+    const all = allPartitions(sample)
     const notPreferred = all.filter(({ leader, replicas, isr }) => leader !== replicas[0] && isr.includes(replicas[0]!))
     const page = pageOf(all.filter(isUnhealthy), { ...query, sort: query.sort || 'leader' }, (row) => row.topic)
-    return { ...page, notPreferred: notPreferred.length }
+    return { ...page, notPreferred: notPreferred.length, isStale: !hasController(sample) }
   }),
 
   moves: call({}, async ({ client, watch }) => {
+    await requireController(watch)
     const [moves, sample] = await Promise.all([client.admin.partitions.moves(), watch.current()])
     const sizes = moves.length === 0 ? new Map<string, number>() : replicaBytes(sample)
     const rows = moves.slice(0, 200).map((move) => {

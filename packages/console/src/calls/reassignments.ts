@@ -17,7 +17,7 @@ import {
 } from '@ottla/operations'
 import { z } from 'zod'
 import { type Sample, sumOf } from '../watch/sample.ts'
-import { call, name, whole } from './call.ts'
+import { call, name, requireController, whole } from './call.ts'
 
 /** The planner runs on the console's event loop, so larger plans are left to the CLI. */
 const PARTITIONS_MAX = 10_000
@@ -98,7 +98,10 @@ export const reassignmentReads = {
   ),
 
   /** Returns the state of the controller's balancer. Apache Kafka has no balancer, so it returns no `status`. */
-  balancer: call({}, async ({ client }) => ({ status: await client.admin.partitions.balancer() })),
+  balancer: call({}, async ({ client, watch }) => {
+    await requireController(watch)
+    return { status: await client.admin.partitions.balancer() }
+  }),
 
   /** Lists the brokers that have a replication throttle of their own, with the lowest rate of each. */
   throttles: call({}, async ({ client, watch }) => {

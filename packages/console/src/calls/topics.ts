@@ -1,5 +1,5 @@
 import { succeeded } from '@ottla/client'
-import { expandAllUnits } from '@ottla/operations'
+import { expandAllUnits, requireLeader } from '@ottla/operations'
 import { z } from 'zod'
 import { isUnhealthy, largestOf, type TopicSample } from '../watch/sample.ts'
 import { type CallContext, call, listing, name, pageOf, sampled, whole, withRows } from './call.ts'
@@ -62,6 +62,7 @@ export const topicReads = {
   }),
 
   producers: call({ name, partition: whole, ...listing }, async ({ client }, query) => {
+    await requireLeader(client, { topic: query.name, partition: query.partition })
     const producers = await client.admin.transactions.producers({ topic: query.name, partition: query.partition })
     return pageOf(producers, { ...query, sort: query.sort || '-lastTimestampMs' }, (row) => `${row.producerId}`)
   }),

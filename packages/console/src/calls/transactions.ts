@@ -1,5 +1,6 @@
 import { succeeded } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
+import { listAtCoordinators, orGap, requireLeader } from '@ottla/operations'
 import { call, listing, name, pageOf, whole } from './call.ts'
 
 /** The default of `transaction.max.timeout.ms`. */
@@ -7,17 +8,23 @@ const SILENT_MINUTES = 15
 const CANDIDATES_MAX = 1_000
 
 export const transactionReads = {
-  transactions: call(listing, async ({ client }, query) => {
+  transactions: call(listing, async ({ client, watch }, query) => {
+    const gaps: string[] = []
+    const onGap = (what: string, error: Error) => gaps.push(`Could not read ${what}: ${error.message}.`)
     const { transactions } = client.admin
     const isOpen = ({ state }: { state: string }) => /^(Ongoing|Prepare)/.test(state)
-    const all = (await transactions.list()).sort((a, b) => Number(isOpen(b)) - Number(isOpen(a)))
+    const listAt = (id: number) => transactions.list({ brokerIds: [id] })
+    const all = await listAtCoordinators(client.admin, 'transactions', listAt, onGap, (await watch.current()).topics)
+    all.sort((a, b) => Number(isOpen(b)) - Number(isOpen(a)))
     const page = pageOf(all, query, (row) => `${row.transactionalId} ${row.state}`)
     const rows = page.rows.map(async (row) => {
-      const open = isOpen(row) ? await transactions.describe(row.transactionalId) : undefined
+      const open = isOpen(row)
+        ? await orGap(row.transactionalId, transactions.describe(row.transactionalId), onGap)
+        : undefined
       const topics = [...new Set(open?.partitions.map(({ topic }) => topic))].slice(0, 5)
       return { ...row, startMs: open?.startMs, timeoutMs: open?.timeoutMs, topics }
     })
-    return { ...page, rows: await Promise.all(rows) }
+    return { ...page, rows: await Promise.all(rows), gaps }
   }),
 
   /** Lists hanging transactions. Only partitions whose last stable offset is behind the end are checked. */
@@ -35,7 +42,9 @@ export const transactionReads = {
 export const transactionChanges = {
   'abort-hanging-transaction': call(
     { topic: name, partition: whole, producerId: whole },
-    async ({ client: { admin } }, { producerId, ...partition }) => {
+    async ({ client }, { producerId, ...partition }) => {
+      const { admin } = client
+      await requireLeader(client, partition)
       // Only a hanging transaction may be aborted here. Aborting a transaction that its coordinator still knows would
       // break its atomicity.
       const found = (await admin.transactions.hanging([partition], 0)).find((one) => one.producerId === producerId)

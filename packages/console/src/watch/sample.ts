@@ -1,4 +1,5 @@
 import type { DescribedBroker, LogDirectory, PartitionMetadata, TopicTiering } from '@ottla/client'
+import type { HealthFinding } from '@ottla/operations'
 
 /** What a user sees of a cluster at one moment. */
 export interface Sample {
@@ -9,6 +10,8 @@ export interface Sample {
   readonly groups: ReadonlyMap<string, GroupSample>
   /** Descriptions of the parts of the sample that could not be fetched. */
   readonly gaps: readonly string[]
+  /** The problems of controllers, brokers and disks, and the checks that could not be made. */
+  readonly findings: readonly HealthFinding[]
 }
 
 export interface BrokerSample extends DescribedBroker {
@@ -75,4 +78,8 @@ export function largestOf<T>(items: Iterable<T>, figureOf: (item: T) => number):
 
 export function isUnhealthy({ leader, isr, replicas }: PartitionMetadata): boolean {
   return leader < 0 || isr.length < replicas.length
+}
+
+export function hasController({ findings }: Pick<Sample, 'findings'>): boolean {
+  return !findings.some(({ problem }) => problem === 'no controller')
 }

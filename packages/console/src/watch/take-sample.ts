@@ -1,12 +1,13 @@
 import { type Client, type GroupListing, isRetriableError, type TopicPartition } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
-import { sumTiering } from '@ottla/operations'
+import { checkControllers, checkStorage, isOutage, listAtCoordinators, sumTiering } from '@ottla/operations'
 import { type Clock, inTurns, nextTurn } from '@ottla/platform'
 import { consumerLag, KafkaError } from '@ottla/protocol'
 import type { RecordAges } from './record-ages.ts'
 import {
   type BrokerSample,
   type GroupSample,
+  hasController,
   largestOf,
   type PartitionSample,
   type Position,
@@ -26,6 +27,7 @@ interface CommittedGroup extends GroupListing {
  * and the broker.
  */
 const AT_ONCE = 1_000
+const NO_CONTROLLER = 'No active controller responds, so the leaders and in-sync replicas that are shown may be stale.'
 
 /**
  * Takes a snapshot of the cluster's brokers, topics and groups, yielding regularly to the event loop. Rates are
@@ -40,16 +42,18 @@ export async function takeSample(client: Client, ages: RecordAges, before: Sampl
       gaps.push(`${what} could not be read: ${error.message}`)
       return []
     })
-  // Fetch committed offsets before end offsets, so that no lag is negative.
-  const [cluster, topics, committed] = await Promise.all([
-    describeCluster(client),
-    listTopics(client),
-    orGap('Groups', committedGroups(client, gaps)),
+  const [cluster, topics] = await Promise.all([describeCluster(client), listTopics(client)])
+  const alive = cluster.brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id)
+  const [committed, controllers, { brokers, tiering, storage }] = await Promise.all([
+    // Fetch committed offsets before end offsets, so that no lag is negative.
+    orGap('Groups', committedGroups(client, topics, gaps)).then(async (groups) => {
+      await addOffsets(client, topics, gaps)
+      return groups
+    }),
+    checkControllers(client, alive),
+    withDirectories(client, cluster.brokers, alive),
   ])
-  const [{ brokers, tiering }] = await Promise.all([
-    withDirectories(client, cluster.brokers),
-    addOffsets(client, topics),
-  ])
+  if (!hasController({ findings: controllers })) gaps.unshift(NO_CONTROLLER)
   const atMs = clock.now()
   const seconds = before === undefined ? 0 : (atMs - before.atMs) / 1000
   const groups = new Map<string, GroupSample>()
@@ -65,7 +69,7 @@ export async function takeSample(client: Client, ages: RecordAges, before: Sampl
     groups.set(group.id, group)
   })
   await addLagSeconds([...groups.values()], { clock, topics, ages, atMs })
-  return { atMs, clusterId: cluster.clusterId, brokers, topics, groups, gaps }
+  return { atMs, clusterId: cluster.clusterId, brokers, topics, groups, gaps, findings: [...controllers, ...storage] }
 }
 
 /**
@@ -87,7 +91,10 @@ async function inSlices<Item, Answer extends { readonly error: KafkaError | unde
 
 function describeCluster({ admin }: Client) {
   // Only brokers of Kafka 4.1 and later can list fenced brokers.
-  return admin.cluster.describe({ includeFencedBrokers: true }).catch(() => admin.cluster.describe())
+  return admin.cluster.describe({ includeFencedBrokers: true }).catch((error: unknown) => {
+    if (isOutage(error)) throw error
+    return admin.cluster.describe()
+  })
 }
 
 async function listTopics(client: Client): Promise<Topics> {
@@ -111,8 +118,11 @@ async function listTopics(client: Client): Promise<Topics> {
   return topics
 }
 
-async function committedGroups({ admin: { groups } }: Client, gaps: string[]): Promise<CommittedGroup[]> {
-  const listed = (await groups.list()).sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
+async function committedGroups({ admin }: Client, topics: Topics, gaps: string[]): Promise<CommittedGroup[]> {
+  const { groups } = admin
+  const onGap = (what: string, error: Error) => gaps.push(`Could not read ${what}: ${error.message}.`)
+  const listed = await listAtCoordinators(admin, 'groups', (id) => groups.list({ brokerIds: [id] }), onGap, topics)
+  listed.sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
   const isShare = ({ type }: GroupListing) => type.toLowerCase() === 'share'
   const wanted = (chosen: readonly GroupListing[]) => chosen.map(({ groupId }) => ({ groupId }))
   const offsets = new Map<string, CommittedGroup['offsets']>()
@@ -134,19 +144,24 @@ async function committedGroups({ admin: { groups } }: Client, gaps: string[]): P
   return listed.map((group) => Object.assign(group, { offsets: offsets.get(group.groupId) ?? [] }))
 }
 
-async function withDirectories(client: Client, brokers: readonly Omit<BrokerSample, 'directories'>[]) {
-  const alive = brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id)
-  const described = (await client.admin.logDirs.describe(alive)).flatMap((one) => (one.error ? [] : [one]))
+async function withDirectories(
+  client: Client,
+  brokers: readonly Omit<BrokerSample, 'directories'>[],
+  alive: readonly number[],
+) {
+  const outcomes = await client.admin.logDirs.describe(alive)
+  const described = outcomes.flatMap((one) => (one.error ? [] : [one]))
   const found = new Map(described.map(({ brokerId, directories }) => [brokerId, directories]))
   return {
     brokers: brokers
       .map((broker): BrokerSample => ({ ...broker, directories: found.get(broker.id) ?? [] }))
       .sort((a, b) => a.id - b.id),
     tiering: sumTiering(described.flatMap(({ tiering = [] }) => tiering)),
+    storage: checkStorage(outcomes),
   }
 }
 
-async function addOffsets(client: Client, topics: Topics): Promise<void> {
+async function addOffsets(client: Client, topics: Topics, gaps: string[]): Promise<void> {
   const led = [...topics.values()].flatMap(({ name: topic, partitions }) =>
     partitions.filter(({ leader }) => leader >= 0).map((sample) => ({ topic, sample })),
   )
@@ -158,6 +173,8 @@ async function addOffsets(client: Client, topics: Topics): Promise<void> {
     }
   }
   await Promise.all([add('earliest', 'start'), add('latest', 'end')])
+  const count = sumOf(topics.values(), ({ partitions }) => sumOf(partitions, ({ end }) => Number(end === undefined)))
+  if (count > 0) gaps.push(`Record counts and lag leave out partitions whose offsets could not be read (${count}).`)
 }
 
 async function addSizes(clock: Clock, topics: Topics, brokers: readonly BrokerSample[]): Promise<void> {

@@ -51,6 +51,8 @@ export class Balancer {
   #disksPlannedMs: number
   #smoothedMs: number
   #loggedObstacles: readonly string[] = []
+  /** The running brokers that are drained, as of the last round. */
+  #drainedIds: readonly number[] = []
   #timer: Timer | undefined
   #isStopped = false
 
@@ -67,6 +69,7 @@ export class Balancer {
       [balancerMetrics.plannedMoves, () => this.#plannedCount],
       [balancerMetrics.blockedPartitions, () => this.#plan?.blockedCount ?? 0],
       [balancerMetrics.deadBrokers, () => stored().deadBrokers.length],
+      [balancerMetrics.drainedBrokers, () => this.#drainedIds.length],
     ] as const
     for (const [definition, read] of gauges) {
       metrics?.observeAll?.(definition, () => (this.#isStopped ? [] : [{ labels: {}, value: read() }]), 'balancer')
@@ -171,6 +174,7 @@ export class Balancer {
   async #runRound(): Promise<void> {
     await this.#smoothSizes()
     let view = this.#look()
+    this.#noteDrains(view)
     if (this.#needsPlan(view)) {
       await this.#makePlan(view)
       // A broker or a setting may have changed during the planning.
@@ -190,6 +194,18 @@ export class Balancer {
     this.#noteMoves(result, view.config)
   }
 
+  /** A drain outlives its broker, so a broker that returns under the same id would stay empty unnoticed. */
+  #noteDrains({ image, statuses }: View): void {
+    const running = brokersWith(statuses, 'draining').filter((id) => !image.brokers.get(id)!.isFenced)
+    for (const brokerId of running.filter((id) => !this.#drainedIds.includes(id))) {
+      this.#options.logger.warn(
+        { brokerId },
+        "a running broker gets no replicas until its drain is ended with 'ottla cluster drain --cancel'",
+      )
+    }
+    this.#drainedIds = running
+  }
+
   /** Reads the state of the cluster, and discards the plan if it was made for other conditions. */
   #look(image = this.#options.image()): View {
     const config = this.#options.runner.configIn(image)
@@ -197,7 +213,10 @@ export class Balancer {
     const statuses = this.#watch.read(image, config, stored.deadBrokers, this.#options.clock.monotonicMs())
     const isFull = (id: number) => (this.#diskUse.spaceOf(id, config)?.roomBytes ?? 0) < 0
     const conditions = JSON.stringify([
-      [...statuses].map(([id, status]) => [id, status, isFull(id), image.brokers.get(id)!.rack]),
+      [...statuses].map(([id, status]) => {
+        const { rack, directoryIds } = image.brokers.get(id)!
+        return [id, status, isFull(id), rack, directoryIds]
+      }),
       Object.entries(config).filter(([name]) => name.startsWith('balancer')),
     ])
     if (conditions !== this.#conditions) this.#plan = undefined

@@ -1,5 +1,5 @@
 import { type BrokerConfig, matchesTopicPattern } from '@ottla/broker-config'
-import type { BrokerImage, MetadataImage, PartitionImage } from '@ottla/metadata'
+import { type BrokerImage, isOnline, type MetadataImage, type PartitionImage } from '@ottla/metadata'
 import { type Goal, type MovablePartition, type Place, planNextMoves, type Steps } from '@ottla/placement'
 import type { Uuid } from '@ottla/protocol'
 import { electionSettings } from '../operations/partition-change.ts'
@@ -84,6 +84,9 @@ export function* planMoves(input: PlanInput): Steps<Plan> {
     }
     yield
   }
+  for (const [id, count] of config.balancerEnable ? survey.offlineCounts : []) {
+    obstacles.push(`broker ${id} has ${count} of its replicas on a failed disk; replace the disk, or drain the broker`)
+  }
   // A postponed partition may still need a move, so the cluster does not count as balanced yet.
   if (config.balancerEnable && input.postponed.size > 0) {
     obstacles.push('balancing leaves out partitions whose last move was cancelled or timed out, and tries them later')
@@ -94,6 +97,8 @@ export function* planMoves(input: PlanInput): Steps<Plan> {
 interface Survey {
   /** The ids of the brokers that have replicas, including brokers that are no longer registered. */
   readonly holders: ReadonlySet<number>
+  /** The number of replicas in failed log directories, by broker. */
+  readonly offlineCounts: ReadonlyMap<number, number>
   /** The partitions that are being reassigned, by `partitionKey`. `isOwn` is false if an operator started that. */
   readonly reassigning: ReadonlyMap<
     string,
@@ -104,10 +109,17 @@ interface Survey {
 function* surveyCluster(image: MetadataImage): Steps<Survey> {
   const started = new Map(readStoredState(image).moves.map((move) => [partitionKey(move), move]))
   const holders = new Set<number>()
+  const offlineCounts = new Map<number, number>()
   const reassigning = new Map<string, NonNullable<ReturnType<Survey['reassigning']['get']>>>()
   for (const { id: topicId, partitions } of image.topicsById.values()) {
     for (const [partition, current] of partitions.entries()) {
-      for (const id of current.replicas) holders.add(id)
+      current.replicas.forEach((id, index) => {
+        holders.add(id)
+        const broker = image.brokers.get(id)
+        if (broker === undefined || broker.isFenced || isOnline(broker.directoryIds, current.directories[index]!))
+          return
+        offlineCounts.set(id, (offlineCounts.get(id) ?? 0) + 1)
+      })
       if (partition % PARTITIONS_PER_STEP === 0) yield
       if (!isReassigning(current)) continue
       const key = partitionKey({ topicId, partition })
@@ -115,7 +127,7 @@ function* surveyCluster(image: MetadataImage): Steps<Survey> {
       reassigning.set(key, { topicId, partition, current, isOwn: move !== undefined && isInFlight(current, move) })
     }
   }
-  return { holders, reassigning }
+  return { holders, offlineCounts, reassigning }
 }
 
 /** Decides which brokers are evacuated, and whether the cluster is calm enough to be balanced. */

@@ -12,7 +12,7 @@ import { fenceSilentBroker } from '../operations/brokers.ts'
 import { incrementalAlterConfigs } from '../operations/configs.ts'
 import { alterPartitionReassignments } from '../operations/reassignments.ts'
 import { createTopics } from '../operations/topics.ts'
-import { brokerRecord, featureRecords, TestState, testConfig } from '../testing/test-state.ts'
+import { brokerRecord, directory, featureRecords, TestState, testConfig } from '../testing/test-state.ts'
 import { BrokerWatch } from './broker-watch.ts'
 import { type PlanInput, planMoves } from './plan.ts'
 import { stepBalancer } from './step.ts'
@@ -76,6 +76,23 @@ function clusterOf(racks: string, assignment: number[][], settings: Record<strin
 
 const DRAIN = { 'balancer.drain.brokers': '3' }
 const ENABLED = { 'balancer.enable': 'true', 'balancer.dead.broker.timeout.ms': '1000' }
+
+it('names the replicas on a failed disk as an obstacle', () => {
+  const cluster = clusterOf(
+    'aaa',
+    [
+      [1, 2, 3],
+      [2, 3, 1],
+      [3, 1, 2],
+    ],
+    ENABLED,
+  )
+  expect(cluster.plan().obstacles).toEqual([])
+  // The broker lists only another log directory as online.
+  const records = [brokerRecord({ id: 2, rack: 'a', directoryIds: [directory(22)] })]
+  cluster.state.run(() => ({ records, response: undefined }))
+  expect(cluster.plan().obstacles).toEqual([expect.stringContaining('broker 2 has 3 of its replicas on a failed disk')])
+})
 
 describe('throttles', () => {
   it("adds its own throttles to the operator's, and removes only those", () => {

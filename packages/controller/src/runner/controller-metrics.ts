@@ -90,6 +90,11 @@ export const balancerMetrics = defineMetrics({
     [],
     'Registered brokers that have been down for longer than balancer.dead.broker.timeout.ms.',
   ),
+  drainedBrokers: gauge(
+    'ottla_balancer_drained_brokers',
+    [],
+    'Running brokers that get no replicas because they are in balancer.drain.brokers.',
+  ),
   endedMoves: counter(
     'ottla_balancer_moves_total',
     ['goal', 'outcome'],

@@ -6,7 +6,8 @@ export const clusterTools = [
   tool({
     name: 'describe_cluster',
     description:
-      'Start here. Shows the brokers and their disks, offline and under-replicated partitions, the busiest topics ' +
+      'Start here. Shows the health (healthy, unhealthy or unknown) with the findings behind it, ' +
+      'the brokers and their disks, offline and under-replicated partitions, the busiest topics ' +
       '(rate is records per second), and the consumer groups with the most lag.',
     input: {},
     needsSnapshot: true,

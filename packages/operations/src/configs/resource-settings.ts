@@ -1,6 +1,8 @@
 import { type Admin, type ConfigResource, type ConfigSetting, type ConfigSource, succeeded } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { InputError } from '@ottla/record-io'
+import { isOutage, type OnGap } from '../gaps.ts'
+import { findGroups } from '../groups/find-groups.ts'
 import { compareText } from '../partition-order.ts'
 
 /** New setting values by name. `undefined` removes a setting. */
@@ -17,27 +19,34 @@ const OWN_SOURCES: Readonly<Record<ConfigResource['type'], ConfigSource>> = {
 /**
  * Returns the sorted names of all resources of a type. For brokers, the list ends with '', the cluster-wide default.
  */
-export async function resourceNames(admin: Admin, type: ConfigResource['type']): Promise<string[]> {
+export async function resourceNames(admin: Admin, type: ConfigResource['type'], onGap?: OnGap): Promise<string[]> {
   if (type === 'topic') return (await admin.topics.list()).map(({ name }) => name).sort()
   if (type === 'broker' || type === 'broker-logger') {
     const ids = (await admin.cluster.describe()).brokers.map(({ id }) => id)
     return [...ids.sort((left, right) => left - right).map(String), '']
   }
-  const groups = type === 'group' ? (await admin.groups.list()).map(({ groupId }) => groupId) : []
+  const groups = type === 'group' ? (await findGroups(admin, {}, onGap)).map(({ groupId }) => groupId) : []
   return [...new Set([...groups, ...(await configuredNames(admin, type))])].sort()
 }
 
 /**
  * Returns each resource's settings, sorted by name. Unless `all` is set, only the resource's own overrides are
- * included.
+ * included. With `onGap`, a resource whose broker is unavailable has no settings instead of causing an error.
  */
 export async function describeSettings(
   admin: Admin,
   resources: readonly ConfigResource[],
   all: boolean,
+  onGap?: OnGap,
 ): Promise<ConfigSetting[][]> {
-  const described = succeeded(await admin.configs.describe(resources, { includeSynonyms: true }))
-  return described.map(({ resource, settings }) => {
+  const described = await admin.configs.describe(resources, { includeSynonyms: true })
+  return described.map((outcome) => {
+    if (outcome.error !== undefined) {
+      if (onGap === undefined || !isOutage(outcome.error)) throw outcome.error
+      onGap(`the settings of ${outcome.resource.type} ${outcome.resource.name}`, outcome.error)
+      return []
+    }
+    const { resource, settings } = outcome
     const own = resource.name === '' ? 'dynamic-default-broker' : OWN_SOURCES[resource.type]
     return settings
       .filter(({ source }) => all || source === own)

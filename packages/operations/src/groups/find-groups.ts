@@ -1,4 +1,5 @@
 import type { Admin, GroupListing } from '@ottla/client'
+import { listAtCoordinators, type OnGap } from '../gaps.ts'
 import { compareText } from '../partition-order.ts'
 
 export interface GroupFilter {
@@ -12,10 +13,14 @@ export interface GroupFilter {
   readonly consumersOnly?: boolean | undefined
 }
 
-/** Returns the groups that match the filter, sorted by id. */
-export async function findGroups(admin: Admin, filter: GroupFilter): Promise<GroupListing[]> {
+/** Returns the groups that match the filter, sorted by id. With `onGap`, an unavailable coordinator is not an error. */
+export async function findGroups(admin: Admin, filter: GroupFilter, onGap?: OnGap): Promise<GroupListing[]> {
   const { states = [], types = [], protocol, consumersOnly } = filter
-  return (await admin.groups.list({ states, types }))
+  const listAt = (id: number) => admin.groups.list({ states, types, brokerIds: [id] })
+  const listed = await (onGap
+    ? listAtCoordinators(admin, 'groups', listAt, onGap)
+    : admin.groups.list({ states, types }))
+  return listed
     .filter(({ protocolType }) => protocol === undefined || protocolType === protocol)
     .filter((group) => !consumersOnly || isConsumerGroup(group))
     .sort((left, right) => compareText(left.groupId, right.groupId))
@@ -25,8 +30,13 @@ export async function findGroups(admin: Admin, filter: GroupFilter): Promise<Gro
  * Lists the groups of one type. Filters on the client, so that brokers too old to filter by type return no groups
  * instead of an error.
  */
-export async function groupsOfType(admin: Admin, type: 'Share' | 'Streams', states: readonly string[] = []) {
-  return (await findGroups(admin, { states })).filter((group) => group.type === type)
+export async function groupsOfType(
+  admin: Admin,
+  type: 'Share' | 'Streams',
+  states: readonly string[] = [],
+  onGap?: OnGap,
+) {
+  return (await findGroups(admin, { states }, onGap)).filter((group) => group.type === type)
 }
 
 function isConsumerGroup({ type, protocolType }: GroupListing): boolean {

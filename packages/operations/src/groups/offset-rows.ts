@@ -1,4 +1,5 @@
 import type { Client, GroupDescription, GroupMember, PartitionLag, TopicPartition } from '@ottla/client'
+import { findOffsets, type OnGap } from '../gaps.ts'
 import { comparePartitions, partitionName } from '../partition-order.ts'
 
 export interface OffsetRow extends TopicPartition {
@@ -14,11 +15,14 @@ export interface OffsetRow extends TopicPartition {
 
 /**
  * Returns a group's offsets and lag: first the assigned partitions, then the unassigned ones that have a committed
- * offset.
+ * offset. With `onGap`, an end offset that an outage makes unavailable is `null` instead of an error.
  */
-export async function offsetRows(client: Client, group: GroupDescription): Promise<OffsetRow[]> {
+export async function offsetRows(client: Client, group: GroupDescription, onGap?: OnGap): Promise<OffsetRow[]> {
   const read = group.members.flatMap((member) => member.assignment.map((partition) => ({ partition, member })))
-  const found = await client.admin.groups.lag(group.groupId, { include: read.map(({ partition }) => partition) })
+  const include = read.map(({ partition }) => partition)
+  const found: Position[] = await (onGap
+    ? findPositions(client, group.groupId, include, onGap)
+    : client.admin.groups.lag(group.groupId, { include }))
   const lags = new Map(found.map((one) => [partitionName(one), one]))
   const unread = new Map(lags)
   for (const { partition } of read) unread.delete(partitionName(partition))
@@ -29,9 +33,23 @@ export async function offsetRows(client: Client, group: GroupDescription): Promi
   return parts.map(({ partition, member }) => offsetRow(group, lags.get(partitionName(partition))!, member))
 }
 
+type Position = Omit<PartitionLag, 'lag'>
+
+async function findPositions(client: Client, groupId: string, include: readonly TopicPartition[], onGap: OnGap) {
+  const committed = new Map((await client.admin.groups.committed(groupId)).map((one) => [partitionName(one), one]))
+  const all = new Map([...committed.values(), ...include].map((one) => [partitionName(one), one]))
+  const [ends] = await findOffsets(client, [...all.values()], ['latest'], onGap)
+  return [...all].map(([name, { topic, partition }]) => ({
+    topic,
+    partition,
+    committed: committed.get(name),
+    endOffset: ends!.get(name),
+  }))
+}
+
 function offsetRow(
   { groupId }: GroupDescription,
-  { topic, partition, committed, endOffset }: PartitionLag,
+  { topic, partition, committed, endOffset }: Position,
   member: GroupMember | undefined,
 ): OffsetRow {
   return {

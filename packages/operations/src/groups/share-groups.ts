@@ -1,6 +1,7 @@
 import { type Client, type ShareGroupDescription, type ShareOffset, succeeded } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { KafkaError } from '@ottla/protocol'
+import { isOutage, namePartitions, type OnGap } from '../gaps.ts'
 
 export type ShareGroup = ShareGroupDescription & { readonly groupId: string }
 
@@ -31,9 +32,11 @@ export async function shareGroup(client: Client, groupId: string): Promise<Share
 
 /**
  * Returns the offsets of the partitions that a share group has state for. `startOffset` is -1 until a member has
- * fetched.
+ * fetched. With `onGap`, partitions that an outage makes unavailable are left out instead of causing an error.
  */
-export async function shareOffsets(client: Client, groupId: string): Promise<ShareOffset[]> {
+export async function shareOffsets(client: Client, groupId: string, onGap?: OnGap): Promise<ShareOffset[]> {
   const [group] = succeeded(await client.admin.groups.share.offsets([{ groupId }]))
-  return succeeded(group!.offsets)
+  const missing = onGap ? group!.offsets.filter(({ error }) => isOutage(error)) : []
+  if (missing.length > 0) onGap?.(`the offsets of ${namePartitions(missing)}`, missing[0]!.error!)
+  return succeeded(group!.offsets.filter((one) => !missing.includes(one)))
 }

@@ -57,6 +57,13 @@ export function startDrain(client: Client, brokerId: number): Promise<void> {
   return alter(client, { name: DRAINED, operation: 'append', value: String(brokerId) })
 }
 
+/** Returns the running brokers that get no replicas because of a drain. Returns none if the user may not see that. */
+export async function findDrainedBrokers({ admin, metadata }: Client): Promise<number[]> {
+  const [defaults] = await admin.configs.describe([{ type: 'broker', name: '' }], { names: [DRAINED] })
+  const value = defaults?.error === undefined ? defaults?.settings.find(({ name }) => name === DRAINED)?.value : ''
+  return (value?.match(/\d+/g) ?? []).map(Number).filter((id) => metadata.brokers.has(id))
+}
+
 /** Lets a drained broker receive replicas again. */
 export function endDrain(client: Client, brokerId: number): Promise<void> {
   return alter(client, { name: DRAINED, operation: 'subtract', value: String(brokerId) })

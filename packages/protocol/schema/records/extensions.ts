@@ -67,6 +67,13 @@ export const deliveryFailure = record({
   fields: [field('message', 'string', '0+')],
 })
 
+export const writeFailureReport = record({
+  name: 'WriteFailureReport',
+  about: 'Ottla only, in a log directory of a DescribeLogDirs response: writes to the directory currently fail.',
+  ...extension,
+  fields: [field('message', 'string', '0+')],
+})
+
 export const tieringQuery = record({
   name: 'TieringQuery',
   about: 'Ottla only, in a DescribeLogDirs request: asks for the state of tiered storage.',

@@ -269,6 +269,9 @@ const tieringReportTieredTopicFields: StructFields = [
 const tieringReportFields: StructFields = [
   { name: 'topics', from: 0, to: 0, fields: tieringReportTieredTopicFields },
 ]
+const writeFailureReportFields: StructFields = [
+  { name: 'message', from: 0, to: 0 },
+]
 const requestHeaderFields: StructFields = [
   { name: 'requestApiKey', from: 0, to: 2 },
   { name: 'requestApiVersion', from: 0, to: 2 },
@@ -918,6 +921,7 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   SettingTimeQuery: settingTimeQueryFields,
   TieringQuery: tieringQueryFields,
   TieringReport: tieringReportFields,
+  WriteFailureReport: writeFailureReportFields,
   RequestHeader: requestHeaderFields,
   ResponseHeader: responseHeaderFields,
   RegisterBrokerRecord: registerBrokerRecordFields,

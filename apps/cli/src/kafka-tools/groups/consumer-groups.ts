@@ -1,5 +1,6 @@
 import type { Client } from '@ottla/client'
 import { compareText, deleteGroupOffsets, findGroups } from '@ottla/operations'
+import { printGap } from '../../connection/partial-results.ts'
 import { UsageError } from '../../errors/report.ts'
 import { groupTables, noticeOf } from '../../groups/describe-groups.ts'
 import { type Column, column, kafkaTable } from '../../groups/group-table.ts'
@@ -89,7 +90,7 @@ const actions = {
   async describe(client: Client, groupIds: readonly string[], flags: Flags) {
     const groups = await Promise.all(groupIds.map((groupId) => client.admin.groups.describe(groupId)))
     const view = viewOf(flags)
-    for (const [index, { rows, text }] of (await groupTables(client, groups, view)).entries()) {
+    for (const [index, { rows, text }] of (await groupTables(client, groups, view, printGap)).entries()) {
       const notice = noticeOf(groups[index]!)
       if (notice !== undefined) warn(`\n${notice}`)
       // Match the spacing of kafka-consumer-groups: it pads the last column only in the `--members` table, and without

@@ -43,6 +43,8 @@ export interface GroupListing {
 
 /** The filter of `admin.groups.list`. */
 export interface GroupsFilter {
+  /** Asks only these brokers, each for what it coordinates. Defaults to all brokers. */
+  readonly brokerIds?: readonly number[]
   /** Only groups in one of these states. */
   readonly states?: readonly string[]
   /** Only groups of one of these types. */
@@ -83,7 +85,7 @@ export class GroupAdmin {
   /** Lists the groups of all brokers. */
   async list(filter: GroupsFilter = {}): Promise<GroupListing[]> {
     const { states = [], types = [] } = filter
-    const asked = (await fetchBrokerIds(this.#router)).map((brokerId) =>
+    const asked = (filter.brokerIds ?? (await fetchBrokerIds(this.#router))).map((brokerId) =>
       this.#router.retrying(async () => {
         const connection = await this.#router.connectionTo(brokerId)
         const response = await connection.send(listGroupsApi, {

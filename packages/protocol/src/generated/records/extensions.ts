@@ -1227,3 +1227,42 @@ function createTieringReportTieredTopic(value: MessageInput<TieringReportTieredT
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created
 }
+
+/** Ottla only, in a log directory of a DescribeLogDirs response: writes to the directory currently fail. */
+export interface WriteFailureReport {
+  message: string
+  unknownTags?: UnknownTag[]
+}
+
+export const writeFailureReport: MessageCodec<WriteFailureReport> = {
+  name: 'WriteFailureReport',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readWriteFailureReport,
+  write: writeWriteFailureReport,
+  create: createWriteFailureReport,
+}
+
+function readWriteFailureReport(reader: Reader, version: number): WriteFailureReport {
+  checkVersion('WriteFailureReport', version, 0, 0)
+  const message = reader.compactString()
+  const unknownTags = reader.unknownTags()
+  const value: WriteFailureReport = { message }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeWriteFailureReport(writer: Writer, value: MessageInput<WriteFailureReport>, version: number): void {
+  checkVersion('WriteFailureReport', version, 0, 0)
+  const { message = '', unknownTags } = value
+  writer.compactString(message)
+  writer.unknownTags(unknownTags)
+}
+
+function createWriteFailureReport(value: MessageInput<WriteFailureReport> = {}): WriteFailureReport {
+  const { message = '', unknownTags } = value
+  const created: WriteFailureReport = { message }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}

@@ -85,6 +85,7 @@ export {
   settingTimeQuery,
   tieringQuery,
   tieringReport,
+  writeFailureReport,
   type BalancerQuery,
   type BalancerReport,
   type BalancerReportReportedMove,
@@ -108,6 +109,7 @@ export {
   type TieringQuery,
   type TieringReport,
   type TieringReportTieredTopic,
+  type WriteFailureReport,
 } from './extensions.ts'
 export {
   requestHeader,

@@ -1,0 +1,24 @@
+import { exitCode } from '@ottla/app-kit/exit-code'
+import { explain } from '../errors/report.ts'
+import { printable } from '../output/printable.ts'
+import { printNotice } from '../output/status-line.ts'
+import type { ClusterAccess } from './cluster-access.ts'
+
+const WAIT_MS = 5_000
+
+/** Shortens the timeouts of a command that only describes. Operators run those during an outage, and cannot wait it out. */
+export function impatient<Access extends ClusterAccess>(access: Access): Access {
+  const timeouts = { 'request.timeout.ms': WAIT_MS, 'socket.connection.setup.timeout.ms': WAIT_MS }
+  return { ...access, clientDefaults: { ...timeouts, retryTimeoutMs: WAIT_MS } }
+}
+
+/** Says which part of a command's result is missing. */
+export function printGap(what: string, error: Error): void {
+  printNotice(printable(`ottla: ${what} could not be read: ${explain(error).text}`))
+}
+
+/** Like `printGap`, and sets the exit code, so that a script does not take the result for complete. */
+export function reportGap(what: string, error: Error): void {
+  printGap(what, error)
+  process.exitCode = exitCode.failed
+}
