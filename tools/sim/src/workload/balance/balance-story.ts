@@ -22,6 +22,7 @@ const FAULTS: readonly ClusterFault[] = [
 const MOVES_MAX = 2
 const INTERVAL_MS = 1_000
 const SETTLE_MS = 180_000
+const ENDURE_MS = 30_000
 
 /** Six brokers, two in each rack. The three rounds of faults accompany a new, a dead and a drained broker. */
 export function drawBalancePlan(random: SeededRandom): ClusterPlan {
@@ -49,23 +50,22 @@ export function drawBalancePlan(random: SeededRandom): ClusterPlan {
     },
     turns: [undefined, 'killed' as const, undefined].map((outage) => ({
       loss: undefined,
-      faults: outage === undefined ? drawFaults() : survivableWithDeadBroker(drawFaults()),
+      faults: drawFaults(),
       ...(outage && { outage }),
     })),
   }
 }
 
 /**
- * Adapts the faults that accompany the permanent loss of a broker, so that the cluster can recover without an operator.
+ * Whether the cluster must recover from these faults while a broker stays dead.
  *
  * A reassignment to the dead broker would never end, and the balancer must not cancel an operator's. A killed broker is
  * not eligible to lead when it returns. If a second fault has removed the third replica from the ISR, only the dead
- * broker could lead, and the partition stays offline, as in Kafka. Such a kill therefore becomes a pause.
+ * broker could lead, and the partition stays offline, as in Kafka.
  */
-function survivableWithDeadBroker(drawn: readonly ClusterFault[]): ClusterFault[] {
-  const faults = drawn.filter((fault) => fault !== 'reassign')
+function recoversWithoutDeadBroker(faults: readonly ClusterFault[]): boolean {
   const hitsTwoBrokers = faults.filter((fault) => fault !== 'controller').length > 1
-  return faults.map((fault) => (fault === 'kill' && hitsTwoBrokers ? 'pause' : fault))
+  return !faults.includes('reassign') && !(faults.includes('kill') && hitsTwoBrokers)
 }
 
 export class BalanceStory {
@@ -107,7 +107,8 @@ export class BalanceStory {
 
     await faults.begin(plan.turns[1]!)
     await faults.play(plan.turns[1]!)
-    await this.#settle(stage.servingBrokerIds)
+    if (recoversWithoutDeadBroker(plan.turns[1]!.faults)) await this.#settle(stage.servingBrokerIds)
+    else await this.#endure()
     stage.outage = undefined
     await this.#steps.endFaults()
 
@@ -133,6 +134,19 @@ export class BalanceStory {
     this.#steps.checkLogs()
   }
 
+  /**
+   * Repairs the faults, and lets the balancer work without expecting progress. The clients and the ISR watch go on checking
+   * safety, and the rest of the story shows that no record was lost once the dead broker has returned.
+   */
+  async #endure(): Promise<void> {
+    const stage = this.#stage
+    await this.#steps.endFaults()
+    stage.count('outages without a promise of progress')
+    for (const endMs = stage.world.nowMs + ENDURE_MS; stage.world.nowMs < endMs; await stage.world.sleep(INTERVAL_MS)) {
+      await this.#readStatus()
+    }
+  }
+
   /** Repairs the faults, waits until the balancer has nothing left to do, and checks and returns the assignment. */
   async #settle(brokerIds: readonly number[]): Promise<number[][]> {
     const stage = this.#stage
@@ -141,8 +155,6 @@ export class BalanceStory {
     let busyMs = stage.world.nowMs
     await stage.until(SETTLE_MS, async () => {
       const status = await this.#readStatus()
-      demand((status?.moves.length ?? 0) <= MOVES_MAX, () => `too many moves: ${JSON.stringify(status)}`)
-      if (status?.state === 'moving') stage.count('polls with moves')
       const partitions = await this.#steps.inspector.partitions()
       const isInSync = partitions.every(({ replicaNodes, isrNodes }) => replicaNodes.length === isrNodes.length)
       if (status?.state !== 'balanced' || !isInSync) busyMs = stage.world.nowMs
@@ -172,8 +184,12 @@ export class BalanceStory {
     demand(left.length === 0, () => `throttles are left: ${left.map(({ name }) => name)}`)
   }
 
-  #readStatus(): Promise<BalancerStatus | undefined> {
-    return unlessFaulty(this.#operator.admin.partitions.balancer())
+  /** Also checks the limit on moves. */
+  async #readStatus(): Promise<BalancerStatus | undefined> {
+    const status = await unlessFaulty(this.#operator.admin.partitions.balancer())
+    demand((status?.moves.length ?? 0) <= MOVES_MAX, () => `too many moves: ${JSON.stringify(status)}`)
+    if (status?.state === 'moving') this.#stage.count('polls with moves')
+    return status
   }
 
   #alter(...changes: ConfigChange[]): Promise<void> {
