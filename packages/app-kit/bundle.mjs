@@ -60,10 +60,10 @@ const separateS3Sdk = {
 export async function bundleApp(folderUrl, bundles) {
   const folder = fileURLToPath(folderUrl)
   const manifest = readManifest(folder)
-  const plugins = [workspaceSources()]
+  const alias = findWorkspaceSources()
   const inputs = []
   const outputs = new Map()
-  for (const { format, entries, chunks = 'app', withConsolePage } of bundles) {
+  const buildBundle = async ({ format, entries, chunks = 'app', withConsolePage }) => {
     const page = withConsolePage ? await (await import(PAGE_BUNDLER.href)).bundlePage() : undefined
     const { define, ...form } = formats[format]
     const { metafile, outputFiles } = await build({
@@ -76,7 +76,8 @@ export async function bundleApp(folderUrl, bundles) {
       platform: 'node',
       target: 'node20.19',
       external: Object.keys(manifest.dependencies),
-      plugins: format === 'cachedScript' ? [separateS3Sdk, ...plugins] : plugins,
+      alias,
+      plugins: format === 'cachedScript' ? [separateS3Sdk] : [],
       define: {
         // The AWS SDK warns that its future versions need a newer Node, which does not concern the bundled version.
         'process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED': '"true"',
@@ -97,6 +98,7 @@ export async function bundleApp(folderUrl, bundles) {
       ...(page?.inputs ?? []),
     )
   }
+  await Promise.all(bundles.map(buildBundle))
   const bundledFolders = new Set()
   for (const input of inputs) {
     const [inPackage] = /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(input) ?? []
@@ -107,29 +109,19 @@ export async function bundleApp(folderUrl, bundles) {
   replaceFiles(outputs, join(folder, 'dist'))
 }
 
-/**
- * Resolves workspace packages through the `source` condition of their exports, whether or not the workspace is
- * installed.
- */
-function workspaceSources() {
-  const members = new Map(
-    ['packages', 'apps']
-      .flatMap((group) => readdirSync(join(root, group)).map((name) => join(root, group, name)))
-      .filter((folder) => existsSync(join(folder, 'package.json')))
-      .map((folder) => ({ folder, ...readManifest(folder) }))
-      .map((member) => [member.name, member]),
-  )
-  const resolveSource = ({ path }) => {
-    const [, name, entry] = /^((?:@ottla\/)?[^/]+)(.*)$/.exec(path)
-    const { folder, exports, sideEffects } = members.get(name) ?? {}
-    const source = exports?.[`.${entry}`]?.source
-    if (source === undefined) return { errors: [{ text: `${path} is not among the exports of the workspace` }] }
-    return { path: join(folder, source), sideEffects }
+/** Maps each export of the workspace's packages to its source file, so that the workspace need not be installed. */
+function findWorkspaceSources() {
+  const folders = ['packages', 'apps']
+    .flatMap((group) => readdirSync(join(root, group)).map((name) => join(root, group, name)))
+    .filter((folder) => existsSync(join(folder, 'package.json')))
+  const sources = {}
+  for (const folder of folders) {
+    const { name, exports = {} } = readManifest(folder)
+    for (const [entry, { source }] of Object.entries(exports)) {
+      if (source !== undefined) sources[name + entry.slice(1)] = join(folder, source)
+    }
   }
-  return {
-    name: 'workspace sources',
-    setup: ({ onResolve }) => onResolve({ filter: /^(@ottla\/|ottla-)/ }, resolveSource),
-  }
+  return sources
 }
 
 /**
