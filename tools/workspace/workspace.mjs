@@ -115,6 +115,9 @@ export async function install({ isForProgram = false } = {}) {
     },
   )
   if (code !== 0) giveUp(code, 'the packages could not be installed; see the output of pnpm above')
+  // pnpm hoists only the packages that are missing from this record. The next install would then replace a hoisted
+  // package, such as @types/node, with an old version that some tool depends on.
+  if (isPartial) rmSync(join(root, 'node_modules', '.pnpm', 'lock.yaml'), { force: true })
   writeStamp(name, stamp)
 }
 

@@ -233,30 +233,26 @@ describe('oversized state', () => {
       { config: { initialRebalanceDelayMs: 0 } },
     ))
 
-  it(
-    'of a group with 100,000 members is released when the sessions expire',
-    { tags: 'slow' },
-    () =>
-      scene(async (scene) => {
-        const joins: Promise<unknown>[] = []
-        const request = joinGroupRequest.create({
-          groupId: 'g',
-          sessionTimeoutMs: 10_000,
-          rebalanceTimeoutMs: 20_000,
-          protocolType: 'consumer',
-          protocols: [{ name: 'range', metadata: new Uint8Array(0) }],
-        })
-        const context = { apiVersion: 3, clientId: 'c', clientHost: '/127.0.0.1' }
-        const join = (shard: GroupShard) => shard.joinGroup(request, context)
-        for (let count = 0; count < 100_000; count += 1) joins.push(scene.operate(join))
-        await scene.sleep(10_000)
-        await Promise.all(joins)
-        expect((await scene.describe()).groupState).toBe('CompletingRebalance')
-        await scene.sleep(60_000)
-        expect((await scene.describe()).groupState).toBe('Empty')
-        expect(scene.timers!.count).toBe(1)
-      }),
-    60_000,
+  it('of a group with 100,000 members is released when the sessions expire', { tags: 'slow', timeout: 60_000 }, () =>
+    scene(async (scene) => {
+      const joins: Promise<unknown>[] = []
+      const request = joinGroupRequest.create({
+        groupId: 'g',
+        sessionTimeoutMs: 10_000,
+        rebalanceTimeoutMs: 20_000,
+        protocolType: 'consumer',
+        protocols: [{ name: 'range', metadata: new Uint8Array(0) }],
+      })
+      const context = { apiVersion: 3, clientId: 'c', clientHost: '/127.0.0.1' }
+      const join = (shard: GroupShard) => shard.joinGroup(request, context)
+      for (let count = 0; count < 100_000; count += 1) joins.push(scene.operate(join))
+      await scene.sleep(10_000)
+      await Promise.all(joins)
+      expect((await scene.describe()).groupState).toBe('CompletingRebalance')
+      await scene.sleep(60_000)
+      expect((await scene.describe()).groupState).toBe('Empty')
+      expect(scene.timers!.count).toBe(1)
+    }),
   )
 })
 

@@ -1,7 +1,4 @@
-// This package is compiled without Node's types, so that the Raft state machine cannot do I/O.
-// @ts-expect-error
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
-// @ts-expect-error
 import { env } from 'node:process'
 import { describe, expect, it } from 'vitest'
 import { RaftPlayer } from './raft-player.ts'

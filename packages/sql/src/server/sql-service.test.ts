@@ -71,45 +71,43 @@ function interceptTopics(
   onTestFinished(() => spy.mockRestore())
 }
 
-it(
-  'shares queries between two servers, routes lookups to the owner, and survives the loss of one',
-  { tags: 'slow' },
-  async () => {
-    const [a, b] = await Promise.all([start('pair_'), start('pair_')])
-    const create = (server: TestServer) => server.ask('/ksql', { ksql: `CREATE STREAM events ${STREAM}'events');` })
-    const results = await Promise.all([create(a), create(b)])
-    expect(results.map(outcomeOf).sort()).toEqual(['already-exists', 'created'])
-    await b.execute('CREATE TABLE sums AS SELECT id, SUM(n) AS n FROM events GROUP BY id;', {
-      'processing.guarantee': 'exactly_once_v2',
-    })
-    const ids = [...'abcdefgh']
-    await client.produce(
-      'events',
-      ids.map((key) => ({ key, value: '{"n":1}' })),
-    )
-    await vi.waitFor(async () => {
-      const servers = Object.values<{ activeStandbyPerQuery: object }>((await a.ask('/clusterStatus')).clusterStatus)
-      expect(
-        servers.map(({ activeStandbyPerQuery }) => Object.values(activeStandbyPerQuery)[0]?.activePartitions.length),
-      ).toEqual([2, 2])
-      expect((await a.rows('SELECT * FROM sums;')).sort()).toEqual(ids.map((id) => [id, 1]))
-    }, PATIENCE)
-    for (const id of ids) expect(await b.rows(`SELECT n FROM sums WHERE id = '${id}';`)).toEqual([[1]])
-    await a.stop()
-    expect(await b.rows('SELECT COUNT(*) FROM sums;')).toEqual([[8]])
-    const replayed = await start('pair_')
-    expect((await replayed.execute('SHOW TABLES;'))[0].tables).toMatchObject([{ name: 'SUMS' }])
-    expect(await b.ask('/ksql/terminate', { deleteTopicList: ['SUM.*'] })).toMatchObject([
-      { commandStatus: { status: 'SUCCESS' } },
-    ])
-    // A server whose query was still starting removes what it has created after the response.
-    await vi.waitFor(
-      async () => expect([...(await topicNames('pair_')), ...(await topicNames('SUMS'))]).toEqual([]),
-      PATIENCE,
-    )
-  },
-  120_000,
-)
+it('shares queries between two servers, routes lookups to the owner, and survives the loss of one', {
+  tags: 'slow',
+  timeout: 120_000,
+}, async () => {
+  const [a, b] = await Promise.all([start('pair_'), start('pair_')])
+  const create = (server: TestServer) => server.ask('/ksql', { ksql: `CREATE STREAM events ${STREAM}'events');` })
+  const results = await Promise.all([create(a), create(b)])
+  expect(results.map(outcomeOf).sort()).toEqual(['already-exists', 'created'])
+  await b.execute('CREATE TABLE sums AS SELECT id, SUM(n) AS n FROM events GROUP BY id;', {
+    'processing.guarantee': 'exactly_once_v2',
+  })
+  const ids = [...'abcdefgh']
+  await client.produce(
+    'events',
+    ids.map((key) => ({ key, value: '{"n":1}' })),
+  )
+  await vi.waitFor(async () => {
+    const servers = Object.values<{ activeStandbyPerQuery: object }>((await a.ask('/clusterStatus')).clusterStatus)
+    expect(
+      servers.map(({ activeStandbyPerQuery }) => Object.values(activeStandbyPerQuery)[0]?.activePartitions.length),
+    ).toEqual([2, 2])
+    expect((await a.rows('SELECT * FROM sums;')).sort()).toEqual(ids.map((id) => [id, 1]))
+  }, PATIENCE)
+  for (const id of ids) expect(await b.rows(`SELECT n FROM sums WHERE id = '${id}';`)).toEqual([[1]])
+  await a.stop()
+  expect(await b.rows('SELECT COUNT(*) FROM sums;')).toEqual([[8]])
+  const replayed = await start('pair_')
+  expect((await replayed.execute('SHOW TABLES;'))[0].tables).toMatchObject([{ name: 'SUMS' }])
+  expect(await b.ask('/ksql/terminate', { deleteTopicList: ['SUM.*'] })).toMatchObject([
+    { commandStatus: { status: 'SUCCESS' } },
+  ])
+  // A server whose query was still starting removes what it has created after the response.
+  await vi.waitFor(
+    async () => expect([...(await topicNames('pair_')), ...(await topicNames('SUMS'))]).toEqual([]),
+    PATIENCE,
+  )
+})
 
 it('rejects a CREATE as a duplicate if another server overtakes it after any request about its topic', async () => {
   const [a, b] = await Promise.all([start('overtaken_'), start('overtaken_')])
