@@ -164,8 +164,7 @@ export class RemoteRequests {
         isFirst &&= localBytes === 0
       } else if (limitBytes > 0) {
         const maxBytes = memory.grant(Math.min(limitBytes, READ_BYTES_MAX), false)
-        const { topicId, partition, leaderEpoch } = remote.partition
-        const key = `${topicId}/${partition}/${leaderEpoch}/${asked.fetchOffset}/${upTo}`
+        const key = keyOf(remote, asked.fetchOffset, upTo)
         const read = this.#readOrJoin(key, remote, { offset: asked.fetchOffset, maxBytes, minOneBatch: isFirst, upTo })
         const finish = (outcome: RemoteRead | ErrorName) => {
           if (!isAnswered) outcomes.set(index, { outcome, maxBytes })
@@ -175,6 +174,11 @@ export class RemoteRequests {
         grantedBytes += maxBytes
         leftBytes -= limitBytes
         isFirst = false
+      } else {
+        // The consumer may have rotated this partition to the end of its fetch while the read was running.
+        const outcome = this.#late.take(keyOf(remote, asked.fetchOffset, upTo))
+        const fits = outcome !== undefined && outcome.sizeBytes <= Math.min(asked.maxBytes, request.maxBytes)
+        if (fits) outcomes.set(index, { outcome, maxBytes: 0 })
       }
     }
     this.#waiting.RemoteFetch += 1
@@ -306,6 +310,10 @@ export class RemoteRequests {
       throw new KafkaError('REPLICA_NOT_AVAILABLE', 'the remote log metadata is still loading')
     }
   }
+}
+
+function keyOf({ partition }: RemoteLog, offset: number, upTo: ReadOptions['upTo']): string {
+  return `${partition.topicId}/${partition.partition}/${partition.leaderEpoch}/${offset}/${upTo}`
 }
 
 function resultOf(

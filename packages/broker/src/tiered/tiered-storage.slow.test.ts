@@ -1,5 +1,6 @@
+import { fetchApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { range, TieredStage } from '../testing/tiered-stage.ts'
+import { range, TieredStage, TOPIC } from '../testing/tiered-stage.ts'
 
 it('a consumer gets a read that has finished between two of its fetches', () =>
   TieredStage.play({ settings: { 'rsm.config.fetch.chunk.cache.size': '0' } }, async (stage) => {
@@ -10,6 +11,22 @@ it('a consumer gets a read that has finished between two of its fetches', () =>
     await stage.world.sleep(20_000)
     const [found] = await stage.fetch([0], { maxBytes: 50_000 })
     expect(found!.batches.map(({ baseOffset }) => baseOffset)).toEqual(range(0, 5))
+  }))
+
+it('a finished read is delivered although its partition has moved beyond the size limit of the fetch', () =>
+  TieredStage.play({ partitionCount: 2 }, async (stage) => {
+    for (const partition of [0, 1]) await stage.write(8, { partition })
+    await stage.settle()
+    stage.bucket.fault = ({ operation }) => (operation === 'get' ? { delayMs: 3_000 } : undefined)
+    const fetchSizes = async (order: number[]) => {
+      const partitions = order.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 10_000 }))
+      const request = { maxWaitMs: 0, minBytes: 1, maxBytes: 10_000, topics: [{ topic: TOPIC, partitions }] }
+      const { responses } = await stage.ask(1, fetchApi, request, 12)
+      return responses[0]!.partitions.map(({ records }) => records?.length ?? 0)
+    }
+    expect(await fetchSizes([0, 1])).toEqual([0, 0])
+    await stage.world.sleep(20_000)
+    expect(await fetchSizes([1, 0])).toEqual([0, 850])
   }))
 
 it('segments that cannot be deleted do not keep the rest of a deleted topic', () =>
