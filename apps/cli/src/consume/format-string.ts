@@ -1,6 +1,7 @@
 import { compressionById } from '@ottla/protocol/compression'
 import { controlTypeOf, shownBytes } from '@ottla/record-io'
 import { UsageError } from '../errors/report.ts'
+import { verbatim } from '../output/terminal-guard.ts'
 import { bufferOf, forTerminal } from '../output/terminal-text.ts'
 import { bytesModifier, numberModifier, timeModifier } from './format-modifiers.ts'
 import type { ShownRecord } from './record-text.ts'
@@ -23,7 +24,8 @@ export function compileFormat(format: string, isTerminal = false): (records: rea
   return (records) => {
     const outputs: Output[] = []
     for (const record of records) for (const piece of pieces) outputs.push(piece(record))
-    return joined(outputs)
+    // The fields are escaped above, and the user's own text may have colors.
+    return isTerminal ? verbatim(joined(outputs)) : joined(outputs)
   }
 }
 
@@ -70,10 +72,12 @@ function fieldOf(letter: string, modifier: string, isTerminal: boolean): Piece {
     return found
   }
   const number = (get: (record: ShownRecord) => number, write = known(numberModifier(modifier))): Piece => {
-    return (record) => write(get(record))
+    if (!isTerminal) return (record) => write(get(record))
+    return (record) => forTerminal(Buffer.from(write(get(record))))
   }
   const bytes = (get: (record: ShownRecord) => Uint8Array | null): Piece => {
-    const write = modifier !== '' ? known(bytesModifier(modifier)) : isTerminal ? forTerminal : undefined
+    const modify = modifier === '' ? undefined : known(bytesModifier(modifier))
+    const write = isTerminal ? (raw: Buffer) => forTerminal(modify ? Buffer.from(modify(raw)) : raw) : modify
     return (record) => {
       const found = get(record)
       return found === null ? '' : write === undefined ? found : write(bufferOf(found))

@@ -1,3 +1,6 @@
+import { printable } from '../output/printable.ts'
+import { verbatim } from '../output/terminal-guard.ts'
+
 /** Switches to the alternate screen, hides the cursor and disables line wrapping. */
 const ENTER = '\x1b[?1049h\x1b[?25l\x1b[?7l'
 const LEAVE = '\x1b[?7h\x1b[?25h\x1b[?1049l'
@@ -10,7 +13,7 @@ export class Screen {
   #top = 0
 
   constructor() {
-    process.stdout.write(ENTER)
+    process.stdout.write(verbatim(ENTER))
     process.stdout.on('resize', this.#draw)
     process.on('exit', this.close)
     if (process.stdin.isTTY) process.stdin.setRawMode(true).on('data', this.#onKeys).resume()
@@ -36,7 +39,7 @@ export class Screen {
     if (this.closed.aborted) return
     this.#closed.abort()
     process.off('exit', this.close)
-    process.stdout.off('resize', this.#draw).write(LEAVE)
+    process.stdout.off('resize', this.#draw).write(verbatim(LEAVE))
     if (process.stdin.isTTY) process.stdin.setRawMode(false).off('data', this.#onKeys).pause()
   }
 
@@ -59,7 +62,7 @@ export class Screen {
       length > height
         ? `q quits, arrows scroll: lines ${this.#top + 1} to ${this.#top + height} of ${length}`
         : 'q quits'
-    const cut = (line: string) => `\x1b[2K${line.slice(0, process.stdout.columns || 80)}`
-    process.stdout.write(`\x1b[H${[this.#title, ...shown, help].map(cut).join('\r\n')}`)
+    const cut = (line: string) => `\x1b[2K${printable(line).slice(0, process.stdout.columns || 80)}`
+    process.stdout.write(verbatim(`\x1b[H${[this.#title, ...shown, help].map(cut).join('\r\n')}`))
   }
 }

@@ -4,6 +4,8 @@ import { version } from '@ottla/app-kit/version'
 import { entryRows, MetadataShell, metadataReader, type ShellOutput, splitWords } from '@ottla/log-tools/shell'
 import { NodeDisk } from '@ottla/platform/node'
 import { type OutputFormat, printData } from '../output/format.ts'
+import { printable } from '../output/printable.ts'
+import { forLineEditing } from '../output/terminal-guard.ts'
 
 export interface MetadataShellFlags {
   readonly snapshot: string
@@ -40,9 +42,9 @@ async function runInteractive(shell: MetadataShell, read: ReturnType<typeof meta
   const lines = createInterface({
     input: process.stdin,
     ...(isTerminal && {
-      output: process.stdout,
+      output: forLineEditing(process.stdout),
       prompt: '>> ',
-      completer: (line: string) => [shell.completions(line), line],
+      completer: (line: string) => [shell.completions(line).map(printable), line],
     }),
   })
   if (isTerminal) terminal.out("Browse the metadata as directories and files. Type 'help' for the commands.")

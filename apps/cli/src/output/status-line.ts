@@ -1,7 +1,8 @@
 import { fstatSync } from 'node:fs'
+import { verbatim } from './terminal-guard.ts'
 
 const REDRAW_MS = 250
-const ERASE = '\r\x1b[K'
+const ERASE = verbatim('\r\x1b[K')
 
 let isDrawn = false
 
@@ -30,7 +31,8 @@ export async function withStatus<T>(text: (() => string | undefined) | undefined
   const timer = setInterval(() => {
     const line = text()
     if (line === undefined) return
-    process.stderr.write(`${ERASE}${line.slice(0, (process.stderr.columns || 80) - 1)}`)
+    process.stderr.write(ERASE)
+    process.stderr.write(line.slice(0, (process.stderr.columns || 80) - 1))
     isDrawn = true
   }, REDRAW_MS)
   try {

@@ -6,7 +6,7 @@ import { escaped } from './printable.ts'
  * becomes `\xHH`.
  */
 export function forTerminal(bytes: Buffer): Buffer {
-  if (isUtf8(bytes)) return Buffer.from(bytes.toString().replace(/[^\P{Cc}\n\t]/gu, escaped))
+  if (isUtf8(bytes)) return Buffer.from(bytes.toString().replace(/[^\P{Cc}\n\t]|\p{Bidi_Control}/gu, escaped))
   return Buffer.from(bytes.toString('latin1').replace(/[^ -~]/g, escaped))
 }
 

@@ -2,6 +2,7 @@ import { createInterface } from 'node:readline'
 import { isComplete } from '@ottla/sql'
 import { SqlConnectionError, SqlServerError } from '@ottla/sql-client'
 import { explain } from '../errors/report.ts'
+import { forLineEditing } from '../output/terminal-guard.ts'
 import { HISTORY_SIZE, ShellHistory } from './shell-history.ts'
 import { SqlCompleter } from './sql-completer.ts'
 import type { SqlSession } from './sql-session.ts'
@@ -31,7 +32,7 @@ export async function runShell(session: SqlSession): Promise<void> {
   let wake = () => {}
   const terminal = createInterface({
     input: process.stdin,
-    output: process.stdout.isTTY ? process.stdout : process.stderr,
+    output: forLineEditing(process.stdout.isTTY ? process.stdout : process.stderr),
     history: recalled,
     historySize: HISTORY_SIZE,
     completer: (line: string) => completer.complete([...lines, line].join('\n')),

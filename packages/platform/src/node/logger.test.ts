@@ -37,6 +37,11 @@ it('logs an error with its cause, and redacts secrets', () => {
   expect(parsed.password).toBe('[redacted]')
 })
 
+it('escapes control characters in the plain format', () => {
+  const [line] = written({ format: 'plain' }, (logger) => logger.warn({ group: 'a\x1b[2J\x9b\u202e' }, 'joined'))
+  expect(line).toContain('group=a\\u001b[2J\\u009b\\u202e')
+})
+
 it('writes the plain format for terminals', () => {
   const lines = written({ format: 'plain' }, (logger) => {
     logger.warn({ topic: 'orders', text: 'two words', isr: [1, 2] }, 'shrank')

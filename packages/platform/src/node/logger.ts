@@ -63,8 +63,12 @@ function plainLine(line: string): string {
   const at = String(time).slice(11, 23)
   const shown = Object.entries(fields).map(([name, value]) => ` ${name}=${plainValue(value)}`)
   const head = `${at} ${String(level).toUpperCase().padEnd(5)} ${String(msg)}${shown.length > 0 ? ' ' : ''}${shown.join('')}`
-  if (error === undefined) return `${head}\n`
-  return `${head}\n${plainError(error)}\n`
+  const text = error === undefined ? `${head}\n` : `${head}\n${plainError(error)}\n`
+  // Clients choose their own ids, and a terminal would obey the control sequences in them.
+  return text.replace(
+    /[^\P{Cc}\n\t]|\p{Bidi_Control}/gu,
+    (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  )
 }
 
 function plainError(error: unknown): string {
