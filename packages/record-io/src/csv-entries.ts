@@ -5,12 +5,15 @@ import { ByteOrderMark } from './byte-order-mark.ts'
 import { bytesOfCell } from './csv-cells.ts'
 import { headersOfText } from './json-record.ts'
 import { atLine, type Entry, isExport, type RowOptions, rowRecords } from './row-records.ts'
+import { type Row, SummaryRows } from './summary-rows.ts'
 import { InputError, UsageError } from './user-errors.ts'
 import { utcTimeMs } from './utc-time.ts'
 
 export interface CsvOptions extends RowOptions {
   readonly delimiter?: Buffer
   readonly encoding?: string
+  /** What to do with rows that look like totals or units. By default, they are an error. */
+  readonly summaryRows?: 'skip' | 'keep'
 }
 
 /**
@@ -20,27 +23,32 @@ export interface CsvOptions extends RowOptions {
 const ROW_CHARACTERS_MAX = 500 * 1024 * 1024
 const HEADER_CHARACTERS_MAX = 1024 * 1024
 const DELIMITERS = [',', ';', '\t', '|']
-
-interface Row {
-  readonly cells: string[]
-  readonly line: number
-}
+const TITLE_ADVICE = 'if the file has a title above the header, remove it'
 
 /** Yields the records of a CSV file that has a header row. */
 export async function* csvEntries(input: AsyncIterable<Buffer>, options: CsvOptions): AsyncGenerator<Entry[]> {
   let recordOf: ((cells: string[]) => RecordToProduce) | undefined
+  let summaries: SummaryRows | undefined
+  const entryOf = ({ cells, line }: Row): Entry => ({ record: atLine(line, () => recordOf!(cells)), line })
   for await (const rows of csvRows(texts(input, options.encoding), options.delimiter?.toString())) {
     const entries: Entry[] = []
     try {
-      for (const { cells, line } of rows) {
-        if (recordOf === undefined) recordOf = atLine(line, () => readerOf(cells, options))
-        else entries.push({ record: atLine(line, () => recordOf!(cells)), line })
+      for (const row of rows) {
+        if (recordOf === undefined) {
+          recordOf = atLine(row.line, () => readerOf(row.cells, options))
+          const isTable = !isExport(
+            row.cells.map((name) => name.trim().toLowerCase()),
+            options,
+          )
+          if (isTable && options.summaryRows !== 'keep') summaries = new SummaryRows(options.summaryRows === 'skip')
+        } else for (const data of summaries?.push(row) ?? [row]) entries.push(entryOf(data))
       }
     } finally {
       // As in `produce`, the rows before an invalid one are still yielded.
       if (entries.length > 0) yield entries
     }
   }
+  for (const row of summaries?.end() ?? []) yield [entryOf(row)]
 }
 
 async function* texts(input: AsyncIterable<Buffer>, encoding: string | undefined): AsyncGenerator<string> {
@@ -78,8 +86,14 @@ async function* csvRows(chunks: AsyncGenerator<string>, named: string | undefine
   // Excel may declare the delimiter in a `sep=` line before the header.
   const declared = /^"?sep=(.)"?[\r\n]/i.exec(head)?.[1]
   const rows: Row[] = []
+  const [header = '', ...below] = firstLines(head).slice(declared === undefined ? 0 : 1)
+  const delimiter = named ?? declared ?? delimiterOf(header, below)
+  // A header with spaces around its delimiters shows that they are layout. The parser would also trim tabs.
+  const isPadded = (padded: string) => delimiter.trim() !== '' && header.includes(padded)
   const parser = parse({
-    delimiter: named ?? declared ?? delimiterOf(head),
+    delimiter,
+    ltrim: isPadded(`${delimiter} `),
+    rtrim: isPadded(` ${delimiter}`),
     from_line: declared === undefined ? 1 : 2,
     record_delimiter: ['\r\n', '\n', '\r'],
     relax_column_count: true,
@@ -103,14 +117,27 @@ async function* csvRows(chunks: AsyncGenerator<string>, named: string | undefine
   yield* feed(undefined)
 }
 
-/** Detects the delimiter as the candidate that occurs most often in the header, outside quotes. */
-function delimiterOf(head: string): string {
-  const header = head
+/** Returns the first lines that are not blank, without their quoted text. */
+function firstLines(head: string): string[] {
+  const lines = head
     .replace(/"[^"]*"/g, '_')
     .trimStart()
-    .split(/[\r\n]/, 1)[0]!
-  const countOf = (delimiter: string) => header.split(delimiter).length
-  return DELIMITERS.reduce((best, one) => (countOf(one) > countOf(best) ? one : best))
+    .split(/[\r\n]+/, 8)
+  return lines.filter((line) => line.trim() !== '')
+}
+
+/** Detects the delimiter as the candidate that occurs most often in the header. */
+function delimiterOf(header: string, below: readonly string[]): string {
+  const countOf = (delimiter: string, line = header) => line.split(delimiter).length
+  const best = DELIMITERS.reduce((most, one) => (countOf(one) > countOf(most) ? one : most))
+  // Under a title, a table with another delimiter would be read as a single column.
+  const [one = '', other = ''] = below.slice(-2)
+  const isTable = (delimiter: string) =>
+    countOf(delimiter, one) > 1 && countOf(delimiter, one) === countOf(delimiter, other)
+  if (countOf(best) > 1 || !DELIMITERS.some(isTable)) return best
+  throw new UsageError(
+    `the first line has one cell, but later lines have several; ${TITLE_ADVICE}, or use --delimiter , for a single column`,
+  )
 }
 
 function readerOf(header: readonly string[], options: CsvOptions): (cells: string[]) => RecordToProduce {
@@ -118,15 +145,20 @@ function readerOf(header: readonly string[], options: CsvOptions): (cells: strin
   const columns = named.slice(0, named.findLastIndex((name) => name !== '') + 1)
   const wrong = columns.find((name, index) => name === '' || columns.indexOf(name) !== index)
   if (wrong !== undefined) {
-    throw new UsageError(`the header has ${wrong === '' ? 'a column without a name' : `the column ${wrong} twice`}`)
+    throw new UsageError(
+      `the header has ${wrong === '' ? `a column without a name; ${TITLE_ADVICE}` : `the column ${wrong} twice`}`,
+    )
   }
   const lowered = columns.map((name) => name.toLowerCase())
   const ofRow = isExport(lowered, options) ? undefined : rowRecords(columns, options)
+  let isFirst = true
   return (cells) => {
     if (cells.length < columns.length || cells.slice(columns.length).some((cell) => cell !== '')) {
-      const advice = 'the first line must be the header, and --delimiter sets the separator'
+      const cause = isFirst || columns.length === 1 ? TITLE_ADVICE : 'the first line must be the header'
+      const advice = `${cause}, and --delimiter sets the separator`
       throw new UsageError(`the row has ${cells.length} cells and the header ${columns.length}; ${advice}`)
     }
+    isFirst = false
     return ofRow?.(cells.map((cell) => JSON.stringify(cell))) ?? exportedRecord((name) => cells[lowered.indexOf(name)])
   }
 }

@@ -29,6 +29,12 @@ export function importCommand(): Command {
       '--encoding <name>',
       'the encoding of a CSV file that is not UTF-8 and has no byte-order mark, such as windows-1252',
     )
+    .addOption(
+      new Option(
+        '--summary-rows <action>',
+        'what to do with CSV rows that look like totals or units; by default they are an error',
+      ).choices(['skip', 'keep']),
+    )
     .option('--dry-run', 'validate the file without writing records')
   return writeOptions(accessOptions(command))
     .addHelpText(

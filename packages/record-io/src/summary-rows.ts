@@ -1,0 +1,85 @@
+import { UsageError } from './user-errors.ts'
+
+export interface Row {
+  readonly cells: string[]
+  readonly line: number
+}
+
+const TOTAL = /^((grand|sub)[ -]?)?(totals?|sum)\s*:?$|^(summe|gesamt|totale|totaal|итого|合计|合計)\s*:?$/i
+/** A number as a spreadsheet displays it, such as `-1,234.50`, `$12` or `7 %`. */
+const AMOUNT = /^[-+(\p{Sc}\s]*\d[\d.,'\s]*[%)\p{Sc}\s]*$/u
+const UNIT_NAME =
+  '[kcmµnMGT]?([gmlsWVAJNB]|Wh|Hz|iB|Pa)[23²³]?|hPa|m?bar|psi|rpm|ppm|dB|°\\s?[CF]?|deg\\s?[CF]?|[CFKLht%]|\\p{Sc}|USD|EUR|GBP|CHF|JPY|' +
+  'CNY|INR|CAD|AUD|sec|min|hours|days|years|pcs|pieces|units?|count|lbs?|oz|ft|in|mi|mph|percent'
+const UNIT = new RegExp(`^([[(][^\\d].*[)\\]]|(${UNIT_NAME})(/(${UNIT_NAME}))?)$`, 'u')
+
+/**
+ * Finds the rows that a spreadsheet has besides its data: units under the header, and totals. A row that might be one
+ * is held back until the next row, or the end of the file, decides it.
+ */
+export class SummaryRows {
+  readonly #isSkipping: boolean
+  /** The sum of each column so far, or NaN if it has anything but plain numbers. */
+  readonly #sums: number[] = []
+  #count = 0
+  #held: { readonly row: Row; readonly kind: 'units' | 'totals' } | undefined
+
+  /** Unless `isSkipping`, such a row throws a `UsageError`. */
+  constructor(isSkipping: boolean) {
+    this.#isSkipping = isSkipping
+  }
+
+  /** Takes the next row, and returns the rows that are now known to be data. */
+  push(row: Row): Row[] {
+    const held = this.#held
+    this.#held = undefined
+    const rows = held === undefined ? [] : this.#decide(held.row, held.kind, row)
+    if (this.#count === 0 && held === undefined && mayBeUnits(row)) this.#held = { row, kind: 'units' }
+    else if (this.#count > 0 && this.#mayBeTotals(row)) this.#held = { row, kind: 'totals' }
+    else rows.push(this.#counted(row))
+    return rows
+  }
+
+  end(): Row[] {
+    return this.#held === undefined ? [] : this.#decide(this.#held.row, this.#held.kind, undefined)
+  }
+
+  #decide(row: Row, kind: 'units' | 'totals', next: Row | undefined): Row[] {
+    const { cells, line } = row
+    // Between other rows, "Total" may be a name. A subtotal has empty cells, or its label in a column of numbers.
+    const isSubtotal = () =>
+      cells.some((cell) => /total/i.test(cell)) && (cells.includes('') || Number.isFinite(this.#sums[0]))
+    const isSummary =
+      kind === 'units'
+        ? cells.some((cell, index) => UNIT.test(cell.trim()) && AMOUNT.test(next?.cells[index] ?? ''))
+        : next === undefined || isSubtotal()
+    if (!isSummary) return [this.#counted(row)]
+    if (this.#isSkipping) return []
+    throw new UsageError(
+      `line ${line} looks like a row of ${kind}, not like data; remove it, or use --summary-rows with skip or keep`,
+    )
+  }
+
+  #mayBeTotals({ cells }: Row): boolean {
+    const first = cells[0]!.trim()
+    if (first !== '' && !/total/i.test(first) && !TOTAL.test(first)) return false
+    const [label = '', ...more] = cells.map((cell) => cell.trim()).filter((cell) => cell !== '' && !AMOUNT.test(cell))
+    if (more.length > 0) return false
+    if (TOTAL.test(label)) return cells.some((cell) => AMOUNT.test(cell))
+    const isSum = (cell: string, index: number) => Math.abs(Number(cell) / this.#sums[index]! - 1) < 1e-9
+    return this.#count > 1 && (label === '' || /total/i.test(label)) && cells.some(isSum)
+  }
+
+  #counted(row: Row): Row {
+    this.#count += 1
+    for (let index = 0; index < row.cells.length; index += 1) {
+      const sum = this.#sums[index] ?? 0
+      if (!Number.isNaN(sum)) this.#sums[index] = sum + Number(row.cells[index])
+    }
+    return row
+  }
+}
+
+function mayBeUnits({ cells }: Row): boolean {
+  return !cells.some((cell) => AMOUNT.test(cell)) && cells.some((cell) => UNIT.test(cell.trim()))
+}
