@@ -11,6 +11,7 @@ export const clusterFlagTypes = {
   readOnly: 'boolean',
   sharedLogin: 'boolean',
   mask: 'string',
+  allowSecretTopics: 'boolean',
   registry: 'string',
   connect: 'string',
   sql: 'string',

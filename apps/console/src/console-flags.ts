@@ -6,6 +6,7 @@ export interface ConsoleFlags {
   readonly allowChanges?: boolean
   readonly readOnly?: boolean
   readonly sharedLogin?: boolean
+  readonly allowSecretTopics?: boolean
   readonly mask?: string
   readonly registry?: string
   readonly connect?: string
@@ -35,6 +36,7 @@ const flags = [
     'skip sign-in, and let every visitor act with the credentials or certificate in the client settings',
   ],
   ['--mask <fields>', 'message fields to hide, separated by commas: FIELD or TOPIC:FIELD, where TOPIC may contain *'],
+  ['--allow-secret-topics', "allow reading internal topics that hold secrets, such as Connect's config topic"],
   ['--registry <url>', 'the URL of the schema registry'],
   ['--connect <url>', 'the URL of the Kafka Connect REST API'],
   ['--sql <url>', 'the URL of the SQL server'],

@@ -85,6 +85,7 @@ function buildClusterOptions(place: Omit<ConsolePlace, 'listener'>, flags: Conso
     kafka: clientOptionsOf(settings, (name) => signIn === undefined || !name.startsWith('sasl.')),
     isReadOnly: flags.readOnly ? true : flags.allowChanges ? false : undefined,
     masks: flags.mask?.split(',').filter((rule) => rule.trim() !== ''),
+    allowsSecretTopics: flags.allowSecretTopics,
     openRegistry: registryUrl === undefined ? undefined : registryOpener(registryUrl, settings),
     connectUrl: flags.connect,
     sqlUrl: flags.sql,

@@ -37,6 +37,8 @@ export interface ClusterOptions {
   readonly isReadOnly?: boolean | undefined
   /** Fields to mask, each as `field` or `topic:field`. `*` in the topic is a wildcard. */
   readonly masks?: readonly string[] | undefined
+  /** Whether internal topics with secrets, such as Connect's config topic, can be read. Defaults to false. */
+  readonly allowsSecretTopics?: boolean | undefined
   readonly openRegistry?: ((credentials: Credentials | undefined) => RegistryClient) | undefined
   readonly connectUrl?: string | undefined
   /** The URL of the SQL server. A console with `masks` rejects all SQL. */

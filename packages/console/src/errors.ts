@@ -2,9 +2,31 @@ import { ClientError } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { HttpError } from '@ottla/http-server'
 import { explainSchemaError } from '@ottla/http-server/api'
-import { errorText, KafkaError } from '@ottla/protocol'
+import { type ErrorName, errorText, KafkaError } from '@ottla/protocol'
 import { InputError, UsageError } from '@ottla/record-io'
 import { RegistryClientError } from '@ottla/serdes'
+
+/** The settings and ACLs behind the errors for which brokers send only a code. */
+const causes: Partial<Record<ErrorName, string>> = {
+  TOPIC_DELETION_DISABLED: 'The brokers have delete.topic.enable=false.',
+  MESSAGE_TOO_LARGE: "The limit is the topic's max.message.bytes.",
+  RECORD_LIST_TOO_LARGE: "The limit is the topic's segment.bytes.",
+  NOT_ENOUGH_REPLICAS: "The topic's min.insync.replicas requires more in-sync replicas.",
+  NOT_ENOUGH_REPLICAS_AFTER_APPEND: "The topic's min.insync.replicas requires more in-sync replicas.",
+  NON_EMPTY_GROUP: 'Stop its consumers first.',
+  TOPIC_AUTHORIZATION_FAILED: "The topic's ACLs do not allow this user to do that.",
+  GROUP_AUTHORIZATION_FAILED: "The group's ACLs do not allow this user to do that.",
+  CLUSTER_AUTHORIZATION_FAILED: "The cluster's ACLs do not allow this user to do that.",
+}
+
+/** Matches a message that names only the subject of the request, such as `group billing`. */
+const ONLY_SUBJECT = /^\S+$|^(\w+ of )?(\w+ )?(group|transaction) [^:]+$/
+
+function describeRejection({ errorName, message }: KafkaError): string {
+  const text = ONLY_SUBJECT.test(message) ? `${message}: ${errorText(errorName)}` : message
+  const cause = causes[errorName]
+  return `${errorName}: ${cause === undefined ? text : `${text.replace(/\.?$/, '.')} ${cause}`}`
+}
 
 /** Converts an error to the HTTP error that the user sees, or returns `undefined` for a bug, which is only logged. */
 export function toHttpError(error: unknown): HttpError | undefined {
@@ -12,11 +34,15 @@ export function toHttpError(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error
   if (error instanceof UsageError || error instanceof InputError) return refusal(400, error.message)
   if (error instanceof KafkaError) {
-    const { errorName, message } = error
+    const { errorName } = error
     const status = /AUTH/.test(errorName) ? 403 : /^UNKNOWN_TOPIC|NOT_FOUND$/.test(errorName) ? 404 : 400
-    return refusal(status, `${errorName}: ${message.includes(' ') ? message : `${message}: ${errorText(errorName)}`}`)
+    return refusal(status, describeRejection(error))
   }
-  if (error instanceof ClientError) return refusal(error.kind === 'timeout' ? 504 : 400, error.message)
+  if (error instanceof ClientError) {
+    // A timeout is the end of retries, and the broker's last error says why they failed.
+    const cause = error.cause instanceof KafkaError ? ` (${describeRejection(error.cause)})` : ''
+    return refusal(error.kind === 'timeout' ? 504 : 400, error.message + cause)
+  }
   if (error instanceof ConnectionError) return refusal(502, `The cluster did not answer: ${error.message}`)
   if (error instanceof RegistryClientError) {
     const { status = 502 } = error

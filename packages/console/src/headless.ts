@@ -18,7 +18,10 @@ export { toHttpError } from './errors.ts'
 export { isPushSelect } from './sql/statement-text.ts'
 
 export interface HeadlessOptions
-  extends Pick<ConsoleOptions, 'kafka' | 'masks' | 'openRegistry' | 'connectUrl' | 'sqlUrl' | 'platform'> {
+  extends Pick<
+    ConsoleOptions,
+    'kafka' | 'masks' | 'allowsSecretTopics' | 'openRegistry' | 'connectUrl' | 'sqlUrl' | 'platform'
+  > {
   readonly isReadOnly: boolean
   /** Names the caller in audit lines, in place of a browser's address. */
   readonly auditAddress: string
@@ -114,12 +117,12 @@ export class HeadlessConsole {
 
   async #context(callName = ''): Promise<CallContext> {
     await this.connect()
-    const { connectUrl, sqlUrl, connectCredentials, sqlCredentials } = this.#options
+    const { connectUrl, sqlUrl, connectCredentials, sqlCredentials, allowsSecretTopics } = this.#options
     // Without sign-in, a successful start has created the console's own session.
     const session = this.#sessions.own!
     // A call sends its credentials to either the SQL server or Connect, and the names of all SQL calls contain `sql`.
     const credentials = callName.includes('sql') ? sqlCredentials : connectCredentials
     const shared = { masks: this.#masks, audit: this.#audit, connectUrl, sqlUrl, recorder: session.watch }
-    return { ...session, ...shared, credentials }
+    return { ...session, ...shared, allowsSecretTopics, credentials }
   }
 }

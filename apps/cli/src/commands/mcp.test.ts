@@ -207,6 +207,45 @@ it("hides the passwords of connectors, also in Connect's config topic", async ()
   expect((await call('query_sql', { sql: 'SELECT UCASE(text) FROM raw' })).error).toContain('SQL is disabled while RAW')
 })
 
+it('protects the topics of services, and reads their secrets only if that is allowed', async () => {
+  const { call } = await openMcp({ allowChanges: true })
+  await client.admin.createTopic({ name: 'connect-configs', partitions: 1 })
+  await client.admin.offsets('connect-configs', 0)
+  const own = ['_schemas', 'connect-offsets', 'connect-configs', '_confluent-ksql-default__command_topic']
+  for (const topic of own) expect((await call('delete_topic', { topic })).error).toContain('internal topic')
+  const topic = 'connect-configs'
+  expect((await call('read_records', { topic })).error).toContain('--allow-secret-topics')
+  expect((await call('query_sql', { sql: `PRINT '${topic}'` })).error).toContain('ksql.secret.topics.readable')
+  const sql = `CREATE STREAM leak (text STRING) WITH (kafka_topic='${topic}', format='KAFKA');`
+  expect((await call('run_sql', { sql })).error).toContain('ksql.secret.topics.readable')
+  expect(await (await openMcp({ allowSecretTopics: true })).call('read_records', { topic })).toHaveProperty('records')
+  const { err } = await runOttla('topics', 'delete', '_schemas', '--dry-run', '-b', kafka.bootstrapServers)
+  expect(err).toContain('warning: _schemas is an internal topic')
+})
+
+it('reports no rate for a topic that it has only just seen', async () => {
+  const { call } = await openMcp()
+  const topic = 'unmeasured'
+  await client.admin.createTopic({ name: topic, partitions: 1 })
+  await expect
+    .poll(async () => (await client.admin.topics.list()).map(({ name }) => name), { timeout: 60_000 })
+    .toContain(topic)
+  const { name, rate } = await call('describe_topic', { topic })
+  expect([name, rate]).toEqual([topic, undefined])
+})
+
+it('exports Avro decimals to CSV as numbers', async () => {
+  const price = { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 }
+  const schema = JSON.stringify({ type: 'record', name: 'Price', fields: [{ name: 'price', type: price }] })
+  const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ schema }) }
+  const response = await fetch(`${kafka.registry.url}/subjects/prices-value/versions`, request)
+  const { id } = (await response.json()) as { id: number }
+  await client.admin.createTopic({ name: 'prices', partitions: 1 })
+  await client.produce('prices', [{ value: Buffer.from([0, 0, 0, 0, id, 4, 0x07, 0xcf]) }])
+  const access = ['-b', kafka.bootstrapServers, '--registry', kafka.registry.url]
+  expect((await runOttla('export', 'prices', '-', '--format', 'csv', ...access)).out).toContain('19.99')
+})
+
 it('sends Connect and the SQL server each their own login', async () => {
   const logins: string[] = []
   const server = createServer(({ url, headers }, response) => {

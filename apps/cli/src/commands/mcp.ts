@@ -13,6 +13,7 @@ export function mcpCommand(): Command {
       'record fields to hide, separated by commas: FIELD or TOPIC:FIELD, where TOPIC may contain *; can be repeated; disables SQL',
       collectValues,
     )
+    .option('--allow-secret-topics', "allow reading internal topics that hold secrets, such as Connect's config topic")
     .option('--registry <url>', 'the URL of the schema registry')
     .option('--connect <url>', 'the URL of the Kafka Connect REST API')
     .option('--sql <url>', 'the URL of the SQL server')

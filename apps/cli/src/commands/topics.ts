@@ -9,7 +9,8 @@ import { TOPIC_OPTION, withTopicArgument, withTopicArguments } from '../flags/to
 import { collectValues, integerAtLeast, settings } from '../flags/value-parsers.ts'
 import { counted } from '../output/amounts.ts'
 import { type OutputFormat, outputOption, printData, printRows, tableOf } from '../output/format.ts'
-import { confirmOptions, withConfirmation } from '../prompts/confirm.ts'
+import { type ConfirmOptions, confirmOptions, willAsk, withConfirmation } from '../prompts/confirm.ts'
+import { warnOfServiceTopic } from '../prompts/service-topic-warning.ts'
 
 interface Common extends ClusterAccess {
   output: OutputFormat
@@ -145,6 +146,7 @@ async function alter(
     throw new UsageError('topics alter: nothing to change; give --partitions, --config or --delete-config')
   }
   await withClient(options, async (client) => {
+    await warnOfServiceTopic(name)
     if (changes.length > 0)
       succeeded(await client.admin.configs.alter([{ resource: { type: 'topic', name }, changes }]))
     if (options.partitions !== undefined)
@@ -157,7 +159,7 @@ async function alter(
   })
 }
 
-type RemoveOptions = Common & { ifExists?: boolean }
+type RemoveOptions = Common & ConfirmOptions & { ifExists?: boolean }
 
 /** Describes the deletion for the confirmation prompt. The record counts help the user notice a wrong topic name. */
 function describeRemoval(names: string[], options: RemoveOptions): Promise<string> {
@@ -165,6 +167,7 @@ function describeRemoval(names: string[], options: RemoveOptions): Promise<strin
     const describeOne = async (name: string) => {
       const topic = await (options.ifExists ? findTopic(client, name) : client.topic(name))
       if (topic === undefined) return `${name} (does not exist)`
+      await warnOfServiceTopic(name, client)
       const records = await estimateRecords(client.admin, topic)
       return `${name} (${counted(topic.partitions.length, 'partition')}, about ${counted(records, 'record')})`
     }
@@ -177,6 +180,8 @@ async function remove(names: string[], options: RemoveOptions): Promise<void> {
     const rows: { topic: string; deleted: boolean }[] = []
     try {
       for (const topic of names) {
+        // A prompt has shown the warning already.
+        if (!willAsk(options)) await warnOfServiceTopic(topic, client)
         const deleted = await client.admin.topics
           .delete([topic])
           .then(succeeded)

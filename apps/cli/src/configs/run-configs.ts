@@ -16,6 +16,7 @@ import { InputError, UsageError } from '../errors/report.ts'
 import { assignments } from '../flags/value-parsers.ts'
 import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
 import { type ConfirmOptions, confirmIfInteractive } from '../prompts/confirm.ts'
+import { warnOfServiceTopic } from '../prompts/service-topic-warning.ts'
 import {
   type ConfigsOptions,
   changeSettings,
@@ -126,6 +127,7 @@ function changeConfigs(changes: SettingChanges, options: ConfigsOptions): Promis
     )
   }
   return withAdmin(options, async (admin) => {
+    if (resource.type === 'topic') await warnOfServiceTopic(resource.name)
     await changeSettings(admin, resource, changes, options)
     printChange(changes, resourceText(resource), options)
   })

@@ -18,6 +18,8 @@ export interface SelectionOptions extends ClusterAccess {
   readonly valueType?: PrimitiveType
   /** Whether to decode records into human-readable form. */
   readonly readable?: boolean
+  /** Like `readable`, but only for Avro. */
+  readonly isAvroReadable?: boolean
 }
 
 /** Returns the matching records, with keys and values decoded to JSON if they have schemas. */
@@ -48,7 +50,7 @@ export async function withSelection<T>(options: SelectionOptions, work: (select:
       const schemas = new RecordSchemas(client)
       return work(async (raw) => {
         const records = raw.map(decode)
-        if (readable) return chosen(await schemas.read(records, 'readable'))
+        if (readable || options.isAvroReadable) return chosen(await schemas.read(records, 'readable'))
         if (!isSelective(options)) return schemas.read(records, 'standard')
         // Search Avro records in the `readable` JSON style, whichever style is printed, so that a search matches the
         // same records on a terminal and in a pipe.

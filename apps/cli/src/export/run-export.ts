@@ -49,7 +49,7 @@ export async function runExport(topic: string, path: string, options: ExportOpti
     await write(encoder.end())
   }
   const fill = (write: Write, stop: AbortSignal) =>
-    withSelection(options, (select) =>
+    withSelection({ ...options, isAvroReadable: format === 'csv' }, (select) =>
       withClient(options, (client) => readInto(client, select, write, stop), outageClientOptions),
     )
   if (path !== '-') await confirmReplacing(path, options)

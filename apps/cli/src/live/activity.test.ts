@@ -37,6 +37,12 @@ it('derives rates, lag and the time to catch up from two samples', () => {
   expect(groupLines(groups, new Trends())[1]).toBe('g\\x1b[2J  Stable        1  600      40  20s to go')
 })
 
+it('reports no read rate before a group has had time to commit', () => {
+  const groups = groupActivity(sample(2_000, 1_020, 100), sample(0, 1_000, 100))
+  expect(groups).toMatchObject([{ writeRate: 10, readRate: null }])
+  expect(groupLines(groups, new Trends())[1]).not.toContain('no commits')
+})
+
 it('reports no rate from a single sample, and no negative rate after a reset', () => {
   const now = sample(10_000, 1_000, 0)
   expect(groupActivity(now, now)).toMatchObject([{ readRate: null, catchUpSeconds: null }])

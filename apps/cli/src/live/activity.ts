@@ -1,6 +1,10 @@
+import { serviceTopicNamed } from '@ottla/client/service-topics'
 import { comparePartitions, partitionName } from '@ottla/operations'
 import { consumerLag } from '@ottla/protocol'
 import type { ClusterSample, GroupSample } from './cluster-sample.ts'
+
+/** Consumers commit every five seconds by default, so a shorter measurement shows either no commits or a spike. */
+const READ_MEASURED_MS_MIN = 10_000
 
 /** The activity of one topic. Rates are in records per second, and `null` until there are two samples. */
 export interface TopicActivity {
@@ -38,7 +42,7 @@ export interface GroupActivity {
 /** Returns the activity of each topic, highest write rate first. */
 export function topicActivity(now: ClusterSample, before: ClusterSample): TopicActivity[] {
   const rows = now.topics
-    .filter(({ isInternal }) => !isInternal)
+    .filter(({ name, isInternal }) => !isInternal && serviceTopicNamed(name) === undefined)
     .map(({ name: topic, partitions }) => {
       const names = partitions.map(({ partition }) => partitionName({ topic, partition }))
       const records = sumOf(names.map((name) => difference(now.ends.get(name), now.starts.get(name)))) ?? 0
@@ -98,7 +102,7 @@ function partitionActivity(
     end: now.ends.get(name) ?? null,
     lag: now.ends.has(name) && progress.has(name) ? consumerLag(progress.get(name)!, now.ends.get(name)!) : null,
     writeRate: rateOf(now.ends.get(name), before.ends.get(name), elapsedMs),
-    readRate: rateOf(progress.get(name), progressBefore.get(name), elapsedMs),
+    readRate: elapsedMs < READ_MEASURED_MS_MIN ? null : rateOf(progress.get(name), progressBefore.get(name), elapsedMs),
     client: owners.get(name)?.clientId ?? null,
     host: owners.get(name)?.host ?? null,
   }))

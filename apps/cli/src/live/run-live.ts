@@ -127,7 +127,7 @@ async function showFrames(
       else screen.show(`${clock}  NO RESPONSE, figures are stale: ${problem}`)
       if (options.count !== undefined) process.exitCode = exitCode.failed
     } else {
-      while (recent.length > 1 && sample.atMs - recent[0]!.atMs > RATE_WINDOW_MS) recent.shift()
+      while (recent.length > 1 && sample.atMs - recent[1]!.atMs >= RATE_WINDOW_MS) recent.shift()
       recent.push(sample)
       // When printing instead of using the full-screen view, print nothing for the first sample, because rates need two
       // samples.

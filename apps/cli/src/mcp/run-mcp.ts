@@ -13,6 +13,7 @@ import { openRegistry } from '../schema/registry-access.ts'
 
 export interface McpFlags extends ClusterAccess {
   readonly allowChanges?: boolean
+  readonly allowSecretTopics?: boolean
   readonly mask?: readonly string[]
   readonly registry?: string
   readonly connect?: string
@@ -49,6 +50,7 @@ export function buildMcpOptions(flags: McpFlags, env = process.env): McpOptions 
     version,
     kafka: clientOptionsOf(flags, 'ottla-mcp'),
     allowsChanges: flags.allowChanges,
+    allowsSecretTopics: flags.allowSecretTopics,
     masks: masks.filter((rule) => rule.trim() !== ''),
     resultBytesMax: flags.maxResultSize,
     openRegistry: registry === undefined ? undefined : () => openRegistry({ ...flags, registry }),

@@ -2,6 +2,7 @@ import type { Client, TopicMetadata } from '@ottla/client'
 import { isUnknownTopic } from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
 import { printNotice } from '../output/status-line.ts'
+import { warnOfServiceTopic } from '../prompts/service-topic-warning.ts'
 
 /**
  * The topic to produce to. If it does not exist, the broker creates it when its settings allow. The creation is
@@ -19,6 +20,7 @@ export class WrittenTopic {
 
   /** Returns the topic's metadata, fetching it if it is not cached. */
   async metadata(): Promise<TopicMetadata> {
+    if (this.#id === undefined) await warnOfServiceTopic(this.#name)
     const known = await this.#existing()
     const topic = known ?? (await this.#made())
     this.#id = topic.id

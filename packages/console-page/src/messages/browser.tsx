@@ -1,8 +1,8 @@
 import type { Content, Message } from '@ottla/console/api'
-import { useState } from 'preact/hooks'
+import { useRef, useState } from 'preact/hooks'
 import { go, here, href, param, params } from '../address.ts'
 import { counted, dateTime, exact, size } from '../parts/figures.ts'
-import { Choice, Field, valuesOf } from '../parts/form.tsx'
+import { Choice, Field, type Values, valuesOf } from '../parts/form.tsx'
 import { Problem } from '../parts/layout.tsx'
 import { type Column, Table, Toggle } from '../parts/table.tsx'
 import { isPermitted } from '../permissions.ts'
@@ -11,7 +11,8 @@ import { Detail, placeText } from './detail.tsx'
 import { primitiveChoices } from './part-types.ts'
 import { useSearch } from './use-search.ts'
 
-const QUERY = ['from', 'at', 'partition', 'key', 'text', 'filter', 'keyType', 'valueType', 'control', 'committed']
+const FIELDS = ['from', 'at', 'partition', 'key', 'text', 'filter', 'keyType', 'valueType']
+const QUERY = [...FIELDS, 'control', 'committed']
 
 const starts = [
   ['', 'Newest'],
@@ -79,7 +80,7 @@ export function Browser({ topic, masked }: { topic: string; masked: readonly str
   const empty = isRunning ? (isLive ? 'Waiting for new messages…' : 'Searching…') : 'No messages.'
   return (
     <>
-      <QueryForm key={JSON.stringify(query)} onSearch={() => setRound(round + 1)} />
+      <QueryForm key={JSON.stringify([topic, params(...FIELDS)])} onSearch={() => setRound(round + 1)} />
       <div class="bar small">
         <span class="faint" role="status">
           {progressText(search, isLive)}
@@ -135,21 +136,24 @@ function QueryForm({ onSearch }: { onSearch: () => void }) {
   const [from, setFrom] = useState(param('from'))
   const at = param('from') === from ? param('at') : ''
   const localTime = dateTime(at ? Number(at) : Date.now() - 3600_000).replace(' ', 'T')
-  const submit = (form: HTMLFormElement) => {
-    const { time, ...values } = valuesOf(form)
-    go(here({ at: time && new Date(time).getTime(), ...values, open: '' }))
-    onSearch()
+  const form = useRef<HTMLFormElement>(null)
+  // The form is filled again from the URL, so every change of the URL must carry all that was typed.
+  const apply = (changes: Values) => {
+    const { time, ...values } = valuesOf(form.current!)
+    go(here({ at: time && new Date(time).getTime(), ...values, ...changes }))
   }
   const pick = (picked: string) => {
     setFrom(picked)
-    if (picked !== 'offset' && picked !== 'time') go(here({ from: picked, at: '', open: '' }))
+    if (picked !== 'offset' && picked !== 'time') apply({ from: picked, at: '', open: '' })
   }
   return (
     <form
+      ref={form}
       class="query"
       onSubmit={(event) => {
         event.preventDefault()
-        submit(event.currentTarget)
+        apply({ open: '' })
+        onSearch()
       }}
     >
       <Choice label="From" name="from" of={starts} initial={from} onPick={pick} />
@@ -171,14 +175,14 @@ function QueryForm({ onSearch }: { onSearch: () => void }) {
         name="keyType"
         of={types}
         initial={param('keyType')}
-        onPick={(keyType) => go(here({ keyType }))}
+        onPick={(keyType) => apply({ keyType })}
       />
       <Choice
         label="Value type"
         name="valueType"
         of={types}
         initial={param('valueType')}
-        onPick={(valueType) => go(here({ valueType }))}
+        onPick={(valueType) => apply({ valueType })}
       />
       <Field label="Text" name="text" type="search" placeholder="contains" defaultValue={param('text')} />
       <Field

@@ -4,14 +4,13 @@ import { here, param } from '../address.ts'
 import { useRead } from '../server.ts'
 import { amount, dateTime, duration, rate, size } from './figures.ts'
 import { Problem } from './layout.tsx'
-import type { Plot } from './plot.ts'
+import type { Plot, Scale } from './plot.ts'
 
 const ranges = { '15m': 900, '1h': 3600, '6h': 6 * 3600, '24h': 86_400, '7d': 7 * 86_400 }
 const rangeName = () => (Object.hasOwn(ranges, param('range')) ? param('range') : '1h') as keyof typeof ranges
 
-interface Line {
+interface Line extends Scale {
   readonly title: string
-  readonly format: (value: number) => string
   readonly tone: string
 }
 
@@ -21,7 +20,7 @@ const topicLines: readonly Line[] = [
 ]
 const groupLines: readonly Line[] = [
   { title: 'Lag in messages', format: amount, tone: 'amber' },
-  { title: 'Lag in time', format: duration, tone: 'violet' },
+  { title: 'Lag in time', format: duration, isDuration: true, tone: 'violet' },
 ]
 
 export function RangePicker() {
@@ -70,7 +69,7 @@ function Figure(props: { line: Line; times: Chart['times'] | undefined; values: 
   useEffect(() => {
     // The charting library is larger than the rest of the page, so it is loaded after the first paint.
     import('./plot.ts').then(
-      ({ Plot }) => holder.current && setPlot(new Plot(holder.current, line.format, setPointed)),
+      ({ Plot }) => holder.current && setPlot(new Plot(holder.current, line, setPointed)),
       () => setProblem('The chart could not be loaded. Reload the page.'),
     )
   }, [])

@@ -26,8 +26,8 @@ export function counted(count: number, noun: string): string {
   return `${exact(count)} ${noun}${count === 1 ? '' : 's'}`
 }
 
-export function rate(perSecond: number): string {
-  return `${amount(perSecond)}/s`
+export function rate(perSecond: number | undefined): string {
+  return perSecond === undefined ? NONE : `${amount(perSecond)}/s`
 }
 
 export function size(bytes: number | undefined): string {

@@ -1,10 +1,16 @@
 import type { Chart } from '@ottla/console/api'
 import uPlot from 'uplot'
-import { dateTime, duration } from './figures.ts'
+import { dateTime } from './figures.ts'
 
 const HEIGHT = 150
 const SECONDS_STEPS = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21_600, 43_200, 86_400]
 const DAYS_STEPS = [2, 5, 10, 30, 100, 365, 3650, 36_500].map((days) => days * 86_400)
+
+export interface Scale {
+  readonly format: (value: number) => string
+  /** This file is bundled separately, so it cannot recognize the page's `duration` function. */
+  readonly isDuration?: boolean
+}
 
 /** A time series on a canvas. It takes its colors from its container's style, so it follows the theme. */
 export class Plot {
@@ -13,7 +19,7 @@ export class Plot {
   readonly #observer: ResizeObserver
   #shown: readonly unknown[] = []
 
-  constructor(holder: HTMLElement, format: (value: number) => string, onPoint: (index: number | undefined) => void) {
+  constructor(holder: HTMLElement, { format, isDuration }: Scale, onPoint: (index: number | undefined) => void) {
     this.#holder = holder
     const style = getComputedStyle(holder)
     const axis = { stroke: () => style.caretColor, font: `11px ${style.fontFamily}`, ticks: { show: false } }
@@ -36,11 +42,12 @@ export class Plot {
         },
         {
           ...axis,
-          size: format === duration ? 80 : 62,
+          // A label that is wider than the axis would lose its first digits.
+          size: (_plot, labels) => Math.max(62, ...(labels ?? []).map((label) => 14 + 7 * String(label).length)),
           space: 26,
           grid: { stroke: () => style.outlineColor, width: 1 },
           values: (_plot, ticks) => ticks.map(format),
-          ...(format === duration && { incrs: [...SECONDS_STEPS, ...DAYS_STEPS] }),
+          ...(isDuration && { incrs: [...SECONDS_STEPS, ...DAYS_STEPS] }),
         },
       ],
       series: [

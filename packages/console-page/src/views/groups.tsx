@@ -28,7 +28,11 @@ export const groupColumns: readonly Column<ResultOf<'groups'>['rows'][number]>[]
     ),
   },
   { title: 'Committed', sort: 'rate', look: 'number wide', cell: (row) => rate(row.rate) },
-  { title: '', look: 'wide', cell: (row) => <Trend of={row.trend} tone="amber" least={row.rate * NORMAL_SECONDS} /> },
+  {
+    title: '',
+    look: 'wide',
+    cell: (row) => <Trend of={row.trend} tone="amber" least={(row.rate ?? 0) * NORMAL_SECONDS} />,
+  },
   { title: 'Lag', sort: 'lag', look: 'number', cell: ({ lag }) => amount(lag) },
   { title: 'Behind', sort: 'lagSeconds', look: 'number', cell: behind },
 ]

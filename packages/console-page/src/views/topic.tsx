@@ -34,15 +34,15 @@ export function Topic() {
     counted(topic.partitions, 'partition'),
     `${amount(topic.records)} messages`,
     size(topic.bytes) + (topic.tiering ? ' local' : ''),
-    rate(topic.rate),
+    ...(topic.rate === undefined ? [] : [rate(topic.rate)]),
     ...(retention ? [formatRetention(retention)] : []),
   ]
   return (
     <>
       <Heading title={name} under={['Topics', '/topics']} note={facts?.join(' · ')}>
         {topic && hasDeadLetters && <ReplayDeadLetters topic={name} />}
-        {topic && <WriteMessage topic={name} />}
-        {topic && <ImportMessages topic={name} />}
+        {topic?.isInternal === false && <WriteMessage topic={name} />}
+        {topic?.isInternal === false && <ImportMessages topic={name} />}
       </Heading>
       <Loaded reading={reading}>
         {(topic) => (
@@ -56,7 +56,7 @@ export function Topic() {
             {tab === 'settings' && (
               <>
                 <Settings type="topic" name={name} />
-                <Destroy name={name} />
+                {!topic.isInternal && <Destroy name={name} />}
               </>
             )}
           </>

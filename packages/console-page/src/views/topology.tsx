@@ -29,7 +29,10 @@ function graphOf(subtopologies: Subtopologies): { boxes: Box[]; edges: [Box, Box
     return boxes.get(topic)!
   }
   for (const { id, sources, sinks, stores } of subtopologies) {
-    const read = sources.reduce((sum, one) => sum + one.rate, 0)
+    const read = sources.reduce<number | undefined>(
+      (sum, one) => (one.rate === undefined ? sum : (sum ?? 0) + one.rate),
+      undefined,
+    )
     const box: Box = { title: `Subtopology ${id}`, note: `${rate(read)} in`, look: 'step', column: 0 }
     boxes.set(`/${id}`, box)
     for (const source of sources) edges.push([topicBox(source, ''), box])

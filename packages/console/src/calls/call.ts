@@ -9,6 +9,7 @@ import { hasController, type Sample } from '../watch/sample.ts'
 /** The context of an API call. Its client is logged in as the requesting user. */
 export interface CallContext extends Session {
   readonly masks: Masks
+  readonly allowsSecretTopics: boolean | undefined
   readonly audit: Audit
   readonly connectUrl: string | undefined
   readonly sqlUrl: string | undefined

@@ -1,8 +1,9 @@
 import { type ConfigSetting, succeeded } from '@ottla/client'
 import { expandUnits, HIDDEN_SECRET, healthStatus, isSecretSetting } from '@ottla/operations'
 import { z } from 'zod'
+import { requireChangeable } from '../service-topic-guard.ts'
 import type { SilentBroker } from '../watch/broker-probe.ts'
-import { hasController, isUnhealthy, largestOf, type Sample, sumOf } from '../watch/sample.ts'
+import { hasController, isUnhealthy, largestOf, type Sample, sumOf, sumRates } from '../watch/sample.ts'
 import { call, listing, name, pageOf, requireController, whole } from './call.ts'
 import { withLagTrends } from './charts.ts'
 import { groupRow } from './groups.ts'
@@ -83,7 +84,9 @@ export const clusterReads = {
     const groups = [...sample.groups.values()]
     const unhealthy = [...sample.topics.values()].flatMap(({ partitions }) => partitions.filter(isUnhealthy))
     const brokers = brokerRows(sample, context.watch.silentBrokers)
-    const busiest = [...topics].sort((a, b) => b.rate - a.rate || b.records - a.records).slice(0, TOP_ROWS)
+    const busiest = [...topics]
+      .sort((a, b) => (b.rate ?? 0) - (a.rate ?? 0) || b.records - a.records)
+      .slice(0, TOP_ROWS)
     const furthest = [...groups].sort((a, b) => b.lag - a.lag).slice(0, TOP_ROWS)
     const isStale = context.watch.failure !== undefined || context.watch.silentBrokers.length > 0
     const isFull = ({ totalBytes = 0, usableBytes = 0 }) => usableBytes < totalBytes / 10
@@ -103,7 +106,7 @@ export const clusterReads = {
       offline: unhealthy.filter(({ leader }) => leader < 0).length,
       underReplicated: unhealthy.filter(({ leader }) => leader >= 0).length,
       groups: groups.length,
-      rate: sumOf(topics, ({ rate }) => rate),
+      rate: sumRates(topics),
       bytes: topics.some(({ bytes }) => bytes !== undefined) ? sumOf(topics, ({ bytes }) => bytes) : undefined,
       lag: sumOf(groups, ({ lag }) => lag),
       lagSeconds: largestOf(groups, ({ lagSeconds }) => lagSeconds),
@@ -178,6 +181,7 @@ export const clusterChanges = {
   'change-setting': call(
     { ...resource, setting: name, value: z.string().nullable() },
     async ({ client }, { type, name, setting, value }) => {
+      if (type === 'topic') await requireChangeable(client, name)
       succeeded(
         await client.admin.configs.alter([
           {

@@ -2,6 +2,7 @@ import { HttpError } from '@ottla/http-server'
 import { estimateRecords, isDeadLetter, replayDeadLetters, summarizeDeadLetters } from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
 import { z } from 'zod'
+import { requireChangeable, requireNoSecrets } from '../service-topic-guard.ts'
 import { type CallContext, call, name, whole } from './call.ts'
 
 /** The console reads the whole topic while the browser waits, so it leaves larger topics to the CLI. */
@@ -32,7 +33,9 @@ export const deadLetterReads = {
     return { hasDeadLetters: false }
   }),
 
-  'dead-letters': call({ topic: name }, async ({ client, masks, ended }, { topic }) => {
+  'dead-letters': call({ topic: name }, async (context, { topic }) => {
+    const { client, masks, ended } = context
+    await requireNoSecrets(context, topic)
     const metadata = await client.topic(topic, { fresh: true, allowAutoTopicCreation: false })
     if ((await estimateRecords(client.admin, metadata)) > RECORDS_MAX) {
       throw new HttpError(413, `${topic} has more than ${RECORDS_MAX} messages; use ottla dead-letters`)
@@ -66,7 +69,12 @@ export const deadLetterChanges = {
     },
     async (context, replay) => {
       const { topic, sources, to } = replay
-      for (const source of sources) requireSameMasks(context, topic, to ?? source ?? topic)
+      // A replay copies records, and so would move secrets to a topic that anyone may read.
+      await requireNoSecrets(context, topic)
+      for (const target of new Set(sources.map((source) => to ?? source ?? topic))) {
+        requireSameMasks(context, topic, target)
+        await requireChangeable(context.client, target)
+      }
       const key = `${(await context.watch.current()).clusterId}/${topic}`
       if (replaying.has(key)) throw new HttpError(409, `The dead letters of ${topic} are already being replayed`)
       replaying.add(key)

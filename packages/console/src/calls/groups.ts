@@ -1,7 +1,7 @@
 import { type Client, succeeded, type TopicPartition } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
 import { z } from 'zod'
-import { type GroupSample, largestOf, type Sample, sumOf } from '../watch/sample.ts'
+import { type GroupSample, largestOf, type Sample, sumOf, sumRates } from '../watch/sample.ts'
 import { type CallContext, call, listing, name, pageOf, sampled, whole } from './call.ts'
 import { withLagTrends } from './charts.ts'
 import { describeGroup, kindOf } from './group-members.ts'
@@ -60,7 +60,7 @@ export const groupReads = {
       lag: sumOf(assignment, (place) => lags.get(keyOf(place))),
     }))
     const topics = [...new Set(positions.map(({ topic }) => topic))]
-    const writeRate = sumOf(topics, (topic) => sample.topics.get(topic)?.rate)
+    const writeRate = sumRates(topics.map((topic) => sample.topics.get(topic)))
     const unpaged = { q: '', sort: '', page: 0 }
     return {
       ...groupRow(group),
@@ -89,7 +89,7 @@ export const groupReads = {
 
 function topicNode(topic: string, { positions }: GroupSample, { topics }: Sample) {
   const lag = sumOf(positions, (one) => (one.topic === topic ? one.lag : 0))
-  return { topic, rate: topics.get(topic)?.rate ?? 0, lag }
+  return { topic, rate: topics.get(topic)?.rate, lag }
 }
 
 /** Returns the offsets that a reset would set, clamped to each partition's range. */

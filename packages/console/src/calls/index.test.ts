@@ -314,6 +314,48 @@ it('writes, shows and finds binary keys, which are not mistaken for schema ids',
   await expect(served.search({ ...types, key: 'c-17' })).rejects.toThrow("'c-17' is not a valid long")
 })
 
+it('rejects every change to the topics of services, also under other names, and reads of their secrets', async () => {
+  const properties = { 'connector.class': 'JdbcSink', 'connection.password': 'hunter2' }
+  const renamed = {
+    'shop-settings': { key: 'connector-out', value: JSON.stringify({ properties }) },
+    'shop-positions': { key: '["in",{"table":"orders"}]', value: '{"id":7}' },
+    'shop-states': { key: 'status-connector-out', value: '{"state":"RUNNING"}' },
+    'shop-types': { key: '{"keytype":"NOOP","magic":0}', value: null },
+  }
+  const compacted = { ...renamed, 'shop-tasks': { key: 'task-17-1', value: '{"title":"Pack"}' } }
+  const configs = { 'cleanup.policy': 'compact' }
+  succeeded(await client.admin.topics.create(Object.keys(compacted).map((name) => ({ name, configs }))))
+  for (const [topic, record] of Object.entries(compacted)) await client.produce(topic, [record])
+  const text = { format: 'text', text: 'x' }
+  for (const name of ['__consumer_offsets', '_schemas', 'mm2-offsets.east.internal', ...Object.keys(renamed)]) {
+    for (const [action, input] of [
+      ['delete-topic', { name }],
+      ['empty-topic', { name }],
+      ['add-partitions', { name, count: 99 }],
+      ['change-setting', { type: 'topic', name, setting: 'cleanup.policy', value: 'delete' }],
+      ['write-message', { topic: name, key: text, value: text, headers: [] }],
+      ['copy-message', { topic: 'shop-tasks', partition: 0, offset: 0, to: name }],
+      ['replay-dead-letters', { topic: 'shop-tasks', ends: [1], sources: [null], to: name }],
+    ] as const) {
+      await refused(action, input, `${name} is an internal topic`)
+    }
+  }
+  for (const topic of ['connect-configs', '_dek_registry_keys', 'shop-settings']) {
+    await expect(served.search({ topic })).rejects.toThrow('--allow-secret-topics')
+    for (const path of ['export?format=csv', 'download?part=value', 'message?', 'dead-letters?']) {
+      expect((await served.ask(`/api/${path}&topic=${topic}&partition=0&offset=0`)).status).toBe(403)
+    }
+    await refused('replay-dead-letters', { topic, ends: [1], sources: [null], to: 'shop-tasks' }, 'secret-topics')
+  }
+  expect((await served.search({ topic: 'shop-types' })).messages).toHaveLength(1)
+  await refused('empty-topic', { name: 'shop-tasks' }, 'shop-tasks is compacted')
+  await refused('delete-group', { id: 'nobody' }, 'group nobody: ')
+  await change('delete-topic', { name: 'shop-tasks' })
+  const { busiest } = await served.read('overview')
+  expect(busiest.map(({ name }) => name)).not.toContain('_schemas')
+  expect((await served.read('topics', { q: '_schemas' })).rows).toEqual([])
+})
+
 it('decodes the records of __consumer_offsets', async () => {
   await create('invoices')
   await client.admin.groups.commit('billing', [{ topic: 'invoices', partition: 0, offset: 0 }])

@@ -1,6 +1,8 @@
 import { succeeded } from '@ottla/client'
+import { HttpError } from '@ottla/http-server'
 import { expandAllUnits, requireLeader } from '@ottla/operations'
 import { z } from 'zod'
+import { requireChangeable } from '../service-topic-guard.ts'
 import { isUnhealthy, largestOf, type TopicSample } from '../watch/sample.ts'
 import { type CallContext, call, listing, name, pageOf, sampled, whole, withRows } from './call.ts'
 import { trendOf } from './charts.ts'
@@ -82,17 +84,26 @@ export const topicChanges = {
   ),
 
   'delete-topic': call({ name }, async ({ client }, { name }) => {
+    await requireChangeable(client, name)
     succeeded(await client.admin.topics.delete([name]))
   }),
 
   'add-partitions': call({ name, count }, async ({ client }, { name, count }) => {
+    await requireChangeable(client, name)
     succeeded(await client.admin.topics.createPartitions([{ topic: name, count }]))
   }),
 
   'empty-topic': call({ name }, async ({ client }, { name: topic }) => {
+    await requireChangeable(client, topic)
     // The console's latest snapshot of the cluster may lack partitions that were added after it was taken.
     const { partitions } = await client.topic(topic, { fresh: true, allowAutoTopicCreation: false })
     const ends = partitions.map(({ partition }) => ({ topic, partition, offset: -1 }))
-    succeeded(await client.admin.topics.deleteRecords(ends))
+    const outcomes = await client.admin.topics.deleteRecords(ends)
+    // Brokers return this error from DeleteRecords for only one reason, and send no message with it.
+    if (outcomes.some(({ error }) => error?.errorName === 'POLICY_VIOLATION')) {
+      const reason = `${topic} is compacted, and messages can only be deleted if cleanup.policy includes delete`
+      throw new HttpError(400, `POLICY_VIOLATION: ${reason}`)
+    }
+    succeeded(outcomes)
   }),
 }

@@ -14,6 +14,7 @@ import { GuardedFilter } from '@ottla/record-io/guarded-filter'
 import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
 import { JsonRecords, type JsonStyle } from '@ottla/serdes/schemas'
 import { z } from 'zod'
+import { requireNoSecrets } from '../service-topic-guard.ts'
 import { type MaskedRecord, type Masks, masked } from './masks.ts'
 
 const flag = z.stringbool().default(false)
@@ -43,6 +44,7 @@ export interface SelectionSources {
   readonly client: Client
   readonly registry: RegistryClient | undefined
   readonly masks: Masks
+  readonly allowsSecretTopics?: boolean | undefined
 }
 
 const FILTER_LIMITS = { timeMs: 1_000, memoryBytes: 128 * 1024 * 1024 }
@@ -68,6 +70,7 @@ export class Selection {
    */
   static async open(query: MessageQuery, sources: SelectionSources, signal: AbortSignal): Promise<Selection> {
     const { topic, keyType, valueType } = query
+    await requireNoSecrets(sources, topic)
     if ((keyType ?? valueType) !== undefined && sources.masks.fieldsOf(topic).size > 0) {
       throw new UsageError(
         'A topic with masked fields cannot be read as numbers or UUIDs, which could show the hidden bytes',

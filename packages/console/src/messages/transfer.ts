@@ -11,6 +11,7 @@ import {
   jsonLineReader,
 } from '@ottla/record-io'
 import { csvEntries } from '@ottla/record-io/csv'
+import { requireChangeable } from '../service-topic-guard.ts'
 import { type Range, readRange } from './ranges.ts'
 import type { Search } from './search.ts'
 
@@ -32,7 +33,10 @@ export async function* exportText(
   if (format === 'csv') yield csvLine(CSV_COLUMNS, ',')
   for (const range of ranges) {
     for await (const records of readRange(client, query, range, signal)) {
-      const chosen = await selection.selectForExport(records, signal)
+      // CSV is for people and spreadsheets, so it has Avro's readable form, in which decimals are numbers.
+      const chosen = await (format === 'csv'
+        ? selection.select(records, signal)
+        : selection.selectForExport(records, signal))
       const lines =
         format === 'csv'
           ? chosen.filter((one) => !one.isControl).map((one) => exportRow(one, ','))
@@ -57,7 +61,7 @@ export async function recordsOfFile(file: ImportedFile): Promise<RecordToProduce
   } catch (error) {
     // The parsers' errors name CLI flags; replace them with the form's field names.
     const inFields = (text: string) => text.replace('--key-column', 'Key column').replace('--encoding', 'Encoding')
-    if (error instanceof Error) error.message = inFields(error.message).replace(/, and --delimiter.*/, '')
+    if (error instanceof Error) error.message = inFields(error.message).replace(/, (and --delimiter|or use --).*/, '')
     throw error
   }
   return records
@@ -86,6 +90,7 @@ async function* jsonRecords({ bytes, keyColumn }: ImportedFile): AsyncGenerator<
 
 /** Produces to an existing topic, and returns the count and the last record's partition and offset. */
 export async function writeRecords(client: Client, topic: string, records: readonly RecordToProduce[]) {
+  await requireChangeable(client, topic)
   const { partitions } = await client.topic(topic, { fresh: true, allowAutoTopicCreation: false })
   const beyond = records.find(({ partition = 0 }) => partition >= partitions.length)
   if (beyond !== undefined) throw new HttpError(400, `${topic} has no partition ${beyond.partition}`)

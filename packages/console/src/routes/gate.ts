@@ -85,8 +85,9 @@ export class Gate {
       throw new HttpError(503, `The console is not connected to this cluster: ${this.outage}`)
     }
     if (session === undefined) throw new HttpError(401, 'Sign in first')
-    const { connectUrl, sqlUrl } = this.options
-    return { ...session, masks: this.#masks, audit: this.audit, connectUrl, sqlUrl, recorder: this.sessions.own?.watch }
+    const { connectUrl, sqlUrl, allowsSecretTopics } = this.options
+    const shared = { masks: this.#masks, audit: this.audit, connectUrl, sqlUrl, allowsSecretTopics }
+    return { ...session, ...shared, recorder: this.sessions.own?.watch }
   }
 
   requireToken({ token }: CallContext, given: unknown): void {

@@ -1,10 +1,10 @@
 import type { Client } from '@ottla/client'
 import type { Timer } from '@ottla/platform'
-import type { History } from '@ottla/platform/history'
+import { type History, NO_VALUE } from '@ottla/platform/history'
 import { metadataApi } from '@ottla/protocol/messages'
 import { BrokerProbe, type SilentBroker } from './broker-probe.ts'
 import { RecordAges } from './record-ages.ts'
-import { largestOf, type Sample, sumOf } from './sample.ts'
+import { largestOf, type Sample, sumOf, sumRates } from './sample.ts'
 import { takeSample } from './take-sample.ts'
 
 export interface WatchOptions {
@@ -41,11 +41,6 @@ export class ClusterWatch {
   readonly #ages: RecordAges
   readonly #probe: BrokerProbe
   readonly #listeners = new Set<() => void>()
-  /**
-   * The earlier sample from which rates are calculated. It is not always the previous one: a change made in the console
-   * triggers an immediate extra sample, and a rate over so short an interval would be noise.
-   */
-  #ratesFrom: Sample | undefined
   #sampling: Promise<void> | undefined
   /** When the attempt in flight started, on the monotonic clock. */
   #startedMs: number | undefined
@@ -142,13 +137,12 @@ export class ClusterWatch {
   }
 
   async #attempt(): Promise<void> {
-    const { client, everyMs, isAlwaysOn } = this.#options
+    const { client, isAlwaysOn } = this.#options
     const startMs = client.clock.monotonicMs()
     this.#startedMs = startMs
     this.#wasStalled = this.silentBrokers.length > 0
     try {
-      if (this.#ratesFrom === undefined || this.#ageMs() >= everyMs / 2) this.#ratesFrom = this.latest
-      this.latest = await takeSample(client, this.#ages, this.#ratesFrom)
+      this.latest = await takeSample(client, this.#ages, this.latest)
       this.failure = undefined
       await this.history.add(this.latest.clusterId, Math.floor(this.latest.atMs / 1000), figuresOf(this.latest))
     } catch (error) {
@@ -185,8 +179,8 @@ async function pingBroker(client: Client, id: number): Promise<void> {
  */
 function* figuresOf({ topics, groups }: Sample): Generator<[string, number, number]> {
   const own = [...topics.values()].filter(({ isInternal }) => !isInternal)
-  yield ['topics', sumOf(own, ({ rate }) => rate), sumOf(own, ({ bytes }) => bytes)]
+  yield ['topics', sumRates(own) ?? NO_VALUE, sumOf(own, ({ bytes }) => bytes)]
   yield ['groups', sumOf(groups.values(), ({ lag }) => lag), largestOf(groups.values(), (one) => one.lagSeconds)]
-  for (const { name, rate, bytes = 0 } of topics.values()) yield [`topic:${name}`, rate, bytes]
+  for (const { name, rate = NO_VALUE, bytes = 0 } of topics.values()) yield [`topic:${name}`, rate, bytes]
   for (const { id, lag, lagSeconds } of groups.values()) yield [`group:${id}`, lag, lagSeconds]
 }

@@ -1,5 +1,6 @@
 import type { DescribedBroker, LogDirectory, PartitionMetadata, TopicTiering } from '@ottla/client'
 import type { HealthFinding } from '@ottla/operations'
+import type { RateMeter } from './rate-meter.ts'
 
 /** What a user sees of a cluster at one moment. */
 export interface Sample {
@@ -36,8 +37,10 @@ export interface TopicSample {
   bytes: number | undefined
   /** The state of remote storage; `undefined` if the topic is not tiered or the user may not describe the cluster. */
   tiering: TopicTiering | undefined
-  /** Records written per second since the previous sample. */
-  rate: number
+  /** Records written per second; `undefined` until `meter` has measured for long enough. */
+  rate: number | undefined
+  /** Passes from each sample to the next. */
+  readonly meter: RateMeter
   /** The largest lag of any group on this topic. */
   lag: number
 }
@@ -60,14 +63,21 @@ export interface GroupSample {
   readonly lag: number
   /** The age of the oldest record that the group has not committed. */
   lagSeconds: number
-  /** Offsets committed per second since the previous sample. */
-  rate: number
+  /** Offsets committed per second; `undefined` until `meter` has measured for long enough. */
+  rate: number | undefined
+  readonly meter: RateMeter
 }
 
 export function sumOf<T>(items: Iterable<T>, figureOf: (item: T) => number | undefined): number {
   let sum = 0
   for (const item of items) sum += figureOf(item) ?? 0
   return sum
+}
+
+/** Adds up the rates that are known. The sum is unknown if there are topics, but none has been measured yet. */
+export function sumRates(topics: readonly ({ readonly rate: number | undefined } | undefined)[]): number | undefined {
+  const isUnknown = topics.length > 0 && topics.every((topic) => topic?.rate === undefined)
+  return isUnknown ? undefined : sumOf(topics, (topic) => topic?.rate)
 }
 
 export function largestOf<T>(items: Iterable<T>, figureOf: (item: T) => number): number {

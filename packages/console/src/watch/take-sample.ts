@@ -1,8 +1,10 @@
 import { type Client, type GroupListing, isRetriableError, type TopicPartition } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
+import { serviceTopicNamed } from '@ottla/client/service-topics'
 import { checkControllers, checkStorage, isOutage, listAtCoordinators, sumTiering } from '@ottla/operations'
 import { type Clock, inTurns, nextTurn } from '@ottla/platform'
 import { consumerLag, KafkaError } from '@ottla/protocol'
+import { RateMeter } from './rate-meter.ts'
 import type { RecordAges } from './record-ages.ts'
 import {
   type BrokerSample,
@@ -28,10 +30,13 @@ interface CommittedGroup extends GroupListing {
  */
 const AT_ONCE = 1_000
 const NO_CONTROLLER = 'No active controller responds, so the leaders and in-sync replicas that are shown may be stale.'
+const WRITE_WINDOW_MS = 15_000
+/** This is longer than the 30 seconds after which Streams commits by default. */
+const COMMIT_WINDOW_MS = 35_000
 
 /**
- * Takes a snapshot of the cluster's brokers, topics and groups, yielding regularly to the event loop. Rates are
- * calculated against the earlier snapshot `before`.
+ * Takes a snapshot of the cluster's brokers, topics and groups, yielding regularly to the event loop. The
+ * measurement of rates continues from the previous snapshot, `before`.
  */
 export async function takeSample(client: Client, ages: RecordAges, before: Sample | undefined): Promise<Sample> {
   const { clock } = client
@@ -42,7 +47,7 @@ export async function takeSample(client: Client, ages: RecordAges, before: Sampl
       gaps.push(`${what} could not be read: ${error.message}`)
       return []
     })
-  const [cluster, topics] = await Promise.all([describeCluster(client), listTopics(client)])
+  const [cluster, topics] = await Promise.all([describeCluster(client), listTopics(client, before)])
   const alive = cluster.brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id)
   const [committed, controllers, { brokers, tiering, storage }] = await Promise.all([
     // Fetch committed offsets before end offsets, so that no lag is negative.
@@ -55,17 +60,17 @@ export async function takeSample(client: Client, ages: RecordAges, before: Sampl
   ])
   if (!hasController({ findings: controllers })) gaps.unshift(NO_CONTROLLER)
   const atMs = clock.now()
-  const seconds = before === undefined ? 0 : (atMs - before.atMs) / 1000
   const groups = new Map<string, GroupSample>()
   await addSizes(clock, topics, brokers)
   for (const [name, sums] of tiering) {
     const topic = topics.get(name)
     if (topic !== undefined) topic.tiering = sums
   }
-  await inTurns(clock, topics.values(), (topic) => addTotals(topic, before?.topics.get(topic.name), seconds))
+  await inTurns(clock, topics.values(), (topic) => addTotals(topic, before?.topics.get(topic.name), atMs))
   await inTurns(clock, committed, (listed) => {
-    const group = groupOf(listed, topics)
-    group.rate = commitRate(group, before?.groups.get(group.id), seconds)
+    const earlier = before?.groups.get(listed.groupId)
+    const group = groupOf(listed, topics, earlier?.meter ?? new RateMeter(COMMIT_WINDOW_MS))
+    group.rate = commitRate(group, earlier, atMs)
     groups.set(group.id, group)
   })
   await addLagSeconds([...groups.values()], { clock, topics, ages, atMs })
@@ -97,21 +102,21 @@ function describeCluster({ admin }: Client) {
   })
 }
 
-async function listTopics(client: Client): Promise<Topics> {
+async function listTopics(client: Client, before: Sample | undefined): Promise<Topics> {
   const topics = new Map<string, TopicSample>()
   await inTurns(client.clock, await client.admin.topics.list(), ({ name, isInternal, partitions: known }) => {
     // Avoid spread: in Node 20, each spread copy that later gains fields gets its own hidden class, which slows reads.
     const partitions = known.map((one): PartitionSample => Object.assign({}, one))
     topics.set(name, {
       name,
-      // Kafka does not mark this topic as internal, but deleting it loses every remote segment.
-      isInternal: isInternal || name === '__remote_log_metadata',
+      isInternal: isInternal || serviceTopicNamed(name) !== undefined,
       partitions,
       groups: [],
       records: 0,
       bytes: undefined,
       tiering: undefined,
-      rate: 0,
+      rate: undefined,
+      meter: before?.topics.get(name)?.meter ?? new RateMeter(WRITE_WINDOW_MS),
       lag: 0,
     })
   })
@@ -188,19 +193,26 @@ async function addSizes(clock: Clock, topics: Topics, brokers: readonly BrokerSa
   }
 }
 
-function addTotals(topic: TopicSample, before: TopicSample | undefined, seconds: number): void {
+function addTotals(topic: TopicSample, before: TopicSample | undefined, atMs: number): void {
   const { partitions } = topic
   topic.records = sumOf(partitions, ({ start, end }) => distance(start, end))
   if (partitions.some(({ bytes }) => bytes !== undefined)) topic.bytes = sumOf(partitions, ({ bytes }) => bytes)
   const written = sumOf(partitions, ({ partition, end }) => distance(before?.partitions[partition]?.end, end))
-  topic.rate = seconds > 0 ? written / seconds : 0
+  // Records that arrive while an end offset is unknown are never counted.
+  const known = ({ partitions }: TopicSample) => sumOf(partitions, ({ end }) => Number(end !== undefined))
+  const isComparable = before !== undefined && known(topic) > 0 && known(before) === known(topic)
+  topic.rate = topic.meter.add(atMs, isComparable ? written : undefined)
 }
 
 function distance(from: number | undefined, to: number | undefined): number {
   return from === undefined || to === undefined ? 0 : Math.max(0, to - from)
 }
 
-function groupOf({ groupId: id, type, protocolType, state, offsets }: CommittedGroup, topics: Topics): GroupSample {
+function groupOf(
+  { groupId: id, type, protocolType, state, offsets }: CommittedGroup,
+  topics: Topics,
+  meter: RateMeter,
+): GroupSample {
   const positions: Position[] = []
   const lags = new Map<TopicSample, number>()
   for (const { topic, partition, offset, lag: told } of offsets) {
@@ -215,7 +227,8 @@ function groupOf({ groupId: id, type, protocolType, state, offsets }: CommittedG
     topic.groups.push(id)
     topic.lag = Math.max(topic.lag, lag)
   }
-  return { id, type, protocolType, state, positions, lag: sumOf(lags.values(), (lag) => lag), lagSeconds: 0, rate: 0 }
+  const lag = sumOf(lags.values(), (one) => one)
+  return { id, type, protocolType, state, positions, lag, lagSeconds: 0, rate: undefined, meter }
 }
 
 async function addLagSeconds(
@@ -240,8 +253,12 @@ async function addLagSeconds(
   for (const group of groups) group.lagSeconds = largestOf(group.positions, ({ lagSeconds }) => lagSeconds)
 }
 
-function commitRate({ positions }: GroupSample, before: GroupSample | undefined, seconds: number): number {
-  if (before === undefined || seconds <= 0) return 0
+function commitRate({ positions, lag, meter }: GroupSample, before: GroupSample | undefined, atMs: number) {
+  // A group has no positions before its first commit, and while its coordinator is unavailable.
+  if (!before?.positions.length || positions.length === 0) return meter.add(atMs, undefined)
   const offsets = new Map(before.positions.map(({ topic, partition, offset }) => [`${topic}/${partition}`, offset]))
-  return sumOf(positions, (one) => distance(offsets.get(`${one.topic}/${one.partition}`), one.offset)) / seconds
+  const committed = sumOf(positions, (one) => distance(offsets.get(`${one.topic}/${one.partition}`), one.offset))
+  const rate = meter.add(atMs, committed)
+  // A rate of 0 with lag is the sign of a stuck group, but this one may only commit rarely.
+  return rate === 0 && lag > 0 && !meter.isFull ? undefined : rate
 }

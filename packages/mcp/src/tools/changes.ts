@@ -1,7 +1,7 @@
 import { expandAllUnits, expandUnits } from '@ottla/operations'
 import { UsageError } from '@ottla/record-io'
 import { z } from 'zod'
-import { index, name, parseTime, settingValue, type ToolContext, tool } from '../tool.ts'
+import { index, name, parseTime, settingValue, tool } from '../tool.ts'
 import { sqlText } from './sql.ts'
 
 const UNITS = 'Durations and sizes may have units, as in 7d or 1GiB'
@@ -35,9 +35,7 @@ export const clusterChangeTools = [
     description: 'Deletes a topic with all its records. This cannot be undone.',
     input: { topic: name },
     effect: 'destroys',
-    needsSnapshot: true,
     async run({ topic }, { operations }) {
-      await rejectInternalTopic(topic, operations)
       await operations.change('delete-topic', { name: topic })
       return done
     },
@@ -52,9 +50,7 @@ export const clusterChangeTools = [
       value: settingValue.nullable().describe(`${UNITS}; null restores the default`),
     },
     effect: 'destroys',
-    needsSnapshot: true,
     async run({ topic, setting, value }, { operations }) {
-      await rejectInternalTopic(topic, operations)
       const change = { setting, value: value === null ? null : expandUnits(setting, String(value)) }
       await operations.change('change-setting', { type: 'topic', name: topic, ...change })
       return done
@@ -117,12 +113,6 @@ export const clusterChangeTools = [
     },
   }),
 ]
-
-/** Brokers let an administrator delete or expire their internal topics, which loses the state of every group. */
-async function rejectInternalTopic(topic: string, operations: ToolContext['operations']): Promise<void> {
-  if (!(await operations.read('topic', { name: topic })).isInternal) return
-  throw new UsageError(`${topic} is an internal topic of the brokers. This server does not change or delete it.`)
-}
 
 export const connectorChangeTools = [
   tool({

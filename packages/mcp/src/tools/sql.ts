@@ -143,7 +143,10 @@ async function rejectSourcesWithSecrets({ operations, signal }: ToolContext, har
     })
     if (found?.partitions !== 1 || found.records === 0) continue
     for (const from of ['oldest', 'newest']) {
-      const { messages } = await operations.search({ topic, from }, { rest: undefined, signal })
+      const { messages } = await operations.search({ topic, from }, { rest: undefined, signal }).catch((error) => {
+        if (toHttpError(error)?.statusCode !== 403) throw error
+        throw new UsageError(`SQL is disabled while ${name} reads ${topic}. ${error.message}`, { cause: error })
+      })
       if (!messages.some(({ isMasked }) => isMasked)) continue
       throw new UsageError(`SQL is disabled while ${name} reads ${topic}, which has the passwords of connectors.`)
     }

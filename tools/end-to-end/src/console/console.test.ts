@@ -317,8 +317,12 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       const key = Buffer.from('0020000000000001', 'hex')
       await client.produce('letters', [{ key, value: 'Dear customer,\r\nyour order\r\n' }])
       await open('/topic?name=letters')
+      const typed = page.getByLabel('Key', { exact: true })
+      await typed.fill('9007199254740993')
+      await page.getByLabel('Control records').check()
       await page.getByLabel('Key type').selectOption('long')
       await expectRows('9007199254740993')
+      expect(await typed.inputValue()).toBe('9007199254740993')
       await follow('0')
       await done('Edit and write', { value: 'Dear customer,\nyour refund\n' })
       const written = []

@@ -47,7 +47,7 @@ describe.skipIf(!hasBrowser)('a tour of two clusters, with axe-core', () => {
       'cluster-name': 'shop',
       clusters: `three=${join(folder, 'three')},gone=${join(folder, 'gone')}`,
     }).map(([name, value]) => `--${name}=${value}`)
-    startConsole = () => ConsoleProcess.start(shop.broker.bootstrap, ...flags)
+    startConsole = () => ConsoleProcess.start(shop.broker.bootstrap, ...flags, '--allow-secret-topics')
     served = await startConsole()
     client = await connect({ bootstrapServers: shop.broker.bootstrap })
     await client.admin.topics.create(['orders', 'refunds', 'rejected', 'events'].map((name) => ({ name })))
@@ -91,8 +91,11 @@ describe.skipIf(!hasBrowser)('a tour of two clusters, with axe-core', () => {
     await open('/sql')
     await page.getByLabel('SQL statements').fill("PRINT 'connect-configs' FROM BEGINNING;")
     await press('Run')
-    await sees('"db.password":"(hidden)"')
+    await sees('ksql.secret.topics.readable')
     expect((await textOf('main')) + served.output).not.toContain('hunter2')
+    await page.getByLabel('SQL statements').fill("PRINT 'connect-status' FROM BEGINNING;")
+    await press('Run')
+    await sees('status-connector-archive')
     await inspect('sql results')
   })
 

@@ -1,4 +1,5 @@
 import { type Client, type Operation, type Producer, succeeded } from '@ottla/client'
+import { findSecretTopic, findServiceTopic, type ServiceTopic, serviceTopicNamed } from '@ottla/client/service-topics'
 import { RecentMap } from '@ottla/platform'
 import { ServiceError } from '../service-error.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
@@ -26,6 +27,7 @@ export class Permissions {
   readonly #isEnforced: boolean
   readonly #validMs: number
   readonly #readOnlyTopics: readonly RegExp[]
+  readonly #allowsSecrets: boolean
   readonly #granted = new WeakMap<SqlCaller, RecentMap<Granted>>()
 
   /** `isEnforced` is false if all callers share the server's login. */
@@ -33,6 +35,7 @@ export class Permissions {
     this.#isEnforced = isEnforced
     this.#validMs = settings.get('ksql.authorization.cache.expiry.time.secs') * 1000
     this.#readOnlyTopics = compileTopicPatterns(settings, 'ksql.readonly.topics')
+    this.#allowsSecrets = settings.get('ksql.secret.topics.readable')
   }
 
   /** Throws unless the user may perform the operation on the topic. */
@@ -43,11 +46,23 @@ export class Permissions {
     check: 'allows' | 'allowsOrIsMissing' = 'allows',
   ): Promise<void> {
     if (operation !== 'read') this.checkChangeable(topic)
+    // Every query passes here, so only the name is checked. Ending an old query uses the other check, and stays possible.
+    if (operation === 'read' && check === 'allows' && !this.#allowsSecrets)
+      rejectSecrets(topic, serviceTopicNamed(topic))
+    const service = operation === 'delete' ? await findServiceTopic(caller.client, topic) : undefined
+    if (service !== undefined && !service.isLog) {
+      throw new ServiceError('badStatement', `The topic ${topic} cannot be deleted, because it holds ${service.holds}.`)
+    }
     if (await this[check](caller, operation, topic)) return
     throw new ServiceError(
       'deniedByKafka',
       `The brokers' ACLs do not allow this user to ${operation} the topic ${topic}.`,
     )
+  }
+
+  /** Throws if the topic holds the secrets of a service, whatever its name, unless the operator allows that. */
+  async requireNoSecrets(caller: SqlCaller, topic: string): Promise<void> {
+    if (!this.#allowsSecrets) rejectSecrets(topic, await findSecretTopic(caller.client, topic))
   }
 
   /** Throws if the operator has made a topic read-only. */
@@ -87,6 +102,14 @@ export class Permissions {
     known.set(topic, { operations: operations ?? [], untilMs: nowMs + this.#validMs }, nowMs)
     return operations
   }
+}
+
+function rejectSecrets(topic: string, service: ServiceTopic | undefined): void {
+  if (!service?.hasSecrets) return
+  throw new ServiceError(
+    'badStatement',
+    `The topic ${topic} holds ${service.holds}. It can only be read if the server sets ksql.secret.topics.readable=true.`,
+  )
 }
 
 async function fetchOperations(client: Client, topic: string): Promise<readonly Operation[] | undefined> {

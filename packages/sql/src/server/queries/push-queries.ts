@@ -78,9 +78,10 @@ export class PushQueries {
     const id = createPushId(this.#context, statement.topic)
     const abort = new AbortController()
     const options = { queryId: id, session, sink, registry: this.#context.registry, signal: abort.signal }
-    return this.#execute({ id, statement: text, session, plan: undefined, sink, abort }, () =>
-      printTopic(statement, options),
-    )
+    return this.#execute({ id, statement: text, session, plan: undefined, sink, abort }, async () => {
+      await this.#context.permissions.requireNoSecrets(session.caller, statement.topic)
+      await printTopic(statement, options)
+    })
   }
 
   /** Ends a query normally. Returns false if the user has none with this id. */

@@ -77,6 +77,10 @@ export const serverSettings = {
     ],
     'Regular expressions for the topics that no statement may write to or delete.',
   ),
+  'ksql.secret.topics.readable': flag(
+    false,
+    "Whether statements may read internal topics that hold secrets, such as Connect's config topic.",
+  ),
   'ksql.properties.overrides.denylist': list([], 'More settings that a request may not override.'),
   'ksql.authorization.cache.expiry.time.secs': whole(
     10,

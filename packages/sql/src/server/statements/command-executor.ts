@@ -122,6 +122,10 @@ export class CommandExecutor {
       const others = [...catalog.queries.values()].filter(({ id }) => id !== query.id)
       checkCacheRoom(context.settings, 'persistent', cacheOf(query), others.map(cacheOf))
     }
+    const declared = change.kind === 'putSource' ? [change.source.topic] : []
+    for (const topic of query === undefined ? declared : inputTopicsOf(query)) {
+      await context.permissions.requireNoSecrets(session.caller, topic)
+    }
     // The topics that are still missing are checked again when they exist.
     await this.#authorize(change, catalog, session.caller, 'allowsOrIsMissing')
     for (const effect of prepared.effects) {
