@@ -12,6 +12,10 @@ import { build } from 'esbuild'
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const PAGE_BUNDLER = new URL('../console-page/bundle.mjs', import.meta.url)
 
+// esbuild is a Go program, which by default spends a quarter of a build on garbage collection.
+process.env.GOGC ??= '400'
+process.env.GOMEMLIMIT ??= '1200MiB'
+
 // Bundled CommonJS code calls `require`, which an ES module must create itself.
 const banner =
   "import { createRequire as createRequireOfBundle } from 'node:module'\nconst require = createRequireOfBundle(import.meta.url)"
@@ -87,7 +91,6 @@ export async function bundleApp(folderUrl, bundles) {
       },
       minifySyntax: true,
       legalComments: 'none',
-      sourcemap: true,
       metafile: true,
       write: false,
       logLevel: 'warning',

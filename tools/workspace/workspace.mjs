@@ -42,7 +42,7 @@ export function pnpmCommand() {
   const version = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).packageManager.split('@')[1]
   const onPath = spawnSync('pnpm', ['--version'], { cwd: root, encoding: 'utf8' })
   if (onPath.status === 0 && onPath.stdout.trim() === version) return ['pnpm']
-  return ['npm', 'exec', '--yes', '--loglevel=error', `--package=pnpm@${version}`, '--', 'pnpm']
+  return ['npm', 'exec', '--yes', '--prefer-offline', '--loglevel=error', `--package=pnpm@${version}`, '--', 'pnpm']
 }
 
 /**
