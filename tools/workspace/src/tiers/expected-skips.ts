@@ -5,6 +5,10 @@ const expectedSkips: readonly { readonly test: RegExp; readonly reason: string }
     reason: "The client's driver declares that it lacks a feature which the scenario needs.",
   },
   {
+    test: /clients\.test\.ts > confluent-kafka > transactions of another make /,
+    reason: 'confluent-kafka writes these transactions for the other clients, and its own witnesses have none.',
+  },
+  {
     test: /elasticsearch\/index\.test\.ts > with a real server > /,
     reason: 'Neither Debian nor conda-forge has OpenSearch. OTTLA_TEST_OPENSEARCH_URL names a running one.',
   },
