@@ -22,8 +22,10 @@ if (args.length > 0 && !['--second-tier', '--all'].includes(args[0])) {
   process.exit(await run(bin('vitest'), ['run', ...args]))
 }
 
-// Further checkers would each resolve the same types again. tsc already builds several packages at once.
-const [typesCode] = await Promise.all([runQuietly(bin('tsc'), ['-b', '--checkers', '1']), bundleProgram()])
+// Further checkers would each resolve the same types again. tsc already builds several packages at once. GOGC
+// makes it collect garbage less often.
+const compiling = runQuietly(bin('tsc'), ['-b', '--checkers', '1'], { env: { GOGC: '400', ...process.env } })
+const [typesCode] = await Promise.all([compiling, bundleProgram()])
 console.log(`${typesCode === 0 ? 'ok' : 'FAILED'}  types`)
 // tsc writes its output even if there are type errors, so one run reports all problems.
 const { main } = await import('./dist/tiers/main.js')
