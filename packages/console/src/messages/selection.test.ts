@@ -15,7 +15,7 @@ it.each([
   const read = vi.spyOn(JsonRecords.prototype, 'read').mockRejectedValue(new TypeError('4111 is not valid'))
   onTestFinished(() => read.mockRestore())
   const client = { clock: { monotonicMs: () => 0 } } as Client
-  const sources = { client, registry: {}, masks: new Masks(rules) } as SelectionSources
+  const sources = { client, registry: {}, masks: new Masks(rules), allowsSecretTopics: true } as SelectionSources
   const selection = await Selection.open(messageQuery.parse({ topic: 'orders' }), sources, new AbortController().signal)
   await selection.select([record as unknown as ConsumedRecord])
   expect(selection.notes).toEqual([expect.stringContaining(`could not be decoded: ${expected}`)])

@@ -48,12 +48,16 @@ it('cover every version of every message of Kafka', () => {
     'DeliveryLimitQuery 0',
     'DiskUseQuery 0',
     'DiskUseReport 0',
+    'ElectionCandidates 0',
+    'ElectionOptions 0',
     'LagHistoryAnswer 0',
     'LagHistoryQuery 0',
+    'LogEndReport 0',
     'SettingTime 0',
     'SettingTimeQuery 0',
     'TieringQuery 0',
     'TieringReport 0',
+    'WriteFailureReport 0',
   ])
 })
 
