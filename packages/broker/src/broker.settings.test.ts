@@ -4,7 +4,7 @@ import { camelCase, type Setting } from '@ottla/platform/config'
 import { describe, expect, it } from 'vitest'
 
 describe('the setting definitions', () => {
-  it('mark a setting as implemented only if some code reads it', () => {
+  it('mark a setting as implemented only if some code reads it', { tags: 'slow' }, () => {
     const packages = ['broker', 'broker-config', 'controller', 'metadata', 'security', 'tiered-storage']
     const code = packages.map((name) => sourceText(new URL(`../../${name}/src/`, import.meta.url))).join()
     const isRead = (name: string) =>

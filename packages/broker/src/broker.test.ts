@@ -245,6 +245,7 @@ describe('Broker in the simulator', () => {
 
   it.each(Array.from({ length: 8 }, (_, seed) => seed))(
     'loses nothing synced when the machine loses power (seed %i)',
+    { tags: 'slow' },
     async (seed) => {
       const world = new World(`power ${seed}`)
       const simulated = await SimulatedBroker.prepare(world, {

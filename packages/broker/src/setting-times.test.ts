@@ -38,30 +38,34 @@ async function timesOf({ admin, clock }: Client, resource: ConfigResource, inclu
 const set = ({ admin }: Client, resource: ConfigResource, name: string, value: string) =>
   admin.alterConfigs(resource, [{ name, operation: 'set', value }])
 
-it('reports when own and inherited settings were changed, only on request, and across a restart', () =>
-  withCluster({}, async (client, later, cluster) => {
-    const created = await later()
-    await client.admin.createTopic({ name: 't', configs: { 'retention.ms': '1000', 'segment.ms': '70000' } })
-    expect(await timesOf(client, topic)).toEqual({ 'retention.ms': created, 'segment.ms': created })
-    const changed = await later()
-    await set(client, topic, 'retention.ms', '2000')
-    await set(client, { type: 'broker', name: '' }, 'message.max.bytes', '5000')
-    await later()
-    await set(client, { type: 'broker', name: '' }, 'message.max.bytes', '5000')
-    const expected = { 'retention.ms': changed, 'segment.ms': created, 'max.message.bytes': changed }
-    expect(await timesOf(client, topic)).toEqual(expected)
-    expect(await timesOf(client, { type: 'broker', name: '2' })).toEqual({ 'message.max.bytes': changed })
-    expect(await timesOf(client, topic, false)).toEqual({})
-    await cluster.stop([2])
-    await cluster.start([2])
-    expect(await timesOf(client, topic)).toEqual(expected)
-    await client.admin.deleteTopics(['t'])
-    const createdAgain = await later()
-    await client.admin.createTopic({ name: 't', configs: { 'segment.ms': '70000' } })
-    expect(await timesOf(client, topic)).toEqual({ 'segment.ms': createdAgain, 'max.message.bytes': changed })
-  }))
+it(
+  'reports when own and inherited settings were changed, only on request, and across a restart',
+  { tags: 'slow' },
+  () =>
+    withCluster({}, async (client, later, cluster) => {
+      const created = await later()
+      await client.admin.createTopic({ name: 't', configs: { 'retention.ms': '1000', 'segment.ms': '70000' } })
+      expect(await timesOf(client, topic)).toEqual({ 'retention.ms': created, 'segment.ms': created })
+      const changed = await later()
+      await set(client, topic, 'retention.ms', '2000')
+      await set(client, { type: 'broker', name: '' }, 'message.max.bytes', '5000')
+      await later()
+      await set(client, { type: 'broker', name: '' }, 'message.max.bytes', '5000')
+      const expected = { 'retention.ms': changed, 'segment.ms': created, 'max.message.bytes': changed }
+      expect(await timesOf(client, topic)).toEqual(expected)
+      expect(await timesOf(client, { type: 'broker', name: '2' })).toEqual({ 'message.max.bytes': changed })
+      expect(await timesOf(client, topic, false)).toEqual({})
+      await cluster.stop([2])
+      await cluster.start([2])
+      expect(await timesOf(client, topic)).toEqual(expected)
+      await client.admin.deleteTopics(['t'])
+      const createdAgain = await later()
+      await client.admin.createTopic({ name: 't', configs: { 'segment.ms': '70000' } })
+      expect(await timesOf(client, topic)).toEqual({ 'segment.ms': createdAgain, 'max.message.bytes': changed })
+    }),
+)
 
-it('reports only that a value is older than the log if a snapshot has replaced its record', () => {
+it('reports only that a value is older than the log if a snapshot has replaced its record', { tags: 'slow' }, () => {
   const settings = { 'metadata.log.max.record.bytes.between.snapshots': '100', 'metadata.max.retention.bytes': '1' }
   return withCluster(settings, async (client, later) => {
     await client.admin.createTopic({ name: 't', configs: { 'segment.ms': '70000' } })

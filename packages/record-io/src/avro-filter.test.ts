@@ -108,7 +108,7 @@ it.each([
       '"on " + value.day + value.note == "on 2023-11-14gift"',
     ],
   ],
-])('matches an Avro record by %s', async (_name, expressions) => {
+])('matches an Avro record by %s', { tags: 'slow' }, async (_name, expressions) => {
   const filter = await ScriptFilter.compile(
     `[${expressions.join(',')}].every((result, index) => result || value.missing[index])`,
   )

@@ -15,7 +15,9 @@ async function compiled(expression: string, signal?: AbortSignal): Promise<Guard
   return filter
 }
 
-it('returns a result for each record, also for concurrent calls, and counts the records that threw', async () => {
+it('returns a result for each record, also for concurrent calls, and counts the records that threw', {
+  tags: 'slow',
+}, async () => {
   const filter = await compiled('offset === 3 ? topic.a.b : offset % 2 === 1')
   const many = Array.from({ length: 5_000 }, (_, index) => ({ ...records[0]!, offset: 10 + index }))
   const [few, all] = await Promise.all([filter.test(records), filter.test(many)])

@@ -30,12 +30,12 @@ it.each([
   ['/(a+)+b/.test("a".repeat(60))', 50, 'took more than 50 ms'],
   ['(() => { for (const all = []; ; ) all.push(new Uint8Array(1e6)) })()', 20_000, 'more than 32 MiB of memory'],
   ['(function deeper() { return deeper() + 1 })()', 20_000, 'stack overflow'],
-])('stops %s at a limit', async (expression, timeMs, text) => {
+])('stops %s at a limit', { tags: 'slow' }, async (expression, timeMs, text) => {
   const filter = await ScriptFilter.compile(expression, { timeMs, memoryBytes: 32 * 1024 * 1024 })
   expect(() => filter.matches(record)).toThrow(text)
 })
 
-it('treats JSON that is nested too deeply as text', async () => {
+it('treats JSON that is nested too deeply as text', { tags: 'slow' }, async () => {
   const filter = await ScriptFilter.compile('typeof value === "string"')
   expect(filter.matches({ ...record, value: Buffer.from('['.repeat(200_000)) })).toBe(true)
   expect(filter.matches(record)).toBe(true)

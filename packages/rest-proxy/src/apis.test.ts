@@ -135,7 +135,7 @@ it('creates, finds and deletes ACLs, and deletes none without a filter', async (
   await soon(async () => expect((await get('/acls')).data).toMatchObject([{ principal: 'User:other' }]))
 })
 
-it('shows a group with its lag, and every link leads to its resource', async () => {
+it('shows a group with its lag, and every link leads to its resource', { tags: 'slow' }, async () => {
   await kafka.client.admin.createTopic({ name: 'lagging', partitions: 2 })
   await kafka.client.produce(
     'lagging',

@@ -146,31 +146,40 @@ describe.each<[string, { schemaIdIn?: 'header' | 'prefix'; autoRegister?: boolea
   ['registers nothing', { autoRegister: false }],
   ['has no schema', { schema: undefined }],
 ])('a serde that %s', (variant, options) => {
-  test.each(Object.keys(programs))('works in the stores and topics of %s, also after a restart', async (program) => {
-    const applicationId = `${variant.replaceAll(' ', '-')}-${program}`
-    const typed = <T>(name: string, schema: object, more: typeof options) =>
-      topic(`${variant.replaceAll(' ', '-')}-${name}`, {
-        key: avro<string>({ registry, schema: { type: 'string' }, ...more } as never),
-        value: avro<T>({ registry, schema, ...more } as never),
+  test.each(Object.keys(programs))(
+    'works in the stores and topics of %s, also after a restart',
+    { tags: 'slow' },
+    async (program) => {
+      const applicationId = `${variant.replaceAll(' ', '-')}-${program}`
+      const typed = <T>(name: string, schema: object, more: typeof options) =>
+        topic(`${variant.replaceAll(' ', '-')}-${name}`, {
+          key: avro<string>({ registry, schema: { type: 'string' }, ...more } as never),
+          value: avro<T>({ registry, schema, ...more } as never),
+        })
+      const topicsFor = (more: typeof options) => ({
+        sums: typed<Sum>('sums', sumSchema(), more),
+        labels: typed<Label>('labels', labelSchema, more),
+        global: typed<Label>('global', labelSchema, more),
       })
-    const topicsFor = (more: typeof options) => ({
-      sums: typed<Sum>('sums', sumSchema(), more),
-      labels: typed<Label>('labels', labelSchema, more),
-      global: typed<Label>('global', labelSchema, more),
-    })
-    const [written, read] = [topicsFor({ schemaIdIn: options.schemaIdIn ?? 'prefix' }), topicsFor(options)]
-    for (const { name, key, value } of Object.values(written)) await prepareSerdes(name, key, value)
-    const builder = new StreamsBuilder()
-    const sides = { builder, left: builder.stream(read.sums), right: builder.stream(read.labels), labels: read.global }
-    const totals: unknown[] = []
-    programs[program]!(sides).foreach((sum) => void totals.push(sum?.total))
-    const driver = new TopologyTestDriver(builder.build(), { applicationId })
-    const producers = topicsFor({ schemaIdIn: options.schemaIdIn ?? 'prefix' })
-    await driver.createInputTopic(producers.labels).pipeInput('b', { label: 'tea' }, 1)
-    await driver.createInputTopic(producers.sums).pipeInput('a', { total: 7 }, 2)
-    await driver.restart()
-    await driver.createInputTopic(producers.sums).pipeInput('a', { total: 1 }, 20)
-    expect(totals).toContain(7)
-    expect(totals.includes(-1)).toBe(program === 'outerJoin')
-  })
+      const [written, read] = [topicsFor({ schemaIdIn: options.schemaIdIn ?? 'prefix' }), topicsFor(options)]
+      for (const { name, key, value } of Object.values(written)) await prepareSerdes(name, key, value)
+      const builder = new StreamsBuilder()
+      const sides = {
+        builder,
+        left: builder.stream(read.sums),
+        right: builder.stream(read.labels),
+        labels: read.global,
+      }
+      const totals: unknown[] = []
+      programs[program]!(sides).foreach((sum) => void totals.push(sum?.total))
+      const driver = new TopologyTestDriver(builder.build(), { applicationId })
+      const producers = topicsFor({ schemaIdIn: options.schemaIdIn ?? 'prefix' })
+      await driver.createInputTopic(producers.labels).pipeInput('b', { label: 'tea' }, 1)
+      await driver.createInputTopic(producers.sums).pipeInput('a', { total: 7 }, 2)
+      await driver.restart()
+      await driver.createInputTopic(producers.sums).pipeInput('a', { total: 1 }, 20)
+      expect(totals).toContain(7)
+      expect(totals.includes(-1)).toBe(program === 'outerJoin')
+    },
+  )
 })

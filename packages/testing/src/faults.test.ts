@@ -152,7 +152,9 @@ test.each([
   await kafka.topic('bills').expectRecords(['aborted', 'after'], { isolation: 'read-uncommitted' })
 })
 
-test('a cluster moves leaders and coordinators, loses a leader, and advances time by weeks', async () => {
+test('a cluster moves leaders and coordinators, loses a leader, and advances time by weeks', {
+  tags: 'slow',
+}, async () => {
   await using kafka = await startCluster({ topics: ['orders'], timeout })
   await using client = await clientOf(kafka)
   const orders = kafka.topic('orders')

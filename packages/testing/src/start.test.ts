@@ -92,7 +92,7 @@ describe('startBroker', () => {
   })
 })
 
-test('a cluster reloads its data from a directory', async () => {
+test('a cluster reloads its data from a directory', { tags: 'slow' }, async () => {
   const options = { brokers: 2, directory: folder(), timeout } as const
   const first = await startCluster(options)
   await first.topic('orders').produce('kept')

@@ -9,7 +9,9 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([kafka.stop(), other.stop()]))
 
-it('copies to another cluster byte for byte, and copies only new records on a second run', async () => {
+it('copies to another cluster byte for byte, and copies only new records on a second run', {
+  tags: 'slow',
+}, async () => {
   await kafka.client.admin.createTopic({ name: 'odd', partitions: 3, configs: { 'retention.ms': '-1' } })
   await kafka.client.produce('odd', awkwardRecords)
   const copy = (...args: string[]) => kafka.ottla('copy', 'odd', '--to-bootstrap-server', other.bootstrap, ...args)

@@ -67,7 +67,7 @@ async function openMcp(flags: Partial<McpFlags> = {}, env = {}) {
   return { call, callText, audited, tools: (await mcp.listTools()).tools }
 }
 
-it('shows topics, lag and schemas', async () => {
+it('shows topics, lag and schemas', { tags: 'slow' }, async () => {
   const { call } = await openMcp()
   expect(await call('describe_cluster')).toMatchObject({ brokers: [{ isUp: true }], offline: 0 })
   expect(await call('list_topics', { search: 'orders' })).toMatchObject({ rows: [{ name: 'orders', records: 60 }] })
@@ -98,7 +98,7 @@ it('returns every record once through cursors, within the size limit', async () 
   expect(JSON.parse(large).notes[0]).toMatch(/value has \d+ of 100000 characters/)
 })
 
-it('changes nothing by default, and leaves no topics or groups', async () => {
+it('changes nothing by default, and leaves no topics or groups', { tags: 'slow' }, async () => {
   const { call, callText, tools } = await openMcp()
   const names = async () => ({
     topics: (await client.admin.topics.list()).map(({ name }) => name).sort(),

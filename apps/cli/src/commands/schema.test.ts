@@ -70,7 +70,9 @@ const record = (name: string, ...fields: object[]) => ({ type: 'record', name, n
 const id = { name: 'id', type: 'long' }
 const json = async (...args: string[]) => JSON.parse((await run(...args, '-o', 'json')).out)
 
-it('registers a file and the neighbouring files that it references once, and returns it as a file', async () => {
+it('registers a file and the neighbouring files that it references once, and returns it as a file', {
+  tags: 'slow',
+}, async () => {
   save('avro/customer.avsc', record('Customer', { name: 'name', type: 'string' }))
   const order = save('avro/order.avsc', record('Order', id, { name: 'customer', type: 'Customer' }))
   const rows = [
@@ -168,7 +170,7 @@ it('prints or writes the types of a directory and of subjects as one module', as
   expect((await run('types', 'nowhere')).err).toBe('nowhere is neither a file nor a schema of the registry')
 })
 
-it('produces and consumes records with schemas, returning identical JSON', async () => {
+it('produces and consumes records with schemas, returning identical JSON', { tags: 'slow' }, async () => {
   const order = save('p/order.avsc', record('Order', id, { name: 'note', type: ['null', 'string'], default: null }))
   const pay = save('p/pay.proto', 'syntax = "proto3"; message Pay { int64 the_cents = 1; repeated string to = 2; }')
   const person = '{"type":"object","properties":{"age":{"type":"integer"}}}'

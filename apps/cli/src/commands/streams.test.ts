@@ -3,7 +3,7 @@ import { connect } from '@ottla/client'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { program } from '../program/all-commands.ts'
 
-it('resets an application only with --yes, and lists the topics that it deletes', async () => {
+it('resets an application only with --yes, and lists the topics that it deletes', { tags: 'slow' }, async () => {
   const broker = await startDiskBroker()
   const client = await connect({ bootstrapServers: broker.bootstrap })
   const printed: string[] = []

@@ -84,7 +84,7 @@ it('reports a corrupt object in verify, and in the status after a consumer has m
   writeFileSync(path, bytes)
 })
 
-it('restores a topic in a new cluster, and accepts a lost segment only on request', async () => {
+it('restores a topic in a new cluster, and accepts a lost segment only on request', { tags: 'slow' }, async () => {
   await kafka.stop()
   kafka = await startCommandFixture(settings)
   expect((await runOttla('tiered', 'list', '--url', store)).out).toMatch(/\norders +\S{22} +2 +6 /)

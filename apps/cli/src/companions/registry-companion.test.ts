@@ -11,7 +11,9 @@ beforeAll(async () => {
 
 afterAll(() => kafka?.stop())
 
-it('stores schemas in the broker of the same process, and reports an address that is in use', async () => {
+it('stores schemas in the broker of the same process, and reports an address that is in use', {
+  tags: 'slow',
+}, async () => {
   const { bootstrap, platform } = kafka
   const access = { settings: { 'bootstrap.servers': bootstrap }, saslMechanisms: [], userClaim: 'sub' }
   const startOn = (port: number) =>

@@ -18,7 +18,9 @@ const create = (group: string, name = 'jobs') =>
   groups('reset-offsets', group, '--share', '--topic', name, '--to-earliest', '--execute')
 const consume = (group: string, ...args: string[]) => kafka.ottla('consume', 'jobs', '--share-group', group, ...args)
 
-it('creates a share group, consumes with each acknowledgement type, resets it and deletes it', async () => {
+it('creates a share group, consumes with each acknowledgement type, resets it and deletes it', {
+  tags: 'slow',
+}, async () => {
   await create('workers')
   expect(await groups('list', '--type', 'share')).toMatchObject([{ group: 'workers', type: 'Share', state: 'Empty' }])
   expect((await consume('workers', '-n', '1')).out).toBe('a\n')

@@ -74,7 +74,7 @@ test(
     }),
 )
 
-test('a joining member finds the new coordinator when the old one loses power', () =>
+test('a joining member finds the new coordinator when the old one loses power', { tags: 'slow' }, () =>
   play('power loss during a join', async ({ world, cluster, client }) => {
     const options = { groupId: 'shop', topics: ['orders'], maxPollIntervalMs: 3_600_000 }
     // The first member stops responding, so the coordinator delays the second member's join until the first one's
@@ -90,10 +90,12 @@ test('a joining member finds the new coordinator when the old one loses power', 
     cluster.node((await client.cluster.coordinator('group', 'shop')).nodeId).crash()
     await second.poll({ timeoutMs: 120_000 })
     expect(second.assigned).toHaveLength(2)
-  }))
+  }),
+)
 
 test.for(['classic', 'consumer'] as const)(
   'a %s member keeps its partitions when its coordinator loses power',
+  { tags: 'slow' },
   (groupProtocol) =>
     play('power loss of a coordinator', async ({ cluster, client }) => {
       const lost: unknown[] = []

@@ -36,7 +36,7 @@ it('replicates records, continues after a broker dies, and takes the broker back
   })
 })
 
-it('moves leadership away from a leader whose disk is full, if enough replicas remain', async () => {
+it('moves leadership away from a leader whose disk is full, if enough replicas remain', { tags: 'slow' }, async () => {
   const world = new World('full disk')
   const settings = { 'min.insync.replicas': '2' }
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [9], brokerIds: [1, 2, 3], settings })

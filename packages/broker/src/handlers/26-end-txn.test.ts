@@ -268,6 +268,7 @@ describe('a restarted broker', () => {
 
   it.each(Array.from({ length: 12 }, (_, step) => step))(
     'completes a decided transaction when killed at step %i',
+    { tags: 'slow' },
     async (step) => {
       const transactionalId = `decided ${step}`
       const producer = await begin(transactionalId)

@@ -127,7 +127,7 @@ describe('markers', () => {
     expect((await served.fetch('orders', 0)).partition!.highWatermark).toBe(before + 1)
   })
 
-  it('of one producer are processed in linear time', async () => {
+  it('of one producer are processed in linear time', { tags: 'slow' }, async () => {
     const many = Array.from({ length: 40_000 }, (_, index) =>
       marker({ producerId: 7, producerEpoch: 0, topics: [{ name: 'missing', partitionIndexes: [index] }] }),
     )

@@ -86,7 +86,7 @@ it("a controller failover only delays a broker's clients, even in the middle of 
   })
 })
 
-it('another controller leads soon after a kill, and immediately after a clean stop', async () => {
+it('another controller leads soon after a kill, and immediately after a clean stop', { tags: 'slow' }, async () => {
   const world = new World('how long without a leader')
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: CONTROLLERS })
   await world.run(async () => {

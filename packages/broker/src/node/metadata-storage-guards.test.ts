@@ -40,26 +40,29 @@ it.each([
   ['a voter', 2],
   ['a voter', 3],
   ['a broker without a vote', 1],
-] as const)('%s (node %i) with a full disk stops claiming leadership, and rejoins when there is room', (shape, id) =>
-  play(shape, async (cluster, world) => {
-    const others = [1, 2, 3].filter((other) => other !== id)
-    const [full, healthy] = [cluster.node(id), cluster.node(others[0]!)]
-    await createTopic(healthy, 't', [id, ...others])
-    await world.sleep(1_000)
-    const open = await full.connect()
-    const makeRoom = fill(full)
-    await createTopic(healthy, 'more', others)
-    await world.sleep(20_000)
-    expect(full.broker.health).toEqual(NOT_READY)
-    expect(open.isOpen).toBe(false)
-    await expect(partitionOn(full)).rejects.toMatchObject({ name: 'ConnectionError' })
-    expect(await partitionOn(healthy)).toMatchObject({ leaderId: others[0], isrNodes: others })
+] as const)(
+  '%s (node %i) with a full disk stops claiming leadership, and rejoins when there is room',
+  { tags: 'slow' },
+  (shape, id) =>
+    play(shape, async (cluster, world) => {
+      const others = [1, 2, 3].filter((other) => other !== id)
+      const [full, healthy] = [cluster.node(id), cluster.node(others[0]!)]
+      await createTopic(healthy, 't', [id, ...others])
+      await world.sleep(1_000)
+      const open = await full.connect()
+      const makeRoom = fill(full)
+      await createTopic(healthy, 'more', others)
+      await world.sleep(20_000)
+      expect(full.broker.health).toEqual(NOT_READY)
+      expect(open.isOpen).toBe(false)
+      await expect(partitionOn(full)).rejects.toMatchObject({ name: 'ConnectionError' })
+      expect(await partitionOn(healthy)).toMatchObject({ leaderId: others[0], isrNodes: others })
 
-    makeRoom()
-    await cluster.until('all are in sync', async () => (await partitionOn(healthy)).isrNodes.length === 3)
-    expect(full.broker.health.isReady).toBe(true)
-    expect(await partitionOn(full)).toMatchObject({ leaderId: others[0] })
-  }),
+      makeRoom()
+      await cluster.until('all are in sync', async () => (await partitionOn(healthy)).isrNodes.length === 3)
+      expect(full.broker.health.isReady).toBe(true)
+      expect(await partitionOn(full)).toMatchObject({ leaderId: others[0] })
+    }),
 )
 
 it('a single node keeps serving, and becomes ready again without another metadata change', () =>

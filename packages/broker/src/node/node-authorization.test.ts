@@ -58,7 +58,9 @@ it('stores an ACL once, rejects invalid ACLs individually, and lists an ACL for 
   ])
 })
 
-it('applies single changes among thousands of ACLs, and rejects deleting too many at once', async () => {
+it('applies single changes among thousands of ACLs, and rejects deleting too many at once', {
+  tags: 'slow',
+}, async () => {
   const served = await ServedBroker.start('many acls', settings)
   await served.send(createAclsApi, { creations: Array.from({ length: 10_000 }, (_, n) => readOnly(`t${n}`)) })
   const isDenied = async (topic: string) =>

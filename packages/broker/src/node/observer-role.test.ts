@@ -24,7 +24,7 @@ async function leadersOn(cluster: SimulatedCluster, id: number, name: string): P
   return topics[0]!.partitions.map(({ leaderId }) => leaderId)
 }
 
-it('broker-only nodes get their metadata from remote controllers', async () => {
+it('broker-only nodes get their metadata from remote controllers', { tags: 'slow' }, async () => {
   const world = new World('brokers elsewhere')
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1, 2, 3], brokerIds: [4, 5, 6] })
   await world.run(async () => {

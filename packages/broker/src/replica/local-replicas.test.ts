@@ -79,17 +79,21 @@ it.each([
   ['packed', 'lz4'],
   ['unpacked', 'gzip'],
   ['unpacked', 'zstd'],
-] as const)('preserves records produced to the %s topic with codec %s', async (topic, compression) => {
-  const start = (await served.fetch(topic, 0)).partition!.highWatermark
-  for (let fill = 1; fill <= 40; fill += 1) {
-    expect((await served.produce(topic, batchOf(fill, { compression }))).errorCode).toBe(0)
-  }
-  const expected = Array.from({ length: 40 }, (_, index) => index + 1)
-  expect(await fillsFrom(topic, start)).toEqual(expected)
-  // Batches evicted from memory are read from disk into reused buffers.
-  expect(await fillsFrom(topic, start)).toEqual(expected)
-  expect(givenCount).toBeGreaterThan(0)
-})
+] as const)(
+  'preserves records produced to the %s topic with codec %s',
+  { tags: 'slow' },
+  async (topic, compression) => {
+    const start = (await served.fetch(topic, 0)).partition!.highWatermark
+    for (let fill = 1; fill <= 40; fill += 1) {
+      expect((await served.produce(topic, batchOf(fill, { compression }))).errorCode).toBe(0)
+    }
+    const expected = Array.from({ length: 40 }, (_, index) => index + 1)
+    expect(await fillsFrom(topic, start)).toEqual(expected)
+    // Batches evicted from memory are read from disk into reused buffers.
+    expect(await fillsFrom(topic, start)).toEqual(expected)
+    expect(givenCount).toBeGreaterThan(0)
+  },
+)
 
 it('preserves records from legacy producers', async () => {
   const start = (await served.fetch('plain', 0)).partition!.highWatermark
@@ -117,7 +121,7 @@ it('keeps the first copy of a duplicate batch, and nothing of a rejected one', a
   expect(await fillsFrom('plain', start)).toEqual(Array.from({ length: 20 }, (_, index) => index + 1))
 })
 
-it('preserves the accepted partitions of a multi-partition request, with any acks', async () => {
+it('preserves the accepted partitions of a multi-partition request, with any acks', { tags: 'slow' }, async () => {
   const first = (await served.fetch('plain', 0)).partition!.highWatermark
   const second = (await served.fetch('plain', 0, { partition: 1 })).partition!.highWatermark
   for (let fill = 1; fill <= 30; fill += 1) {

@@ -108,7 +108,7 @@ it('describes whatever a handler throws, without passwords', async () => {
   ])
 })
 
-it('survives an outage when the application calls run again after each failure', async () => {
+it('survives an outage when the application calls run again after each failure', { tags: 'slow' }, async () => {
   const failures: unknown[] = []
   const letters = await work(['a'], async (client, world, signal) => {
     const worker = client.shareConsumer({ ...options, signal })
@@ -123,7 +123,7 @@ it('survives an outage when the application calls run again after each failure',
   expect(letters).toEqual([])
 })
 
-it('accepts a delay without an error, and rejects a misspelled option', async () => {
+it('accepts a delay without an error, and rejects a misspelled option', { tags: 'slow' }, async () => {
   const counts: number[] = []
   await work(['a'], async (client, _, signal) => {
     for await (const job of client.shareConsumer({ ...options, signal })) {

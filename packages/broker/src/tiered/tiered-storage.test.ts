@@ -238,7 +238,7 @@ describe("a segment's life", () => {
   })
 })
 
-describe('a store with faults', () => {
+describe('a store with faults', { tags: 'slow' }, () => {
   story(
     'keeps every segment on disk while copies fail, even beyond retention.bytes',
     { topic: { 'retention.bytes': '1000' } },
@@ -510,7 +510,7 @@ describe('a leader that does not know the remote records', () => {
   })
 })
 
-describe('past faults of Kafka and Redpanda', () => {
+describe('past faults of Kafka and Redpanda', { tags: 'slow' }, () => {
   story('KAFKA-15351: the start survives a restart, a kill and a power loss', {}, async (stage) => {
     await fill(stage)
     await stage.deleteRecords(3)

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { BatchWriter } from './batch-writer.ts'
 import { ProducerBatch } from './producer-batch.ts'
 
-it('holds no references to sends after it has settled', async () => {
+it('holds no references to sends after it has settled', { tags: 'slow' }, async () => {
   setFlagsFromString('--expose-gc')
   const collectGarbage = runInNewContext('gc') as () => void
   const batch = new ProducerBatch(

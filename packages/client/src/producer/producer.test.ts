@@ -337,6 +337,7 @@ describe('Producer', () => {
 
   it.each([{}, { transactionalId: 'billing' }])(
     'keeps the order when it splits batches while later ones are in flight, with %o',
+    { tags: 'slow' },
     async (options) => {
       for (let seed = 1; seed <= 20; seed += 1) {
         await play({ ...options, seed, batchSize: 300 }, async ({ broker, producer }) => {

@@ -35,7 +35,7 @@ test('a group skips no record, regardless of gaps and duplicates in the two logs
   )
 })
 
-test('keeps few syncs for a long partition, and a group repeats at most an eighth of its lag', () => {
+test('keeps few syncs for a long partition, and a group repeats at most an eighth of its lag', { tags: 'slow' }, () => {
   const translator = new OffsetTranslator()
   const end = 10_000_000
   for (let offset = 0; offset <= end; offset += 100)

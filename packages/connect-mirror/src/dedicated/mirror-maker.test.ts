@@ -93,26 +93,30 @@ async function ownConfigs({ admin }: Client, name: string) {
   )
 }
 
-test('copies a record of 3 MB that both topics allow, and says what to change if the target does not', () =>
-  twoClusters(async ({ a, b, start, eventually }) => {
-    await a.admin.createTopic({ name: 'videos', configs: { 'max.message.bytes': '4000000' } })
-    const producer = a.producer({ 'max.request.size': 4_000_000 })
-    const value = new Uint8Array(3_000_000)
-    await producer.send('videos', [{ value }])
-    await start('one', { 'sync.topic.configs.enabled': 'false' })
-    await eventually(async () => expect(await read(b, 'a.videos')).toHaveLength(1))
-    const changes = [{ name: 'max.message.bytes', operation: 'set', value: '1000000' }] as const
-    succeeded(await b.admin.configs.alter([{ resource: { type: 'topic', name: 'a.videos' }, changes }]))
-    await producer.send('videos', [{ value }])
-    await eventually(async () => {
-      const statuses = (await read(b, 'mm2-status.a.internal')).map((record) => Buffer.from(record.value ?? []))
-      expect(String(statuses)).toMatch(
-        /videos.*offset.*Set max.message.bytes of the topic a.videos to at least 3000\d{3}/,
-      )
-    })
-  }))
+test(
+  'copies a record of 3 MB that both topics allow, and says what to change if the target does not',
+  { tags: 'slow' },
+  () =>
+    twoClusters(async ({ a, b, start, eventually }) => {
+      await a.admin.createTopic({ name: 'videos', configs: { 'max.message.bytes': '4000000' } })
+      const producer = a.producer({ 'max.request.size': 4_000_000 })
+      const value = new Uint8Array(3_000_000)
+      await producer.send('videos', [{ value }])
+      await start('one', { 'sync.topic.configs.enabled': 'false' })
+      await eventually(async () => expect(await read(b, 'a.videos')).toHaveLength(1))
+      const changes = [{ name: 'max.message.bytes', operation: 'set', value: '1000000' }] as const
+      succeeded(await b.admin.configs.alter([{ resource: { type: 'topic', name: 'a.videos' }, changes }]))
+      await producer.send('videos', [{ value }])
+      await eventually(async () => {
+        const statuses = (await read(b, 'mm2-status.a.internal')).map((record) => Buffer.from(record.value ?? []))
+        expect(String(statuses)).toMatch(
+          /videos.*offset.*Set max.message.bytes of the topic a.videos to at least 3000\d{3}/,
+        )
+      })
+    }),
+)
 
-test('replicates records unchanged, and picks up new topics, partitions and configs', () =>
+test('replicates records unchanged, and picks up new topics, partitions and configs', { tags: 'slow' }, () =>
   twoClusters(async ({ world, a, b, start, eventually }) => {
     const configs = { 'retention.ms': '-1', 'segment.ms': '7000000', 'min.insync.replicas': '1' }
     await a.admin.createTopic({ name: 'orders', partitions: 2, configs })
@@ -154,7 +158,8 @@ test('replicates records unchanged, and picks up new topics, partitions and conf
       'a.late',
       'a.orders',
     ])
-  }))
+  }),
+)
 
 test('bidirectional replication creates no cycles, and replicates heartbeats', { tags: 'slow' }, () =>
   twoClusters(async ({ world, a, b, start, eventually }) => {
@@ -256,26 +261,30 @@ test.each([
   }),
 )
 
-test('a deleted source topic blocks no other topic, and is copied from the start when recreated', () =>
-  twoClusters(async ({ world, a, b, start, eventually }) => {
-    for (const name of ['gone', 't']) await a.admin.createTopic({ name })
-    await write(a, 'gone', 0, 5)
-    const mirror = await start('one', { 'refresh.topics.enabled': 'false' })
-    await eventually(async () => expect(await numbersIn(b, 'a.gone')).toEqual(range(0, 5)))
-    await a.admin.deleteTopics(['gone'])
-    await world.sleep(10_000)
-    await write(a, 't', 0, 2)
-    await eventually(async () => expect(await numbersIn(b, 'a.t')).toEqual([0, 1]))
-    await a.admin.createTopic({ name: 'gone' })
-    await write(a, 'gone', 5, 7)
-    await eventually(async () => expect(await numbersIn(b, 'a.gone')).toEqual(range(0, 7)))
-    await mirror.stop()
-    await a.admin.deleteTopics(['gone'])
-    await a.admin.createTopic({ name: 'gone' })
-    await write(a, 'gone', 7, 12)
-    await start('one')
-    await eventually(async () => expect(await numbersIn(b, 'a.gone')).toEqual(range(0, 12)))
-  }))
+test(
+  'a deleted source topic blocks no other topic, and is copied from the start when recreated',
+  { tags: 'slow' },
+  () =>
+    twoClusters(async ({ world, a, b, start, eventually }) => {
+      for (const name of ['gone', 't']) await a.admin.createTopic({ name })
+      await write(a, 'gone', 0, 5)
+      const mirror = await start('one', { 'refresh.topics.enabled': 'false' })
+      await eventually(async () => expect(await numbersIn(b, 'a.gone')).toEqual(range(0, 5)))
+      await a.admin.deleteTopics(['gone'])
+      await world.sleep(10_000)
+      await write(a, 't', 0, 2)
+      await eventually(async () => expect(await numbersIn(b, 'a.t')).toEqual([0, 1]))
+      await a.admin.createTopic({ name: 'gone' })
+      await write(a, 'gone', 5, 7)
+      await eventually(async () => expect(await numbersIn(b, 'a.gone')).toEqual(range(0, 7)))
+      await mirror.stop()
+      await a.admin.deleteTopics(['gone'])
+      await a.admin.createTopic({ name: 'gone' })
+      await write(a, 'gone', 7, 12)
+      await start('one')
+      await eventually(async () => expect(await numbersIn(b, 'a.gone')).toEqual(range(0, 12)))
+    }),
+)
 
 test('replicates ACLs except write permissions', () =>
   twoClusters(

@@ -55,7 +55,7 @@ test.each([
   }),
 )
 
-test('the tasks of a lost worker wait for its return, and are reassigned after the delay', () =>
+test('the tasks of a lost worker wait for its return, and are reassigned after the delay', { tags: 'slow' }, () =>
   simulateConnect(async (simulated) => {
     const { world, eventually } = simulated
     const { a, b, join, starts } = await twoWorkers(simulated, { 'scheduled.rebalance.max.delay.ms': '20000' })
@@ -69,7 +69,8 @@ test('the tasks of a lost worker wait for its return, and are reassigned after t
     await world.sleep(18_000)
     expect(taskCount(a)).toBe(2)
     await eventually(() => expect(taskCount(a)).toBe(4))
-  }))
+  }),
+)
 
 test('KAFKA-9184: a worker that cannot reach the coordinator stops its tasks', () =>
   simulateConnect(async (simulated) => {

@@ -97,7 +97,7 @@ async function faultyStore(fault: (request: SeenRequest) => 'request' | 'answer'
   return { requests: endpoint.requests, settings: { 'store.url': endpoint.url, 's3.part.retries': '0' } }
 }
 
-test('names objects as the Java connector does, and commits only what is in the bucket', async () => {
+test('names objects as the Java connector does, and commits only what is in the bucket', { tags: 'slow' }, async () => {
   const bucket = await newBucket({})
   const task = await bucket.start()
   await task.put(numbered(5))
@@ -250,7 +250,7 @@ test('reports a bad record with its offset, and writes the others', async () => 
   expect([(await parquetReadObjects({ file: await bucket.bytes(key!) })).length, others]).toEqual([2, []])
 })
 
-test('uploads a large object in parts, and repeats only the part that failed', async () => {
+test('uploads a large object in parts, and repeats only the part that failed', { tags: 'slow' }, async () => {
   let hasFailed = false
   const store = await faultyStore(({ url }) => {
     if (hasFailed || !url.includes('partNumber=2')) return undefined

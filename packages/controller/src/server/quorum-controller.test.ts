@@ -295,6 +295,7 @@ describe('a controller on the log engine', () => {
 
   it.each(crashes)(
     'keeps all acknowledged changes through crashes, and no partial ones (seed $seed, $settings)',
+    { tags: 'slow' },
     async ({ seed, settings }) => {
       const world = new World(seed)
       const node = world.node('a')

@@ -257,7 +257,7 @@ describe('oversized state', () => {
 })
 
 describe('members that make extreme requests or disappear', () => {
-  it('subscribe to 50,000 topics and keep their offsets, while offsets of other topics expire', () =>
+  it('subscribe to 50,000 topics and keep their offsets, while offsets of other topics expire', { tags: 'slow' }, () =>
     scene(
       async (scene) => {
         const topics = Array.from({ length: 50_000 }, (_, index) => `t${index}`)
@@ -292,7 +292,8 @@ describe('members that make extreme requests or disappear', () => {
         expect(await scene.heartbeat(identity)).toBe('NONE')
       },
       { config: { initialRebalanceDelayMs: 0, offsetsRetentionMs: 300_000, offsetsRetentionCheckIntervalMs: 50_000 } },
-    ))
+    ),
+  )
 
   it('subscribe with large expressions, which are matched over many event loop turns', () =>
     scene(async (scene) => {
@@ -354,19 +355,23 @@ describe('members that make extreme requests or disappear', () => {
       { config: { initialRebalanceDelayMs: 0 } },
     ))
 
-  it('get a member id in thousands of groups and never join; as in Kafka, the groups stay until the next expiration check', () =>
-    scene(async (scene) => {
-      const joins = Array.from({ length: 5_000 }, (_, index) => scene.join({ groupId: `g${index}` }))
-      for (const answer of await Promise.all(joins)) expect(names([answer])).toEqual(['MEMBER_ID_REQUIRED'])
-      // One timer for each pending member id, and one for offset expiration.
-      expect([(await scene.list()).length, scene.timers!.count]).toEqual([5_000, 5_001])
-      await scene.sleep(10_001)
-      expect([(await scene.list()).length, scene.timers!.count]).toEqual([5_000, 1])
-      await scene.sleep(600_000)
-      expect([await scene.list(), scene.shard!.waitingCount]).toEqual([[], 0])
-      await scene.reload()
-      expect(await scene.list()).toEqual([])
-    }))
+  it(
+    'get a member id in thousands of groups and never join; as in Kafka, the groups stay until the next expiration check',
+    { tags: 'slow' },
+    () =>
+      scene(async (scene) => {
+        const joins = Array.from({ length: 5_000 }, (_, index) => scene.join({ groupId: `g${index}` }))
+        for (const answer of await Promise.all(joins)) expect(names([answer])).toEqual(['MEMBER_ID_REQUIRED'])
+        // One timer for each pending member id, and one for offset expiration.
+        expect([(await scene.list()).length, scene.timers!.count]).toEqual([5_000, 5_001])
+        await scene.sleep(10_001)
+        expect([(await scene.list()).length, scene.timers!.count]).toEqual([5_000, 1])
+        await scene.sleep(600_000)
+        expect([await scene.list(), scene.shard!.waitingCount]).toEqual([[], 0])
+        await scene.reload()
+        expect(await scene.list()).toEqual([])
+      }),
+  )
 
   it('rejoin repeatedly without waiting, and have only one pending request each', () =>
     scene(async (scene) => {

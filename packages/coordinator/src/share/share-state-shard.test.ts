@@ -124,14 +124,15 @@ describe('the share coordinator', () => {
       expect(scene.log.batches.length).toBe(batchCount + 3)
     }
 
-    it('writes the snapshot in parts, and prunes the earlier records', () =>
+    it('writes the snapshot in parts, and prunes the earlier records', { tags: 'slow' }, () =>
       Scene.play(async (scene) => {
         await snapshotInParts(scene)
         await scene.world.sleep(PRUNE_MS)
         expect(scene.log.batches.length).toBe(3)
         await scene.load()
         expect((await scene.read()).stateBatches.length).toBe(COUNT)
-      }))
+      }),
+    )
 
     it('loses nothing if a crash truncates the parts', () =>
       Scene.play(async (scene) => {

@@ -177,7 +177,7 @@ const throughSnapshot = (before: MetadataImage): MetadataImage =>
     epoch: before.epoch,
   })
 
-it('any image survives a round trip through a snapshot', () => {
+it('any image survives a round trip through a snapshot', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(image, (before) => {
       expect(throughSnapshot(before)).toEqual(before)

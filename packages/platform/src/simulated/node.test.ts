@@ -8,7 +8,7 @@ function bytesOf(value: number, count: number): Uint8Array {
 }
 
 describe('a killed process', () => {
-  it('never resumes and has no further effects', async () => {
+  it('never resumes and has no further effects', { tags: 'slow' }, async () => {
     for (let seed = 0; seed < 20; seed += 1) {
       const world = new World(seed)
       const node = world.node('a')

@@ -82,7 +82,7 @@ it('keeps an error that later log lines have displaced', () => {
 })
 
 describe('a world', () => {
-  it('is the same for the same seed, event by event', async () => {
+  it('is the same for the same seed, event by event', { tags: 'slow' }, async () => {
     const [first, second, other] = [await busyWorld(7), await busyWorld(7), await busyWorld(8)]
     expect(first.eventCount).toBeGreaterThan(1_000)
     expect([second.eventCount, second.traceHash]).toEqual([first.eventCount, first.traceHash])

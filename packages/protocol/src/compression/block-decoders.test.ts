@@ -87,31 +87,35 @@ test('accepts and rejects the same snappy blocks as the native library', () => {
   expect(Math.min(counts.taken, counts.refused)).toBeGreaterThan(300)
 })
 
-test.each(['lz4', 'gzip'] as const)('decompresses damaged %s in one step as its general path does', async (type) => {
-  const limitBytes = 100_000
-  const room = (sizeBytes: number) => new Uint8Array(sizeBytes + 9).fill(0xee)
-  // These paths use neither the reused zlib context nor the shortcut for ordinary lz4 frames.
-  const general = async (bytes: Uint8Array) => {
-    if (type === 'gzip') return codecs.decompressSync(type, bytes, { limitBytes })
-    const parts: Buffer[] = []
-    for await (const part of codecs.decompressParts(type, bytes, { limitBytes })) parts.push(Buffer.from(part))
-    return Buffer.concat(parts)
-  }
-  const outcomeOf = (work: () => Promise<Uint8Array>) => work().then(hexOf, (error: DecompressionError) => error.kind)
-  const outcomes: unknown[] = []
-  await fc.assert(
-    fc.asyncProperty(content, damage, fc.integer({ min: -3, max: 9 }), async (bytes, changes, extra) => {
-      const whole = codecs.compressSync(type, bytes)
-      const input = Buffer.concat([whole], whole.length + (extra > 3 ? 0 : extra))
-      for (const [at, value] of changes) input[at % input.length] = value
-      outcomes.push(await outcomeOf(async () => codecs.decompressSync(type, input, { limitBytes, room })))
-      expect(outcomes.at(-1)).toBe(await outcomeOf(() => general(input)))
-    }),
-    { seed: 13, numRuns: 500 },
-  )
-  const corruptCount = outcomes.filter((outcome) => outcome === 'corrupt').length
-  expect(Math.min(corruptCount, outcomes.length - corruptCount)).toBeGreaterThan(50)
-})
+test.each(['lz4', 'gzip'] as const)(
+  'decompresses damaged %s in one step as its general path does',
+  { tags: 'slow' },
+  async (type) => {
+    const limitBytes = 100_000
+    const room = (sizeBytes: number) => new Uint8Array(sizeBytes + 9).fill(0xee)
+    // These paths use neither the reused zlib context nor the shortcut for ordinary lz4 frames.
+    const general = async (bytes: Uint8Array) => {
+      if (type === 'gzip') return codecs.decompressSync(type, bytes, { limitBytes })
+      const parts: Buffer[] = []
+      for await (const part of codecs.decompressParts(type, bytes, { limitBytes })) parts.push(Buffer.from(part))
+      return Buffer.concat(parts)
+    }
+    const outcomeOf = (work: () => Promise<Uint8Array>) => work().then(hexOf, (error: DecompressionError) => error.kind)
+    const outcomes: unknown[] = []
+    await fc.assert(
+      fc.asyncProperty(content, damage, fc.integer({ min: -3, max: 9 }), async (bytes, changes, extra) => {
+        const whole = codecs.compressSync(type, bytes)
+        const input = Buffer.concat([whole], whole.length + (extra > 3 ? 0 : extra))
+        for (const [at, value] of changes) input[at % input.length] = value
+        outcomes.push(await outcomeOf(async () => codecs.decompressSync(type, input, { limitBytes, room })))
+        expect(outcomes.at(-1)).toBe(await outcomeOf(() => general(input)))
+      }),
+      { seed: 13, numRuns: 500 },
+    )
+    const corruptCount = outcomes.filter((outcome) => outcome === 'corrupt').length
+    expect(Math.min(corruptCount, outcomes.length - corruptCount)).toBeGreaterThan(50)
+  },
+)
 
 test("decompresses gzip into the caller's buffer", () => {
   const target = new Uint8Array(100)

@@ -160,7 +160,7 @@ test('linked lz4 blocks can reference data across part boundaries', async () => 
 describe.each(packing)('%s against hostile bytes', (type) => {
   const limitBytes = 1024 * 1024
 
-  test('rejects input that is truncated at any point', async () => {
+  test('rejects input that is truncated at any point', { tags: 'slow' }, async () => {
     const compressed = compressSync(type, wordy(3_000))
     for (let length = 0; length < compressed.length; length += length < 40 ? 1 : 13) {
       const cut = compressed.subarray(0, length)
@@ -177,23 +177,27 @@ describe.each(packing)('%s against hostile bytes', (type) => {
   test.each([
     [2_000, 300],
     [400_000, 40],
-  ])('returns bounded output or a DecompressionError for %i corrupted bytes', async (sizeBytes, numRuns) => {
-    const compressed = compressSync(type, wordy(sizeBytes))
-    await fc.assert(
-      fc.asyncProperty(
-        fc.array(fc.tuple(fc.nat(compressed.length - 1), fc.nat(255)), { minLength: 1, maxLength: 4 }),
-        async (damage) => {
-          const damaged = Uint8Array.from(compressed)
-          for (const [position, value] of damage) damaged[position] = value
-          for (const work of [decompress, decompressSync]) {
-            const outcome = await outcomeOf(() => work(type, damaged, { limitBytes }))
-            if (outcome instanceof Uint8Array) expect(outcome.length).toBeLessThanOrEqual(limitBytes)
-          }
-        },
-      ),
-      { seed: 3, numRuns },
-    )
-  })
+  ])(
+    'returns bounded output or a DecompressionError for %i corrupted bytes',
+    { tags: 'slow' },
+    async (sizeBytes, numRuns) => {
+      const compressed = compressSync(type, wordy(sizeBytes))
+      await fc.assert(
+        fc.asyncProperty(
+          fc.array(fc.tuple(fc.nat(compressed.length - 1), fc.nat(255)), { minLength: 1, maxLength: 4 }),
+          async (damage) => {
+            const damaged = Uint8Array.from(compressed)
+            for (const [position, value] of damage) damaged[position] = value
+            for (const work of [decompress, decompressSync]) {
+              const outcome = await outcomeOf(() => work(type, damaged, { limitBytes }))
+              if (outcome instanceof Uint8Array) expect(outcome.length).toBeLessThanOrEqual(limitBytes)
+            }
+          },
+        ),
+        { seed: 3, numRuns },
+      )
+    },
+  )
 
   test('returns bounded output or a DecompressionError for random input, with and without a valid header', async () => {
     const beginning = compressSync(type, new Uint8Array(0))
@@ -221,6 +225,7 @@ describe('levels', () => {
 
   test.each(Object.entries(levels) as [CompressionType, [number, number]][])(
     'a higher level of %s compresses better',
+    { tags: 'slow' },
     async (type, [low, high]) => {
       const bytes = wordy(200_000)
       const [fast, small] = [await compress(type, bytes, { level: low }), await compress(type, bytes, { level: high })]

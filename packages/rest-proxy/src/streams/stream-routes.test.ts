@@ -71,7 +71,7 @@ it('resumes after any event without loss or repetition', async () => {
   }
 })
 
-it('chooses by partition, key, time and filter', async () => {
+it('chooses by partition, key, time and filter', { tags: 'slow' }, async () => {
   await kafka.client.admin.createTopic({ name: 'chosen', partitions: 2, configs: { 'retention.ms': '-1' } })
   const records = [1, 2, 3, 4].map((n) => ({
     key: `k${n}`,
@@ -179,7 +179,7 @@ it('rejects an invalid request before the first event', async () => {
   expect((await snapshot.until('failure')).at(-1)!.data.message).toContain('limit of 1 keys in snapshots')
 })
 
-it('waits for a client that does not read, and eventually disconnects it', async () => {
+it('waits for a client that does not read, and eventually disconnects it', { tags: 'slow' }, async () => {
   await topicWith('large', 1)
   const value = Buffer.alloc(500_000, 1)
   await kafka.client.produce(

@@ -162,7 +162,7 @@ it('keeps the records of a read whose caller has disconnected', async () => {
   expect(await valuesOf(uri)).toEqual(['second'])
 })
 
-it('counts an unread response against the quota, and rejects other requests meanwhile', async () => {
+it('counts an unread response against the quota, and rejects other requests meanwhile', { tags: 'slow' }, async () => {
   await kafka.client.admin.createTopic({ name: 'untaken', configs: { 'max.message.bytes': '9000000' } })
   const producer = kafka.client.producer({ maxRequestSize: 9_000_000 })
   // Each of these bytes is six bytes in JSON, so the response exceeds the connection's buffers.

@@ -61,7 +61,7 @@ it('accepts writes on any node, and a new leader continues where the previous on
   await third.stop()
 })
 
-it("forwards writes over TLS with the client's credentials", async () => {
+it("forwards writes over TLS with the client's credentials", { tags: 'slow' }, async () => {
   const authority = new TestAuthority()
   const { certificate: certificateChain, key } = authority.issue({ name: 'registry', hosts: ['127.0.0.1'] })
   const password = scryptSync('secret', 'salt', 64).toString('base64')

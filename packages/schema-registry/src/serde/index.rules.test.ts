@@ -76,7 +76,7 @@ const read = async (serde: Serde<unknown>, topic: string, bytes: Uint8Array) =>
 const order = { id: 7, email: 'ann@example.com', notes: ['a', 'b'] }
 const rule = (fields: object) => ({ name: 'rule', kind: 'TRANSFORM', mode: 'WRITE', ...fields })
 
-it('shows rules the underlying values if the application uses logical types', async () => {
+it('shows rules the underlying values if the application uses logical types', { tags: 'slow' }, async () => {
   const fields = [
     { name: 'at', type: ['null', { type: 'long', logicalType: 'timestamp-millis' }] },
     { name: 'total', type: { type: 'bytes', logicalType: 'decimal', precision: 4, scale: 2 }, ...tagged },

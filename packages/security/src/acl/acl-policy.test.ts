@@ -52,7 +52,7 @@ it('names the reason of each decision', () => {
   expect(describeAcl(acl)).toBe('deny User:* from * WRITE on TOPIC LITERAL orders')
 })
 
-it('decides like a scan of all rules while rules are added and removed (CVE-2024-27309)', () => {
+it('decides like a scan of all rules while rules are added and removed (CVE-2024-27309)', { tags: 'slow' }, () => {
   const { random } = new World('acls').node('test').platform
   const pick = <Item>(items: readonly Item[]) => items[random.integer(items.length)]!
   const names = ['a', 'b', 'ab', 'aba', 'abb', 'abab', 'ba', 'bab']

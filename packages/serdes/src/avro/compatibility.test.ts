@@ -54,7 +54,7 @@ it('reports all incompatibilities at once, with advice', () => {
   expect(second?.text).toBe('data of record shop.Order have no field note, and it has no default; give it one')
 })
 
-it('gives up on schemas that are too large or deep to compare', () => {
+it('gives up on schemas that are too large or deep to compare', { tags: 'slow' }, () => {
   const many = (field: string, type: string) =>
     Array.from({ length: 600 }, (_, n) => ({ type: 'record', name: `n${n}.Order`, fields: [{ name: field, type }] }))
   expect(() => findings(many('a', 'int'), many('b', 'int'))).toThrow(TooManyTypesError)

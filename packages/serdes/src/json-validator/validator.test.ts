@@ -163,7 +163,7 @@ function chain(length: number, link: (next: object) => object) {
   return { $ref: '#/definitions/0', definitions: { ...[...definitions, string] } }
 }
 
-it('compiles a chain of references that is too long for recursion', () => {
+it('compiles a chain of references that is too long for recursion', { tags: 'slow' }, () => {
   expect(compile(chain(20_000, (items) => ({ type: 'array', items })))([[[1]]])).toBe('/0/0/0 must be array')
 })
 
@@ -187,7 +187,7 @@ it.each([
   [{ items: integer }, Array(10_000).fill(1)],
   [{ contains: integer }, Array(10_000).fill(1)],
   [{ maxLength: 9_000 }, '😀'.repeat(8_000)],
-])('stops at references that repeat %j on a large value', (last, value) => {
+])('stops at references that repeat %j on a large value', { tags: 'slow' }, (last, value) => {
   const $defs: Record<string, object> = { d22: last }
   for (let level = 0; level < 22; level++)
     $defs[`d${level}`] = { allOf: Array(2).fill({ $ref: `#/$defs/d${level + 1}` }) }

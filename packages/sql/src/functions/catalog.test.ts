@@ -160,7 +160,7 @@ describe('aggregates', () => {
     expect(limited.aggregate('COLLECT_LIST(x)', 'ARRAY[1, 2, 3]')).toBe('[1, 2]')
   })
 
-  it.each([2048, 3000, 60_000])('counts %i distinct values within 2.5%', (count) => {
+  it.each([2048, 3000, 60_000])('counts %i distinct values within 2.5%', { tags: 'slow' }, (count) => {
     const { aggregate, rows, fold } = evaluator.prepareAggregate('COUNT_DISTINCT(x)', `GENERATE_SERIES(1, ${count})`)
     const estimate = aggregate.result(aggregate.merge(fold(rows.slice(0, 1000)), fold(rows.slice(500)))) as number
     expect(Math.abs(estimate / count - 1)).toBeLessThanOrEqual(count <= 2048 ? 0 : 0.025)

@@ -45,7 +45,7 @@ async function leftoversOf(part: string): Promise<string[]> {
 }
 
 describe('statements', () => {
-  it('runs the classic example, and misses no record that is written right after it', async () => {
+  it('runs the classic example, and misses no record that is written right after it', { tags: 'slow' }, async () => {
     succeeded(await client.admin.topics.create([{ name: 'pageviews' }, { name: 'users' }]))
     const user = (userid: string, gender: string) => ({
       key: userid,

@@ -109,7 +109,10 @@ it('shares queries between two servers, routes lookups to the owner, and survive
   )
 })
 
-it('rejects a CREATE as a duplicate if another server overtakes it after any request about its topic', async () => {
+it('rejects a CREATE as a duplicate if another server overtakes it after any request about its topic', {
+  tags: 'slow',
+  timeout: 120_000,
+}, async () => {
   const [a, b] = await Promise.all([start('overtaken_'), start('overtaken_')])
   let overtake: { topic: string; requestsLeft: number; run: () => Promise<unknown> } | undefined
   for (const method of ['describe', 'create'] as const) {
@@ -128,7 +131,7 @@ it('rejects a CREATE as a duplicate if another server overtakes it after any req
     expect(outcome, `after request ${requestCount}`).toBe(overtake.requestsLeft > 0 ? 'created' : 'already-exists')
     if (outcome === 'created') return expect(requestCount).toBeGreaterThan(4)
   }
-}, 120_000)
+})
 
 it('makes a CREATE wait until the DROP of another server has deleted the same topic', async () => {
   const settings = { 'ksql.server.command.response.timeout.ms': '60000' }
@@ -151,7 +154,10 @@ it('makes a CREATE wait until the DROP of another server has deleted the same to
   expect(await topicNames('reused')).toEqual(['reused'])
 }, 120_000)
 
-it('counts all of a backlog in a window without grace, and describes the query without its variables', async () => {
+it('counts all of a backlog in a window without grace, and describes the query without its variables', {
+  tags: 'slow',
+  timeout: 120_000,
+}, async () => {
   const server = await start('backlog_')
   const count = 400
   await server.execute(`CREATE STREAM late ${STREAM}'late');`)
@@ -168,7 +174,7 @@ it('counts all of a backlog in a window without grace, and describes the query w
   await server.execute(`DEFINE size='5'; ${query(`\${size}`)}`, { 'auto.offset.reset': 'earliest' })
   await vi.waitFor(async () => expect(await server.rows('SELECT SUM(c) FROM counted;')).toEqual([[count]]), PATIENCE)
   expect((await server.execute('DESCRIBE counted EXTENDED;'))[0].sourceDescription.statement).toBe(query('5'))
-}, 120_000)
+})
 
 it('names the remedies if a query fails at a result that is too large', async () => {
   const server = await start('large_', { 'ksql.streams.producer.max.request.size': '1000' })
@@ -275,7 +281,10 @@ it('runs a file without a command topic in headless mode', async () => {
   expect(await topicNames('headless_')).toEqual([])
 })
 
-it("lets a user read and write through SQL only what the broker's ACLs allow", async () => {
+it("lets a user read and write through SQL only what the broker's ACLs allow", {
+  tags: 'slow',
+  timeout: 120_000,
+}, async () => {
   const server = await start('secured_', { 'ksql.authorization.cache.expiry.time.secs': '1' }, false)
   const run = (user: string, ksql: string) =>
     server.ask(/^(SELECT|PRINT)/.test(ksql) ? '/query' : '/ksql', { ksql }, as(user))
@@ -338,4 +347,4 @@ it("lets a user read and write through SQL only what the broker's ACLs allow", a
   )
   await client.admin.acls.delete([acl('open', 'read')])
   expect(await running.text()).toContain('"error_code":40301')
-}, 120_000)
+})

@@ -476,7 +476,7 @@ describe('highly compressed batches', () => {
     return builder.buildSync().slice()
   }
 
-  test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)('are accepted (%s)', async (compression) => {
+  test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)('are accepted (%s)', { tags: 'slow' }, async (compression) => {
     for (const codecs of [threadedCodecs, synchronousCodecs]) {
       const config = { maxMessageBytes: 2_000_000 }
       const bytes = largeBatch(20, compression)
@@ -488,7 +488,7 @@ describe('highly compressed batches', () => {
     }
   })
 
-  test('can be recompressed, but are rejected if they would be stored uncompressed', async () => {
+  test('can be recompressed, but are rejected if they would be stored uncompressed', { tags: 'slow' }, async () => {
     const convert = async (compressionType: 'lz4' | 'none') => {
       const context = contextOf({ compressionType, maxMessageBytes: 1_000_000 })
       return validateRecords(largeBatch(20, 'gzip'), { ...context, codecs: threadedCodecs })

@@ -98,7 +98,7 @@ test("a copy keeps the source's segment boundaries, even if segment.bytes has ch
     await manager.shutdown({ brokerEpoch: 1 })
   }))
 
-test('a preallocated log moves normally, and its new segments are preallocated', () =>
+test('a preallocated log moves normally, and its new segments are preallocated', { tags: 'slow' }, () =>
   inWorld(21, async (node) => {
     const preallocated = { ...config, isPreallocated: true }
     const manager = await started(node, { log: preallocated })
@@ -114,7 +114,8 @@ test('a preallocated log moves normally, and its new segments are preallocated',
     )
     expect(sizes.at(-1)!.file.sizeBytes).toBe(config.segmentSizeBytes)
     await manager.shutdown({ brokerEpoch: 1 })
-  }))
+  }),
+)
 
 test('all moves share one rate limit, which can change during a move', () =>
   inWorld(2, async (node) => {

@@ -399,33 +399,37 @@ describe('logs', () => {
       expect(foldersOf(node, '/a')).toEqual(['__cluster_metadata-0', 't-0'])
     }))
 
-  test.each([true, false])('created just before a kill survive a later power loss (flushed: %s)', async (isFlushed) => {
-    // For some seeds, the kill falls between creating a file and syncing its directory, so a crash could lose it.
-    for (let seed = 0; seed < 40; seed += 1) {
-      const world = new World(seed)
-      const node = world.node('n')
-      await world.run(async () => {
-        const directories = ['/a']
-        const manager = await started(node, { directories })
-        const making = create(manager, 0)
-        while (node.disk.volume.find('/a/t-0/00000000000000000000.log') === undefined) await world.sleep(0.01)
-        node.kill()
-        void making
-        node.restart()
-        const next = await started(node, { directories })
-        const log = next.get(testTopicId, 0)!
-        await log.append(testBatch(10), fromClient)
-        if (isFlushed) await log.flush()
-        log.setConfig({ ...testLogConfig, segmentSizeBytes: 400 })
-        for (let count = 0; count < 5; count += 1) await log.append(testBatch(10), fromClient)
-        node.crash()
-        node.restart()
-        const found = (await started(node, { directories })).get(testTopicId, 0)!
-        expect(found.logStartOffset).toBe(0)
-        if (isFlushed) expect(found.logEndOffset).toBeGreaterThanOrEqual(10)
-      })
-    }
-  })
+  test.each([true, false])(
+    'created just before a kill survive a later power loss (flushed: %s)',
+    { tags: 'slow' },
+    async (isFlushed) => {
+      // For some seeds, the kill falls between creating a file and syncing its directory, so a crash could lose it.
+      for (let seed = 0; seed < 40; seed += 1) {
+        const world = new World(seed)
+        const node = world.node('n')
+        await world.run(async () => {
+          const directories = ['/a']
+          const manager = await started(node, { directories })
+          const making = create(manager, 0)
+          while (node.disk.volume.find('/a/t-0/00000000000000000000.log') === undefined) await world.sleep(0.01)
+          node.kill()
+          void making
+          node.restart()
+          const next = await started(node, { directories })
+          const log = next.get(testTopicId, 0)!
+          await log.append(testBatch(10), fromClient)
+          if (isFlushed) await log.flush()
+          log.setConfig({ ...testLogConfig, segmentSizeBytes: 400 })
+          for (let count = 0; count < 5; count += 1) await log.append(testBatch(10), fromClient)
+          node.crash()
+          node.restart()
+          const found = (await started(node, { directories })).get(testTopicId, 0)!
+          expect(found.logStartOffset).toBe(0)
+          if (isFlushed) expect(found.logEndOffset).toBeGreaterThanOrEqual(10)
+        })
+      }
+    },
+  )
 
   test('can be deleted during a truncation', () =>
     inWorld(async (node, world) => {

@@ -272,7 +272,7 @@ it('resumes after a restart, and keeps the source log if the target fails', asyn
   )
 })
 
-it('cancels a queued move immediately', async () => {
+it('cancels a queued move immediately', { tags: 'slow' }, async () => {
   const world = new World(3)
   const node = world.node('n')
   await world.run(

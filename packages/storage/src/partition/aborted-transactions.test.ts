@@ -235,7 +235,7 @@ async function checkLog(log: PartitionLog): Promise<void> {
 
 /** Random producers, transactions, markers, rolls, failed writes, stops and crashes. */
 describe('random workloads', () => {
-  test.each(Array.from({ length: 20 }, (_, index) => index))('seed %i', async (seed) => {
+  test.each(Array.from({ length: 20 }, (_, index) => index))('seed %i', { tags: 'slow' }, async (seed) => {
     const world = new World(seed)
     const node = world.node('a')
     const { random } = world

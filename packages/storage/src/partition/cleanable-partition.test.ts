@@ -166,7 +166,7 @@ describe('a partition', () => {
       expect((await names()).filter((name) => name.endsWith('.deleted'))).toEqual([])
     }))
 
-  test('can be read to the end by consumers that started before compaction', () =>
+  test('can be read to the end by consumers that started before compaction', { tags: 'slow' }, () =>
     inWorld(3, async (node) => {
       const { log, cleaner, environment } = await open(node)
       await fill(log, 60)
@@ -190,7 +190,8 @@ describe('a partition', () => {
       await Promise.all(readers)
       expect(passes).toBeGreaterThan(3)
       expect(environment.failures).toEqual([])
-    }))
+    }),
+  )
 
   test("ignores a producer's unwritten batches when it reports the last batch", () =>
     inWorld(7, async (node) => {

@@ -36,7 +36,7 @@ async function fill(log: PartitionLog, batchCount: number): Promise<void> {
   log.advanceHighWatermark(log.logEndOffset)
 }
 
-test.each([1, 2, 3, 4])('a range has the same bytes as a read, seed %i', (seed) => {
+test.each([1, 2, 3, 4])('a range has the same bytes as a read, seed %i', { tags: 'slow' }, (seed) => {
   const random = new SeededRandom(seed)
   const config = { indexIntervalBytes: [1, 4096, 4096, 30_000][seed - 1]!, segmentSizeBytes: 700_000 }
   return withLog(config, async ({ log }) => {

@@ -275,7 +275,7 @@ describe('read', () => {
           { recentBytesMax },
         ))
 
-      test('finds every offset with every size limit across many segments', () =>
+      test('finds every offset with every size limit across many segments', { tags: 'slow' }, () =>
         withLog(
           async (log) => {
             for (let count = 1; count <= 40; count += 1)
@@ -290,7 +290,8 @@ describe('read', () => {
             }
           },
           { recentBytesMax, config: { segmentSizeBytes: 4_000, indexIntervalBytes: 600 } },
-        ))
+        ),
+      )
     })
   }
 

@@ -138,6 +138,7 @@ describe.each([
 
   test.each([0, 6, 12, 18, 24])(
     'damage anywhere, with a snapshot at %i, never loses records silently',
+    { tags: 'slow' },
     async (snapshotOffset) => {
       for (const rotten of rots) {
         await afterStop(async (node, batches) => {

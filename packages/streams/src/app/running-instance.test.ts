@@ -133,7 +133,7 @@ const refusingBad = {
 }
 
 describe('regressions known from Kafka Streams', () => {
-  test('KAFKA-9891: a standby never has the writes of a transaction that did not commit', () =>
+  test('KAFKA-9891: a standby never has the writes of a transaction that did not commit', { tags: 'slow' }, () =>
     Scene.run(async (scene) => {
       const options = { ...exactlyOnce, numStandbyReplicas: 1, commitIntervalMs: 5000 }
       await scene.start('one', concatenation(), options)
@@ -148,7 +148,8 @@ describe('regressions known from Kafka Streams', () => {
       expect(stored(standby)).toBe('a')
       await scene.expectRecords('out', ['a', 'ab'])
       expect(stored(standby)).toBe('ab')
-    }))
+    }),
+  )
 
   test.each(['a kill', 'a failed thread'])('KAFKA-7192: %s leaves no uncommitted writes in the store', (end) =>
     Scene.run(async (scene) => {
@@ -352,7 +353,7 @@ describe('a streams group', () => {
   const rolesOf = (app: KafkaStreams) => app.report().threads.flatMap(({ tasks }) => tasks.map(({ role }) => role))
   const withStandbys = { 'group.streams.num.standby.replicas': '1' }
 
-  test('promotes the standby of a killed instance and reports the new host of a key', () =>
+  test('promotes the standby of a killed instance and reports the new host of a key', { tags: 'slow' }, () =>
     Scene.run(
       async (scene) => {
         const restored: RestoreEvent[] = []
@@ -376,7 +377,8 @@ describe('a streams group', () => {
       },
       1,
       withStandbys,
-    ))
+    ),
+  )
 
   test('moves a task to a new instance only after its state is warm', () =>
     Scene.run(

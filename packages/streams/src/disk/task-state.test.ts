@@ -38,25 +38,29 @@ function expectRange(rows: Rows, model: Model, range: RowRange): void {
   expect(found).toEqual(keys.map((key) => `${key}=${model.get(key)}`))
 }
 
-test.each([1, 2, 3])('rows equal a sorted map through flushes and compactions (seed %i)', async (seed) => {
-  const world = new World(seed)
-  await world.run(async () => {
-    const state = await openTask(world.node('a').platform)
-    const rows = state.persistentRows('store')
-    const model: Model = new Map()
-    for (let round = 0; round < 100; round++) {
-      const spilling = state.spill()
-      mutate(world, rows, model)
-      const [from, to] = [randomKey(world) || undefined, randomKey(world) || undefined]
-      expectRange(rows, model, { from, to, isReverse: round % 2 === 0 })
-      const key = randomKey(world)
-      const value = rows.get(key)
-      expect(value && toRowKey(value)).toBe(model.get(key))
-      if (round > 80) expect(rows.size).toBe(model.size)
-      await spilling
-    }
-  })
-})
+test.each([1, 2, 3])(
+  'rows equal a sorted map through flushes and compactions (seed %i)',
+  { tags: 'slow' },
+  async (seed) => {
+    const world = new World(seed)
+    await world.run(async () => {
+      const state = await openTask(world.node('a').platform)
+      const rows = state.persistentRows('store')
+      const model: Model = new Map()
+      for (let round = 0; round < 100; round++) {
+        const spilling = state.spill()
+        mutate(world, rows, model)
+        const [from, to] = [randomKey(world) || undefined, randomKey(world) || undefined]
+        expectRange(rows, model, { from, to, isReverse: round % 2 === 0 })
+        const key = randomKey(world)
+        const value = rows.get(key)
+        expect(value && toRowKey(value)).toBe(model.get(key))
+        if (round > 80) expect(rows.size).toBe(model.size)
+        await spilling
+      }
+    })
+  },
+)
 
 test.each([1, 2, 3, 4])(
   'after a power failure the rows are exactly those of the checkpointed offset (seed %i)',

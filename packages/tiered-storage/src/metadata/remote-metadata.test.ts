@@ -96,7 +96,7 @@ describe('the segments of a partition', () => {
     expect(seen).toEqual(segments)
   })
 
-  it('match a simple model through random changes and snapshots', async () => {
+  it('match a simple model through random changes and snapshots', { tags: 'slow' }, async () => {
     const { disk, logger } = testPlatform()
     const location = { disk, path: '/snapshot', metadataTopicId: orders.topicId }
     let metadata = new RemoteMetadata()

@@ -57,9 +57,8 @@ export function formatOutcome(name: string, { passed, seconds, failures, skips }
   const reasons = [...new Set(skips)].map(
     (line) => `      skipped ${skips.filter((one) => one === line).length} in ${line}`,
   )
-  return [`${failures.length > 0 ? 'FAILED' : 'ok'}  ${name}: ${counts} (${seconds.toFixed(0)} s)`, ...reasons].join(
-    '\n',
-  )
+  const title = `${failures.length > 0 ? 'FAILED' : 'ok'}  ${name}: ${counts} (${seconds.toFixed(0)} s)`
+  return [title, ...failures.slice(0, FAILURES_SHOWN).map((line) => `      ${line}`), ...reasons].join('\n')
 }
 
 /**

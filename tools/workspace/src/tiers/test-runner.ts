@@ -58,7 +58,10 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
       const untagged = suites.map(({ name }) => `!${name}`).join(' && ')
       const filter = ofFile.map((group) => (tagged.includes(group) ? group : `(${untagged})`)).join(' || ')
       const options = suiteOfFile(file) === undefined ? { testTagsFilter: [filter] } : {}
-      specifications.push([groups.indexOf(ofFile[0]!), project.createSpecification(moduleId, options)])
+      specifications.push([
+        file === SMOKE_TEST ? -1 : groups.indexOf(ofFile[0]!),
+        project.createSpecification(moduleId, options),
+      ])
     }
     specifications.sort(([one, a], [other, b]) => one - other || a.moduleId.localeCompare(b.moduleId))
     if (specifications.length === 0) return results
@@ -73,6 +76,9 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
     await vitest.close()
   }
 }
+
+/** This is the longest file of the first tier, so it starts first. */
+const SMOKE_TEST = 'tools/workspace/src/apps.test.ts'
 
 /** The key of the failures that belong to no package or suite. */
 export const OUTSIDE_TESTS = 'outside of tests'

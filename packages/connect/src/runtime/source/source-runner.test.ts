@@ -113,21 +113,25 @@ test.each([
   }),
 )
 
-test('a source gets backpressure while the broker is down, and loses nothing even if it is tolerant', () =>
-  simulateConnect(async (simulated) => {
-    const { broker, world, eventually } = simulated
-    let polled = 0
-    const poll: Poll = (count) => {
-      if (count === 1) broker.kill()
-      return count > 16 ? [] : [record(++polled, { value: 'x'.repeat(500_000) })]
-    }
-    const { offset } = await run(simulated, poll, { 'errors.tolerance': 'all' })
-    await world.sleep(200_000)
-    expect([polled, await offset()]).toEqual([9, undefined])
-    await broker.start()
-    await eventually(async () => expect(await offset()).toBe(16))
-    expect(await simulated.read('out')).toHaveLength(16)
-  }))
+test(
+  'a source gets backpressure while the broker is down, and loses nothing even if it is tolerant',
+  { tags: 'slow' },
+  () =>
+    simulateConnect(async (simulated) => {
+      const { broker, world, eventually } = simulated
+      let polled = 0
+      const poll: Poll = (count) => {
+        if (count === 1) broker.kill()
+        return count > 16 ? [] : [record(++polled, { value: 'x'.repeat(500_000) })]
+      }
+      const { offset } = await run(simulated, poll, { 'errors.tolerance': 'all' })
+      await world.sleep(200_000)
+      expect([polled, await offset()]).toEqual([9, undefined])
+      await broker.start()
+      await eventually(async () => expect(await offset()).toBe(16))
+      expect(await simulated.read('out')).toHaveLength(16)
+    }),
+)
 
 test('creates topics with the settings of their creation groups, and tracks them', () =>
   simulateConnect(async (simulated) => {

@@ -124,7 +124,10 @@ const plans = fc.tuple(
 )
 
 describe('members that join, pause and leave at random', () => {
-  it('have one leader per generation, all get responses, and leave no state behind', async () => {
+  it('have one leader per generation, all get responses, and leave no state behind', {
+    tags: 'slow',
+    timeout: 60_000,
+  }, async () => {
     await fc.assert(
       fc.asyncProperty(plans, fc.constantFrom(0, 3_000), fc.integer({ min: 2, max: 5 }), async (all, delay, rounds) => {
         const scene = new GroupScene({ config: { initialRebalanceDelayMs: delay } })
@@ -146,7 +149,7 @@ describe('members that join, pause and leave at random', () => {
       }),
       { numRuns: 60, seed: 20_260_101 },
     )
-  }, 60_000)
+  })
 
   it('all get responses from a coordinator that has write failures and moves', async () => {
     const fault = fc.record({

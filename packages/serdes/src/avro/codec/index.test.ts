@@ -260,7 +260,7 @@ it.each([
   expect(() => decode({ rejectsOtherUnits: true })).toThrow('another scale or time unit')
 })
 
-it('rejects JSON whose omitted fields fill more than 64 MiB, without trying another branch', () => {
+it('rejects JSON whose omitted fields fill more than 64 MiB, without trying another branch', { tags: 'slow' }, () => {
   const padded = record('Padded', field('text', 'string', { default: 'x'.repeat(500_000) }))
   const type = parse(array([padded, map('int')]))
   const problemOf = (count: number) =>

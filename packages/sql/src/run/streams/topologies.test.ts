@@ -179,24 +179,28 @@ describe('top-N', () => {
         .map(({ id }, index) => [team, BigInt(index + 1), id]),
     )
 
-  test.each(['STREAM', 'TABLE'])('over a %s has the rows that sorting all of them would give', async (type) => {
-    const property = fc.asyncProperty(updates, async (all) => {
-      const sql = new SqlTestDriver()
-      await sql.execute(`CREATE ${type} s (id INT ${type === 'TABLE' ? 'PRIMARY' : ''} KEY, team STRING, score INT) WITH (KAFKA_TOPIC='s', FORMAT='JSON');
+  test.each(['STREAM', 'TABLE'])(
+    'over a %s has the rows that sorting all of them would give',
+    { tags: 'slow' },
+    async (type) => {
+      const property = fc.asyncProperty(updates, async (all) => {
+        const sql = new SqlTestDriver()
+        await sql.execute(`CREATE ${type} s (id INT ${type === 'TABLE' ? 'PRIMARY' : ''} KEY, team STRING, score INT) WITH (KAFKA_TOPIC='s', FORMAT='JSON');
         CREATE TABLE top AS SELECT team, ROW_NUMBER() OVER (PARTITION BY team ORDER BY score DESC) AS place, id FROM s QUALIFY place <= 3;`)
-      let rows = []
-      for (const update of all) {
-        if (type === 'TABLE') rows = rows.filter(({ id }) => id !== update.id)
-        if (!update.isDelete) rows.push(update)
-        await (update.isDelete
-          ? sql.delete('S', { ID: update.id })
-          : sql.insert('S', { ID: update.id, TEAM: update.team, SCORE: update.score }))
-      }
-      if (type === 'TABLE') rows.sort((x, y) => x.id - y.id)
-      expect(await rowsOf(sql, 'SELECT * FROM top ORDER BY 1, 2')).toEqual(leadersOf(rows))
-    })
-    await fc.assert(property, { seed: 3, numRuns: 15 })
-  })
+        let rows = []
+        for (const update of all) {
+          if (type === 'TABLE') rows = rows.filter(({ id }) => id !== update.id)
+          if (!update.isDelete) rows.push(update)
+          await (update.isDelete
+            ? sql.delete('S', { ID: update.id })
+            : sql.insert('S', { ID: update.id, TEAM: update.team, SCORE: update.score }))
+        }
+        if (type === 'TABLE') rows.sort((x, y) => x.id - y.id)
+        expect(await rowsOf(sql, 'SELECT * FROM top ORDER BY 1, 2')).toEqual(leadersOf(rows))
+      })
+      await fc.assert(property, { seed: 3, numRuns: 15 })
+    },
+  )
 
   test('ranks the final results of each window', async () => {
     const sql = await start(`CREATE TABLE best AS SELECT WINDOWSTART AS since, customer
