@@ -79,8 +79,14 @@ export function serviceTopicNamed(topic: string): ServiceTopic | undefined {
  * for any other topic, and if the user lacks the permissions to find out.
  *
  * @example
+ * ```ts
+ * import { connect } from '@ottla/client'
+ * import { findServiceTopic } from '@ottla/client/service-topics'
+ *
+ * const client = await connect({ bootstrapServers: 'localhost:9092' })
  * const service = await findServiceTopic(client, 'worker-offsets')
  * if (service !== undefined) throw new Error(`worker-offsets holds ${service.holds}`)
+ * ```
  */
 export async function findServiceTopic(client: Client, topic: string): Promise<ServiceTopic | undefined> {
   const named = serviceTopicNamed(topic)
