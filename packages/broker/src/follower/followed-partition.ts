@@ -20,6 +20,8 @@ export class FollowedPartition {
   isStartChecked = false
   /** That offset, if it is only the local start of a leader that knows nothing of the remote records. */
   ignoredStartOffset: number | undefined
+  /** The timer after which `ignoredStartOffset` is checked again. */
+  startCheck: Timer | undefined
   #isOver = false
 
   constructor(partition: Partition) {
@@ -57,5 +59,6 @@ export class FollowedPartition {
   end(): void {
     this.#isOver = true
     this.retry?.cancel()
+    this.startCheck?.cancel()
   }
 }

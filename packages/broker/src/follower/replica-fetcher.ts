@@ -257,13 +257,36 @@ export class ReplicaFetcher {
     const isTiering = await this.#isLeaderTiering(followed)
     if (isTiering === undefined || followed.isOver) return false
     followed.isStartChecked = true
-    if (isTiering || this.#options.remote?.()?.mayHaveRecordsBelow(followed.partition, leaderStart) === false)
-      return true
+    if (isTiering || !this.#mayHaveRemoteRecordsBelow(followed, leaderStart)) return true
     followed.ignoredStartOffset = leaderStart
+    this.#adoptStartOnceDeleted(followed, leaderStart)
     const { topic, partition } = followed.partition
     const facts = { topic, partition, leaderId: followed.leaderId, leaderStart }
-    this.#warningLogger.warn(facts, 'the leader does not use tiered storage, so its log start offset is ignored')
+    this.#warningLogger.warn(
+      facts,
+      'the leader shows no sign of tiered storage, so its log start offset is ignored while remote records are below it',
+    )
     return true
+  }
+
+  /**
+   * A leader with tiered storage shows no sign of it either after all its records were deleted. That leader goes on to
+   * delete the remote segments, and then adopting its start loses nothing. This needs a timer, because the responses of
+   * a fetch session leave out an idle partition.
+   */
+  #adoptStartOnceDeleted(followed: FollowedPartition, leaderStart: number): void {
+    followed.startCheck = this.#options.clock.setTimer(START_CHECK_MS, () => {
+      if (this.#mayHaveRemoteRecordsBelow(followed, leaderStart))
+        return this.#adoptStartOnceDeleted(followed, leaderStart)
+      followed.ignoredStartOffset = undefined
+      const { log } = followed
+      if (log.failure === undefined) log.incrementLogStartOffset(Math.min(leaderStart, log.highWatermark))
+      this.#session.moved(followed)
+    })
+  }
+
+  #mayHaveRemoteRecordsBelow({ partition }: FollowedPartition, offset: number): boolean {
+    return this.#options.remote?.()?.mayHaveRecordsBelow(partition, offset) ?? true
   }
 
   /** Whether the leader shows any sign of a remote part. Returns `undefined` after an error, like `#leaderOffset`. */
@@ -468,6 +491,7 @@ const TRANSIENT_ERRORS: readonly ErrorName[] = [
   'UNKNOWN_TOPIC_OR_PARTITION',
 ]
 const TRANSIENT_RETRY_MS = 20
+const START_CHECK_MS = 1_000
 const QUOTA_CHECK_MS = 1_000
 const WARNING_INTERVAL_MS = 60_000
 /** Special timestamps of ListOffsets. */
