@@ -38,9 +38,7 @@ const order = (...fields: unknown[]) => ({ schema: JSON.stringify({ type: 'recor
 const id = { name: 'id', type: 'long' }
 const note = { name: 'note', type: 'string' }
 
-it('registers schemas, rejects incompatible ones, deletes, and keeps its state across a restart', {
-  tags: 'slow',
-}, async () => {
+it('registers schemas, rejects incompatible ones, deletes, and keeps its state across a restart', async () => {
   const first = await ask('POST', '/subjects/orders-value/versions', order(id))
   expect(first).toMatchObject({ status: 200, answer: { id: 1, version: 1, schemaType: 'AVRO' } })
   // The same schema has the same ID under every subject.
