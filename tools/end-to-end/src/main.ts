@@ -14,6 +14,7 @@ import { growFromOne } from './quorum/grow.ts'
 import { troubleNodes } from './quorum/index.ts'
 import { killRegistries } from './registry/index.ts'
 import { letFilesRot, type RotFinding } from './rot/index.ts'
+import { soak } from './soak/index.ts'
 import { killSqlServers } from './sql/kills.ts'
 import { checkLogins } from './sql/logins.ts'
 import { readStandbys } from './sql/standby.ts'
@@ -198,6 +199,16 @@ export async function main(argv: readonly string[]): Promise<number> {
       const failures = findings.filter(({ isFailure }) => isFailure)
       say(`${findings.length} files damaged, ${failures.length} failures`)
       if (failures.length > 0) exitCode = 1
+    })
+
+  program
+    .command('soak')
+    .description('run a light mixed load on three nodes, and check that memory, descriptors and timers stay flat')
+    .option('--minutes <count>', 'duration; the first quarter is warm-up, which needs about 15 minutes', Number, 120)
+    .action(async ({ minutes }: { minutes: number }) => {
+      const hasPassed = await soak(minutes, say)
+      say(hasPassed ? 'passed' : 'FAILED')
+      if (!hasPassed) exitCode = 1
     })
 
   program
