@@ -1,12 +1,13 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { endTransactionBatch } from '@ottla/protocol/record'
-import { beforeAll, describe, expect, test } from 'vitest'
+import { beforeAll, describe, expect, test, vi } from 'vitest'
 import { CleanerCheckpoint } from '../cleaner/cleaner-checkpoint.ts'
 import { UNKNOWN } from '../cleaner/last-records.ts'
 import { LogCleaner } from '../cleaner/log-cleaner.ts'
 import { DEFAULT_LOG_CLEANER_CONFIG } from '../cleaner-config.ts'
 import type { LogConfig } from '../config.ts'
+import { Segment } from '../segment/segment.ts'
 import { recordsIn, tableOf } from '../testing/memory-log.ts'
 import {
   fromClient,
@@ -16,6 +17,7 @@ import {
   testBatch,
   testEnvironment,
 } from '../testing/test-logs.ts'
+import { appendMarker } from '../testing/transactions.ts'
 import type { CleanablePartition } from './cleanable-partition.ts'
 import type { PartitionLog } from './partition-log.ts'
 
@@ -104,6 +106,26 @@ describe('a partition', () => {
       expect(environment.files.openFiles().filter(({ isInUse }) => isInUse)).toEqual([])
       expect(await tableIn(again)).toEqual(before)
       await again.close()
+    }))
+
+  test('repeats a retention check whose segment the cleaner replaces meanwhile', () =>
+    inWorld(14, async (node, world) => {
+      const first = await open(node)
+      await fill(first.log, 12)
+      await first.log.close()
+      const { log, cleaner } = await open(node, { recoveryPoint: 60 })
+      log.setConfig({ ...log.config, isDeleted: true, retentionMs: 1_000 })
+      await world.sleep(5_000)
+      const slowRead = vi.spyOn(Segment.prototype, 'scan').mockImplementationOnce(async function (
+        this: Segment,
+        ...args
+      ) {
+        slowRead.mockRestore()
+        expect(await cleaner.cleanOnce()).toBe(true)
+        return this.scan(...args)
+      })
+      await log.deleteOldSegments()
+      expect(log.logStartOffset).toBe(60)
     }))
 
   test('hides segments whose files are not created yet from the cleaner', () =>
@@ -288,4 +310,64 @@ describe('a failure at any step of compaction', () => {
       }
     },
   )
+})
+
+describe('the producer state of a compacted log', () => {
+  const inTransaction = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true }
+  const fillSegment = (log: PartitionLog) =>
+    log.append(testBatch(1, { key: `${log.logEndOffset}`, valueBytes: 600 }), fromClient)
+
+  /** Aborts a transaction two segments after its record, and compacts until both its record and its marker are gone. */
+  async function compactTransaction(node: SimulatedNode, { continues = true, isStartDeleted = false }) {
+    const { log, cleaner } = await open(node)
+    log.setConfig({ ...log.config, deleteRetentionMs: 0 })
+    await log.append(testBatch(1, inTransaction), fromClient)
+    await fillSegment(log)
+    await appendMarker(log, 'ABORT', 7, { producerEpoch: 1 })
+    await log.append(testBatch(1, { key: 'kept', valueBytes: 300 }), fromClient)
+    if (continues) await log.append(testBatch(1, { producerId: 7, producerEpoch: 1, baseSequence: 0 }), fromClient)
+    for (let round = 0; round < 4; round++) {
+      await fillSegment(log)
+      log.advanceHighWatermark(log.logEndOffset)
+      await log.flush()
+      if (isStartDeleted) log.incrementLogStartOffset(2)
+      await log.removeHead()
+      await cleaner.cleanOnce()
+    }
+    const markers = (await readAll(log)).batches.filter(({ isControl }) => isControl)
+    expect(markers.map(({ recordCount }) => recordCount)).toEqual(continues ? [] : [0])
+    return log
+  }
+
+  describe.each([
+    ['was removed', {}],
+    ['was emptied', { continues: false }],
+    ['was removed after its records were deleted', { isStartDeleted: true }],
+    ['was emptied after its records were deleted', { continues: false, isStartDeleted: true }],
+  ])('if a marker %s', (_, shape) => {
+    test.each(['recovery', 'truncation'])('has the latest epoch and no open transaction after a %s', (event) =>
+      inWorld(21, async (node) => {
+        let log = await compactTransaction(node, shape)
+        if (event === 'truncation') await log.truncateTo(3)
+        else {
+          await log.close()
+          log = (await open(node, { wasCleanShutdown: false, recoveryPoint: 2 })).log
+          expect(log.producers()).toMatchObject([{ producerEpoch: 1 }])
+        }
+        expect(log.producers()).toMatchObject([{ currentTxnFirstOffset: -1 }])
+        expect(log.lastStableOffset).toBe(log.logEndOffset)
+      }),
+    )
+  })
+
+  test('is safe from the cleaner in the segment that a recovery would replay', () =>
+    inWorld(22, async (node) => {
+      const { log } = await open(node)
+      await fillSegment(log)
+      await log.flush()
+      await fillSegment(log)
+      // The roll is not flushed yet, so the checkpoint still points into the first segment.
+      expect(log.recoveryPoint).toBe(1)
+      expect(log.cleanable.recoveryPoint).toBe(0)
+    }))
 })

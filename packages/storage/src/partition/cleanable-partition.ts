@@ -47,7 +47,9 @@ export class CleanablePartition implements CleanableLog {
   }
 
   get recoveryPoint(): number {
-    return this.#state.recoveryPoint
+    // Recovery rebuilds the producer state from the segment that holds the checkpointed value, so that segment must
+    // keep all its batches and markers.
+    return this.#state.lastingRecoveryPoint
   }
 
   get isOffline(): boolean {

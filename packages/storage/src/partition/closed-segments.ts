@@ -102,7 +102,11 @@ export async function readProducerSnapshot(state: LogState, offset: number): Pro
     })
     .sort((left, right) => left - right)
   const producers = new ProducerState()
-  await loadProducers({ environment, path, segments: [...state.segments], snapshots }, producers, offset)
+  await loadProducers(
+    { environment, path, config: state.config, segments: [...state.segments], snapshots },
+    producers,
+    offset,
+  )
   return encodeProducerSnapshot(producers.entries(), producers.size)
 }
 

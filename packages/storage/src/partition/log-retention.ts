@@ -22,7 +22,15 @@ export async function deleteOldSegments(state: LogState, actions: RetentionActio
   const segments = list.map((segment, index) => retained(state, segment, list[index + 1]))
   const nowMs = environment.clock.now()
   const limits = { config: localLimits(config), logStartOffset, highWatermark, nowMs }
-  let breach = await findBreach(segments, limits)
+  const { version } = state.segments
+  let breach: Awaited<ReturnType<typeof findBreach>>
+  try {
+    breach = await findBreach(segments, limits)
+  } catch (error) {
+    if (state.segments.version === version || state.failure !== undefined) throw error
+    // Compaction or a truncation replaced a segment while its timestamps were read.
+    return deleteOldSegments(state, actions)
+  }
   if (breach !== undefined && config.tiering?.isCopying) {
     // An active segment that is past local retention is rolled, so that it gets copied. Only copied segments go.
     if (segments[breach.count - 1]?.isActive) await actions.roll()

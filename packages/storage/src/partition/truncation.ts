@@ -56,8 +56,8 @@ export async function truncateTo(state: LogState, offset: number, aside?: Trunca
   const snapshots = await removeSnapshotsAbove(state, offset)
   const replacement = newSegment(state, holding.baseOffset, sizeBytes)
   await replacement.openForAppend({ hasIndexFiles: false })
-  const { path } = state
-  const source = { environment, path, segments: [...segments].slice(0, -1).concat(replacement), snapshots }
+  const { path, config } = state
+  const source = { environment, path, config, segments: [...segments].slice(0, -1).concat(replacement), snapshots }
   if (hasTransactions) await replacement.replaceTransactions(await abortedInSegment(source, replacement))
   segments.replaceActive(replacement)
   holding.leave()

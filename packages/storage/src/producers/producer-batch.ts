@@ -23,7 +23,7 @@ export function noteProducer(producers: ProducerState, batch: BatchView): NotedB
   const { producerId } = batch
   if (producerId < 0) return undefined
   if (!batch.isControl) return { producerId, previous: producers.add(batch), aborted: undefined }
-  const marker = markerOf(batch)
+  const marker = batch.recordCount === 0 ? emptiedMarkerOf(producers.get(producerId)) : markerOf(batch)
   if (marker === undefined) return undefined
   const { producerEpoch, maxTimestamp, baseOffset: lastOffset } = batch
   const { coordinatorEpoch, isAbort } = marker
@@ -33,6 +33,15 @@ export function noteProducer(producers: ProducerState, batch: BatchView): NotedB
   if (!isAbort || firstOffset < 0) return { producerId, previous, aborted: undefined }
   const lastStableOffset = Math.min(producers.firstOpenOffset, lastOffset + 1)
   return { producerId, previous, aborted: { producerId, firstOffset, lastOffset, lastStableOffset } }
+}
+
+/**
+ * Compaction keeps the header of a marker that is the only record of its producer's epoch, so a replay must apply it.
+ * It cannot end an open transaction, because it no longer says whether that was aborted.
+ */
+function emptiedMarkerOf(entry: ProducerEntry | undefined): ReturnType<typeof markerOf> {
+  if (entry !== undefined && entry.currentTxnFirstOffset >= 0) return undefined
+  return { coordinatorEpoch: entry?.coordinatorEpoch ?? -1, isAbort: false }
 }
 
 /** Decodes the transaction marker in a control batch. Returns undefined for any other control batch. */

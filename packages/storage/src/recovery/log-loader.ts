@@ -482,6 +482,7 @@ class LogLoader {
     return {
       environment: this.#environment,
       path: this.#options.path,
+      config: this.#options.config,
       segments: this.#segments,
       snapshots: this.#snapshots,
     }

@@ -1,11 +1,13 @@
 import { assert } from '@ottla/platform'
+import type { BatchView } from '@ottla/protocol/record'
+import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { StorageError } from '../errors.ts'
 import { joinPath, segmentFileName } from '../files/disk-layout.ts'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import { noteProducer } from '../producers/producer-batch.ts'
 import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts'
-import { isExpired, ProducerState } from '../producers/producer-state.ts'
+import { isExpired, type ProducerEntry, ProducerState } from '../producers/producer-state.ts'
 import type { Segment } from '../segment/segment.ts'
 
 /** The files from which a log's producer state can be rebuilt. */
@@ -13,6 +15,7 @@ export interface ProducerSource {
   readonly environment: LogEnvironment
   /** The partition directory. */
   readonly path: string
+  readonly config: Pick<LogConfig, 'isTiered'>
   readonly segments: readonly Segment[]
   /** The offsets of the producer snapshots, ascending. A corrupt snapshot is deleted and removed from this list. */
   readonly snapshots: number[]
@@ -56,7 +59,9 @@ async function loadSnapshot(source: ProducerSource, producers: ProducerState, of
     const entries = decodeProducerSnapshot(await disk.readFile(path))
     if (entries !== undefined) {
       const nowMs = clock.now()
-      producers.load(entries.filter((entry) => !isExpired(entry, nowMs, config.producerIdExpirationMs)))
+      const ended = await findCompactedTransactions(source, entries, { snapshotOffset, offset })
+      const current = entries.map((entry) => (ended.has(entry) ? { ...entry, currentTxnFirstOffset: -1 } : entry))
+      producers.load(current.filter((entry) => !isExpired(entry, nowMs, config.producerIdExpirationMs)))
       return snapshotOffset
     }
     logger.warn({ path }, 'producer snapshot is damaged')
@@ -66,18 +71,69 @@ async function loadSnapshot(source: ProducerSource, producers: ProducerState, of
   return first.baseOffset
 }
 
+/**
+ * Finds the transactions that are open in a snapshot, but whose batches below the snapshot have since been compacted
+ * away. The marker of such a transaction may be gone too, and a replay would then leave it open forever. Compaction
+ * never passes an open transaction, so any trace of it before the producer's next batch proves that it has ended.
+ */
+async function findCompactedTransactions(
+  { segments, config }: ProducerSource,
+  entries: readonly ProducerEntry[],
+  { snapshotOffset, offset }: { readonly snapshotOffset: number; readonly offset: number },
+): Promise<Set<ProducerEntry>> {
+  const ended = new Set<ProducerEntry>()
+  // A tiered log is not compacted, and the batches that it lacks are in remote storage.
+  if (config.isTiered === true) return ended
+  for (const entry of entries) {
+    if (entry.currentTxnFirstOffset < 0) continue
+    let nextOffset = Math.max(entry.currentTxnFirstOffset, segments[0]!.baseOffset)
+    let isCompacted = false
+    let ownOffset: number | undefined
+    // The scan usually ends at its first batch, which begins the transaction.
+    const damage = await scanFrom(segments, nextOffset, (batch) => {
+      isCompacted ||= batch.baseOffset > nextOffset && batch.magic === 2
+      nextOffset = batch.lastOffset + 1
+      if (batch.producerId !== entry.producerId) return undefined
+      isCompacted ||= batch.recordCount === 0
+      ownOffset = batch.baseOffset
+      return false
+    })
+    // Damage may hide the transaction's batches. It is reported by recovery, or by the read that meets it.
+    if (damage !== undefined && nextOffset < snapshotOffset) continue
+    if (ownOffset === undefined) isCompacted ||= nextOffset < offset
+    if (isCompacted && (ownOffset ?? snapshotOffset) >= snapshotOffset) ended.add(entry)
+  }
+  return ended
+}
+
 async function replay({ segments }: ProducerSource, producers: ProducerState, from: number, to: number): Promise<void> {
   if (from >= to) return
+  const below = segments.filter(({ baseOffset }) => baseOffset < to)
+  const damage = await scanFrom(below, from, (batch) => {
+    if (batch.baseOffset >= to) return false
+    noteProducer(producers, batch)
+    return undefined
+  })
+  if (damage !== undefined) throw new StorageError('corrupt', damage)
+}
+
+/** Visits the batches from an offset until `visit` returns false. Returns the damage that ended the scan, if any. */
+async function scanFrom(
+  segments: readonly Segment[],
+  from: number,
+  visit: (batch: BatchView) => false | undefined,
+): Promise<string | undefined> {
   const first = segments.findLastIndex((segment) => segment.baseOffset <= from)
+  let isStopped = false
   for (const segment of segments.slice(Math.max(first, 0))) {
-    if (segment.baseOffset >= to) return
+    if (isStopped) break
     if (segment.sizeBytes === 0) continue
-    const start = await segment.withIndexes(() => segment.positionFor(from))
+    const start = from <= segment.baseOffset ? 0 : await segment.withIndexes(() => segment.positionFor(from))
     const { damage } = await segment.scan({ from: start, to: segment.sizeBytes }, (batch) => {
-      if (batch.baseOffset >= to) return false
-      if (batch.lastOffset >= from) noteProducer(producers, batch)
-      return undefined
+      isStopped = batch.lastOffset >= from && visit(batch) === false
+      return isStopped ? false : undefined
     })
-    if (damage !== undefined) throw new StorageError('corrupt', `${segment.log.path}: ${damage}`)
+    if (damage !== undefined) return `${segment.log.path}: ${damage}`
   }
+  return undefined
 }
