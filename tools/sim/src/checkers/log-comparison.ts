@@ -4,7 +4,7 @@ import type { PartitionLog, TimestampedOffset } from '@ottla/storage'
 import { compareCommitted } from './committed-reader.ts'
 import { demandCompaction } from './compaction-checker.ts'
 import { isControl, type KnownBatch, type LogModel } from './log-model.ts'
-import { producerIn } from './producer-model.ts'
+import { idleSinceMs, producerIn } from './producer-model.ts'
 import { demand } from './violation.ts'
 
 /** The batches read from a whole log. */
@@ -174,7 +174,7 @@ function demandProducers(model: LogModel, log: PartitionLog, expiredMs: number):
     const known = producerId < 0 ? undefined : producerIn(model.batches, producerId)
     if (known === undefined || model.forgetful.has(producerId)) continue
     const last = known.last as KnownBatch
-    if (last.lastOffset < log.logStartOffset || known.lastTimestampMs <= expiredMs) continue
+    if (last.lastOffset < log.logStartOffset || idleSinceMs(model, last) <= expiredMs) continue
     const entry = entries.get(producerId)
     const found =
       entry === undefined

@@ -11,8 +11,6 @@ export interface ProducerView {
   readonly lastSequence: number
   /** The first batch of the open transaction. */
   readonly openSince: ModelBatch | undefined
-  /** The timestamp of the producer's last batch or marker. */
-  readonly lastTimestampMs: number
   readonly last: ModelBatch
 }
 
@@ -26,14 +24,12 @@ export function producerIn(batches: Iterable<ModelBatch>, producerId: number): P
     if (batch.producerId !== producerId) continue
     const isSameEpoch = view?.epoch === batch.producerEpoch
     const earlier: readonly ModelBatch[] = isSameEpoch ? view!.batches : []
-    const ofBatch = Math.max(...batch.records.map(({ timestampMs }) => timestampMs))
     if (isControl(batch)) {
       view = {
         epoch: batch.producerEpoch,
         batches: earlier,
         lastSequence: isSameEpoch ? view!.lastSequence : -1,
         openSince: undefined,
-        lastTimestampMs: ofBatch,
         last: batch,
       }
     } else {
@@ -42,12 +38,22 @@ export function producerIn(batches: Iterable<ModelBatch>, producerId: number): P
         batches: [...earlier, batch],
         lastSequence: lastSequenceOf(batch),
         openSince: batch.isTransactional ? (view?.openSince ?? batch) : view?.openSince,
-        lastTimestampMs: ofBatch,
         last: batch,
       }
     }
   }
   return view
+}
+
+/**
+ * The earliest time from which a producer's expiration may be measured. As in Kafka, compaction lowers a batch's
+ * timestamp to that of its remaining records, and a copy of the log derives its producer state from those batches.
+ */
+export function idleSinceMs(
+  { wasCompacted }: Pick<LogModel, 'wasCompacted'>,
+  last: Pick<ModelBatch, 'records'>,
+): number {
+  return (wasCompacted ? Math.min : Math.max)(...last.records.map(({ timestampMs }) => timestampMs))
 }
 
 /** Returns all acceptable outcomes of appending the batch. */

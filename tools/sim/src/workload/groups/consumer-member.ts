@@ -167,6 +167,9 @@ export class ConsumerMember implements Member {
     const answer = await this.#client.ask(consumerGroupHeartbeatApi, plan.versions.beat, request)
     if (tellsOwned) this.#lostRequests -= 1
     if (this.#isOver) return
+    // A rebalancing classic group can exceed its maximum size, because only the members that have rejoined count. Kafka
+    // then rejects its upgrade with GROUP_ID_NOT_FOUND.
+    if (answer.errorMessage?.includes('group size exceeds')) return await this.#refused('GROUP_MAX_SIZE_REACHED')
     const expected = memberEpoch === JOIN_EPOCH ? JOIN_ERRORS : MEMBER_ERRORS
     const errorName = expectedError(answer.errorCode, expected, `ConsumerGroupHeartbeat of ${this.name}`)
     if (errorName !== 'NONE') return await this.#refused(errorName)

@@ -1,7 +1,14 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
 import type { AppendResult, PartitionLog } from '@ottla/storage'
 import type { KnownBatch, LogModel } from '../../checkers/log-model.ts'
-import { type ProducerView, producerIn, takenBy, type Verdict, verdictsFor } from '../../checkers/producer-model.ts'
+import {
+  idleSinceMs,
+  type ProducerView,
+  producerIn,
+  takenBy,
+  type Verdict,
+  verdictsFor,
+} from '../../checkers/producer-model.ts'
 import { demand, Violation } from '../../checkers/violation.ts'
 import { BatchMaker, type MadeBatch } from './batch-maker.ts'
 import { hasExcuse, type Stage, type StorageRun, tell } from './stage.ts'
@@ -123,7 +130,7 @@ export class LogWrites {
       return producerId === batch.producerId && isExpected === undefined
     })
     const isSure =
-      !this.#mayHaveExpired(known) &&
+      !this.#mayHaveExpired(model, known) &&
       !isDataGone &&
       !isGone &&
       !isBehindStart &&
@@ -134,9 +141,11 @@ export class LogWrites {
     return verdictsFor(known, batch, { isSure, surelyKnownFrom: Math.max(model.firstOfLife, model.firstAfterCut) })
   }
 
-  #mayHaveExpired(known: ProducerView | undefined): boolean {
+  #mayHaveExpired(model: LogModel, known: ProducerView | undefined): boolean {
     const { node, plan } = this.#stage
-    return known !== undefined && node.time.wallMs - known.lastTimestampMs >= plan.config.producerIdExpirationMs
+    return (
+      known !== undefined && node.time.wallMs - idleSinceMs(model, known.last) >= plan.config.producerIdExpirationMs
+    )
   }
 
   async copy(run: StorageRun, model: LogModel, log: PartitionLog): Promise<void> {
@@ -152,7 +161,7 @@ export class LogWrites {
       const { producerId } = next.batch
       // A follower append skips producer validation. If the producer's state has expired, the log then knows the
       // producer only from this batch.
-      if (this.#mayHaveExpired(producerIn(takenBy(model), producerId))) model.forgetful.add(producerId)
+      if (this.#mayHaveExpired(model, producerIn(takenBy(model), producerId))) model.forgetful.add(producerId)
       next.batch.isExpected = true
       made.push(next)
       model.submit(next.batch)

@@ -1,4 +1,4 @@
-import type { Client } from '@ottla/client'
+import { type Client, succeeded } from '@ottla/client'
 import { type KafkaStreams, QueryableStoreTypes } from '@ottla/streams'
 import { checkSame, latestOf, type StreamsResults } from '../../checkers/streams-results.ts'
 import type { StreamsPlan } from './streams-plan.ts'
@@ -33,7 +33,25 @@ export class StreamsInspector {
     )
     if (inputs.some(({ committedOffset }, index) => (committedOffset ?? 0) !== ends[index])) return false
     const lags = await Promise.all(apps.map((app) => app.allLocalStorePartitionLags()))
-    return lags.flat().every(({ lag }) => lag === 0)
+    return lags.flat().every(({ lag }) => lag === 0) && (await this.isOutputStable())
+  }
+
+  /**
+   * Whether no transaction is open in the output topics. An instance that lost its disk returns with a new transactional
+   * id, so its last transaction stays open until it times out, and hides the results that were committed after it.
+   */
+  async isOutputStable(): Promise<boolean> {
+    const wanted = outputTopics.flatMap((topic) =>
+      Array.from({ length: this.#plan.partitionCount }, (_, partition) => ({
+        topic,
+        partition,
+        at: 'latest' as const,
+      })),
+    )
+    const { partitions } = this.#client.admin
+    const ends = succeeded(await partitions.offsets(wanted))
+    const stable = succeeded(await partitions.offsets(wanted, { isolation: 'read-committed' }))
+    return ends.every(({ offset }, index) => offset === stable[index]!.offset)
   }
 
   async results(): Promise<StreamsResults> {
