@@ -11,6 +11,8 @@ export function topicDefaultsOf(broker: Omit<BrokerConfig, 'topicDefaults'>): To
   const defaults: Record<string, unknown> = { ...config }
   const brokerFields = broker as unknown as Record<string, unknown>
   for (const { field, brokerField } of inherited) defaults[field] = brokerFields[brokerField]
+  const { static: file, dynamicDefault, dynamicBroker } = broker.layers
+  applyFormerDifference(defaults, [dynamicBroker, dynamicDefault, file], 'log.')
   return Object.freeze(defaults) as TopicConfig
 }
 
@@ -33,18 +35,19 @@ export function resolveTopicConfig(
     if (value === UNREADABLE) problems.push({ name, value: text, expected: type.expected })
     else fields[camelCase(name)] = value
   }
-  applyFormerDifference(fields, own)
+  applyFormerDifference(fields, [own], '')
   if (fields.internalSegmentBytes !== undefined) fields.segmentBytes = fields.internalSegmentBytes
   return { config: Object.freeze(fields) as TopicConfig, problems }
 }
 
 /**
- * Uses a topic's `message.timestamp.difference.max.ms` (a Kafka 3.9 setting) as the value of
- * `message.timestamp.before.max.ms` and `message.timestamp.after.max.ms`, unless the topic sets those itself.
+ * Uses `message.timestamp.difference.max.ms` (a Kafka 3.9 setting) as the value of `message.timestamp.before.max.ms`
+ * and `message.timestamp.after.max.ms`, unless those are set in the same layer or in one of higher precedence, which
+ * comes first. The names of broker settings have a prefix.
  */
-function applyFormerDifference(fields: Record<string, unknown>, own: SettingTexts): void {
-  if (!own.has(MAX_DIFFERENCE)) return
-  const difference = fields.messageTimestampDifferenceMaxMs
-  if (!own.has('message.timestamp.before.max.ms')) fields.messageTimestampBeforeMaxMs = difference
-  if (!own.has('message.timestamp.after.max.ms')) fields.messageTimestampAfterMaxMs = difference
+function applyFormerDifference(fields: Record<string, unknown>, layers: readonly SettingTexts[], prefix: string): void {
+  for (const name of ['message.timestamp.before.max.ms', 'message.timestamp.after.max.ms']) {
+    const layer = layers.find((texts) => texts.has(prefix + name) || texts.has(prefix + MAX_DIFFERENCE))
+    if (layer?.has(prefix + name) === false) fields[camelCase(name)] = fields.messageTimestampDifferenceMaxMs
+  }
 }
