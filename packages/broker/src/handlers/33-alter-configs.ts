@@ -2,8 +2,7 @@ import { applyReplacing, type ConfigTarget } from '@ottla/broker-config'
 import { type AlterConfigsRequest, type AlterConfigsResponse, alterConfigsApi } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
 import { alterResources, failedResources, refuseBrokenListeners, refuseOtherBroker } from './admin/altered-resources.ts'
-import { authorizeDeadLetters } from './admin/dead-letter-settings.ts'
-import { controllerContext } from './controller/controller-context.ts'
+import { authorizeDeadLetters, recheckingDeadLetters } from './admin/dead-letter-settings.ts'
 
 /** Handles AlterConfigs: replaces all configs of a resource. */
 export const handler = defineNodeHandler<AlterConfigsRequest, AlterConfigsResponse>({
@@ -21,7 +20,7 @@ export const handler = defineNodeHandler<AlterConfigsRequest, AlterConfigsRespon
         return refuseBrokenListeners(resource, context, change)
       },
       async (resources) =>
-        (await access.controller.alterConfigs({ ...request, resources }, controllerContext(context))).responses,
+        (await access.controller.alterConfigs({ ...request, resources }, recheckingDeadLetters(context))).responses,
     )
     return { responses }
   },

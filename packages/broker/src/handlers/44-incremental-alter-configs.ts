@@ -9,8 +9,7 @@ import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { alterResources, failedResources, refuseBrokenListeners, refuseOtherBroker } from './admin/altered-resources.ts'
 import { alterLoggers } from './admin/broker-logger.ts'
-import { authorizeDeadLetters } from './admin/dead-letter-settings.ts'
-import { controllerContext } from './controller/controller-context.ts'
+import { authorizeDeadLetters, recheckingDeadLetters } from './admin/dead-letter-settings.ts'
 
 type Resource = IncrementalAlterConfigsRequest['resources'][number]
 
@@ -29,7 +28,7 @@ export const handler = defineNodeHandler<IncrementalAlterConfigsRequest, Increme
         return alterLocally(resource, request.validateOnly, context) ?? refuseBrokenListeners(resource, context, change)
       },
       async (resources) =>
-        (await access.controller.incrementalAlterConfigs({ ...request, resources }, controllerContext(context)))
+        (await access.controller.incrementalAlterConfigs({ ...request, resources }, recheckingDeadLetters(context)))
           .responses,
     )
     return { responses }

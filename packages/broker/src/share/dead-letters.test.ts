@@ -37,6 +37,33 @@ it.each([true, false])(
   },
 )
 
+it.each([true, false])(
+  'needs WRITE to set a topic that a concurrent request removes (incremental: %s)',
+  async (isIncremental) => {
+    const authorizer = new ScriptedAuthorizer()
+    const served = await ServedBroker.start('dead letter race', {}, { authorizer })
+    await configure(served, { [TOPIC]: 'payments' })
+    authorizer.allowed = ['ALTER_CONFIGS GROUP workers']
+    const setTopic = (value: string) => ({
+      resources: [{ resourceType: 32, resourceName: 'workers', configs: [{ name: TOPIC, value }] }],
+    })
+    const api = isIncremental ? messages.incrementalAlterConfigsApi : messages.alterConfigsApi
+    const results = await served.world.run(async () => {
+      const other = await served.simulated.connect()
+      const removal = other.send(messages.alterConfigsApi, setTopic(''))
+      await served.world.sleep(0.3)
+      return Promise.all([
+        removal,
+        served.connection.send(api as typeof messages.alterConfigsApi, setTopic('payments')),
+      ])
+    })
+    expect(results.map(({ responses }) => errorNameOf(responses[0]!.errorCode))).toEqual([
+      'NONE',
+      'TOPIC_AUTHORIZATION_FAILED',
+    ])
+  },
+)
+
 /** Starts a share consumer that has acquired the given records. */
 async function startWorker(values: readonly Uint8Array[], deadConfigs: Record<string, string> = {}) {
   const served = await ServedBroker.start('dead letters', {}, { schemaIds: { belongs: (id) => id === 7 } })

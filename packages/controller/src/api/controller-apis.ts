@@ -46,7 +46,7 @@ import {
   unregisterBroker,
 } from '../operations/brokers.ts'
 import { alterClientQuotas } from '../operations/client-quotas.ts'
-import { alterConfigs, incrementalAlterConfigs } from '../operations/configs.ts'
+import { alterConfigs, type ConfigCheck, incrementalAlterConfigs } from '../operations/configs.ts'
 import { createDelegationToken, expireDelegationToken, renewDelegationToken } from '../operations/delegation-tokens.ts'
 import { assignReplicasToDirs } from '../operations/directories.ts'
 import { electLeaders } from '../operations/elections.ts'
@@ -74,6 +74,7 @@ export interface ControllerFacts {
   readonly clock: Clock
   /** The caller's controller mutation quota; see `MutationQuotas.forRequest`. */
   readonly mutationQuota: (isStrict: boolean) => MutationQuota
+  readonly checkConfigs?: ConfigCheck | undefined
   readonly balancer?: BalancerLink | undefined
 }
 

@@ -1,3 +1,4 @@
+import type { ConfigCheck } from '../operations/configs.ts'
 import { type ControllerApi, controllerApis } from './controller-apis.ts'
 
 /**
@@ -26,6 +27,11 @@ export interface ControllerContext {
   readonly asksOn?: boolean
   /** The deadline on the monotonic clock. A change that has not started by then fails with REQUEST_TIMED_OUT. */
   readonly deadlineMs?: number
+  /**
+   * Authorizes a change of settings against the controller's latest state, which a handler's image may lag behind. It is
+   * not forwarded, because the handler on the active controller's node provides its own.
+   */
+  readonly checkConfigs?: ConfigCheck
 }
 
 /** The context of a request that a node sends on its own behalf. */

@@ -37,12 +37,23 @@ interface Resource {
   readonly configs: readonly { readonly name: string }[]
 }
 
+/** Throws a `KafkaError` if the caller may not make a change to a resource that has the settings `own`. */
+export type ConfigCheck = (
+  resource: { readonly resourceType: number },
+  change: { readonly own: ReadonlyMap<string, string>; readonly apply: (target: ConfigTarget) => ConfigOutcome },
+) => void
+
+interface Caller {
+  readonly checkConfigs?: ConfigCheck | undefined
+}
+
 /** Handles IncrementalAlterConfigs. Each resource is changed atomically and independently of the others. */
 export function incrementalAlterConfigs(
   state: ControllerState,
   request: IncrementalAlterConfigsRequest,
+  caller: Caller = {},
 ): Outcome<IncrementalAlterConfigsResponse> {
-  return alterEach(state, request, (target, { configs }) =>
+  return alterEach(state, request, caller, (target, { configs }) =>
     applyIncremental(
       target,
       configs.map(({ name, configOperation, value }) => ({ name, operation: configOperation, value })),
@@ -51,13 +62,18 @@ export function incrementalAlterConfigs(
 }
 
 /** Handles AlterConfigs, which replaces all settings of each resource. */
-export function alterConfigs(state: ControllerState, request: AlterConfigsRequest): Outcome<AlterConfigsResponse> {
-  return alterEach(state, request, (target, { configs }) => applyReplacing(target, configs))
+export function alterConfigs(
+  state: ControllerState,
+  request: AlterConfigsRequest,
+  caller: Caller = {},
+): Outcome<AlterConfigsResponse> {
+  return alterEach(state, request, caller, (target, { configs }) => applyReplacing(target, configs))
 }
 
 function alterEach<Altered extends Resource>(
   state: ControllerState,
   request: { readonly resources: readonly Altered[]; readonly validateOnly: boolean },
+  { checkConfigs }: Caller,
   apply: (target: ConfigTarget, resource: Altered) => ConfigOutcome,
 ): Outcome<AlterConfigsResponse> {
   const { image, config } = state
@@ -77,6 +93,7 @@ function alterEach<Altered extends Resource>(
       const current = image.configs.get(key) ?? NO_SETTINGS
       const outcome = apply({ scope, broker: config, current }, resource)
       if ('errorName' in outcome) throw new KafkaError(outcome.errorName, outcome.errorMessage)
+      checkConfigs?.(resource, { own: current, apply: () => outcome })
       checkMinInsyncReplicasChange(image, scope, outcome.changes)
       rejectOverlongValues(current, outcome.changes)
       if (scope === 'topic') checkConfigPolicy(config, resourceName, withChanges(current, outcome.changes), current)

@@ -135,6 +135,7 @@ export class ActiveController {
           clock,
           apiVersion,
           principal,
+          checkConfigs: context.checkConfigs,
           sessions: this.#sessions,
           balancer: this.#balancer,
           mutationQuota: (isStrict) => this.#quotas.forRequest(state.image, context, isStrict),

@@ -1,8 +1,10 @@
 import type { ConfigOutcome, ConfigTarget } from '@ottla/broker-config'
+import type { ControllerContext } from '@ottla/controller'
 import { ConfigResourceType, isReservedTopic } from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
 import { resolveShareGroupConfig } from '../../coordinator/share-group-config.ts'
 import type { NodeContext } from '../../server/context.ts'
+import { controllerContext } from '../controller/controller-context.ts'
 
 /**
  * Throws a `KafkaError` unless a caller that sets a dead letter topic, or enables copying records to it, has WRITE on
@@ -34,5 +36,13 @@ export function authorizeDeadLetters(
   }
   if (!access.rights.may('WRITE', 'TOPIC', topic)) {
     throw new KafkaError('TOPIC_AUTHORIZATION_FAILED', `Sending dead letters to ${topic} needs WRITE on that topic.`)
+  }
+}
+
+/** Makes the controller repeat `authorizeDeadLetters`, because another request may change the group's settings first. */
+export function recheckingDeadLetters(context: NodeContext): ControllerContext {
+  return {
+    ...controllerContext(context),
+    checkConfigs: (resource, change) => authorizeDeadLetters(resource, context, change),
   }
 }
